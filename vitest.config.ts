@@ -18,6 +18,17 @@ const tags = [
 /** Written by the tool, so that no tag can stand in it. The main job replays the same graph. */
 const SLOW_SUITES = ["impl/systems/suites/election-*.test.ts"];
 
+/** What both projects have. */
+const common = {
+  tags,
+  // For what hangs, not for what is slow: another job may have the machine.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  // Files share their modules, and a Java that is warm. Loading either for each file would take as long as the tests.
+  isolate: false,
+  setupFiles: ["scripts/seedProperties.ts"],
+};
+
 // This package by its name is its sources (tsconfig.json).
 const resolve = { tsconfigPaths: true };
 
@@ -25,35 +36,25 @@ const resolve = { tsconfigPaths: true };
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
-    // For `java`, one more than cores: a test waits for Java to start and to end. Here --maxWorkers can change it.
+    // One more than cores: a test waits for programs to start and to end. Here --maxWorkers can change it.
     maxWorkers: 3,
     projects: [
       {
         resolve,
         test: {
+          ...common,
           name: "unit",
           include: ["{impl,traces,harness,scripts}/**/*.test.ts"],
           exclude: ["**/*.java.test.ts", "**/node_modules/**", ...(isFull ? [] : SLOW_SUITES)],
-          tags,
-          // For what hangs, not for what is slow: another job may have the machine.
-          testTimeout: 60_000,
-          // vitest would use one of two cores.
-          maxWorkers: 2,
-          // Loading the same modules for each file would take as long as the tests.
-          isolate: false,
         },
       },
       {
         resolve,
         test: {
+          ...common,
           name: "java",
           globalSetup: ["scripts/builtCommand.ts"],
           include: ["{impl,traces,harness,scripts}/**/*.java.test.ts"],
-          tags,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-          // After the unit tests: two groups may differ in their workers only when they run one after the other.
-          sequence: { groupOrder: 1 },
         },
       },
     ],

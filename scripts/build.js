@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readFileSync,
@@ -46,6 +47,9 @@ const MODULES = [
   "harness/check/module/Conf_Budget.tla",
   "harness/check/module/Conf_Lanes.tla",
 ];
+
+/** Our Java classes, compiled: a JRE has no compiler. */
+const OWN_JAR = "harness/tlc/own.jar";
 
 /** What the project file of this repository imports. Each is complete in itself, as in anybody's project. */
 const SYSTEMS = {
@@ -129,6 +133,8 @@ const main = async () => {
   ]);
   mkdirSync("dist/tla", { recursive: true });
   for (const file of MODULES) copyFileSync(file, path.join("dist/tla", path.basename(file)));
+  // A class archive fits only while the time of the jar stays.
+  cpSync(OWN_JAR, "dist/own.jar", { preserveTimestamps: true });
   for (const [name, { files }] of Object.entries(KNOWN))
     for (const file of files) {
       const copy = path.join("dist/known", name, file);
@@ -161,7 +167,9 @@ const isBuilt = (/** @type {string} */ sources, /** @type {boolean} */ isPackage
 const digestOfSources = () => {
   const files = ["harness", "impl", "languages", "spec", "traces"].flatMap((folder) =>
     readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && /(?<!\.test)\.ts$|\.(tsx|css|html|tla|cfg|json)$/.test(entry.name))
+      .filter(
+        (entry) => entry.isFile() && /(?<!\.test)\.ts$|\.(tsx|css|html|tla|cfg|json|jar)$/.test(entry.name),
+      )
       .map((entry) => path.join(entry.parentPath, entry.name)),
   );
   const hash = createHash("sha256");

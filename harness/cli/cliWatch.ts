@@ -4,11 +4,11 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { watch } from "chokidar";
 import { findConfig } from "./config/project.ts";
-import { startAhead } from "../tlc/run.ts";
 import { interruption } from "./cliInterrupt.ts";
 import type { CommonOptions } from "./options.ts";
 
-// `--watch`: one process watches the files, another one runs the command again and again, which keeps its code warm.
+// `--watch`: one process watches the files, another one runs the command again and again, which keeps its code
+// and its Java warm.
 // Only when code has changed does that one start anew, because Node never loads a module twice.
 
 const WORKER = "TLA_CONFORMANCE_WORKER";
@@ -85,11 +85,6 @@ const digestOf = (file: string): string => {
   }
 };
 
-/** What the watching process says: run again, because these files have changed. The other one answers `"done"`. */
-interface Again {
-  readonly changed: readonly string[];
-}
-
 const createWorker = () => {
   let isBusy = true;
   let wanted: readonly string[] = [];
@@ -120,7 +115,7 @@ const createWorker = () => {
     } else if (isBusy) wanted = [...wanted, ...changed];
     else {
       [isBusy, wanted] = [true, []];
-      current.send({ changed } satisfies Again);
+      current.send("again");
     }
   };
   let current = start();
@@ -130,11 +125,10 @@ const createWorker = () => {
 /** In the other process: runs the command for the first time, and whenever it is told to. */
 export const repeatCommand = async (run: () => Promise<void>): Promise<never> => {
   process.once("disconnect", () => process.exit(0));
-  startAhead([]);
   for (;;) {
     await run();
-    const again = new Promise<Again>((resolve) => process.once("message", resolve));
+    const again = new Promise((resolve) => process.once("message", resolve));
     process.send?.("done");
-    startAhead((await again).changed);
+    await again;
   }
 };

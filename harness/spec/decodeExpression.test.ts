@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { rootScope } from "./scope.ts";
-import { decodeExpression, type Symbols, parseXml } from "./specModel.ts";
+import { decodeExpression, type Symbols } from "./specModel.ts";
+import { parseXml } from "./xml.ts";
 import { modelOf } from "./fixtures/terms.ts";
 import { printExpression } from "./printExpression.ts";
 
@@ -16,22 +17,19 @@ const string = (text: string): string =>
 const caseWith = (other: string): string =>
   apply(1, apply(2, apply(3), string("$Other")), apply(2, other, string("b")));
 
-const symbols = async (): Promise<Symbols> =>
-  new Map(
-    await Promise.all(
-      ["$Case", "$Pair", "TRUE"].map(async (name, index) => {
-        const uid = String(index + 1);
-        const node = await parseXml(`<BuiltInKind><uniquename>${name}</uniquename></BuiltInKind>`);
-        return [uid, { uid, node }] as const;
-      }),
-    ),
-  );
+const SYMBOLS: Symbols = new Map(
+  ["$Case", "$Pair", "TRUE"].map((name, index) => {
+    const uid = String(index + 1);
+    const node = parseXml(`<BuiltInKind><uniquename>${name}</uniquename></BuiltInKind>`);
+    return [uid, { uid, node }] as const;
+  }),
+);
 
 it.each([
   ["without a value, up to January 2026", "<StringNode>$Other</StringNode>"],
   ["with a value, since February 2026", "<StringNode><StringValue>$Other</StringValue></StringNode>"],
   ["with a place, like other strings", string("$Other")],
-])("the OTHER of a CASE %s", async (_, other) => {
-  const expression = decodeExpression(await parseXml(caseWith(other)), await symbols());
+])("the OTHER of a CASE %s", (_, other) => {
+  const expression = decodeExpression(parseXml(caseWith(other)), SYMBOLS);
   expect(printExpression(expression, rootScope(modelOf({})))).toBe('(CASE TRUE -> "$Other" [] OTHER -> "b")');
 });

@@ -10,6 +10,7 @@ import {
   type OperatorRef,
 } from "./expression.ts";
 import type { SourceRange } from "../tlc/messages.ts";
+import { child, childrenOf, childText, parseXml, type XmlNode } from "./xml.ts";
 
 /** Modules that ship with every TLC; their definitions are used by name and never unfolded. */
 const STANDARD_MODULES = new Set([
@@ -22,8 +23,8 @@ const STANDARD_MODULES = new Set([
  * The model of a spec from the XML of SANY's exporter. The XML may be that of another module that only extends the
  * spec: then it also shows what is LOCAL. Throws on XML that SANY does not write.
  */
-export const parseSpecModel = async (xml: string, rootModule?: string): Promise<SpecModel> => {
-  const root = await parseXml(xml);
+export const parseSpecModel = (xml: string, rootModule?: string): SpecModel => {
+  const root = parseXml(xml);
   const symbols = symbolsOf(root);
   const all = [...symbols.values()];
   const exported = childText(root, "RootModule");
@@ -296,61 +297,3 @@ const onlyChild = (node: XmlNode, name: string): XmlNode => {
   if (content === undefined) throw new Error(`SANY's XML: <${node.name}> has no content in <${name}>`);
   return content;
 };
-
-/** An XML element with its children in document order; attributes do not occur in SANY's output. */
-export interface XmlNode {
-  readonly name: string;
-  readonly text: string;
-  readonly children: readonly XmlNode[];
-}
-
-/** Parses SANY's XML. Throws on text that is not XML. */
-export const parseXml = async (text: string): Promise<XmlNode> => {
-  // Loaded on demand: a cached spec needs no parser.
-  const { default: xml2js } = await import("xml2js");
-  // White space matters: a string of the spec may be a single blank.
-  const order = { explicitChildren: true, preserveChildrenOrder: true };
-  const parser = new xml2js.Parser({
-    ...order,
-    charsAsChildren: true,
-    includeWhiteChars: true,
-    explicitRoot: false,
-  });
-  return simplify((await parser.parseStringPromise(text.replaceAll("&#12;", FORM_FEED))) as RawNode);
-};
-
-/** XML has no form feed, but SANY writes one if a string of the spec has it. No spec has this character. */
-const FORM_FEED = "\ue00c";
-
-export const child = (node: XmlNode, name: string): XmlNode | undefined =>
-  node.children.find((candidate) => candidate.name === name);
-
-const childrenOf = (node: XmlNode, name: string): readonly XmlNode[] => child(node, name)?.children ?? [];
-
-/** The text of the first child of that name. SANY always writes one, so this throws if it is missing. */
-export const childText = (node: XmlNode, name: string): string => {
-  const content = child(node, name);
-  if (content === undefined) throw new Error(`SANY's XML: <${node.name}> has no <${name}>`);
-  return content.text;
-};
-
-interface RawNode {
-  readonly "#name": string;
-  readonly _?: string;
-  readonly $$?: readonly RawNode[];
-}
-
-const simplify = (raw: RawNode): XmlNode => {
-  const parts = raw.$$ ?? [];
-  return {
-    name: raw["#name"],
-    text: parts
-      .flatMap((part) => (part["#name"] === TEXT ? [part._ ?? ""] : []))
-      .join("")
-      .replaceAll(FORM_FEED, "\f"),
-    children: parts.filter((part) => part["#name"] !== TEXT).map(simplify),
-  };
-};
-
-/** xml2js's name for text among the children. */
-const TEXT = "__text__";

@@ -22,6 +22,8 @@ export interface Parsing {
   readonly toolchain: Toolchain;
   /** Folder for SANY's output. */
   readonly runDir: string;
+  /** That of the runs of TLC that follow. */
+  readonly memoryMiB?: number;
   /** Called while SANY is running, which leaves time for other work. */
   readonly whileParsing?: () => void;
   readonly signal?: AbortSignal;
@@ -39,7 +41,7 @@ const VIEW = `${RESERVED_PREFIX}View`;
  * LOCAL. If that fails, the spec is parsed alone, so that the problems are its own: SPC03x, TLC002.
  */
 export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>> => {
-  const { specFile, modules, runDir, toolchain, whileParsing, signal } = source;
+  const { specFile, modules, runDir, toolchain, memoryMiB, whileParsing, signal } = source;
   const { root } = modules;
   if (!isIdentifier(root)) return failure(misnamed(specFile, root));
   const unfit = path.resolve(runDir);
@@ -48,13 +50,13 @@ export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>>
   const copy = await writeModules(folder, modules);
   const view = path.join(folder, `${VIEW}.tla`);
   await writeFile(view, moduleText(VIEW, [`EXTENDS ${root}`]));
-  const request = { toolchain, runDir, signal, module: view };
+  const request = { toolchain, runDir, memoryMiB, signal, module: view };
   const [xml, stale] = await Promise.all([
     exportXml({ ...request, extended: copy, onStarted: whileParsing }),
     hasChecksums(modules) ? parseWarnings(request) : [],
   ]);
   if (!xml.ok) return failure(...ownPlaces(xml.problems, source));
-  return success({ ...(await parseSpecModel(xml.value, root)), stale });
+  return success({ ...parseSpecModel(xml.value, root), stale });
 };
 
 /** SANY splits lists of folders at these characters, wherever they come from, and reads names line by line. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type Symbols, alwaysTrue, parseXml, type XmlNode } from "./specModel.ts";
+import { type Symbols, alwaysTrue } from "./specModel.ts";
+import { parseXml, type XmlNode } from "./xml.ts";
 
 /** SANY's entries: built-ins 1 to 4, operators of the spec from 10. */
 const NAMES = {
@@ -21,11 +22,11 @@ const use = (uid: number, ...operands: readonly string[]): string => {
   );
 };
 
-const theorem = async (body: string): Promise<readonly string[]> => {
+const theorem = (body: string): readonly string[] => {
   const entries = Object.entries(NAMES).map(
     ([uid, name]) => `<N><UID>${uid}</UID><uniquename>${name}</uniquename></N>`,
   );
-  const root = await parseXml(`<x>${entries.join("")}<TheoremNode><body>${body}</body></TheoremNode></x>`);
+  const root = parseXml(`<x>${entries.join("")}<TheoremNode><body>${body}</body></TheoremNode></x>`);
   const [node, ...rest] = root.children.toReversed();
   const symbols: Symbols = new Map(rest.map((one) => [uidOf(one), { uid: uidOf(one), node: one }]));
   return node === undefined ? [] : alwaysTrue({ uid: "0", node }, symbols);
@@ -42,6 +43,6 @@ test.each<readonly [string, string, readonly string[]]>([
   ["[]Inv => Spec", use(1, use(2, use(11)), use(10)), []],
   ["a proof step", "<AssumeProveNode><assumes/></AssumeProveNode>", []],
   ["a symbol that the table does not have", use(1, use(10), use(2, use(99))), []],
-])("%s", async (_formula, body, expected) => {
-  expect(await theorem(body)).toEqual(expected);
+])("%s", (_formula, body, expected) => {
+  expect(theorem(body)).toEqual(expected);
 });

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { archiveOptions, classArchive } from "./classArchive.ts";
-import { commonJavaArguments, runProgram } from "./program.ts";
+import { classPathOf, commonJavaArguments, runProgram } from "./program.ts";
 import { findToolchain } from "./toolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
@@ -35,7 +35,7 @@ const start = async ({ file, options = ["-XX:+UseParallelGC"], classPath = [] }:
         `-Xlog:class+load=info:file=${log}`,
         ...commonJavaArguments(root),
       ],
-      ...["-cp", [jar.path, ...classPath].join(path.delimiter)],
+      ...["-cp", classPathOf(jar.path, classPath)],
       ...["tla2sany.xml.XMLExporter", "-I", SPECS, "-o", path.join(SPECS, "Counter.tla")],
     ],
     cwd: root,

@@ -3,10 +3,10 @@ import path from "node:path";
 import { crc32 } from "node:zlib";
 import { makeFolder, replaceFile, type Environment } from "../files.ts";
 import { digestOf } from "./cache/store.ts";
-import type { Jar } from "./jar.ts";
+import { MAVEN_RELEASE, type Jar } from "./jar.ts";
 import { type Java, remember, remembered } from "./java.ts";
 import { withScratch } from "./shutdown.ts";
-import { quickJavaArguments, runProgram } from "./program.ts";
+import { ownJar, quickJavaArguments, residentRequest, runProgram } from "./program.ts";
 
 /**
  * A file with the classes of TLC and SANY as Java lays them out in memory (class-data sharing). Java maps it instead of
@@ -69,11 +69,8 @@ const find = async ({ java, jar, folder }: Installation): Promise<ArchiveState> 
   if (java.identity === undefined || java.major < OLDEST_JAVA) return {};
   // Java takes whatever follows a colon for a second archive.
   if (folder.includes(path.delimiter)) return {};
-  const jarTime = await stat(jar.path).then(
-    ({ mtimeMs }) => mtimeMs,
-    () => 0,
-  );
-  const name = digestOf(java.identity, jar.path, jar.sha256, jarTime);
+  const times = await Promise.all([jar.path, ownJar()].map(timeOf));
+  const name = digestOf(java.identity, jar.path, jar.sha256, ownJar(), times);
   const place = path.join(archiveFolder(folder), name);
   const answer = await remembered(`${place}.json`, { checksum: 0 });
   if (answer === undefined) return { place };
@@ -81,6 +78,12 @@ const find = async ({ java, jar, folder }: Installation): Promise<ArchiveState> 
   const file = fileOf(place, answer.checksum);
   return (await checksumOf(file)) === answer.checksum ? { file } : { place };
 };
+
+const timeOf = (file: string): Promise<number> =>
+  stat(file).then(
+    ({ mtimeMs }) => mtimeMs,
+    () => 0,
+  );
 
 /** In the place of a checksum: this Java cannot make an archive. */
 const NONE = -1;
@@ -135,9 +138,15 @@ const train = async (
   await writeFile(path.join(scratch, "Training.tla"), SPEC);
   await writeFile(path.join(scratch, "Training.cfg"), "INIT Init\nNEXT Next\nINVARIANT Sound\n");
   const archive = path.join(scratch, "classes.jsa");
+  const spec = path.join(scratch, "Training.tla");
+  const tlc = ["tlc2.TLC", "-tool", "-deadlock", "-metadir", path.join(scratch, "states"), spec];
+  const requests = [["tla2sany.xml.XMLExporter", "-o", spec], tlc].map((run) =>
+    residentRequest(scratch, run),
+  );
+  await writeFile(path.join(scratch, "requests"), requests.join(""));
   const args = [
     ...[`-XX:ArchiveClassesAtExit=${archive}`, ...quickJavaArguments(jar.path, scratch)],
-    ...["tlc2.TLC", "-tool", "-deadlock", "-metadir", path.join(scratch, "states"), "Training.tla"],
+    ...(jar.sha256 === MAVEN_RELEASE.sha256 ? ["Resident", "requests"] : tlc),
   ];
   const run = await runProgram({ file: java.path, args, cwd: scratch, env, timeoutSeconds: SECONDS });
   if (run.stopped !== undefined || run.status === null) return "stopped";

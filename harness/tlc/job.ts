@@ -2,7 +2,6 @@ import { access, constants } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { distributedArguments, type ServerPlace } from "./distributed/distributedArguments.ts";
-import { commonJavaArguments } from "./program.ts";
 import type { ToolMessage } from "./messages.ts";
 import type { Toolchain } from "./toolchain.ts";
 
@@ -55,8 +54,6 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress"> {
   readonly classPath?: readonly string[];
   /** Working directory of TLC: a spec may read files by relative names. Default: the module's folder. */
   readonly folder?: string;
-  /** Started before anybody has asked for it (`startAhead`). */
-  readonly isAhead?: true;
 }
 
 /** Where TLC saves its progress, once a minute. */
@@ -75,9 +72,8 @@ const FINGERPRINT = "0";
 /** `1`: TLC reports coverage every minute and, whatever the interval, once more at the end. */
 const COVERAGE_MINUTES = "1";
 
-/** Java's arguments for a job; `scratch` is a folder used by this run only. */
-export const tlcArguments = (job: TlcJob, scratch: string): readonly string[] => [
-  ...javaArguments(job, scratch),
+/** The class that runs a job, and its arguments; `scratch` is a folder used by this run only. */
+export const tlcProgram = (job: TlcJob, scratch: string): readonly string[] => [
   ...(job.server === undefined ? ["tlc2.TLC"] : distributedArguments("TLCServer", job.server)),
   "-tool",
   ...metadata(job.checkpoints, scratch),
@@ -108,17 +104,6 @@ const metadata = (checkpoints: Checkpoints | undefined, scratch: string): readon
 /** TLC resolves the configuration relative to the module's folder, even if its path is absolute. */
 const configPath = ({ module, config }: TlcJob): string =>
   path.relative(path.dirname(path.resolve(module)), path.resolve(config));
-
-/** Options of the virtual machine, its class path last. */
-export const javaArguments = (job: TlcJob, scratch: string): readonly string[] => [
-  "-XX:+UseParallelGC",
-  `-Xmx${Math.max(1, Math.floor(job.memoryMiB))}m`,
-  // TLC evaluates recursive operators and long lists of conjuncts by recursion; the default stack is full at about 500.
-  "-Xss32m",
-  ...(job.short ? ["-XX:TieredStopAtLevel=1"] : []),
-  ...commonJavaArguments(scratch),
-  ...["-cp", [job.toolchain.jar.path, ...(job.classPath ?? [])].join(path.delimiter)],
-];
 
 const simulation = ({ simulate }: TlcJob): readonly string[] =>
   simulate === undefined

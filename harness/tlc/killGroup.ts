@@ -4,7 +4,8 @@ import { spawnSync } from "node:child_process";
 const GONE: readonly unknown[] = ["ESRCH", "EPERM"];
 
 /** Kills a process and its children. It is synchronous because it also runs while this process exits. */
-export const killGroup = (pid: number, signal: NodeJS.Signals): void => {
+export const killGroup = (pid: number | undefined, signal: NodeJS.Signals): void => {
+  if (pid === undefined) return;
   if (process.platform === "win32") {
     spawnSync("taskkill", ["/pid", String(pid), "/T", "/F"], { stdio: "ignore", windowsHide: true });
     return;

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { Child } from "./child.ts";
+import type { Child } from "./supervise.ts";
 import type { TlcJob } from "./job.ts";
 import { javaOptions } from "./java.ts";
 import type { KnownOutputs, TlcOutput } from "./toolchain.ts";
@@ -48,11 +48,24 @@ const lastingOutput = (status: number | null, file: string): string | undefined 
   return [...LIMITS, ANY_MARK].some((word) => text.includes(word)) ? undefined : withoutMark(text);
 };
 
+export interface ModuleTexts {
+  readonly names: readonly string[];
+  readonly texts: readonly string[];
+}
+
+/** The modules in the folder of a job's root module. */
+export const modulesBeside = async ({ module }: TlcJob): Promise<ModuleTexts> => {
+  const folder = path.dirname(path.resolve(module));
+  const names = (await readdir(folder)).filter((name) => name.endsWith(".tla")).toSorted();
+  const texts = await Promise.all(names.map((name) => readFile(path.join(folder, name), "latin1")));
+  return { names, texts };
+};
+
 /**
  * The key of a run; undefined if its output may depend on more than the modules beside its root module, the
  * configuration, the options, the jar and Java: on files, on chance, or on the time.
  */
-export const outputKey = async (job: TlcJob): Promise<string | undefined> => {
+export const outputKey = async (job: TlcJob, { names, texts }: ModuleTexts): Promise<string | undefined> => {
   const { java, jar } = job.toolchain;
   const writesFiles = job.dump !== undefined || job.checkpoints !== undefined;
   const isRandom = job.simulate !== undefined;
@@ -60,9 +73,6 @@ export const outputKey = async (job: TlcJob): Promise<string | undefined> => {
   if ((job.classPath ?? []).length > 0) return undefined;
   // A Java option for a folder with further modules.
   if (javaOptions(process.env).some((options) => options?.includes("TLA-Library"))) return undefined;
-  const folder = path.dirname(path.resolve(job.module));
-  const names = (await readdir(folder)).filter((name) => name.endsWith(".tla")).toSorted();
-  const texts = await Promise.all(names.map((name) => readFile(path.join(folder, name), "latin1")));
   if (await readsMore(names, texts, jar.path)) return undefined;
   const { workers, deadlock, coverage = false } = job;
   const config = withoutMark(await readFile(job.config, "latin1"));

@@ -1,7 +1,8 @@
 import { appendFileSync, closeSync, openSync } from "node:fs";
 import path from "node:path";
 import { StringDecoder } from "node:string_decoder";
-import { gathered, type Child, type ChildEnd } from "./child.ts";
+import { setTimeout as wait } from "node:timers/promises";
+import type { Child, ChildEnd } from "./supervise.ts";
 import type { TlcJob } from "./job.ts";
 import {
   CODE,
@@ -76,6 +77,22 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<Printed> =>
     [out, user].forEach((file) => closeSync(file));
   }
 };
+
+/** A smaller chunk is what a program has printed since the last one, not the content of a full pipe. */
+const LARGE = 16 * 1024;
+const PAUSE_MILLISECONDS = 5;
+
+/**
+ * Merges the chunks of a stream into fewer, larger ones. TLC writes every line separately. Reading each at once costs
+ * this process more than the line cost TLC, and slows TLC down as well. A flood of output is not delayed.
+ */
+export async function* gathered(stream: AsyncIterable<unknown>): AsyncGenerator<Buffer> {
+  for await (const chunk of stream) {
+    if (!Buffer.isBuffer(chunk)) continue;
+    yield chunk;
+    if (chunk.length < LARGE) await wait(PAUSE_MILLISECONDS);
+  }
+}
 
 /**
  * Recognizes the last message of a run without errors. A thread of TLC waits for a connection then, for which Java's exit

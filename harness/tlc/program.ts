@@ -1,4 +1,7 @@
-import type { ChildEnd, ChildRequest } from "./child.ts";
+import path from "node:path";
+import { packageFile } from "../files.ts";
+import type { ChildRequest } from "./child.ts";
+import type { Child, ChildEnd } from "./supervise.ts";
 
 /** What a short-lived program printed and how it ended. */
 export interface ProgramRun extends ChildEnd {
@@ -14,10 +17,16 @@ const OUTPUT_LIMIT = 256 * 1024 * 1024;
  * called when it is running, or could not be started.
  */
 export const runProgram = async (request: ChildRequest, onStarted?: () => void): Promise<ProgramRun> => {
-  // Loaded on demand: loading takes longer than a check that has nothing to start.
-  const { startChild } = await import("./child.ts");
-  const child = startChild(request);
+  const child = await startProcess(request);
   onStarted?.();
+  return outputOf(child);
+};
+
+/** Loads its code on demand: that takes longer than a check that has no process to start. */
+export const startProcess = async (request: ChildRequest): Promise<Child> =>
+  (await import("./child.ts")).startChild(request);
+
+export const outputOf = async (child: Child): Promise<ProgramRun> => {
   const [stdout, stderr, end] = await Promise.all([
     collect(child.stdout),
     collect(child.stderr),
@@ -53,5 +62,34 @@ export const commonJavaArguments = (scratch: string): readonly string[] => [
 export const quickJavaArguments = (jar: string, scratch: string): readonly string[] => [
   ...["-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"],
   ...commonJavaArguments(scratch),
-  ...["-cp", jar],
+  ...["-cp", classPathOf(jar)],
 ];
+
+interface TlcJava {
+  readonly toolchain: { readonly jar: { readonly path: string } };
+  readonly memoryMiB: number;
+  readonly short: boolean;
+  readonly classPath?: readonly string[];
+}
+
+/** Java's options for TLC, its class path last. */
+export const tlcJavaArguments = (java: TlcJava, scratch: string): readonly string[] => [
+  "-XX:+UseParallelGC",
+  `-Xmx${Math.max(1, Math.floor(java.memoryMiB))}m`,
+  // TLC evaluates recursive operators and long lists of conjuncts by recursion; the default stack is full at about 500.
+  "-Xss32m",
+  ...(java.short ? ["-XX:TieredStopAtLevel=1"] : []),
+  ...commonJavaArguments(scratch),
+  ...["-cp", classPathOf(java.toolchain.jar.path, java.classPath)],
+];
+
+/** Our own classes: Resident and Distributed. */
+export const ownJar = (): string => packageFile("dist", "own.jar");
+
+/** A class archive fits only if the class path begins as it did when the archive was made. */
+export const classPathOf = (jar: string, more: readonly string[] = []): string =>
+  [jar, ownJar(), ...more].join(path.delimiter);
+
+/** What Resident.java reads: the folder of a run, a class, and its arguments. */
+export const residentRequest = (folder: string, program: readonly string[]): string =>
+  `${[folder, ...program].join("\0")}\0\0`;

@@ -1,14 +1,13 @@
-import { cpSync, existsSync, rmSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
-import { availableParallelism } from "node:os";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
-import { startChild } from "./child.ts";
-import { jobProblems, tlcArguments, type TlcJob } from "./job.ts";
-import { finishedRun, outputKey } from "./knownOutputs.ts";
+import { jobProblems, tlcProgram, type TlcJob } from "./job.ts";
+import { finishedRun, modulesBeside, outputKey, type ModuleTexts } from "./knownOutputs.ts";
 import { CODE } from "./messages.ts";
 import { outFileOf, readOutput, type Printed } from "./output.ts";
+import { startProcess, tlcJavaArguments } from "./program.ts";
+import { canShareJava, startInResident } from "./resident/residents.ts";
 import { shortageIn } from "./java.ts";
 import { withScratch } from "./shutdown.ts";
 import { shellLine } from "../text.ts";
@@ -48,20 +47,22 @@ export const runTlc = async (job: TlcJob): Promise<TlcRun> => {
 const runIn = async (scratch: string, job: TlcJob): Promise<TlcRun> => {
   const started = performance.now();
   const { java, classes, outputs } = job.toolchain;
-  const args = [...archiveOptions(await classes?.made()), ...tlcArguments(job, scratch)];
+  const modules = await modulesBeside(job);
+  const isShared = fitsResident(job, modules);
+  const program = tlcProgram(job, scratch);
+  const archive = isShared ? undefined : await classes?.made();
+  const args = [...archiveOptions(archive), ...tlcJavaArguments(job, scratch), ...program];
   const command = [java.path, ...args];
   const cwd = path.resolve(job.folder ?? path.dirname(job.module));
   await writeFile(path.join(job.runDir, "command.txt"), commandText(command, cwd, scratch));
-  const key = outputs && (await outputKey(job));
-  if (key !== undefined && job.isAhead !== true) {
-    lastJobs?.push(job);
-    await startedAhead.get(key);
-  }
+  const key = outputs && (await outputKey(job, modules));
   const known = key === undefined ? undefined : outputs?.get(key);
   const { timeoutSeconds, signal } = job;
   const child = known
     ? finishedRun(known)
-    : startChild({ file: java.path, args, cwd, timeoutSeconds, signal });
+    : await (isShared
+        ? startInResident(job, cwd, program)
+        : startProcess({ file: java.path, args, cwd, timeoutSeconds, signal }));
   const { end, ...printed } = await readOutput(child, job);
   if (key !== undefined && known === undefined && end.stopped === undefined && printed.stderrTail === "")
     outputs?.keep(key, end.status, outFileOf(job));
@@ -75,6 +76,19 @@ const runIn = async (scratch: string, job: TlcJob): Promise<TlcRun> => {
     problems: end.failure === undefined ? undefined : [javaFailed(job, end.failure)],
   };
 };
+
+/** Strings for which it matters when Java has started: the clock of TLCGet, and the rank of a name of SANY's. */
+const FIXED_AT_START = /"(?:duration|LAMBDA)"/;
+
+/** TLC decides once in each Java whether it counts coverage (resident/README.md). */
+const fitsResident = (job: TlcJob, modules: ModuleTexts): boolean =>
+  job.short &&
+  job.coverage !== true &&
+  job.checkpoints?.recover === undefined &&
+  job.server === undefined &&
+  (job.classPath ?? []).length === 0 &&
+  !modules.texts.some((text) => FIXED_AT_START.test(text)) &&
+  canShareJava(job);
 
 /** Java's own name for the error; TLC reports it under several codes, a dying virtual machine only on stderr. */
 const OUT_OF_MEMORY = "java.lang.OutOfMemoryError";
@@ -118,54 +132,3 @@ const notStarted = (job: TlcJob): TlcRun => ({
   module: path.resolve(job.module),
   config: path.resolve(job.config),
 });
-
-// For `--watch`. Most edits of a spec leave the modules that we generate as they are. So the last runs of TLC are
-// started again as soon as the spec is saved, while SANY still reads it; a run that is asked for later waits for the
-// one that was started ahead, and finds what it printed.
-
-/** By their keys. */
-const startedAhead = new Map<string, Promise<unknown>>();
-/** The runs of the last command, once `startAhead` has been called. */
-let lastJobs: TlcJob[] | undefined;
-
-/** One core is SANY's. */
-const MOST_AHEAD = Math.max(1, availableParallelism() - 1);
-
-/** Starts the runs of the last command again, with these files as they are now. */
-export const startAhead = (changed: readonly string[]): void => {
-  const last = lastJobs ?? [];
-  lastJobs = [];
-  const modules = changed.filter((file) => file.endsWith(".tla") && existsSync(file));
-  const affected = last.filter(({ module }) =>
-    modules.some((file) => existsSync(path.join(path.dirname(module), path.basename(file)))),
-  );
-  // It only saves time.
-  for (const job of affected.slice(0, MOST_AHEAD)) runAhead(job, modules).catch(() => undefined);
-};
-
-const runAhead = async (last: TlcJob, modules: readonly string[]): Promise<void> => {
-  const folder = path.dirname(path.resolve(last.module));
-  const copy = `${folder}-ahead`;
-  cpSync(folder, copy, { recursive: true });
-  for (const file of modules) cpSync(file, path.join(copy, path.basename(file)));
-  const job: TlcJob = {
-    ...last,
-    module: path.join(copy, path.basename(last.module)),
-    config: path.join(copy, path.basename(last.config)),
-    runDir: copy,
-    isAhead: true,
-    // Those who listened to the last run do not wait for this one.
-    ...{ onUserLine: undefined, onMessage: undefined, signal: undefined, turns: undefined },
-    timeoutSeconds: undefined,
-  };
-  const key = await outputKey(job);
-  if (key === undefined) return;
-  const done = runTlc(job).finally(() => {
-    startedAhead.delete(key);
-    rmSync(copy, { recursive: true, force: true });
-  });
-  startedAhead.set(
-    key,
-    done.catch(() => undefined),
-  );
-};

@@ -2,7 +2,8 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
-import { quickJavaArguments, runProgram, type ProgramRun } from "./program.ts";
+import { outputOf, quickJavaArguments, runProgram, type ProgramRun } from "./program.ts";
+import { canShareJava, startInResident } from "./resident/residents.ts";
 import { fileProblem } from "./job.ts";
 import { memoryProblem } from "./java.ts";
 import { sanyProblems, sanyWarnings } from "./sanyText.ts";
@@ -18,6 +19,8 @@ export interface SanyRequest {
   /** Folder for SANY's output (sany.out) and its XML (sany.xml). */
   readonly runDir: string;
   readonly timeoutSeconds?: number;
+  /** That of the runs of TLC that follow: they can use the same Java then. */
+  readonly memoryMiB?: number;
   /** Called when SANY has started: it takes a third of a second, which the caller can use. */
   readonly onStarted?: () => void;
   readonly signal?: AbortSignal;
@@ -49,7 +52,7 @@ export const parseWarnings = (request: SanyRequest): Promise<readonly string[]> 
   });
 
 const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<string>> => {
-  const exported = await runSany(scratch, request, xmlExporter(request));
+  const exported = await runExporter(scratch, request);
   await writeFile(path.join(request.runDir, "sany.out"), exported.stderr);
   if (isWhole(exported) && sanyProblems(exported.stderr).length === 0) {
     await writeFile(path.join(request.runDir, "sany.xml"), exported.stdout);
@@ -69,10 +72,17 @@ const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<s
   return failure(...(own === undefined ? problems : [notUnpacked(own, scratch)]));
 };
 
-/** The exporter finds modules next to the one that it reads only if their folder is given. */
-const xmlExporter = ({ module }: SanyRequest): readonly string[] => {
-  const file = path.resolve(module);
-  return ["tla2sany.xml.XMLExporter", "-I", path.dirname(file), "-o", file];
+const runExporter = async (scratch: string, request: SanyRequest): Promise<ProgramRun> => {
+  const file = path.resolve(request.module);
+  // It finds modules next to the one that it reads only if their folder is given.
+  const program = ["tla2sany.xml.XMLExporter", "-I", path.dirname(file), "-o", file];
+  if (!canShareJava(request)) return runSany(scratch, request, program);
+  const timeoutSeconds = request.timeoutSeconds ?? TIMEOUT_SECONDS;
+  const child = await startInResident({ ...request, timeoutSeconds }, path.dirname(file), program);
+  request.onStarted?.();
+  const exported = await outputOf(child);
+  // A Java of its own may take more.
+  return exported.stderr.includes("OutOfMemoryError") ? runSany(scratch, request, program) : exported;
 };
 
 const runSany = async (

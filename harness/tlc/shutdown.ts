@@ -91,7 +91,7 @@ const onSignal = (signal: NodeJS.Signals): void => {
 };
 
 /** A killed Java may still write for a moment, so removal is retried. */
-const REMOVE = { recursive: true, force: true, maxRetries: 5, retryDelay: 50 } as const;
+export const REMOVE = { recursive: true, force: true, maxRetries: 5, retryDelay: 50 } as const;
 
 /** Runs a function with its own folder under the system's temporary folder; the folder is always removed. */
 export const withScratch = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {

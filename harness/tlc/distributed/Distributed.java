@@ -15,7 +15,7 @@ import tlc2.tool.distributed.selector.IBlockSelector;
 
 /**
  * Starts the server or a worker of TLC's distributed mode, with what TLC has no options for. README.md says
- * why; classes.ts contains this file compiled, because many users have no compiler.
+ * why.
  */
 public final class Distributed extends BlockSelectorFactory implements InvocationHandler, Runnable {
   private IBlockSelector selector;

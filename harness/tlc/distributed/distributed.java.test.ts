@@ -1,40 +1,15 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { ownJar } from "../program.ts";
 import { findToolchain } from "../toolchain.ts";
-import { writeClasses } from "./runDistributed.ts";
 
 const found = await findToolchain({ env: process.env });
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
 
-/** The text of compiled.ts. */
-const compiled = (folder: string): string =>
-  [
-    "/** Distributed.java, compiled. `npx vitest run --project java harness/tlc/distributed -u` writes this file. */",
-    "export const CLASSES: Readonly<Record<string, string>> = {",
-    ...readdirSync(folder)
-      .toSorted()
-      .flatMap((name) => [`  "${name}":`, `    "${readFileSync(path.join(folder, name), "base64")}",`]),
-    "};",
-    "",
-  ].join("\n");
-
 describe.skipIf(!found.ok || !hasCompiler)("the classes that start TLC's distributed mode", () => {
-  test("are what the compiler makes of their source", async () => {
-    const jar = found.ok ? found.value.jar.path : "";
-    const folder = await mkdtemp(path.join(os.tmpdir(), "compiled-"));
-    try {
-      const source = path.join(import.meta.dirname, "Distributed.java");
-      execFileSync("javac", ["--release", "11", "-g:none", "-cp", jar, "-d", folder, source]);
-      await expect(compiled(folder)).toMatchFileSnapshot("compiled.ts");
-    } finally {
-      await rm(folder, { recursive: true });
-    }
-  });
-
   test("fit a TLC whose setPredecessor returns the state", async () => {
     const jar = found.ok ? found.value.jar.path : "";
     const folder = await mkdtemp(path.join(os.tmpdir(), "linked-"));
@@ -43,8 +18,7 @@ describe.skipIf(!found.ok || !hasCompiler)("the classes that start TLC's distrib
         writeFile(path.join(folder, name), lines.join("\n"));
       await write("TLCState.java", NEWER_STATE);
       await write("Main.java", CALL);
-      const classes = await writeClasses(path.join(folder, "classes"));
-      const classPath = [folder, classes, jar].join(path.delimiter);
+      const classPath = [folder, ownJar(), jar].join(path.delimiter);
       execFileSync("javac", ["-cp", classPath, "-d", folder, "TLCState.java", "Main.java"], { cwd: folder });
       expect(execFileSync("java", ["-cp", classPath, "Main"], { encoding: "utf8" }).trim()).toBe("2");
     } finally {

@@ -2,11 +2,13 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import path from "node:path";
 import { appendFileSync } from "node:fs";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import { setTimeout as wait } from "node:timers/promises";
 import { figures } from "../figures.ts";
-import { type TlcJob, javaArguments } from "../job.ts";
+import type { TlcJob } from "../job.ts";
 import { CODE, type ToolMessage } from "../messages.ts";
+import { gathered } from "../output.ts";
+import { tlcJavaArguments } from "../program.ts";
 import { runTlc, type TlcRun } from "../run.ts";
 import { withScratch } from "../shutdown.ts";
 import { shellLine } from "../../text.ts";
@@ -16,8 +18,7 @@ import {
   distributedArguments,
   LOOPBACK,
 } from "./distributedArguments.ts";
-import { startChild, gathered } from "../child.ts";
-import { CLASSES } from "./compiled.ts";
+import { startChild } from "../child.ts";
 
 export interface DistributedRun {
   readonly run: TlcRun;
@@ -36,7 +37,6 @@ export const runDistributed = (
 ): Promise<DistributedRun> =>
   withScratch(async (scratch) => {
     const server = { address, port: await freePort(address) };
-    const classPath = [...(job.classPath ?? []), await writeClasses(path.join(scratch, "classes"))];
     const [abandoned, over] = [new AbortController(), new AbortController()];
     const showStatus = statusLine(progress);
     let [isSearched, connected, workers] = [false, 0, Promise.resolve()];
@@ -45,7 +45,7 @@ export const runDistributed = (
       if (!isSearched && address === LOOPBACK) abandoned.abort();
     };
     const start = (): void => {
-      workers = runWorkers({ ...job, classPath, server }, { scratch, signal: over.signal });
+      workers = runWorkers({ ...job, server }, { scratch, signal: over.signal });
       workers.then(withoutWorkers, withoutWorkers);
       if (address !== LOOPBACK) progress(invitation(job, server));
     };
@@ -59,7 +59,7 @@ export const runDistributed = (
     };
     const others = job.signal === undefined ? [] : [job.signal];
     const signal = AbortSignal.any([abandoned.signal, ...others]);
-    const run = await runTlc({ ...job, classPath, server, signal, onMessage: follow }).finally(() => {
+    const run = await runTlc({ ...job, server, signal, onMessage: follow }).finally(() => {
       isSearched = true;
       over.abort();
       return workers;
@@ -116,7 +116,7 @@ const runWorkers = async (
   const child = startChild({
     file: job.toolchain.java.path,
     args: [
-      ...javaArguments(job, folder),
+      ...tlcJavaArguments(job, folder),
       `-Dtlc2.tool.distributed.TLCWorker.threadCount=${job.workers}`,
       ...distributedArguments("TLCWorker", job.server),
       job.server.address,
@@ -149,12 +149,4 @@ export const whyLost = (printed: string): string => {
   if (cause?.includes("OutOfMemoryError") === true) return `${LOST}: they need more --memory`;
   if (cause !== undefined) return `${LOST}: ${cause}`;
   return `${LOST}. Perhaps they need more --memory, or a variable has a value that they cannot send, such as SUBSET S`;
-};
-
-/** Writes the classes of Distributed.java to a new folder, and returns it. */
-export const writeClasses = async (folder: string): Promise<string> => {
-  await mkdir(folder);
-  for (const [name, base64] of Object.entries(CLASSES))
-    await writeFile(path.join(folder, name), base64, "base64");
-  return folder;
 };

@@ -1,0 +1,184 @@
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinWorkerThread;
+import tla2sany.xml.XMLExporter;
+import tlc2.TLC;
+import tlc2.TLCGlobals;
+import tlc2.output.EC;
+import tlc2.tool.ModelChecker;
+import util.FileUtil;
+import util.SimpleFilenameToStream;
+import util.ToolIO;
+
+/**
+ * Runs SANY and TLC, one run after the other, in one Java. README.md has the protocol and the reasons. No lambdas here:
+ * the first one would cost a short run a tenth of its time.
+ */
+public final class Resident {
+  /** Ends the output of a run. UTF-8 has no such byte. */
+  private static final int END = 0xff;
+  private static final int FLUSH_MILLISECONDS = 5;
+  private static final int WIND_DOWN_MILLISECONDS = 200;
+  /** Java would not give back a larger heap while it waits. */
+  private static final long LARGE_HEAP = 1L << 30;
+
+  private static final PrintStream OUT = stream(FileDescriptor.out);
+  private static final PrintStream ERR = stream(FileDescriptor.err);
+
+  /** Reads requests from stdin; or from the file that is named, to train the class archive. */
+  public static void main(String[] args) throws Exception {
+    System.setOut(OUT);
+    System.setErr(ERR);
+    Runtime.getRuntime().addShutdownHook(new Thread() {
+      @Override
+      public void run() {
+        flush();
+      }
+    });
+    // Every run of TLC needs this, and SANY leaves a core free.
+    new Thread() {
+      @Override
+      public void run() {
+        ManagementFactory.getPlatformMBeanServer();
+      }
+    }.start();
+    Pristine pristine = new Pristine();
+    boolean isTraining = args.length > 0;
+    InputStream in = new BufferedInputStream(isTraining ? new FileInputStream(args[0]) : System.in);
+    for (List<String> request; (request = read(in)) != null; ) {
+      Thread serving = new Serving(request, pristine);
+      serving.start();
+      // Otherwise this thread reads on, to notice when the process that started it is gone.
+      if (isTraining) serving.join();
+    }
+    if (isTraining) System.exit(0);
+    FileUtil.deleteDir(new File(System.getProperty("java.io.tmpdir")), true);
+    Runtime.getRuntime().halt(1);
+  }
+
+  /** Words that end with a zero byte, up to an empty one; null at the end of the input. */
+  private static List<String> read(InputStream in) throws IOException {
+    List<String> words = new ArrayList<>();
+    ByteArrayOutputStream word = new ByteArrayOutputStream();
+    for (int next; (next = in.read()) >= 0; ) {
+      if (next != 0) {
+        word.write(next);
+        continue;
+      }
+      if (word.size() == 0) return words;
+      words.add(word.toString(StandardCharsets.UTF_8));
+      word.reset();
+    }
+    return null;
+  }
+
+  /** Looks after one run: passes on what it prints, and says how it ended. */
+  private static final class Serving extends Thread {
+    private final List<String> request;
+    private final Pristine pristine;
+
+    Serving(List<String> request, Pristine pristine) {
+      this.request = request;
+      this.pristine = pristine;
+    }
+
+    @Override
+    public void run() {
+      Run run = new Run(request);
+      try {
+        pristine.restore();
+        run.start();
+        while (run.isAlive()) {
+          run.join(FLUSH_MILLISECONDS);
+          flush();
+        }
+        if (run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown())
+          System.exit(run.status);
+      } catch (ReflectiveOperationException | InterruptedException | Error error) {
+        error.printStackTrace();
+        System.exit(1);
+      }
+      OUT.write(END);
+      ERR.write(END);
+      ERR.println(run.status);
+      flush();
+    }
+  }
+
+  /** A folder, TLC or the exporter, and its arguments. A thread of its own has no thread-local values of an earlier run. */
+  private static final class Run extends Thread {
+    private final List<String> request;
+    private final ThreadGroup threads = getThreadGroup();
+    int status = 1;
+    boolean hasCrashed = true;
+
+    Run(List<String> request) {
+      super(new ThreadGroup("run"), "main");
+      this.request = request;
+    }
+
+    @Override
+    public void run() {
+      ToolIO.setUserDir(request.get(0));
+      String[] args = request.subList(2, request.size()).toArray(new String[0]);
+      try {
+        status = request.get(1).equals("tlc2.TLC") ? check(args) : export(args);
+      } catch (Exception error) {
+        error.printStackTrace();
+      }
+      System.setOut(OUT);
+      hasCrashed = false;
+    }
+
+    private static int export(String[] args) throws Exception {
+      // The exporter hides what SANY prints, by a trick that works only before ToolIO is loaded.
+      ToolIO.out = new PrintStream(OutputStream.nullOutputStream());
+      XMLExporter.main(args);
+      return 0;
+    }
+
+    /** TLC's own main would end this Java. */
+    private static int check(String[] args) {
+      TLC tlc = new TLC();
+      if (!tlc.handleParameters(args)) return 1;
+      tlc.setResolver(new SimpleFilenameToStream());
+      return EC.ExitStatus.errorConstantToExitStatus(tlc.process());
+    }
+
+    /** Ends the threads that TLC leaves behind. False if one goes on: it might print into the next run. */
+    boolean windDown() throws InterruptedException {
+      if (TLCGlobals.mainChecker instanceof ModelChecker)
+        ((ModelChecker) TLCGlobals.mainChecker).theStateQueue.finishAll();
+      Thread[] left = new Thread[threads.activeCount() + 8];
+      for (int index = threads.enumerate(left) - 1; index >= 0; index--) {
+        // Idle threads of pools, which Java ends itself.
+        if (left[index].getName().startsWith("pool-") || left[index] instanceof ForkJoinWorkerThread) continue;
+        left[index].join(WIND_DOWN_MILLISECONDS);
+        if (left[index].isAlive()) return false;
+      }
+      return true;
+    }
+  }
+
+  private static void flush() {
+    OUT.flush();
+    ERR.flush();
+  }
+
+  private static PrintStream stream(FileDescriptor file) {
+    return new PrintStream(new BufferedOutputStream(new FileOutputStream(file), 1 << 16), false, StandardCharsets.UTF_8);
+  }
+}

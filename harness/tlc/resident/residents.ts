@@ -1,0 +1,177 @@
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { Socket } from "node:net";
+import os from "node:os";
+import path from "node:path";
+import { PassThrough } from "node:stream";
+import { archiveOptions } from "../classArchive.ts";
+import { MAVEN_RELEASE } from "../jar.ts";
+import { javaOptions } from "../java.ts";
+import { killGroup } from "../killGroup.ts";
+import { residentRequest, tlcJavaArguments } from "../program.ts";
+import { REMOVE } from "../shutdown.ts";
+import { supervise, type Child, type ChildEnd, type ChildLimits } from "../supervise.ts";
+import type { Toolchain } from "../toolchain.ts";
+
+/** Which Java a run needs. */
+export interface JavaNeeded {
+  readonly toolchain: Toolchain;
+  readonly memoryMiB?: number;
+}
+
+/** In less memory, what earlier runs have left could decide whether a run fits. */
+const LEAST_MIB = 512;
+
+/** Whether runs may share a Java. Pristine.java knows the static fields of one jar. */
+export const canShareJava = ({ toolchain: { java, jar }, memoryMiB = 0 }: JavaNeeded): boolean =>
+  jar.sha256 === MAVEN_RELEASE.sha256 &&
+  java.identity !== undefined &&
+  memoryMiB >= LEAST_MIB &&
+  (process.env["TLA_CONFORMANCE_PLAIN_TLC"] ?? "0") === "0";
+
+/** Runs TLC or SANY's exporter in a Java that waits, or else in a new one that will. `program`: class and arguments. */
+export const startInResident = async (
+  run: JavaNeeded & ChildLimits,
+  folder: string,
+  program: readonly string[],
+): Promise<Child> => {
+  const key = keyOf(run);
+  const resident = waiting.findLast((candidate) => candidate.key === key) ?? (await startResident(run));
+  return resident.serve(residentRequest(folder, program), run);
+};
+
+/** Starts a Java that a run will probably need soon, unless one waits already. */
+export const prepareResident = async (needed: JavaNeeded): Promise<void> => {
+  const key = keyOf(needed);
+  if (canShareJava(needed) && !waiting.some((resident) => resident.key === key))
+    (await startResident(needed)).wait();
+};
+
+const keyOf = ({ toolchain: { java, jar }, memoryMiB }: JavaNeeded): string =>
+  JSON.stringify([java.identity, jar.path, memoryMiB, os.tmpdir(), javaOptions(process.env)]);
+
+interface Resident {
+  readonly key: string;
+  readonly serve: (request: string, limits: ChildLimits) => Child;
+  /** Until its next run it does not keep this process alive. */
+  readonly wait: () => void;
+  readonly end: () => void;
+}
+
+/** Those without a run, the most recently used last. */
+const waiting: Resident[] = [];
+
+const LONGEST_WAIT_MILLISECONDS = 15 * 60_000;
+
+/** Ends the output of a run on both streams; on stderr the exit status follows. */
+const END = 0xff;
+
+/** After these, a class may be loaded only in part. */
+const HARMFUL = ["OutOfMemoryError", "StackOverflowError"];
+
+const startResident = async (needed: JavaNeeded): Promise<Resident> => {
+  const { toolchain, memoryMiB = LEAST_MIB } = needed;
+  const archive = archiveOptions(await toolchain.classes?.kept());
+  const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
+  const options = tlcJavaArguments({ toolchain, memoryMiB, short: true }, scratch);
+  const java = spawn(toolchain.java.path, [...archive, ...options, "Resident"], {
+    cwd: scratch,
+    detached: process.platform !== "win32",
+    windowsHide: true,
+  });
+  const handles = [java, ...java.stdio.filter((stream) => stream instanceof Socket)];
+  let idleTimer: NodeJS.Timeout | undefined;
+  let isGone = false;
+  /** Tells the current run that Java has ended. */
+  let onClose: ((end: ChildEnd) => void) | undefined;
+
+  const leaveQueue = (): void => {
+    clearTimeout(idleTimer);
+    if (waiting.includes(resident)) waiting.splice(waiting.indexOf(resident), 1);
+  };
+  const end = (): void => {
+    if (isGone) return;
+    isGone = true;
+    leaveQueue();
+    alive.delete(resident);
+    killGroup(java.pid, "SIGKILL");
+    rmSync(scratch, REMOVE);
+  };
+  const wait = (): void => {
+    if (isGone) return;
+    for (const handle of handles) handle.unref();
+    idleTimer = setTimeout(end, LONGEST_WAIT_MILLISECONDS).unref();
+    waiting.push(resident);
+    if (waiting.length > os.availableParallelism()) waiting[0]?.end();
+  };
+  const serve = (request: string, limits: ChildLimits): Child => {
+    leaveQueue();
+    for (const handle of handles) handle.ref();
+    const output = readRun(java.stdout, java.stderr);
+    const closed = new Promise<ChildEnd>((resolve) => (onClose = resolve));
+    java.stdin.write(request);
+    const { stop, ended } = supervise(java.pid, Promise.race([output.status, closed]), limits);
+    const released = ended.then((result) => {
+      if (output.close() && result.stopped === undefined) wait();
+      else end();
+      return result;
+    });
+    return { stdout: output.stdout, stderr: output.stderr, stop, conclude: () => undefined, ended: released };
+  };
+  const resident: Resident = { key: keyOf(needed), serve, wait, end };
+
+  const close = (how: ChildEnd): void => {
+    end();
+    onClose?.(how);
+  };
+  java.on("error", ({ message }) => close({ status: null, failure: message }));
+  java.on("close", (status, signal) => close({ status, signal: signal ?? undefined }));
+  java.on("exit", leaveQueue);
+  // A Java that has ended is reported by its exit status.
+  java.stdin.on("error", () => undefined);
+  if (!process.listeners("exit").includes(endAll)) process.on("exit", endAll);
+  alive.add(resident);
+  return resident;
+};
+
+const alive = new Set<Resident>();
+
+/** If this process ends in another way, they see the end of their input. */
+const endAll = (): void => alive.forEach((resident) => resident.end());
+
+/** What one run prints, out of the streams of a resident. */
+const readRun = (out: NodeJS.ReadableStream, err: NodeJS.ReadableStream) => {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  let isSound = true;
+  const passOn = (from: NodeJS.ReadableStream, to: PassThrough, isWhole: (rest: string) => boolean) =>
+    new Promise<string>((resolve) => {
+      let rest: string | undefined;
+      const resume = (): void => void from.resume();
+      from.on("data", (chunk: Buffer) => {
+        const at = rest === undefined ? chunk.indexOf(END) : -1;
+        if (rest !== undefined) rest += chunk.toString();
+        else if (at >= 0) rest = chunk.subarray(at + 1).toString();
+        const printed = rest === undefined ? chunk : chunk.subarray(0, Math.max(at, 0));
+        isSound &&= !HARMFUL.some((name) => printed.includes(name));
+        if (!to.write(printed)) from.pause();
+        if (rest !== undefined && isWhole(rest)) resolve(rest);
+      });
+      to.on("drain", resume).on("close", resume);
+      resume();
+    });
+  const ends = Promise.all([
+    passOn(out, stdout, () => true),
+    passOn(err, stderr, (rest) => rest.endsWith("\n")),
+  ]);
+  return {
+    stdout,
+    stderr,
+    status: ends.then(([, status]): ChildEnd => ({ status: Number(status) })),
+    /** Returns whether this Java can take another run. */
+    close: (): boolean => {
+      for (const stream of [out, err]) stream.removeAllListeners("data");
+      for (const stream of [stdout, stderr]) stream.end();
+      return isSound;
+    },
+  };
+};

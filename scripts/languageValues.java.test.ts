@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { fromPlain, placeOf, toPlain } from "../harness/replay/driverFile/plainValue.ts";
+import { fromPlain, toPlain } from "../harness/replay/driverFile/plainValue.ts";
 import { anyValue } from "../harness/spec/fixtures/arbitrary.ts";
 import { isFull } from "../harness/check/fixtures/judge.ts";
 import { canonicalText } from "../harness/spec/value.ts";
@@ -16,7 +16,7 @@ import { buildTrial, TRIALS } from "./languageTrials.ts";
 const root = mkdtempSync(path.join(os.tmpdir(), "conf-values-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const textOf = (plain: unknown): string => canonicalText(fromPlain(plain, new Set(), placeOf("v")));
+const textOf = (plain: unknown): string => canonicalText(fromPlain(plain, new Set(), "v"));
 
 /** Without those that no JSON has, such as a field whose name begins with #. */
 const values = fc.sample(anyValue, { numRuns: 400, seed: 7 }).flatMap((value) => {

@@ -89,6 +89,8 @@ export const findDrift = async (
   if (!files.ok) return files;
   const known = [...new Set(specs.flatMap(({ actions }) => actions))];
   const { places, names } = placesIn(folder, files.value, { known, drivers: projects.map(driverOf) });
+  // An event may stand for several steps, and have a name of its own.
+  const composed = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
   const actions = known.map((name) => {
     const own = places.filter((place) => place.actions.includes(name)).map(codePlace);
     const alike = names.filter(({ action, how }) => action === name && how === "declared").map(codePlace);
@@ -103,7 +105,7 @@ export const findDrift = async (
     errors: [],
     warnings: [
       ...distinctProblems(specs.flatMap((spec) => unnamed(spec, places, names))),
-      ...places.flatMap((place) => unknown(place, known)),
+      ...places.flatMap((place) => unknown(place, [...known, ...composed])),
       ...(changed ?? []),
     ],
   });

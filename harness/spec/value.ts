@@ -22,29 +22,50 @@ export const model = (name: string): TlaValue => ({ kind: "model", name });
 export const seq = (elements: readonly TlaValue[]): TlaValue => ({ kind: "seq", elements });
 
 /** A set without duplicates, in canonical order. */
-export const set = (elements: readonly TlaValue[]): TlaValue => {
-  const byText = new Map(elements.map((element) => [canonicalText(element), element]));
-  return { kind: "set", elements: [...byText].sort(byKey).map(([, element]) => element) };
-};
+export const set = (elements: readonly TlaValue[]): TlaValue => ({
+  kind: "set",
+  elements: inOrderOf(elements, canonicalText),
+});
 
 /** A record; the empty record is the empty function and hence the empty sequence. */
 export const record = (fields: readonly (readonly [string, TlaValue])[]): TlaValue =>
-  fields.length === 0 ? seq([]) : { kind: "record", fields: [...new Map(fields)].sort(byKey) };
+  fields.length === 0 ? seq([]) : { kind: "record", fields: inOrderOf(fields, (field) => field[0]) };
 
 /** A function from its graph; a later entry for the same argument wins. */
 export const fn = (entries: readonly (readonly [TlaValue, TlaValue])[]): TlaValue => {
-  const byText = new Map(entries.map((entry) => [canonicalText(entry[0]), entry]));
-  const unique = [...byText].sort(byKey).map(([, entry]) => entry);
-  const strings = unique.flatMap(([key, value]) =>
-    key.kind === "string" ? [[key.value, value] as const] : [],
-  );
-  if (strings.length === unique.length) return record(strings);
-  const positions = new Map(
-    unique.flatMap(([key, value]) => (key.kind === "int" ? [[key.value, value] as const] : [])),
-  );
-  const inOrder = unique.map((_, index) => positions.get(index + 1));
-  const complete = inOrder.filter((value) => value !== undefined);
-  return complete.length === unique.length ? seq(complete) : { kind: "function", entries: unique };
+  if (entries.every(([key]) => key.kind === "string"))
+    return record(entries.map(([key, image]) => [key.kind === "string" ? key.value : "", image]));
+  const unique = inOrderOf(entries, (entry) => canonicalText(entry[0]));
+  const elements: TlaValue[] = [];
+  for (const [key, image] of unique) {
+    if (key.kind !== "int" || key.value < 1 || key.value > unique.length)
+      return { kind: "function", entries: unique };
+    elements[key.value - 1] = image;
+  }
+  return seq(elements);
+};
+
+/** Up to so many items, inserting each at its place is faster than sorting. Replays build millions of small values. */
+const FEW = 16;
+
+/** Sorted by their keys; of items with equal keys the last one stays. */
+const inOrderOf = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] => {
+  if (items.length > FEW)
+    return [...new Map(items.map((item) => [keyOf(item), item]))].sort(byKey).map(([, item]) => item);
+  const keys: string[] = [];
+  const sorted: Item[] = [];
+  for (const item of items) {
+    const key = items.length === 1 ? "" : keyOf(item);
+    let place = keys.indexOf(key);
+    if (place < 0)
+      for (place = keys.length; place > 0 && key < (keys[place - 1] ?? ""); place--) {
+        keys[place] = keys[place - 1] ?? "";
+        sorted[place] = sorted[place - 1] ?? item;
+      }
+    keys[place] = key;
+    sorted[place] = item;
+  }
+  return sorted;
 };
 
 /** The part of a function, a record or a sequence at the keys of another one. */

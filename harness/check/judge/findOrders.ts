@@ -205,19 +205,24 @@ const search = async (
     for (const one of followed) found.set(one.trace, one);
     for (const [index, one] of aside.entries()) await follow([one], `${name}-${index + 1}`);
   };
-  await inParallel(batchesOf(segments, spec), session.jobs, (batch, index) => follow(batch, `${index + 1}`));
+  await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) => follow(batch, `${index + 1}`));
   return { found, runs };
 };
 
-/** Those with the same constants together. */
-const batchesOf = (segments: readonly Segment[], spec: LoadedSpec): readonly (readonly Segment[])[] => {
+/** With fewer events a second run of TLC costs more than it saves. */
+const LEAST_EVENTS = 1000;
+
+/** Those with the same constants together, and a share for each job. */
+const batchesOf = (segments: readonly Segment[], spec: LoadedSpec, jobs: number): readonly (readonly Segment[])[] => {
+  const all = segments.reduce((sum, { events }) => sum + events.length, 0);
+  const share = Math.max(LEAST_EVENTS, all / jobs);
   const batches = new Map<string, { events: number; readonly segments: Segment[] }[]>();
   for (const segment of segments) {
     const key = constantsKey(segment.header, spec);
     const some = batches.get(key) ?? [];
     batches.set(key, some);
     const last = some.at(-1);
-    if (last === undefined || last.events + segment.events.length > MOST_EVENTS)
+    if (last === undefined || last.events >= share || last.events + segment.events.length > MOST_EVENTS)
       some.push({ events: segment.events.length, segments: [segment] });
     else {
       last.events += segment.events.length;

@@ -26,12 +26,11 @@ VARIABLES
 
 Conf_NothingTaken == Conf_at = [lane \in DOMAIN Conf_Lanes[Conf_tid] |-> 1] /\ Conf_took = 0
 
-LOCAL Conf_Open == {lane \in DOMAIN Conf_at : Conf_at[lane] <= Len(Conf_Lanes[Conf_tid][lane])}
+LOCAL Conf_Open == LET lanes == Conf_Lanes[Conf_tid] IN {lane \in DOMAIN Conf_at : Conf_at[lane] <= Len(lanes[lane])}
 LOCAL Conf_Head(lane) == Conf_Lanes[Conf_tid][lane][Conf_at[lane]]
 
 \* The lanes of those pairs whose events have not all happened.
-LOCAL Conf_Left(pairs) == {pairs[n][1] : n \in {n \in DOMAIN pairs : Conf_at[pairs[n][1]] <= pairs[n][2]}}
-LOCAL Conf_MayBeNext(event) == Conf_Left(Conf_Needs[Conf_tid][event]) = {}
+LOCAL Conf_Left(pairs) == {pair[1] : pair \in {pair \in pairs : Conf_at[pair[1]] <= pair[2]}}
 
 (***************************************************************************)
 (* Not every order makes a difference. Conf_Close adds to some lanes all   *)
@@ -46,29 +45,38 @@ LOCAL Conf_Close(lanes, next) ==
   IN  IF more = lanes THEN lanes ELSE Conf_Close(more, next)
 
 LOCAL Conf_IsDue(lane) == lane <= Conf_Due[Conf_tid]
-LOCAL Conf_Heads == {Conf_Head(lane) : lane \in Conf_Open}
+LOCAL Conf_Heads == LET lanes == Conf_Lanes[Conf_tid] IN {lanes[lane][Conf_at[lane]] : lane \in Conf_Open}
 Conf_NextEvents == {Conf_T[Conf_tid][event] : event \in Conf_Heads}
-LOCAL Conf_Ready == {event \in Conf_Heads : Conf_MayBeNext(event)}
-LOCAL Conf_Now == Conf_Heads \cap Conf_Joined[Conf_tid]
+
+\* The events that may be next: a step that directly follows the last one, or all that wait for nothing. This takes most
+\* of a search's time, so it is computed once for each state, and passed to the operators below.
+Conf_Ready ==
+  LET heads == Conf_Heads
+      joined == heads \cap Conf_Joined[Conf_tid]
+      needs == Conf_Needs[Conf_tid] IN
+  IF joined /= {} THEN joined
+  ELSE {event \in heads : \A pair \in needs[event] : Conf_at[pair[1]] > pair[2]}
+
+LOCAL Conf_IsJoined(ready) == ready \cap Conf_Joined[Conf_tid] /= {}
 
 \* Sets of next events. TLC takes small sets first, and then small numbers: those probably happened first.
-Conf_Groups ==
-  IF Conf_Now /= {} THEN {Conf_Now}
-  ELSE LET ready == Conf_Ready IN
-  IF Conf_TriesAll[Conf_tid] THEN {ready}
+Conf_Groups(ready) ==
+  IF Conf_TriesAll[Conf_tid] \/ Conf_IsJoined(ready) THEN {ready}
   ELSE LET open == Conf_Open
            next == TLCEval([lane \in open |-> open \cap
              (Conf_Left(Conf_Needs[Conf_tid][Conf_Head(lane)]) \cup Conf_Left(Conf_Clashes[Conf_tid][Conf_Head(lane)]))])
        IN  {{Conf_Head(other) : other \in Conf_Close({lane}, next)} \cap ready : lane \in {lane \in open : Conf_IsDue(lane)}}
 
 \* Groups of one event, which are found faster; in most states one of them can go on.
-Conf_Singles ==
-  IF Conf_TriesAll[Conf_tid] \/ Conf_Now /= {} THEN {}
-  ELSE {{event} : event \in {event \in Conf_Ready :
-          Conf_IsDue(Conf_LaneOf[Conf_tid][event]) /\ Conf_Left(Conf_Clashes[Conf_tid][event]) = {}}}
+Conf_Singles(ready) ==
+  IF Conf_TriesAll[Conf_tid] \/ Conf_IsJoined(ready) THEN {}
+  ELSE {{event} : event \in {event \in ready :
+          /\ Conf_IsDue(Conf_LaneOf[Conf_tid][event])
+          /\ \A pair \in Conf_Clashes[Conf_tid][event] : Conf_at[pair[1]] > pair[2]}}
 
 \* What only looks can be taken as soon as it sees what it saw: that changes nothing for the others.
-Conf_Looking == IF Conf_Now /= {} THEN {} ELSE {{event} : event \in Conf_Ready \cap Conf_Looks[Conf_tid]}
+Conf_Looking(ready) ==
+  IF Conf_IsJoined(ready) THEN {} ELSE {{event} : event \in ready \cap Conf_Looks[Conf_tid]}
 
 \* Only the first group is taken that can go on. Conf_Served remembers it while TLC looks for the steps from a state.
 Conf_NoneServed == TLCSet(Conf_Served, {})

@@ -33,7 +33,7 @@ export const laneRecorder = (
   registers.take("Conf_Seen", "{}", isUncertain ? [traces.length, most] : [1, 1]);
   const take = "(\\E Conf_e \\in {Conf_E[Conf_T[Conf_tid][Conf_k]]} : Conf_Take(Conf_e))";
   const from = (groups: string): string =>
-    `\\E Conf_g \\in ${groups} : \\E Conf_k \\in Conf_g : ` +
+    `\\E Conf_g \\in ${groups}(Conf_r) : \\E Conf_k \\in Conf_g : ` +
     `Conf_IsServed(Conf_g) /\\ Conf_Advance(Conf_k) /\\ ${take} /\\ Conf_Serve(Conf_g)`;
   // An event that an invariant forbids is not possible either.
   const each = `\\E Conf_k \\in Conf_g : Conf_Advance(Conf_k) /\\ ${take} /\\ (Conf_StateHolds)' /\\ Conf_AddServed(Conf_k)`;
@@ -50,8 +50,8 @@ export const laneRecorder = (
     at: ["Conf_took"],
     event:
       orders === "every"
-        ? `\\E Conf_g \\in Conf_Groups : ((${each}) \\/ Conf_Misses(Conf_g, Conf_Explored))`
-        : `((${from("Conf_Looking")}) \\/ (Conf_IsUnserved /\\ ${from("Conf_Singles")}) \\/ (Conf_IsUnserved /\\ ${from("Conf_Groups")}))`,
+        ? `\\E Conf_g \\in Conf_Groups(Conf_Ready) : ((${each}) \\/ Conf_Misses(Conf_g, Conf_Explored))`
+        : `\\E Conf_r \\in {Conf_Ready} : ((${from("Conf_Looking")}) \\/ (Conf_IsUnserved /\\ ${from("Conf_Singles")}) \\/ (Conf_IsUnserved /\\ ${from("Conf_Groups")}))`,
   };
 };
 
@@ -66,10 +66,8 @@ export const laneData = (traces: readonly Segment[], spec: LoadedSpec, orders: O
   return [
     table("Conf_Lanes", ({ lanes }) => tupleText(lanes.map(numbersText))),
     table("Conf_LaneOf", ({ laneOf }) => numbersText(laneOf)),
-    table("Conf_Needs", ({ needs }) => tupleText(needs.map((before) => tupleText(before.map(numbersText))))),
-    table("Conf_Clashes", ({ clashes }) =>
-      tupleText(clashes.map((some) => tupleText(some.map(numbersText)))),
-    ),
+    table("Conf_Needs", ({ needs }) => tupleText(needs.map(placesText))),
+    table("Conf_Clashes", ({ clashes }) => tupleText(clashes.map(placesText))),
     table("Conf_TriesAll", ({ triesAll }) => (triesAll ? "TRUE" : "FALSE")),
     `Conf_Due == ${numbersText(all.map(({ due }) => due))}`,
     table("Conf_Looks", ({ looks }) => `{${looks.join(", ")}}`),
@@ -78,6 +76,8 @@ export const laneData = (traces: readonly Segment[], spec: LoadedSpec, orders: O
 };
 
 const numbersText = (numbers: readonly number[]): string => `<<${numbers.join(", ")}>>`;
+
+const placesText = (places: readonly Place[]): string => `{${places.map(numbersText).join(", ")}}`;
 
 type Place = readonly [lane: number, place: number];
 

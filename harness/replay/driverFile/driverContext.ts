@@ -6,7 +6,7 @@ import { thrownText } from "../../text.ts";
 import { entriesOf, type TlaValue } from "../../spec/value.ts";
 import { projectionDifferences, shownPart } from "../compare.ts";
 import type { Performed, SpecAction, SpecState } from "../driver.ts";
-import { fromPlain, placeOf, PlainValueError } from "./plainValue.ts";
+import { fromPlain, PlainValueError } from "./plainValue.ts";
 
 /** What a driver needs to know about the spec. */
 export interface DrivenSpec {
@@ -50,7 +50,7 @@ export const createDriverContext = (file: string, spec: DrivenSpec): DriverConte
   };
   const value = (given: unknown, place: string): TlaValue => {
     try {
-      return fromPlain(given, spec.modelValues, placeOf(place));
+      return fromPlain(given, spec.modelValues, place);
     } catch (error) {
       if (error instanceof PlainValueError) return fail("DRV004", error.message);
       throw error;

@@ -13,9 +13,9 @@ import {
   type TlaValue,
 } from "../../spec/value.ts";
 import { anyValue } from "../../spec/fixtures/arbitrary.ts";
-import { fromPlain, placeOf, toPlain } from "./plainValue.ts";
+import { fromPlain, toPlain } from "./plainValue.ts";
 
-const read = (value: unknown): TlaValue => fromPlain(value, new Set(["Nil"]), placeOf("x"));
+const read = (value: unknown): TlaValue => fromPlain(value, new Set(["Nil"]), "x");
 const refusal = (value: unknown): string => {
   try {
     return `read as ${canonicalText(read(value))}`;
@@ -55,7 +55,7 @@ describe("fromPlain", () => {
       fc.property(anyValue, (value) => {
         fc.pre(isPlain(value));
         compared += 1;
-        const back = fromPlain(toPlain(value), new Set(modelNames(value)), placeOf("x"));
+        const back = fromPlain(toPlain(value), new Set(modelNames(value)), "x");
         expect(canonicalText(back)).toBe(canonicalText(value));
         expect(toPlain(value)).toEqual(toItf(value));
       }),
@@ -76,8 +76,8 @@ describe("fromPlain", () => {
     ).toEqual(seq([string("a"), model("Nil")]));
     expect(read(new Map([[[1, 2], 3n]]))).toEqual(fn([[seq([int(1), int(2)]), int(3)]]));
     const names = Object.assign(new Set(["n1", "n2"]), { asKeys: new Set(["n1"]) });
-    expect(fromPlain({ n1: 1 }, names, placeOf("x"))).toEqual(fn([[model("n1"), int(1)]]));
-    expect(fromPlain({ n1: 1, n2: 2 }, names, placeOf("x")).kind).toBe("record");
+    expect(fromPlain({ n1: 1 }, names, "x")).toEqual(fn([[model("n1"), int(1)]]));
+    expect(fromPlain({ n1: 1, n2: 2 }, names, "x").kind).toBe("record");
     expect(read({ a: { "#bigint": "-7" }, b: { "#tup": [true] } })).toEqual(
       record([
         ["a", int(-7)],

@@ -3,6 +3,7 @@ import {
   toItf,
   bool,
   canonicalText,
+  entriesOf,
   fn,
   int,
   model,
@@ -19,72 +20,77 @@ import type { PlainState, PlainStep } from "./userDriver.ts";
 /** A driver's value that has no meaning in TLA+; the message says where in it. */
 export class PlainValueError extends Error {}
 
-/** Where a value is in a driver's answer; formatted only when something is wrong with it. */
-export interface AnswerPath {
-  readonly parent: AnswerPath | null;
-  readonly step: string;
-  readonly depth: number;
-}
-
-export const placeOf = (step: string): AnswerPath => ({ parent: null, step, depth: 0 });
-
 const MOST_NESTED = 64;
 const [LEAST, MOST] = [-(2 ** 31), 2 ** 31 - 1];
 
 /**
- * The TLA+ value of what a driver returns: ITF, or a Set, a Map, a bigint. Throws PlainValueError for anything else.
+ * The TLA+ value of what a driver returns: ITF, or a Set, a Map, a bigint. Throws PlainValueError for anything else;
+ * `name` is what that calls the value.
  */
-export const fromPlain = (value: unknown, modelValues: ModelValues, place: AnswerPath): TlaValue => {
-  if (place.depth > MOST_NESTED) return fail(place, "is nested too deeply");
+export const fromPlain = (value: unknown, modelValues: ModelValues, name: string): TlaValue =>
+  convert(value, { modelValues, name, path: [] });
+
+interface Conversion {
+  readonly modelValues: ModelValues;
+  readonly name: string;
+  /** Indices, fields and keys that lead to the current part. They become text only if something is wrong there. */
+  readonly path: (number | string | TlaValue | { readonly keyNumber: number })[];
+}
+
+const convertPart = (part: unknown, step: Conversion["path"][number], at: Conversion): TlaValue => {
+  if (at.path.push(step) > MOST_NESTED) return fail(at, "is nested too deeply");
+  const converted = convert(part, at);
+  at.path.pop();
+  return converted;
+};
+
+const convert = (value: unknown, at: Conversion): TlaValue => {
   switch (typeof value) {
     case "number":
     case "bigint":
-      return integer(value, place);
+      return integer(value, at);
     case "boolean":
       return bool(value);
     case "string":
-      return modelValues.has(value) ? model(value) : string(value);
+      return at.modelValues.has(value) ? model(value) : string(value);
     case "object":
-      return value === null
-        ? fail(place, "is null, and TLA+ has no null")
-        : fromObject(value, modelValues, place);
+      return value === null ? fail(at, "is null, and TLA+ has no null") : fromObject(value, at);
     case "undefined":
     case "function":
     case "symbol":
-      return fail(place, `is ${typeof value}, which is not a TLA+ value`);
+      return fail(at, `is ${typeof value}, which is not a TLA+ value`);
   }
 };
 
-type Convert = (inner: unknown, step: string) => TlaValue;
+const convertAll = (elements: readonly unknown[], at: Conversion): readonly TlaValue[] =>
+  elements.map((element, index) => convertPart(element, index, at));
 
-const fromObject = (value: object, modelValues: ModelValues, place: AnswerPath): TlaValue => {
-  const convert: Convert = (inner, step) =>
-    fromPlain(inner, modelValues, { parent: place, step, depth: place.depth + 1 });
-  const converted = (elements: readonly unknown[]): readonly TlaValue[] =>
-    elements.map((element, index) => convert(element, `[${index}]`));
-  if (Array.isArray(value)) return seq(converted(value));
-  if (value instanceof Set) return set(converted([...value]));
-  if (value instanceof Map) return mapped([...value], convert, place);
-  if (value instanceof Promise) return fail(place, "is a promise: drivers answer at once");
-  const entries: readonly (readonly [string, unknown])[] = Object.entries(value);
-  const [[name, inner] = ["", undefined]] = entries;
-  if (name.startsWith("#")) {
-    const content: unknown = entries.length === 1 ? inner : undefined;
+const fromObject = (value: object, at: Conversion): TlaValue => {
+  if (Array.isArray(value)) return seq(convertAll(value, at));
+  if (value instanceof Set) return set(convertAll([...value], at));
+  if (value instanceof Map) return mapped([...value], at);
+  if (value instanceof Promise) return fail(at, "is a promise: drivers answer at once");
+  const fields = value as Readonly<Record<string, unknown>>;
+  const names = Object.keys(value);
+  const first = names[0] ?? "";
+  if (first.startsWith("#")) {
+    const content = names.length === 1 ? fields[first] : undefined;
     if (Array.isArray(content)) {
       const elements: readonly unknown[] = content;
-      if (name === "#set") return set(converted(elements));
-      if (name === "#tup") return seq(converted(elements));
-      if (name === "#map" && elements.every(isPair)) return mapped(elements, convert, place);
+      if (first === "#set") return set(convertAll(elements, at));
+      if (first === "#tup") return seq(convertAll(elements, at));
+      if (first === "#map" && elements.every(isPair)) return mapped(elements, at);
     }
-    if (name === "#bigint" && typeof content === "string" && /^-?\d{1,10}$/.test(content))
-      return integer(Number(content), place);
-    return fail(place, `has a malformed ${name} (ITF: #set, #map, #tup, #bigint)`);
+    if (first === "#bigint" && typeof content === "string" && /^-?\d{1,10}$/.test(content))
+      return integer(Number(content), at);
+    return fail(at, `has a malformed ${first} (ITF: #set, #map, #tup, #bigint)`);
   }
-  if (![Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null))
-    return fail(place, `is an object of class ${classOf(value)}, and not plain data`);
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype && prototype !== null)
+    return fail(at, `is an object of class ${classOf(value)}, and not plain data`);
   return objectValue(
-    entries.map(([field, part]) => [field, convert(part, `.${field}`)] as const),
-    modelValues,
+    names.map((name) => [name, convertPart(fields[name], name, at)] as const),
+    at.modelValues,
   );
 };
 
@@ -94,37 +100,34 @@ const classOf = (value: object): string => {
 };
 
 /** In TLA+, 1 and 1n are the same key, and two equal objects are the same record. */
-const mapped = (
-  entries: readonly (readonly [unknown, unknown])[],
-  convert: Convert,
-  place: AnswerPath,
-): TlaValue => {
-  const known = new Set<string>();
-  const converted = entries.map(([key, image], index) => {
-    const from = convert(key, `[key ${index}]`);
-    const text = canonicalText(from);
-    if (known.has(text)) return fail(place, `has two values for the key ${cut(text)}`);
-    known.add(text);
-    return [from, convert(image, `[${text}]`)] as const;
+const mapped = (entries: readonly (readonly [unknown, unknown])[], at: Conversion): TlaValue => {
+  const converted = entries.map((entry, keyNumber) => {
+    const key = convertPart(entry[0], { keyNumber }, at);
+    return [key, convertPart(entry[1], key, at)] as const;
   });
-  return fn(converted);
+  const made = fn(converted);
+  if (entriesOf(made).length === entries.length) return made;
+  const keys = converted.map(([key]) => canonicalText(key)).toSorted();
+  const twice = keys.find((key, index) => key === keys[index + 1]);
+  return fail(at, `has two values for the key ${cut(twice ?? "")}`);
 };
 
 const isPair = (value: unknown): value is readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;
 
-const integer = (value: number | bigint, place: AnswerPath): TlaValue => {
+const integer = (value: number | bigint, at: Conversion): TlaValue => {
   const number = Number(value);
   return Number.isInteger(number) && number >= LEAST && number <= MOST
     ? int(number)
-    : fail(place, `is ${String(value)}, which is not a 32-bit integer`);
+    : fail(at, `is ${String(value)}, which is not a 32-bit integer`);
 };
 
-const fail = (place: AnswerPath, what: string): never => {
-  const steps: string[] = [];
-  for (let current: AnswerPath | null = place; current !== null; current = current.parent)
-    steps.push(current.step);
-  throw new PlainValueError(`${cut(steps.reverse().join(""))} ${what}`);
+const fail = ({ name, path }: Conversion, what: string): never => {
+  const steps = path.map((step) => {
+    if (typeof step !== "object") return typeof step === "number" ? `[${step}]` : `.${step}`;
+    return "keyNumber" in step ? `[key ${step.keyNumber}]` : `[${canonicalText(step)}]`;
+  });
+  throw new PlainValueError(`${cut(name + steps.join(""))} ${what}`);
 };
 
 const cut = (text: string): string => (text.length > 120 ? `${text.slice(0, 120)}...` : text);

@@ -85,8 +85,11 @@ export const graphOfTable = (table: TableGraph): StateGraph => {
   return indexGraph({
     ...parts,
     cutLabels: (state) => [...cuts.subarray(at(cutStart, state), at(cutStart, state + 1))],
-    stateOf: (state) =>
-      new Map(Array.from(columns, ([name, column]) => [name, valueOf(at(column, state))] as const)),
+    stateOf: (state) => {
+      const values = new Map<string, TlaValue>();
+      columns.forEach((column, name) => values.set(name, valueOf(at(column, state))));
+      return values;
+    },
     isUnexplored: unexplored === null ? undefined : (state) => unexplored[state] === 1,
   });
 };

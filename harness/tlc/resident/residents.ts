@@ -40,21 +40,12 @@ export const startInResident = async (
   return resident.serve(residentRequest(folder, program), run);
 };
 
-/** Starts a Java that a run will probably need soon, unless one waits already. */
-export const prepareResident = async (needed: JavaNeeded): Promise<void> => {
-  const key = keyOf(needed);
-  if (canShareJava(needed) && !waiting.some((resident) => resident.key === key))
-    (await startResident(needed)).wait();
-};
-
 const keyOf = ({ toolchain: { java, jar }, memoryMiB }: JavaNeeded): string =>
   JSON.stringify([java.identity, jar.path, memoryMiB, os.tmpdir(), javaOptions(process.env)]);
 
 interface Resident {
   readonly key: string;
   readonly serve: (request: string, limits: ChildLimits) => Child;
-  /** Until its next run it does not keep this process alive. */
-  readonly wait: () => void;
   readonly end: () => void;
 }
 
@@ -97,6 +88,7 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
     killGroup(java.pid, "SIGKILL");
     rmSync(scratch, REMOVE);
   };
+  /** Until its next run it does not keep this process alive. */
   const wait = (): void => {
     if (isGone) return;
     for (const handle of handles) handle.unref();
@@ -118,7 +110,7 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
     });
     return { stdout: output.stdout, stderr: output.stderr, stop, conclude: () => undefined, ended: released };
   };
-  const resident: Resident = { key: keyOf(needed), serve, wait, end };
+  const resident: Resident = { key: keyOf(needed), serve, end };
 
   const close = (how: ChildEnd): void => {
     end();

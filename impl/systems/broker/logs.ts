@@ -31,6 +31,7 @@ const elections = {
     Scouts: [...steps({ ForgetsVote: 1 }), "StartScouting"],
     StandsAlone: [...steps({ ForgetsVote: 1 }), "RequestVote"],
     HearsLeaderAgain: [{ action: "SendHeartbeat", args: { i: "j" }, times: [0, 1] as const }, "HearsLeader"],
+    // tla: Writes
     MayAnswer: [{ action: "Answers", args: { i: "i", j: "j" }, times: [0, 1] as const }],
   },
 };

@@ -1,6 +1,6 @@
 /* eslint max-params: ['error', 4] -- most callers of `step` need three */
 import { openOutput, reasonOf, warn, WRITER, type Output } from "./recordFile.ts";
-import { eventLine, fieldsOf, gapLine } from "./recordLine.ts";
+import { callFields, eventLine, fieldsOf, gapLine } from "./recordLine.ts";
 import type { ActionOf, Loggable, Part, SpecTypes } from "./specTypes.ts";
 
 // The recorder for the user's own program. It consists of the files record*.ts, and needs no package.
@@ -215,6 +215,15 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
   if (output.start > 0)
     output.write(JSON.stringify({ format: "tla-trace", version: 1, spec, producer, constants, purpose }));
   const { next, write } = createLines(output);
+  const answer = (
+    call: { times: string; isOver: boolean },
+    action: string | undefined,
+    fields: () => string,
+  ) => {
+    const seq = call.isOver ? null : next();
+    call.isOver = true;
+    if (seq !== null) write(action, () => `{"seq":${seq}${fields()}${call.times},"ended":${nextTime()}}`);
+  };
   return {
     ...OFF,
     close: () => output.close(),
@@ -238,38 +247,29 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
       );
       return id;
     },
-    begin: (asked, askedArgs, { node = options.node } = {}) => {
+    begin: (asked, askedArgs, details) => {
       const seq = asked === undefined ? 0 : next();
       if (seq === null) return NO_CALL;
-      const fieldsFor = (action?: string, args?: object, state?: object): string => {
-        const line = eventLine({ seq: 0, node, action, args, state });
-        return line === NO_FIELDS ? "" : line.slice(NO_FIELDS.length - 1, -1);
-      };
+      const node = details?.node ?? options.node;
       // What is the same in both lines is written once. Where nothing was asked for that changes anything, the answer says all.
       const times = `${seq === 0 ? "" : `,"id":"call ${seq}${restart}"`},"began":${nextTime()}`;
       let asking: string | undefined;
-      if (seq > 0) write(asked, () => `{"seq":${seq}${(asking = fieldsFor(asked, askedArgs))}${times}}`);
-      let isOver = false;
-      const answer = (action: string | undefined, fields: () => string): void => {
-        const last = isOver ? null : next();
-        isOver = true;
-        if (last !== null) write(action, () => `{"seq":${last}${fields()}${times},"ended":${nextTime()}}`);
-      };
+      if (seq > 0)
+        write(asked, () => `{"seq":${seq}${(asking = callFields(node, asked, askedArgs))}${times}}`);
+      const call = { times, isOver: false };
       return {
         end: (action, args, state) => {
-          if (action !== undefined) answer(action, () => fieldsFor(action, args, state));
-          else if (state !== undefined) answer(asked, () => fieldsFor(asked, askedArgs, state));
-          else if (asking !== undefined) answer(asked, () => asking ?? "");
+          if (action !== undefined) answer(call, action, () => callFields(node, action, args, state));
+          else if (state !== undefined) answer(call, asked, () => callFields(node, asked, askedArgs, state));
+          else if (asking !== undefined) answer(call, asked, () => asking ?? "");
         },
         hadNoEffect: () => {
-          if (asking !== undefined) answer(undefined, () => "");
+          if (asking !== undefined) answer(call, undefined, () => "");
         },
       };
     },
   };
 };
-
-const NO_FIELDS = '{"seq":0}';
 
 const createLines = (output: Output) => {
   let seq = 0;
@@ -295,14 +295,20 @@ const createLines = (output: Output) => {
   };
 };
 
-/** A look at it takes as long as one at the clock. */
-const ORIGIN = performance.timeOrigin;
-let latestTime = 0;
+/** Whole seconds since 1970, and microseconds since then. A look at `timeOrigin` takes as long as one at the clock. */
+const ORIGIN_SECONDS = Math.floor(performance.timeOrigin / 1000);
+const ORIGIN_MICROS = (performance.timeOrigin - ORIGIN_SECONDS * 1000) * 1000;
+let latestMicros = 0;
 
-/** Milliseconds. Each is later than the one before, whatever the clock does: within a process they say what came first. */
+const THREE_DIGITS = Array.from({ length: 1000 }, (_, number) => String(number).padStart(3, "0"));
+
+/**
+ * Milliseconds. Each is later than the one before, whatever the clock does: within a process they say what came first.
+ * They are put together from small numbers: to print a large one takes a fifth of a step's time.
+ */
 const nextTime = (): string => {
-  const time = Math.round((ORIGIN + performance.now()) * 1000);
-  latestTime = Math.max(time, latestTime + 1);
-  const text = String(latestTime);
-  return `${text.slice(0, -3)}.${text.slice(-3)}`;
+  latestMicros = Math.max(Math.round(ORIGIN_MICROS + performance.now() * 1000), latestMicros + 1);
+  const seconds = Math.floor(latestMicros / 1e6);
+  const micros = latestMicros - seconds * 1e6;
+  return `${ORIGIN_SECONDS + seconds}${THREE_DIGITS[(micros / 1000) | 0] ?? ""}.${THREE_DIGITS[micros % 1000] ?? ""}`;
 };

@@ -32,6 +32,21 @@ export const eventLine = (step: Step): string => {
     began: step.began,
     ended: step.ended,
   });
+  return limited(line);
+};
+
+/** What a line of a call says besides its number and times; each field has a comma in front. Throws like `eventLine`. */
+export const callFields = (node?: string, action?: string, args?: object, state?: object): string =>
+  limited(
+    (node === undefined ? "" : `,"node":${quoted(node)}`) +
+      (action === undefined ? "" : `,"action":${quoted(action)}`) +
+      (args ? `,"args":${JSON.stringify(fieldsOf(args))}` : "") +
+      (state ? `,"state":${JSON.stringify(fieldsOf(state))}` : ""),
+  );
+
+const quoted = (name: string): string => (/^\w*$/.test(name) ? `"${name}"` : JSON.stringify(name));
+
+const limited = (line: string): string => {
   if (line.length > LONGEST_LINE) throw new Error("the step is longer than 8 MiB");
   return line;
 };

@@ -1,6 +1,7 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import path from "node:path";
-import { at, recordTrace } from "../../traces/record.ts";
+import { pathToFileURL } from "node:url";
+import { packageFile } from "../../harness/files.ts";
 import { compareVariants, type Benchmark, type Variant } from "./runner.ts";
 
 const STEPS = 20_000;
@@ -8,7 +9,10 @@ const STEPS = 20_000;
 /** What a recorded step costs a program, beside a line of a log that it writes anyway. */
 export const recordBenchmark: Benchmark<"rounds"> = {
   sizes: { rounds: 20 },
-  run: (bench, { rounds }) => {
+  run: async (bench, { rounds }) => {
+    // As users have it: tsx adds a name to every closure, which costs more than the closure.
+    const built = pathToFileURL(packageFile("dist", "record.js")).href;
+    const { at, recordTrace } = (await import(built)) as typeof import("../../traces/record.ts");
     const { folder } = bench;
     const options = { spec: "Lock", maxBytes: Infinity };
     const off = recordTrace({ spec: "Lock" });
@@ -29,6 +33,19 @@ export const recordBenchmark: Benchmark<"rounds"> = {
       ),
     ];
     compareVariants(bench, "recording a step", variants, { warmUp: 3, counted: rounds, seed: 1 });
+    const state = (index: number) => ({ holder: at("c1", index) });
+    const calls = [
+      repeated("a step", (index) => on.step("Acquire", { c: "c1" }, state(index))),
+      {
+        ...repeated("a call", (index) =>
+          on.begin("Acquire", { c: "c1" }).end("Acquire", { c: "c1" }, state(index)),
+        ),
+        limit: 2,
+      },
+      repeated("a call that ends as it was asked for", (index) => on.begin("Write", { v: index }).end()),
+      repeated("a call that only looks", (index) => on.begin().end("Read", { v: index })),
+    ];
+    compareVariants(bench, "recording a call", calls, { warmUp: 3, counted: rounds, seed: 1 });
     closeSync(log);
     on.close();
     ofNode.close();

@@ -21,6 +21,16 @@ const read = async (file: string): Promise<SpecModules> => {
 };
 
 describe("the modules of a spec", () => {
+  test("bring a library onto Java's class path only if it has classes, however deep", async () => {
+    writeFileSync(at("Root.tla"), "---- MODULE Root ----\nEXTENDS A\n====");
+    for (const file of ["plain/A.tla", "mixed/A.tla", "mixed/tlc2/overrides/TLCOverrides.class"]) {
+      mkdirSync(path.dirname(at(file)), { recursive: true });
+      writeFileSync(at(file), "");
+    }
+    const modules = await readModules(at("Root.tla"), [at("plain"), at("mixed")]);
+    expect(modules).toMatchObject({ value: { classPath: [at("mixed")] } });
+  });
+
   test("are those that it can reach by name, whatever surrounds the names", async () => {
     const texts = {
       Root: '---- MODULE Root ----\nEXTENDS (* x *) A, \\* y\n  B\nI == INSTANCE C WITH x <- "D"\n====',

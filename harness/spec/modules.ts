@@ -1,4 +1,4 @@
-import { mkdir, writeFile, readdir, readFile, stat } from "node:fs/promises";
+import { mkdir, opendir, writeFile, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { RESERVED_PREFIX } from "./moduleText.ts";
@@ -16,7 +16,7 @@ export interface SpecModules {
   readonly root: string;
   readonly byName: ReadonlyMap<string, SpecModule>;
   readonly warnings: readonly Problem[];
-  /** Folders and jars given by the user: only classes in these are run. */
+  /** Jars and folders with classes, of those given by the user: only classes in these are run. */
   readonly classPath: readonly string[];
 }
 
@@ -63,7 +63,27 @@ export const readModules = async (
   });
   if (faults.length > 0) return failure(...faults);
   const warnings = root === fileName ? [] : [renamed(specFile, root)];
-  return success({ root, byName, warnings, classPath: libraries.map((library) => path.resolve(library)) });
+  const classPath: string[] = [];
+  for (const library of libraries) if (await mayHaveClasses(library)) classPath.push(path.resolve(library));
+  return success({ root, byName, warnings, classPath });
+};
+
+/** A larger folder is not searched to its end. */
+const MOST_ENTRIES = 2000;
+
+/** A folder that has only modules needs no Java of its own, and verdicts with it can be cached. */
+const mayHaveClasses = async (library: string): Promise<boolean> => {
+  const folder = await opendir(library, { recursive: true }).catch(() => undefined);
+  if (folder === undefined) return true;
+  let entries = 0;
+  try {
+    for await (const entry of folder)
+      if (entry.name.endsWith(".class") || entry.isSymbolicLink() || (entries += 1) > MOST_ENTRIES)
+        return true;
+    return false;
+  } catch {
+    return true;
+  }
 };
 
 /** TLC has its own Java code for these, whatever a library contains. */

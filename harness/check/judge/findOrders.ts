@@ -205,7 +205,9 @@ const search = async (
     for (const one of followed) found.set(one.trace, one);
     for (const [index, one] of aside.entries()) await follow([one], `${name}-${index + 1}`);
   };
-  await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) => follow(batch, `${index + 1}`));
+  await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) =>
+    follow(batch, `${index + 1}`),
+  );
   return { found, runs };
 };
 
@@ -213,7 +215,11 @@ const search = async (
 const LEAST_EVENTS = 1000;
 
 /** Those with the same constants together, and a share for each job. */
-const batchesOf = (segments: readonly Segment[], spec: LoadedSpec, jobs: number): readonly (readonly Segment[])[] => {
+const batchesOf = (
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  jobs: number,
+): readonly (readonly Segment[])[] => {
   const all = segments.reduce((sum, { events }) => sum + events.length, 0);
   const share = Math.max(LEAST_EVENTS, all / jobs);
   const batches = new Map<string, { events: number; readonly segments: Segment[] }[]>();

@@ -20,14 +20,13 @@ export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "che
   readonly onShown?: (text: string) => void;
   /** Long enough to be worth thorough compilation by the JVM. */
   readonly long?: boolean;
+  /** Default: one, so that the output has a fixed order. */
+  readonly workers?: number;
 }
 
-/**
- * Runs TLC on a generated module, next to copies of the spec's modules, with a single worker so that the output has a
- * fixed order.
- */
+/** Runs TLC on a generated module, next to copies of the spec's modules. */
 export const runGenerated = async (
-  { module, config, dump, checkpoints, simulate, onUserLine, onShown, long = false }: GeneratedRun,
+  { module, config, dump, checkpoints, simulate, onUserLine, onShown, long = false, workers = 1 }: GeneratedRun,
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {
@@ -43,7 +42,7 @@ export const runGenerated = async (
     keepPrints: onShown === undefined && (dump === undefined || onUserLine === undefined),
     folder: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
-    workers: 1,
+    workers,
     short: !long,
     deadlock: false,
   });

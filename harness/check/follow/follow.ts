@@ -18,7 +18,7 @@ import { runFollow, type FollowedTrace, type FollowRun, type FollowSession } fro
 /** How far TLC could follow a trace. */
 export interface SegmentResult extends Pick<
   FollowedTrace,
-  "trace" | "matched" | "branches" | "silent" | "circles" | "stuttering" | "idle" | "states"
+  "trace" | "matched" | "branches" | "silent" | "circles" | "stuttering" | "idle" | "narrowedAt" | "states"
 > {
   /** `failed`: TLC could not evaluate the event after the matched prefix; `unknown`: it ran out of time or memory. */
   readonly ended: "accepted" | "rejected" | "failed" | "unknown";
@@ -64,49 +64,6 @@ export interface FollowResult {
   readonly runs: number;
   readonly problems: readonly Problem[];
 }
-
-/**
- * Follows traces, first with silent steps only in front of events that need them, which is nearly always enough. Only all
- * of them show that a trace does not fit, and in which states a piece can end.
- */
-export const followSilently = async (
-  traces: readonly Segment[],
-  spec: LoadedSpec,
-  session: FollowSession,
-): Promise<FollowResult> => {
-  const isAtOnce = silentSteps(spec) === undefined || session.search === "thorough";
-  const short = isAtOnce ? [] : traces.filter(({ more }) => more !== true);
-  if (short.length === 0) return followBatch(traces, spec, session);
-  const runDir = path.join(session.runDir, "needed");
-  const needed = await followBatch(short, spec, { ...session, runDir, onlyNeeded: true });
-  const known = needed.followed.filter(
-    ({ ended }) => ended === "accepted" || (ended === "rejected" && session.search === "quick"),
-  );
-  const fit = new Map(known.map((one) => [one.trace, one]));
-  const open = traces.filter((trace) => !fit.has(trace));
-  if (open.length === 0 || needed.problems.length > 0) return { ...needed, followed: known, aside: [] };
-  const { orders, timeoutSeconds = Infinity } = session;
-  const limited = { ...session, timeoutSeconds: timeoutSeconds / SHARE };
-  const whole = await followBatch(open, spec, orders === undefined ? session : limited);
-  const likeliest = new Map(needed.followed.map((one) => [one.trace, one]));
-  const all = new Map([
-    ...fit,
-    ...whole.followed.map((one) => {
-      const { ended, reason } = one;
-      // How far a search had got when it ran out of time says nothing.
-      const best = ended === "unknown" ? likeliest.get(one.trace) : undefined;
-      return [one.trace, best === undefined ? one : { ...best, ended, ...(reason && { reason }) }] as const;
-    }),
-  ]);
-  return {
-    ...whole,
-    followed: traces.flatMap((trace) => all.get(trace) ?? []),
-    runs: needed.runs + whole.runs,
-  };
-};
-
-/** With silent steps, trying all orders can take hours: the search gets this part of the time limit. */
-const SHARE = 20;
 
 /** Runs that may end without a result before TLC no longer gets several traces at once. */
 const MAX_STOPS = 4;
@@ -218,7 +175,10 @@ const followedSoFar = (found: FollowedTrace, { outcome }: FollowRun, spec: Loade
         trace.events[event - 1]?.event.action === undefined,
     ),
     end: [...ends.values()],
-    marks: outcome.kind === "finished" || !hasSilent ? marks.upTo(matched) : [],
+    marks:
+      found.narrowedAt === undefined && (outcome.kind === "finished" || !hasSilent)
+        ? marks.upTo(matched)
+        : [],
     sample: marks.sample,
     forbidden: broken.length > 0,
     laws: [...new Set(names)],

@@ -32,6 +32,8 @@ export interface FollowSession extends TlcSession {
   readonly onlyNeeded?: boolean;
   /** Follow a trace in spite of properties that do not hold, but for this one if it is named, and say where (`broken`). */
   readonly goesOn?: boolean | string;
+  /** From how many states TLC goes on at each depth; default: from all. Infinity: from all, which are known to be many. */
+  readonly width?: number;
   readonly onPrinted?: (printed: Printed) => void;
 }
 
@@ -44,6 +46,8 @@ interface Progress {
   cutAt: number;
   /** Whether every event can be a stuttering step. */
   idle: boolean;
+  /** The event from which on states were left out: then more events may match. */
+  narrowedAt?: number;
   /** The events, from 1, that name no action and can be stuttering steps. */
   readonly stuttering: number[];
   /** Silent steps that lead back to where they started. */
@@ -102,7 +106,10 @@ export const runFollow = async (
     const trace = traces[index];
     if (trace !== undefined) note(printed, trace, plan);
   };
-  const job = { ...files, onUserLine, long: isWide };
+  const isLong = session.width === Infinity || (isWide && session.width === undefined);
+  // A trail numbers the states in the order in which one worker explores them.
+  const workers = session.width === Infinity && !isTraced && segments.length === 1 ? session.jobs : 1;
+  const job = { ...files, onUserLine, long: isLong, workers };
   const outcome = outcomeOf(await runGenerated(job, spec, session), spec);
   return {
     outcome,
@@ -139,6 +146,7 @@ const note = (printed: Printed, trace: Progress, plan: ReturnType<typeof silentS
   if (printed.kind === "frontier") trace.ends.set(stateText(printed.state), printed.state);
   if (printed.kind === "cut") trace.cutAt = Math.min(trace.cutAt, printed.position);
   if (printed.kind === "same") trace.stuttering.push(printed.position);
+  if (printed.kind === "narrowed") trace.narrowedAt = printed.position;
   if (printed.kind === "idle") trace.idle = true;
   if (printed.kind === "circle") trace.circles.push(readCircle(printed, plan));
   if (printed.kind === "law") trace.broken.push(printed);

@@ -8,7 +8,8 @@ import type { Segment } from "../input/composition.ts";
 import { explainTraces, type Explained, type Reasons } from "../explain/explain.ts";
 import { otherStart } from "../module/initialValues.ts";
 import { WINDOW } from "../explain/repairs/variant.ts";
-import { followSilently, type Explanation, type SegmentResult } from "../follow/follow.ts";
+import { failedText, followSilently } from "../follow/attempts.ts";
+import { type Explanation, type SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
 import { fromMark, markBefore, type Mark } from "../module/marks.ts";
 import { slowSearches, sum } from "../follow/slowSearch.ts";
@@ -225,7 +226,7 @@ const withOpenStates = (explained: Explanation, one: SegmentResult): Explanation
   const { divergence } = explained;
   const [all, some] = [one.states[one.matched + 1] ?? 0, sampleOf(one)?.states.length ?? Infinity];
   if (divergence === null || some >= all) return explained;
-  const what = { what: "states" as const, reason: `there are ${all}; ${some} were examined` };
+  const what = { what: "states" as const, reason: `there are about ${all}; ${some} were examined` };
   return {
     ...explained,
     divergence: { ...divergence, incomplete: [...(divergence.incomplete ?? []), what] },
@@ -246,11 +247,6 @@ const NOTHING_EXPLAINED: Explained = { explanations: new Map(), runs: 0 };
 
 /** How many of them are named while the reasons are looked for. */
 const NAMED = 3;
-
-const failedText = ({ trace, matched }: SegmentResult): string => {
-  const failed = trace.events[Math.max(0, matched)];
-  return `${failed?.file ?? trace.file}:${failed?.line ?? 1} does not fit the spec`;
-};
 
 /** Events before the failed one that its explanation examines: the mistake may be there. */
 const BEFORE = 2 * WINDOW;

@@ -13,6 +13,7 @@ import type { CoveragePlan } from "./coveragePlan.ts";
 import { trailRecorder } from "./trail.ts";
 import type { Segment } from "../input/composition.ts";
 import { LANE_MODULE, laneData, laneRecorder, type Orders } from "./laneModule.ts";
+import { narrowRecorder } from "./narrowing.ts";
 import { neededSteps } from "./neededSteps.ts";
 import { silentSteps } from "./silentSteps.ts";
 import { writeFollower } from "./followModule.ts";
@@ -35,6 +36,8 @@ export interface BatchFileOptions {
   readonly goesOn?: boolean | string;
   /** Many states may match: keep some of them before each event. */
   readonly isWide: boolean;
+  /** Go on from only so many states at each depth; default: from all. */
+  readonly width?: number;
 }
 
 /** Writes the modules that follow some traces to their ends. */
@@ -82,7 +85,7 @@ const recordersFor = (
   traces: readonly Segment[],
   spec: LoadedSpec,
   registers: Registers,
-  { coverage, orders, isWide }: BatchFileOptions,
+  { coverage, orders, isWide, width = Infinity }: BatchFileOptions,
 ): readonly Recorder[] => [
   ...([silentSteps(spec), coverage, orders].every((cause) => cause === undefined)
     ? []
@@ -92,6 +95,7 @@ const recordersFor = (
     ? markRecorder(spec, Math.max(0, ...traces.map(({ events }) => events.length)))
     : laneRecorder(traces, spec, { registers, orders }),
   ...(isWide && orders === undefined ? [sampleRecorder(spec, traces.length, registers)] : []),
+  ...(width === Infinity ? [] : [narrowRecorder(traces, width, registers)]),
 ];
 
 /** The events by their numbers in the tables. */

@@ -29,6 +29,8 @@ type Content =
    * A property forbids the step of an event, or the state after it; event 0 is the initial state, which `state` gives.
    */
   | { readonly kind: "law"; readonly event: number; readonly name: string; readonly state?: State }
+  /** From event number `position` on, TLC does not go on from all states that match (narrowing.ts). */
+  | { readonly kind: "narrowed"; readonly position: number }
   | { readonly kind: "frontier"; readonly state: State }
   /** A state that one silent step more than allowed would lead to. */
   | { readonly kind: "beyond"; readonly state: State }
@@ -168,6 +170,8 @@ const READERS: Readonly<Record<string, (values: readonly TlaValue[]) => Content 
     return property && { ...property, event: property.event - 1, ...initial };
   },
   idle: ([event]) => (event?.kind === "int" ? { kind: "idle", event: event.value } : null),
+  narrowed: ([position]) =>
+    position?.kind === "int" ? { kind: "narrowed", position: position.value } : null,
   frontier: ([state]) => (state?.kind === "seq" ? { kind: "frontier", state: state.elements } : null),
   beyond: ([state]) => (state?.kind === "seq" ? { kind: "beyond", state: state.elements } : null),
   circle: ([position, actions]) =>

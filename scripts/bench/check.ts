@@ -1,25 +1,24 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
 import { packageFile } from "../../harness/files.ts";
-import { runTlc } from "../../harness/tlc/run.ts";
-import { findToolchain } from "../../harness/tlc/toolchain.ts";
+import { answersBenchmark } from "./answers.ts";
 import { depotEvents, spoiled, writeDepotTrace, wrongValue, type DepotRun } from "./depot.ts";
 import { writeRelay, type RelayRun } from "./relay.ts";
-import { median, timeCommand, type Bench, type Benchmark, type Timed } from "./runner.ts";
+import { timeCommand, type Bench, type Benchmark, type Timed } from "./runner.ts";
 
 /**
- * The cost of checking: one TLC for all traces against one each, explained mutants, a log that leaves much open against
- * a trace spec written by hand, the cost of an event in short and long traces, the memory of the command, and runs of
- * several processes against the same ones in their true order.
+ * The cost of checking: what one person waits for (answers.ts), one TLC for all traces against one each, explained
+ * mutants, the cost of an event in short and long traces, the memory of the command, and runs of several processes
+ * against the same ones in their true order.
  */
-export const checkBenchmark: Benchmark<"traces" | "events" | "mib"> = {
-  /** Short traces, events of the longest trace, and MiB of trace files checked at once. */
-  sizes: { traces: 1000, events: 100_000, mib: 64 },
-  run: async (bench, { traces, events, mib }) => {
+export const checkBenchmark: Benchmark<"rounds" | "participants" | "traces" | "events" | "mib"> = {
+  /** Then short traces, events of the longest trace, and MiB of trace files checked at once. */
+  sizes: { ...answersBenchmark.sizes, traces: 1000, events: 100_000, mib: 64 },
+  run: async (bench, { traces, events, mib, ...sizes }) => {
+    await answersBenchmark.run(bench, sizes);
     await manyShort(bench, traces);
     await manyWrong(bench);
-    await hiddenValues(bench);
     await longOnes(bench, events);
     await wrongAtTheEnd(bench);
     await muchAtOnce(bench, mib);
@@ -104,7 +103,7 @@ const manyShort = async (bench: Bench, traces: number): Promise<void> => {
   );
   bench.promise(verdictsOf(report, "conforms") === files.length, "all short traces conform");
   const ratio = (each * files.length) / seconds;
-  bench.compare("one JVM a trace", ratio, files.length < 1000 ? undefined : { least: 200 });
+  bench.compare("one command for each", ratio, files.length < 1000 ? undefined : { least: 300 });
 };
 
 const manyWrong = async (bench: Bench): Promise<void> => {
@@ -124,116 +123,6 @@ const manyWrong = async (bench: Bench): Promise<void> => {
   );
   bench.promise(explained.length === diverging.length && diverging.length > 250, "every mutant is explained");
 };
-
-/**
- * A log that only names actions: some 200,000 states match parts of it. It is also checked with a trace spec written by
- * hand: TLC runs both modules at the same time, with the same Java options. Times are TLC's own.
- */
-const hiddenValues = async (bench: Bench): Promise<void> => {
-  const run = { events: 80, couriers: FIVE, whole: false, seed: 4 };
-  const names = [...depotEvents(run)].map(({ action = "" }) => action);
-  await compareByHand(bench, "conforms", names);
-  // There is room for three parcels.
-  await compareByHand(bench, "diverges", [...names, "Deliver", "Deliver", "Deliver", "Deliver"]);
-};
-
-const ROUNDS = 5;
-
-const compareByHand = async (
-  bench: Bench,
-  verdict: "conforms" | "diverges",
-  names: readonly string[],
-): Promise<void> => {
-  const folder = path.join(bench.folder, `hidden-${verdict}`);
-  const file = path.join(folder, "trace.ndjson");
-  writeDepotTrace(
-    file,
-    FIVE,
-    names.map((action, index) => ({ seq: index + 1, action })),
-  );
-  writeTraceSpec(folder, names);
-  const { report, seconds, runFolder } = await judge(bench, `hidden-${verdict}`, file);
-  bench.promise(report.traces[0]?.verdict === verdict, `a log of names ${verdict}`);
-  const generated = followModule(runFolder);
-  const rounds: { readonly ours: number; readonly theirs: number }[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    // At the same time: what slows the machine down slows both.
-    const [ours, theirs] = await Promise.all([
-      tlcSeconds(generated, bench),
-      tlcSeconds(path.join(folder, "DepotTrace"), bench),
-    ]);
-    rounds.push({ ours, theirs });
-  }
-  const [ours, theirs] = [median(rounds.map((one) => one.ours)), median(rounds.map((one) => one.theirs))];
-  bench.print(
-    `${names.length} names of actions, ${verdict}: ${ours.toFixed(1)} s, by a trace spec written by hand ` +
-      `${theirs.toFixed(1)} s; the whole command ${seconds.toFixed(1)} s`,
-  );
-  const ratio = median(rounds.map((one) => one.ours / one.theirs));
-  bench.compare(`hidden values, ${verdict}, against a trace spec written by hand`, ratio, { most: 1.2 });
-};
-
-/** The module that followed the trace, without its ending. */
-const followModule = (runFolder: string): string => {
-  const files = readdirSync(runFolder, { recursive: true, encoding: "utf8" });
-  const file = files.find((name) => name.endsWith(path.join("follow-1", "Conf_Check.tla")));
-  if (file === undefined) throw new Error(`no run that follows traces in ${runFolder}`);
-  return path.join(runFolder, file.slice(0, -".tla".length));
-};
-
-/** TLC's own time for a module with a configuration of the same name. */
-const tlcSeconds = async (module: string, { folder, signal }: Bench): Promise<number> => {
-  const toolchain = await findToolchain({ env: process.env });
-  if (!toolchain.ok) throw new Error(toolchain.problems[0]?.message ?? "no TLC");
-  const { outFile } = await runTlc({
-    toolchain: toolchain.value,
-    signal,
-    runDir: path.join(folder, "hidden-runs", path.basename(module)),
-    module: `${module}.tla`,
-    config: `${module}.cfg`,
-    workers: 1,
-    memoryMiB: 2048,
-    short: false,
-    deadlock: false,
-  });
-  const milliseconds = /^Finished in (\d+)ms/m.exec(readFileSync(outFile, "utf8"))?.[1];
-  if (milliseconds === undefined) throw new Error(`TLC did not finish: ${outFile}`);
-  return Number(milliseconds) / 1000;
-};
-
-/** As written by somebody who knows TLA+. */
-const writeTraceSpec = (folder: string, names: readonly string[]): void => {
-  mkdirSync(folder, { recursive: true });
-  copyFileSync(packageFile("scripts", "bench", "Depot.tla"), path.join(folder, "Depot.tla"));
-  writeFileSync(path.join(folder, "DepotTrace.tla"), traceSpec(names));
-  writeFileSync(path.join(folder, "DepotTrace.cfg"), TRACE_CFG);
-};
-
-const traceSpec = (names: readonly string[]): string => String.raw`---- MODULE DepotTrace ----
-EXTENDS Depot
-VARIABLE l
-Trace == <<${names.map((name) => `"${name}"`).join(", ")}>>
-TraceInit == Init /\ l = 1
-IsEvent(name) == /\ l <= Len(Trace)
-                 /\ Trace[l] = name
-                 /\ l' = l + 1
-TraceNext == \/ IsEvent("Deliver") /\ \E n \in 1..3 : Deliver(n)
-             \/ IsEvent("Lock") /\ \E c \in Courier : Lock(c)
-             \/ IsEvent("Take") /\ \E c \in Courier : Take(c)
-             \/ IsEvent("Unlock") /\ \E c \in Courier : Unlock(c)
-             \/ IsEvent("Drop") /\ \E c \in Courier : Drop(c)
-TraceSpec == TraceInit /\ [][TraceNext]_<<vars, l>>
-\* Violated where the whole trace is matched.
-NotAccepted == l <= Len(Trace)
-====
-`;
-
-const TRACE_CFG = `SPECIFICATION TraceSpec
-CONSTANTS Courier = {${FIVE.map((name) => `"${name}"`).join(", ")}}
-          Room = 3
-          Nobody = Nobody
-INVARIANTS TypeOK NotAccepted
-`;
 
 const longOnes = async (bench: Bench, events: number): Promise<void> => {
   // Measured again: the speed of the machine may have changed in the last minutes.

@@ -231,6 +231,7 @@ const followTogether = async (
   { patience, ...session }: FollowSession & { readonly patience: number },
 ): Promise<TimedRun> => {
   const pace = createPace(patience);
+  const due = traces.map(({ events }) => countDue(events));
   const arrived = new Set<number>();
   const early = new AbortController();
   let hard: readonly number[] = [];
@@ -241,7 +242,7 @@ const followTogether = async (
   const onPrinted = (printed: Printed): void => {
     const trace = printed.trace - 1;
     if (printed.kind === "now") pace.note({ ...printed, trace }, performance.now());
-    if (printed.kind === "at" && printed.position > countDue(traces[trace]?.events ?? [])) arrived.add(trace);
+    if (printed.kind === "at" && printed.position > (due[trace] ?? 0)) arrived.add(trace);
   };
   const signal = AbortSignal.any([early.signal, ...(session.signal ? [session.signal] : [])]);
   try {

@@ -1,0 +1,242 @@
+import { spawn } from "node:child_process";
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { Client } from "@modelcontextprotocol/client";
+import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
+import type { CheckReport } from "../../harness/check/checkReport.ts";
+import { packageFile } from "../../harness/files.ts";
+import { runProgram } from "../../harness/tlc/program.ts";
+import { findToolchain, type Toolchain } from "../../harness/tlc/toolchain.ts";
+import { encodeEvent, encodeHeader } from "../../traces/encode.ts";
+import { depotEvents, writeDepotTrace } from "./depot.ts";
+import { median, timeCommand, type Bench, type Benchmark } from "./runner.ts";
+
+/** How long one person waits: for a first check, after saving a file, and where a log leaves much open. */
+export const answersBenchmark: Benchmark<"rounds" | "participants"> = {
+  sizes: { rounds: 7, participants: 16 },
+  run: async (bench, { rounds, participants }) => {
+    const found = await findToolchain({ env: process.env });
+    if (!found.ok) throw new Error(found.problems[0]?.message ?? "no TLC");
+    const alone = await firstChecks(bench, found.value, rounds);
+    const env = { ...process.env, XDG_CACHE_HOME: path.join(bench.folder, "cache") };
+    const saving = { env: { ...env, TLA2TOOLS_JAR: found.value.jar.path }, rounds, alone };
+    await afterSaving(bench, "check --watch", { ...saving, open: watching });
+    await afterSaving(bench, "an agent's next question", { ...saving, open: asking });
+    await unloggedSteps(bench);
+    await namesOnly(bench, found.value, participants);
+  },
+};
+
+const CLI = packageFile("dist", "cli.js");
+const example = (name: string): string => packageFile("docs", "example", name);
+
+const secondsOf = async (work: () => Promise<unknown>): Promise<number> => {
+  const started = performance.now();
+  await work();
+  return (performance.now() - started) / 1000;
+};
+
+/** As people start it. */
+const plainTlc = ({ folder, signal }: Bench, { java, jar }: Toolchain, module: string): Promise<number> =>
+  secondsOf(async () => {
+    const options = ["-deadlock", "-metadir", path.join(folder, `states-${performance.now()}`)];
+    const args = ["-XX:+UseParallelGC", "-Xmx2048m", "-cp", jar.path, "tlc2.TLC", ...options, module];
+    const { status, stdout } = await runProgram({ file: java.path, args, cwd: folder, signal });
+    if (status !== 0) throw new Error(`TLC failed: ${stdout}`);
+  });
+
+const check = (bench: Bench, name: string, args: readonly string[]) =>
+  timeCommand<CheckReport>(bench, name, { args: ["check", "--no-cache", ...args], key: "traces" });
+
+/** Returns the seconds of TLC alone. */
+const firstChecks = async (bench: Bench, toolchain: Toolchain, rounds: number): Promise<number> => {
+  const judge = async (name: string, verdict: string): Promise<number> => {
+    const { report, seconds } = await check(bench, name, [
+      ...[example(`${name}.ndjson`), "--config", example("conformance.config.json")],
+    ]);
+    bench.promise(report.verdict === verdict, `${name}.ndjson ${verdict}`);
+    return seconds;
+  };
+  const times: Record<"alone" | "good" | "bad", number>[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const alone = await plainTlc(bench, toolchain, example("Lock.tla"));
+    times.push({ alone, good: await judge("good", "conforms"), bad: await judge("broken", "diverges") });
+  }
+  const alone = median(times.map((round) => round.alone));
+  bench.print(`the lock of the docs, nothing cached; TLC alone checks its spec in ${alone.toFixed(2)} s`);
+  bench.compare("a good trace", median(times.map((round) => round.good / round.alone)), { most: 1.1 });
+  bench.compare("a bad one, with the reason", median(times.map((round) => round.bad / round.alone)), {
+    most: 1.6,
+  });
+  return alone;
+};
+
+/** A running command. `answer` saves a file, and resolves to the text of the next verdict. */
+interface Waiting {
+  readonly answer: (save: () => void) => Promise<string>;
+  readonly close: () => Promise<unknown>;
+}
+
+type Environment = Record<string, string>;
+
+const watching = async (cwd: string, env: Environment): Promise<Waiting> => {
+  const child = spawn(process.execPath, [CLI, "check", "run.ndjson", "--watch"], { cwd, env });
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  child.stderr.resume();
+  const verdict = async (): Promise<string> => {
+    for (let line = await lines.next(); line.done !== true; line = await lines.next())
+      if (line.value.startsWith("1 trace: ")) return line.value;
+    throw new Error("check --watch has ended");
+  };
+  await verdict();
+  return {
+    answer: (save) => (save(), verdict()),
+    close: () => (child.kill("SIGINT"), once(child, "exit")),
+  };
+};
+
+const asking = async (cwd: string, env: Environment): Promise<Waiting> => {
+  const client = new Client({ name: "bench", version: "1" });
+  await client.connect(
+    new StdioClientTransport({ command: process.execPath, args: [CLI, "mcp"], cwd, env, stderr: "ignore" }),
+  );
+  const verdict = async (): Promise<string> =>
+    JSON.stringify((await client.callTool({ name: "check", arguments: { paths: ["run.ndjson"] } })).content);
+  await verdict();
+  return { answer: (save) => (save(), verdict()), close: () => client.close() };
+};
+
+interface Saving {
+  readonly open: typeof watching;
+  readonly env: Environment;
+  readonly rounds: number;
+  readonly alone: number;
+}
+
+/** Every file that is saved is new, so that no cache knows the answer. */
+const afterSaving = async (
+  bench: Bench,
+  name: string,
+  { open, env, rounds, alone }: Saving,
+): Promise<void> => {
+  const folder = path.join(bench.folder, name.replaceAll(/\W/g, ""));
+  const at = (file: string): string => path.join(folder, file);
+  mkdirSync(folder);
+  for (const file of ["Lock.tla", "Lock.cfg", "conformance.config.json"])
+    copyFileSync(example(file), at(file));
+  copyFileSync(example("good.ndjson"), at("run.ndjson"));
+  const { answer, close } = await open(folder, env);
+  const saves = {
+    "the spec": () => appendFileSync(at("Lock.tla"), `\\* ${performance.now()}\n`),
+    "a good trace": (round: number) => writeFileSync(at("run.ndjson"), longer("good", round)),
+    "a bad trace": (round: number) => writeFileSync(at("run.ndjson"), longer("broken", round)),
+  };
+  bench.print(`${name}: from a saved file to the verdict, against TLC alone`);
+  for (const [what, save] of Object.entries(saves)) {
+    const times: number[] = [];
+    for (let round = 1; round <= rounds; round++) {
+      // Nobody types faster.
+      await new Promise((resolve) => setTimeout(resolve, 300));
+      let text = "";
+      times.push(await secondsOf(async () => (text = await answer(() => save(round)))));
+      bench.promise(text.includes(what === "a bad trace" ? "1 diverge" : "1 conform"), `${what}: ${text}`);
+    }
+    bench.compare(`${what}, ${median(times).toFixed(2)} s`, median(times) / alone, { most: 0.5 });
+  }
+  await close();
+};
+
+/** A trace of the example, after somebody has taken and returned the lock so many times. */
+const longer = (name: string, times: number): string => {
+  const [header = "", ...lines] = readFileSync(example(`${name}.ndjson`), "utf8")
+    .trim()
+    .split("\n");
+  const before = Array.from({ length: 2 * times }, (_, index) => ({
+    action: index % 2 === 0 ? "Acquire" : "Release",
+    args: { c: "c1" },
+  }));
+  const events = [...before, ...lines.map((line) => JSON.parse(line) as object)];
+  return [header, ...events.map((event, index) => JSON.stringify({ ...event, seq: index + 1 })), ""].join(
+    "\n",
+  );
+};
+
+/** Nobody logs `Lock`: it is declared silent, or as a step that may come before the two that need it. */
+const unloggedSteps = async (bench: Bench): Promise<void> => {
+  const couriers = ["ann", "bob", "cyd", "dan", "eve"];
+  const logged = [...depotEvents({ events: 10_000, couriers, whole: false, seed: 1 })].filter(
+    ({ action }) => action !== "Lock",
+  );
+  const secondsWith = async (name: string, declared: object, rename: (action: string) => string) => {
+    const folder = path.join(bench.folder, name);
+    const [trace, config] = [path.join(folder, "run.ndjson"), path.join(folder, "project.json")];
+    const events = logged.map((event, index) => ({
+      ...event,
+      seq: index + 1,
+      action: rename(event.action ?? ""),
+    }));
+    writeDepotTrace(trace, couriers, events);
+    const [spec, cfg] = ["tla", "cfg"].map((end) => packageFile("scripts", "bench", `Depot.${end}`));
+    writeFileSync(config, JSON.stringify({ spec, cfg, ...declared }));
+    const { report, seconds } = await check(bench, name, [trace, "--config", config]);
+    bench.promise(report.verdict === "conforms", `the log conforms with ${name}`);
+    return seconds;
+  };
+  const afterLock = (action: string) => [
+    { action: "Lock", args: { c: "c" }, times: [0, 1] },
+    { action, args: { c: "c" } },
+  ];
+  const compose = { LockAndTake: afterLock("Take"), LockAndUnlock: afterLock("Unlock") };
+  const composed = await secondsWith("compose", { compose }, (action) =>
+    `LockAnd${action}` in compose ? `LockAnd${action}` : action,
+  );
+  const silent = await secondsWith("silent", { silent: ["Lock"] }, (action) => action);
+  bench.print(
+    `${logged.length} events, and an action that nobody logs: ${composed.toFixed(1)} s with compose`,
+  );
+  bench.compare("with silent", silent / composed, { most: 2 });
+};
+
+/** A log that says what happened, but not to whom. With an abort after the commit, all its states must be tried. */
+const namesOnly = async (bench: Bench, toolchain: Toolchain, participants: number): Promise<void> => {
+  const all = (action: string): readonly string[] => Array.from({ length: participants }, () => action);
+  const names = [...all("Prepare"), ...all("Hear"), "DecideCommit", ...all("LearnCommit"), "DecideAbort"];
+  const write = (name: string, text: string): string => {
+    writeFileSync(path.join(bench.folder, name), text);
+    return path.join(bench.folder, name);
+  };
+  const constant = `CONSTANT Participant = {${all("p")
+    .map((name, index) => `"${name}${index}"`)
+    .join(", ")}}`;
+  const spec = write("Commit.tla", readFileSync(packageFile("scripts", "bench", "Commit.tla"), "utf8"));
+  const cfg = write("Commit.cfg", `SPECIFICATION Spec\n${constant}\n`);
+  const header = encodeHeader({ format: "tla-trace", version: 1, spec: "Commit" });
+  const events = names.map((action, index) => encodeEvent({ seq: index + 1, action }));
+  const trace = write("names.ndjson", [header, ...events, ""].join("\n"));
+  const { report, seconds } = await check(bench, "names", [trace, "--spec", spec, "--cfg", cfg]);
+  bench.promise(report.traces[0]?.divergence?.event === names.length, "the abort is refused");
+  write("CommitTrace.cfg", `INIT TraceInit\nNEXT TraceNext\nINVARIANT NotAccepted\n${constant}\n`);
+  const byHand = await plainTlc(bench, toolchain, write("CommitTrace.tla", traceSpec(names)));
+  bench.print(
+    `two-phase commit, ${participants} participants, names only: a trace spec by hand refuses it in ${byHand.toFixed(1)} s`,
+  );
+  bench.compare("refused, with the reason", seconds / byHand, { most: 1 });
+};
+
+const traceSpec = (names: readonly string[]): string => String.raw`---- MODULE CommitTrace ----
+EXTENDS Commit, Naturals, Sequences
+VARIABLE l
+Trace == <<${names.map((name) => `"${name}"`).join(", ")}>>
+TraceInit == Init /\ l = 1
+IsEvent(name) == l <= Len(Trace) /\ Trace[l] = name /\ l' = l + 1
+TraceNext == \/ IsEvent("DecideCommit") /\ DecideCommit
+             \/ IsEvent("DecideAbort") /\ DecideAbort
+             \/ IsEvent("Prepare") /\ \E p \in Participant : Prepare(p)
+             \/ IsEvent("Hear") /\ \E p \in Participant : Hear(p)
+             \/ IsEvent("LearnCommit") /\ \E p \in Participant : LearnCommit(p)
+\* Violated where the whole trace is matched.
+NotAccepted == l <= Len(Trace)
+====
+`;

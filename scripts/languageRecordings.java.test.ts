@@ -73,9 +73,10 @@ const callsIn = async (file: string): Promise<readonly string[]> => {
     .filter((time) => time !== undefined)
     .toSorted((left, right) => left - right);
   const numberOf = (time: number | undefined): number => times.indexOf(time ?? 0) + 1;
-  return events.map(({ event: { args = {}, began, at, ended } }) => {
+  return events.map(({ event: { args = {}, before, began, at, ended } }) => {
+    const who = before === undefined ? JSON.stringify(args["c"]) : `sees ${JSON.stringify(before["holder"])}`;
     const end = ended === undefined ? "" : ` to ${numberOf(ended)}`;
-    return `${JSON.stringify(args["c"])} ${began === undefined ? `at ${numberOf(at)}` : `from ${numberOf(began)}${end}`}`;
+    return `${who} ${began === undefined ? `at ${numberOf(at)}` : `from ${numberOf(began)}${end}`}`;
   });
 };
 

@@ -214,16 +214,8 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
   const producer = { name: "tla-conformance/record", details: { start: output.start }, driver: WRITER };
   if (output.start > 0)
     output.write(JSON.stringify({ format: "tla-trace", version: 1, spec, producer, constants, purpose }));
-  const { next, write } = createLines(output);
-  const answer = (
-    call: { times: string; isOver: boolean },
-    action: string | undefined,
-    fields: () => string,
-  ) => {
-    const seq = call.isOver ? null : next();
-    call.isOver = true;
-    if (seq !== null) write(action, () => `{"seq":${seq}${fields()}${call.times},"ended":${nextTime()}}`);
-  };
+  const lines = createLines(output);
+  const { next, write } = lines;
   return {
     ...OFF,
     close: () => output.close(),
@@ -247,26 +239,40 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
       );
       return id;
     },
-    begin: (asked, askedArgs, details) => {
-      const seq = asked === undefined ? 0 : next();
-      if (seq === null) return NO_CALL;
-      const node = details?.node ?? options.node;
-      // What is the same in both lines is written once. Where nothing was asked for that changes anything, the answer says all.
-      const times = `${seq === 0 ? "" : `,"id":"call ${seq}${restart}"`},"began":${nextTime()}`;
-      let asking: string | undefined;
-      if (seq > 0)
-        write(asked, () => `{"seq":${seq}${(asking = callFields(node, asked, askedArgs))}${times}}`);
-      const call = { times, isOver: false };
-      return {
-        end: (action, args, state) => {
-          if (action !== undefined) answer(call, action, () => callFields(node, action, args, state));
-          else if (state !== undefined) answer(call, asked, () => callFields(node, asked, askedArgs, state));
-          else if (asking !== undefined) answer(call, asked, () => asking ?? "");
-        },
-        hadNoEffect: () => {
-          if (asking !== undefined) answer(call, undefined, () => "");
-        },
-      };
+    begin: (asked, args, details) =>
+      beginCall(lines, { node: details?.node ?? options.node, restart }, asked, args),
+  };
+};
+
+type Lines = ReturnType<typeof createLines>;
+
+const beginCall = (
+  lines: Lines,
+  { node, restart }: { readonly node: string | undefined; readonly restart: string },
+  asked?: string,
+  askedArgs?: object,
+): TraceCall => {
+  const seq = asked === undefined ? 0 : lines.next();
+  if (seq === null) return NO_CALL;
+  // What is the same in both lines is written once. Where nothing was asked for that changes anything, the answer says all.
+  const times = `${seq === 0 ? "" : `,"id":"call ${seq}${restart}"`},"began":${nextTime()}`;
+  let asking: string | undefined;
+  if (seq > 0)
+    lines.write(asked, () => `{"seq":${seq}${(asking = callFields(node, asked, askedArgs))}${times}}`);
+  let isOver = false;
+  const answer = (action: string | undefined, fields: () => string): void => {
+    const last = isOver ? null : lines.next();
+    isOver = true;
+    if (last !== null) lines.write(action, () => `{"seq":${last}${fields()}${times},"ended":${nextTime()}}`);
+  };
+  return {
+    end: (action, args, state) => {
+      if (action !== undefined) answer(action, () => callFields(node, action, args, state));
+      else if (state !== undefined) answer(asked, () => callFields(node, asked, askedArgs, state));
+      else if (asking !== undefined) answer(asked, () => asking ?? "");
+    },
+    hadNoEffect: () => {
+      if (asking !== undefined) answer(undefined, () => "");
     },
   };
 };

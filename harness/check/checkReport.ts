@@ -66,6 +66,8 @@ export interface TraceReport {
   readonly silent?: SilentReport;
   /** Matched events that name no action and can be stuttering steps; absent when there are none. */
   readonly stuttering?: number;
+  /** Calls without an end: each may have happened or not. Absent when there are none. */
+  readonly unanswered?: number;
   /** Why the verdict is inconclusive. */
   readonly reason?: string;
   /** The part of the spec that could not be evaluated, if that is why. */

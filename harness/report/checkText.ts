@@ -169,7 +169,7 @@ const strictLines = ({ strict, warnings }: CheckReport): readonly string[] => {
 const summaryLines = (report: CheckReport): readonly string[] => {
   const { traces, actions, cache = { hits: 0, misses: 0 } } = report;
   const count = (verdict: string): number => traces.filter((trace) => trace.verdict === verdict).length;
-  const sum = (key: "matched" | "events" | "stuttering"): number =>
+  const sum = (key: "matched" | "events" | "stuttering" | "unanswered"): number =>
     traces.reduce((total, trace) => total + (trace[key] ?? 0), 0);
   const reasons = causesOf(traces).length;
   const forReasons = reasons < count("diverges") ? ` for ${counted(reasons, "reason")}` : "";
@@ -199,6 +199,10 @@ const summaryLines = (report: CheckReport): readonly string[] => {
       : [
           `stuttering: ${counted(sum("stuttering"), "matched event")} without an action may have changed nothing`,
         ]),
+    // A program that hung or crashed may well conform.
+    ...(sum("unanswered") === 0
+      ? []
+      : [`unanswered: ${counted(sum("unanswered"), "call")} never ended, and may have happened or not`]),
     ...(count("inconclusive") === 0
       ? []
       : ["inconclusive: docs/verdicts.md has each reason, and what to do"]),

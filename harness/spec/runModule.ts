@@ -26,7 +26,17 @@ export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "che
 
 /** Runs TLC on a generated module, next to copies of the spec's modules. */
 export const runGenerated = async (
-  { module, config, dump, checkpoints, simulate, onUserLine, onShown, long = false, workers = 1 }: GeneratedRun,
+  {
+    module,
+    config,
+    dump,
+    checkpoints,
+    simulate,
+    onUserLine,
+    onShown,
+    long = false,
+    workers = 1,
+  }: GeneratedRun,
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {

@@ -1,12 +1,11 @@
-import { spawn } from "node:child_process";
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { once } from "node:events";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
 import { packageFile } from "../../harness/files.ts";
+import { startChild } from "../../harness/tlc/child.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { findToolchain, type Toolchain } from "../../harness/tlc/toolchain.ts";
 import { encodeEvent, encodeHeader } from "../../traces/encode.ts";
@@ -82,7 +81,12 @@ interface Waiting {
 type Environment = Record<string, string>;
 
 const watching = async (cwd: string, env: Environment): Promise<Waiting> => {
-  const child = spawn(process.execPath, [CLI, "check", "run.ndjson", "--watch"], { cwd, env });
+  const child = startChild({
+    file: process.execPath,
+    args: [CLI, "check", "run.ndjson", "--watch"],
+    cwd,
+    env,
+  });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   child.stderr.resume();
   const verdict = async (): Promise<string> => {
@@ -93,7 +97,7 @@ const watching = async (cwd: string, env: Environment): Promise<Waiting> => {
   await verdict();
   return {
     answer: (save) => (save(), verdict()),
-    close: () => (child.kill("SIGINT"), once(child, "exit")),
+    close: () => (child.stop("aborted"), child.stdout.resume(), child.ended),
   };
 };
 

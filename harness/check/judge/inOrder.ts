@@ -58,7 +58,7 @@ export const judgeInOrder = async (
     if (outcome !== undefined) keep(trace, outcome);
   }
   const unknown = traces.filter((trace) => !outcomes.has(trace));
-  const hits = traces.length - unknown.length;
+  const hits = [...outcomes.keys()].filter(isFile).length;
   const spec = unknown.length === 0 ? loaded : await withChoices(unknown, loaded);
   const coverage = isCovered ? planCoverage(spec) : undefined;
   const found = await judgeUnknown(unknown, spec, { ...session, coverage, keep });
@@ -74,7 +74,8 @@ export const judgeInOrder = async (
     open: found.open,
     report: {
       ...effortOf({ ...found, started, errors }, spec, session),
-      ...(verdicts && { cache: { hits, misses: unknown.length } }),
+      // The open ones are counted where they are judged.
+      ...(verdicts && { cache: { hits, misses: traces.length - hits - found.open.length } }),
     },
   };
 };

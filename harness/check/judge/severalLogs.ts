@@ -36,10 +36,11 @@ export const judgeRuns = async (
   const wrong = new Set(judged.traces.filter(isWrong).map(({ file }) => file));
   const restarts = logs.filter((run) => wrong.has(runName(run))).flatMap(restartsIn);
   const known = new Map<string, Partial<TraceReport>>();
-  for (const { file, story } of read.traces) {
+  for (const { file, story, events } of read.traces) {
     const run = logs.find((one) => isCalled(one, file));
     const files = run && (await pathsOf(file, run, spec));
-    known.set(file, { ...(files && { files }), story });
+    const unanswered = events.filter(({ event }) => isOpen(event)).length;
+    known.set(file, { ...(files && { files }), story, ...(unanswered > 0 && { unanswered }) });
   }
   return {
     ...judged,

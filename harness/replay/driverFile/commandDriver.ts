@@ -53,7 +53,11 @@ const loadCommand = async (
     await host.end();
     // DRV007: the program of a driver does not start, or does not speak the protocol
     const message = endText(first, null);
-    const repair = /\bNo module named\b/.test(message) ? PACKAGE : FORM;
+    const repair = /\bNo module named\b/.test(message)
+      ? PACKAGE
+      : /\bENOENT\b/.test(message)
+        ? MISSING
+        : FORM;
     return failure({ code: "DRV007", file: name, message, repair });
   }
   const context = createDriverContext(name, spec);
@@ -103,6 +107,7 @@ const SLOW_START_MS = 5000;
 
 const PACKAGE =
   "Activate the environment that has this package, or name its python in the command of the driver.";
+const MISSING = "Build or install the program first, or correct the command of the driver.";
 const FORM = "It must speak the protocol of docs/replay.md; languages/README.md has files that do.";
 
 interface Asking {

@@ -4,6 +4,8 @@
 //   add_executable(conformance conformance/model.cpp)
 //   target_compile_features(conformance PRIVATE cxx_std_17)
 //   target_link_libraries(conformance PRIVATE Threads::Threads)
+//
+// For ctest: add_test(NAME conformance COMMAND conformance test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 
 #include <iostream>
 #include <stdexcept>

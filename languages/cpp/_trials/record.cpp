@@ -20,6 +20,8 @@ int main() {
       trace.step("Acquire", {{"c", "c"}});
       first.end();
       trace.begin("Acquire", {{"c", "d"}}).had_no_effect();
+      trace.begin().end({}, {}, {{"holder", "a"}});
+      trace.begin("Acquire", {{"c", "f"}}).end({}, {}, {{"holder", "f"}});
       const tla::Call open = trace.begin("Acquire", {{"c", "e"}});
     }
   }

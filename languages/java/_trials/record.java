@@ -25,6 +25,8 @@ class Main {
       trace.step("Acquire", Map.of("c", "c"));
       first.end();
       trace.begin("Acquire", Map.of("c", "d")).hadNoEffect();
+      trace.begin().end(null, null, () -> Map.of("holder", "a"));
+      trace.begin("Acquire", Map.of("c", "f")).end(null, null, () -> Map.of("holder", "f"));
       trace.begin("Acquire", Map.of("c", "e"));
     }
     trace.close();

@@ -17,6 +17,8 @@ if (process.env.CALLS) {
   trace.step("Acquire", { c: "c" });
   first.end();
   trace.begin("Acquire", { c: "d" }).hadNoEffect();
+  trace.begin().end(undefined, undefined, { holder: "a" });
+  trace.begin("Acquire", { c: "f" }).end(undefined, undefined, { holder: "f" });
   trace.begin("Acquire", { c: "e" });
 }
 trace.close();

@@ -17,6 +17,8 @@ if "CALLS" in os.environ:
     trace.step("Acquire", {"c": "c"})
     first.end()
     trace.begin("Acquire", {"c": "d"}).had_no_effect()
+    trace.begin().end(state={"holder": "a"})
+    trace.begin("Acquire", {"c": "f"}).end(state={"holder": "f"})
     trace.begin("Acquire", {"c": "e"})
 trace.close()
 print("after", flush=True)

@@ -28,6 +28,9 @@ fn main() {
         trace.step("Acquire", &[("c", &"c")], &[]);
         first.end();
         trace.begin("Acquire", &[("c", &"d")]).had_no_effect();
+        trace.begin("", &[]).end_as("", &[], &[("holder", &"a")]);
+        let asked = trace.begin("Acquire", &[("c", &"f")]);
+        asked.end_as("", &[], &[("holder", &"f")]);
         drop(trace.begin("Acquire", &[("c", &"e")]));
     }
     drop(trace);

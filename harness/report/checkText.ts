@@ -140,7 +140,7 @@ interface TraceDetail extends Pick<CheckReport, "explain"> {
 export const traceLines = (trace: TraceReport, { verbose, explain }: TraceDetail): readonly string[] => {
   const { file, verdict, events, matched, expected, divergence, waiting = [] } = trace;
   const head = `${verdict.padEnd(12)} ${file}: ${matched} of ${counted(events, "event")} matched`;
-  if (verdict === "conforms") return verbose ? [head, ...silentLines(trace)] : [];
+  if (verdict === "conforms") return verbose ? [head, ...silentStepLines(trace)] : [];
   const isExplained = divergence === undefined || breaksOnlyLaws(trace);
   const asExpected = expected?.met
     ? "as its header expects"
@@ -153,7 +153,7 @@ export const traceLines = (trace: TraceReport, { verbose, explain }: TraceDetail
       : divergenceLines(file, divergence, { verbose, command: commandFor(trace, explain) })),
     ...waitingLines(file, waiting),
     ...brokenLines(trace),
-    ...(verbose ? silentLines(trace) : []),
+    ...(verbose ? silentStepLines(trace) : []),
     ...(expected === undefined ? [] : [`  ${asExpected}: ${expected.mistake}`]),
   ];
 };
@@ -234,7 +234,7 @@ const valueLines = (where: string, values: Readonly<Record<string, string>>): re
 const MAX_TAKEN = 20;
 
 /** The silent steps of a trace, one per line, for those who want all. */
-const silentLines = ({ silent }: TraceReport): readonly string[] => {
+const silentStepLines = ({ silent }: TraceReport): readonly string[] => {
   if (silent === undefined || silent.steps === 0) return [];
   const more = silent.taken.length - MAX_TAKEN;
   return [

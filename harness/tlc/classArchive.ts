@@ -3,10 +3,10 @@ import path from "node:path";
 import { crc32 } from "node:zlib";
 import { makeFolder, replaceFile, type Environment } from "../files.ts";
 import { digestOf } from "./cache/store.ts";
-import { MAVEN_RELEASE, type Jar } from "./jar.ts";
+import { canRunTwice, type Jar } from "./jar.ts";
 import { type Java, remember, remembered } from "./java.ts";
 import { withScratch } from "./shutdown.ts";
-import { ownJar, quickJavaArguments, residentRequest, runProgram } from "./program.ts";
+import { ownJar, quickJavaArguments, RESIDENT, residentRequest, runProgram } from "./program.ts";
 
 /**
  * A file with the classes of TLC and SANY as Java lays them out in memory (class-data sharing). Java maps it instead of
@@ -146,7 +146,7 @@ const train = async (
   await writeFile(path.join(scratch, "requests"), requests.join(""));
   const args = [
     ...[`-XX:ArchiveClassesAtExit=${archive}`, ...quickJavaArguments(jar.path, scratch)],
-    ...(jar.sha256 === MAVEN_RELEASE.sha256 ? ["Resident", "requests"] : tlc),
+    ...(canRunTwice(jar) ? [...RESIDENT, "requests"] : tlc),
   ];
   const run = await runProgram({ file: java.path, args, cwd: scratch, env, timeoutSeconds: SECONDS });
   if (run.stopped !== undefined || run.status === null) return "stopped";

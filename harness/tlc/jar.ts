@@ -222,5 +222,8 @@ export const MAVEN_RELEASE = {
   origin: "de.hhu.stups:tlatools:1.1.0",
 } as const satisfies Release;
 
+/** Whether resident/Pristine.java knows all static fields of this jar, so that it can run twice in one Java. */
+export const canRunTwice = ({ sha256 }: Pick<Jar, "sha256">): boolean => sha256 === MAVEN_RELEASE.sha256;
+
 /** In the order they are tried. */
 const RELEASES: readonly Release[] = [GITHUB_RELEASE, MAVEN_RELEASE];

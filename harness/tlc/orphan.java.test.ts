@@ -18,13 +18,13 @@ beforeEach(async () => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** A program that runs an endless TLC; `extra` is inserted before. */
-const program = (extra: string): string => `
+const program = (extra: string, memoryMiB: number): string => `
 import { findToolchain } from ${JSON.stringify(path.join(import.meta.dirname, "toolchain.ts"))};
 import { runTlc } from ${JSON.stringify(path.join(import.meta.dirname, "run.ts"))};
 ${extra}
 const found = await findToolchain({ env: process.env });
 const run = await runTlc({
-  toolchain: found.value, workers: 1, memoryMiB: 128, short: true, deadlock: false,
+  toolchain: found.value, workers: 1, memoryMiB: ${memoryMiB}, short: true, deadlock: false,
   module: ${JSON.stringify(path.join(SPECS, "Endless.tla"))},
   config: ${JSON.stringify(path.join(SPECS, "Endless.step.cfg"))},
   runDir: ${JSON.stringify(path.join(root, "run"))},
@@ -32,9 +32,10 @@ const run = await runTlc({
 console.log("ended: " + run.ended);
 `;
 
-const start = async (extra: string) => {
+/** With 512 MiB the Java is a resident. */
+const start = async (extra: string, memoryMiB = 128) => {
   const file = path.join(root, "program.mts");
-  await writeFile(file, program(extra));
+  await writeFile(file, program(extra, memoryMiB));
   const node = spawn(process.execPath, ["--import", "tsx", file], {
     cwd: import.meta.dirname,
     env: { ...process.env, TMPDIR: path.join(root, "tmp") },
@@ -56,17 +57,18 @@ const leftOvers = (): readonly string[] =>
   readdirSync(path.join(root, "tmp")).filter((name) => name.startsWith("tla-conformance"));
 
 describe.skipIf(!found.ok)("when this process exits", () => {
-  it.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
-    "no Java and no scratch folder outlives %s",
-    async (signal) => {
-      const { node, end, java } = await start("");
-      expect(isRunning(java)).toBe(true);
-      node.kill(signal);
-      expect(await end).toBe(signal);
-      await expect.poll(() => isRunning(java), { timeout: 5000 }).toBe(false);
-      expect(leftOvers()).toEqual([]);
-    },
-  );
+  it.each([
+    ["SIGTERM", 128],
+    ["SIGINT", 512],
+    ["SIGHUP", 128],
+  ] as const)("no Java and no scratch folder outlives %s, with %d MiB", async (signal, memoryMiB) => {
+    const { node, end, java } = await start("", memoryMiB);
+    expect(isRunning(java)).toBe(true);
+    node.kill(signal);
+    expect(await end).toBe(signal);
+    await expect.poll(() => isRunning(java), { timeout: 5000 }).toBe(false);
+    expect(leftOvers()).toEqual([]);
+  });
 
   it("nor process.exit and an uncaught error", { tags: "nightly" }, async () => {
     for (const ending of ["process.exit(3)", "throw new Error('on purpose')"]) {

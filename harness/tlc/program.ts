@@ -90,6 +90,14 @@ export const ownJar = (): string => packageFile("dist", "own.jar");
 export const classPathOf = (jar: string, more: readonly string[] = []): string =>
   [jar, ownJar(), ...more].join(path.delimiter);
 
+/** Starts Resident.java, without Java's flight recorder and its beans for monitors: they take a quarter of a first run. */
+export const RESIDENT: readonly string[] = [
+  // The switch is deprecated.
+  ...["-XX:+IgnoreUnrecognizedVMOptions", "-XX:-PrintWarnings", "-XX:-FlightRecorder"],
+  "--add-opens=java.management/java.lang.management=ALL-UNNAMED",
+  "Resident",
+];
+
 /** What Resident.java reads: the folder of a run, a class, and its arguments. */
 export const residentRequest = (folder: string, program: readonly string[]): string =>
   `${[folder, ...program].join("\0")}\0\0`;

@@ -4,7 +4,7 @@ import { judge, toolchain } from "../fixtures/judge.ts";
 const claiming = (n: number, ...more: readonly string[]) => ({
   name: `ticket-${n}-${more.length}`,
   events: [
-    ...["Draw", "Wait", "Wait"].map((action) => ({ action })),
+    ...["Draw", ...Array<string>(8).fill("Wait")].map((action) => ({ action })),
     { action: "Claim", args: { n } },
     ...more.map((action) => ({ action })),
   ],
@@ -18,7 +18,7 @@ describe.skipIf(!toolchain.ok)("a log that matches many states", () => {
   ])("conforms if TLC must go on from %s", async (_, ticket, attempts) => {
     const trace = claiming(ticket);
     const judged = await judge([trace], "Lottery");
-    expect(judged.of(trace.name)).toMatchObject({ verdict: "conforms", matched: 4 });
+    expect(judged.of(trace.name)).toMatchObject({ verdict: "conforms", matched: 10 });
     // One more run finds what the log leaves open.
     expect(judged.report.tlc.runs).toBe(attempts + 1);
     expect(judged.report.warnings.find(({ code }) => code === "INC071")?.message).toContain(
@@ -30,10 +30,10 @@ describe.skipIf(!toolchain.ok)("a log that matches many states", () => {
     const traces = [claiming(1), claiming(6001), claiming(5999, "Draw", "Draw"), claiming(5998, "Draw")];
     const judged = await judge(traces, "Lottery");
     expect(traces.map(({ name }) => judged.of(name))).toMatchObject([
-      { verdict: "conforms", matched: 4 },
-      { verdict: "diverges", matched: 3 },
-      { verdict: "diverges", matched: 5 },
-      { verdict: "conforms", matched: 5 },
+      { verdict: "conforms", matched: 10 },
+      { verdict: "diverges", matched: 9 },
+      { verdict: "diverges", matched: 11 },
+      { verdict: "conforms", matched: 11 },
     ]);
   });
 });

@@ -54,8 +54,8 @@ const followNarrowly = async (
   session: FollowSession,
 ): Promise<FollowResult> => {
   const { coverage, goesOn, orders } = session;
-  // These ask what all matching states do.
-  if (coverage !== undefined || goesOn !== undefined || orders === "every")
+  // These ask what all matching states do; but the first search for an order is only an attempt itself.
+  if (coverage !== undefined || goesOn !== undefined || orders === "every" || orders === "first")
     return followBatch(traces, spec, session);
   const decided = new Map<Segment, SegmentResult>();
   const first = new Map<Segment, SegmentResult>();

@@ -10,8 +10,11 @@ import type { Recorder } from "./recorder.ts";
 /** From how many states TLC goes on at each depth of a trace, in one attempt after the other. */
 export const WIDTHS: readonly number[] = [4, 64, Infinity];
 
-/** The first attempt is exact until TLC has found this many states, and this many more for each event. */
-const [PLENTY, PLENTY_EACH] = [5000, 3];
+/**
+ * The first attempt is exact until TLC has found this many states, and this many more for each event; a wider one for
+ * longer. A search that is wide only here and there would otherwise be made three times.
+ */
+const [PLENTY, PLENTY_EACH, WIDER] = [5000, 3, 8];
 
 /** The states that TLC has found so far, and the steps that led to this one. */
 const [FOUND, DEPTH] = ['Conf_Register("distinct")', 'Conf_Register("level")'];
@@ -21,7 +24,7 @@ export const narrowRecorder = (traces: readonly Segment[], width: number, regist
   // For each trace: the depth of the search, its states at that depth so far, and whether one was ever left out.
   registers.take("Conf_Breadth", "<<0, 0, FALSE>>", [traces.length]);
   const events = traces.reduce((sum, trace) => sum + trace.events.length, 0);
-  const plenty = width === WIDTHS[0] ? PLENTY + PLENTY_EACH * events : 0;
+  const plenty = (PLENTY + PLENTY_EACH * events) * (width === WIDTHS[0] ? 1 : WIDER);
   const note = (count: string, isNarrowed: string): string =>
     `Conf_SetRegister(Conf_Breadth[Conf_tid], <<${DEPTH}, ${count}, ${isNarrowed}>>)`;
   return {

@@ -1,4 +1,4 @@
-import { failure, success, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
 import { createCommandRacer } from "../parallel/commandRacer.ts";
 import type { CommandEnd, Posted, Request } from "./commandHost.ts";
@@ -51,14 +51,7 @@ const loadCommand = async (
   clearTimeout(slow);
   if (!("hello" in first)) {
     await host.end();
-    // DRV007: the program of a driver does not start, or does not speak the protocol
-    const message = endText(first, null);
-    const repair = /\bNo module named\b/.test(message)
-      ? PACKAGE
-      : /\bENOENT\b/.test(message)
-        ? MISSING
-        : FORM;
-    return failure({ code: "DRV007", file: name, message, repair });
+    return failure(notStarted(name, endText(first, null)));
   }
   const context = createDriverContext(name, spec);
   const { load: canLoad, ignores, chooses } = first.hello;
@@ -105,9 +98,16 @@ const loadCommand = async (
 
 const SLOW_START_MS = 5000;
 
+const notStarted = (file: string, message: string): Problem => {
+  const [isMissing, lacksPackage] = [/\bENOENT\b/.test(message), /\bNo module named\b/.test(message)];
+  const repair = isMissing ? MISSING : lacksPackage ? PACKAGE : FORM;
+  // DRV007: the program of a driver does not start, or does not speak the protocol
+  return { code: "DRV007", file, message, repair };
+};
+
+const MISSING = "Build or install the program first, or correct the command of the driver.";
 const PACKAGE =
   "Activate the environment that has this package, or name its python in the command of the driver.";
-const MISSING = "Build or install the program first, or correct the command of the driver.";
 const FORM = "It must speak the protocol of docs/replay.md; languages/README.md has files that do.";
 
 interface Asking {

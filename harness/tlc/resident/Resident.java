@@ -10,10 +10,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinWorkerThread;
+import javax.management.MBeanServerFactory;
 import tla2sany.xml.XMLExporter;
 import tlc2.TLC;
 import tlc2.TLCGlobals;
@@ -48,13 +50,7 @@ public final class Resident {
         flush();
       }
     });
-    // Every run of TLC needs this, and SANY leaves a core free.
-    new Thread() {
-      @Override
-      public void run() {
-        ManagementFactory.getPlatformMBeanServer();
-      }
-    }.start();
+    spareMonitors();
     Pristine pristine = new Pristine();
     boolean isTraining = args.length > 0;
     InputStream in = new BufferedInputStream(isTraining ? new FileInputStream(args[0]) : System.in);
@@ -67,6 +63,17 @@ public final class Resident {
     if (isTraining) System.exit(0);
     FileUtil.deleteDir(new File(System.getProperty("java.io.tmpdir")), true);
     Runtime.getRuntime().halt(1);
+  }
+
+  /** TLC registers with Java's server for monitoring tools. An empty one will do: Java's own beans take 0.1 s to make. */
+  private static void spareMonitors() {
+    try {
+      Field server = ManagementFactory.class.getDeclaredField("platformMBeanServer");
+      server.setAccessible(true);
+      server.set(null, MBeanServerFactory.newMBeanServer());
+    } catch (ReflectiveOperationException | RuntimeException otherJava) {
+      // It only saves time.
+    }
   }
 
   /** Words that end with a zero byte, up to an empty one; null at the end of the input. */

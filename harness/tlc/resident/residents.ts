@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { Socket } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { PassThrough } from "node:stream";
 import { archiveOptions } from "../classArchive.ts";
-import { MAVEN_RELEASE } from "../jar.ts";
+import { canRunTwice } from "../jar.ts";
 import { javaOptions } from "../java.ts";
 import { killGroup } from "../killGroup.ts";
-import { residentRequest, tlcJavaArguments } from "../program.ts";
-import { REMOVE } from "../shutdown.ts";
+import { RESIDENT, residentRequest, tlcJavaArguments } from "../program.ts";
+import { onShutdown, REMOVE } from "../shutdown.ts";
 import { supervise, type Child, type ChildEnd, type ChildLimits } from "../supervise.ts";
 import type { Toolchain } from "../toolchain.ts";
+import { readRun } from "./readRun.ts";
 
 /** Which Java a run needs. */
 export interface JavaNeeded {
@@ -22,9 +22,9 @@ export interface JavaNeeded {
 /** In less memory, what earlier runs have left could decide whether a run fits. */
 const LEAST_MIB = 512;
 
-/** Whether runs may share a Java. Pristine.java knows the static fields of one jar. */
+/** Whether runs may share a Java. */
 export const canShareJava = ({ toolchain: { java, jar }, memoryMiB = 0 }: JavaNeeded): boolean =>
-  jar.sha256 === MAVEN_RELEASE.sha256 &&
+  canRunTwice(jar) &&
   java.identity !== undefined &&
   memoryMiB >= LEAST_MIB &&
   (process.env["TLA_CONFORMANCE_PLAIN_TLC"] ?? "0") === "0";
@@ -54,22 +54,22 @@ const waiting: Resident[] = [];
 
 const LONGEST_WAIT_MILLISECONDS = 15 * 60_000;
 
-/** Ends the output of a run on both streams; on stderr the exit status follows. */
-const END = 0xff;
-
-/** After these, a class may be loaded only in part. */
-const HARMFUL = ["OutOfMemoryError", "StackOverflowError"];
-
-const startResident = async (needed: JavaNeeded): Promise<Resident> => {
-  const { toolchain, memoryMiB = LEAST_MIB } = needed;
+const spawnJava = async ({ toolchain, memoryMiB = LEAST_MIB }: JavaNeeded) => {
   const archive = archiveOptions(await toolchain.classes?.kept());
   const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
   const options = tlcJavaArguments({ toolchain, memoryMiB, short: true }, scratch);
-  const java = spawn(toolchain.java.path, [...archive, ...options, "Resident"], {
+  const java = spawn(toolchain.java.path, [...archive, ...options, ...RESIDENT], {
     cwd: scratch,
     detached: process.platform !== "win32",
     windowsHide: true,
   });
+  // A Java that has ended is reported by its exit status.
+  java.stdin.on("error", () => undefined);
+  return { java, scratch };
+};
+
+const startResident = async (needed: JavaNeeded): Promise<Resident> => {
+  const { java, scratch } = await spawnJava(needed);
   const handles = [java, ...java.stdio.filter((stream) => stream instanceof Socket)];
   let idleTimer: NodeJS.Timeout | undefined;
   let isGone = false;
@@ -103,7 +103,10 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
     const closed = new Promise<ChildEnd>((resolve) => (onClose = resolve));
     java.stdin.write(request);
     const { stop, ended } = supervise(java.pid, Promise.race([output.status, closed]), limits);
+    // A signal may end this process without an exit event.
+    const unregister = onShutdown({ destroy: end });
     const released = ended.then((result) => {
+      unregister();
       if (output.close() && result.stopped === undefined) wait();
       else end();
       return result;
@@ -119,8 +122,6 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
   java.on("error", ({ message }) => close({ status: null, failure: message }));
   java.on("close", (status, signal) => close({ status, signal: signal ?? undefined }));
   java.on("exit", leaveQueue);
-  // A Java that has ended is reported by its exit status.
-  java.stdin.on("error", () => undefined);
   if (!process.listeners("exit").includes(endAll)) process.on("exit", endAll);
   alive.add(resident);
   return resident;
@@ -130,40 +131,3 @@ const alive = new Set<Resident>();
 
 /** If this process ends in another way, they see the end of their input. */
 const endAll = (): void => alive.forEach((resident) => resident.end());
-
-/** What one run prints, out of the streams of a resident. */
-const readRun = (out: NodeJS.ReadableStream, err: NodeJS.ReadableStream) => {
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-  let isSound = true;
-  const passOn = (from: NodeJS.ReadableStream, to: PassThrough, isWhole: (rest: string) => boolean) =>
-    new Promise<string>((resolve) => {
-      let rest: string | undefined;
-      const resume = (): void => void from.resume();
-      from.on("data", (chunk: Buffer) => {
-        const at = rest === undefined ? chunk.indexOf(END) : -1;
-        if (rest !== undefined) rest += chunk.toString();
-        else if (at >= 0) rest = chunk.subarray(at + 1).toString();
-        const printed = rest === undefined ? chunk : chunk.subarray(0, Math.max(at, 0));
-        isSound &&= !HARMFUL.some((name) => printed.includes(name));
-        if (!to.write(printed)) from.pause();
-        if (rest !== undefined && isWhole(rest)) resolve(rest);
-      });
-      to.on("drain", resume).on("close", resume);
-      resume();
-    });
-  const ends = Promise.all([
-    passOn(out, stdout, () => true),
-    passOn(err, stderr, (rest) => rest.endsWith("\n")),
-  ]);
-  return {
-    stdout,
-    stderr,
-    status: ends.then(([, status]): ChildEnd => ({ status: Number(status) })),
-    /** Returns whether this Java can take another run. */
-    close: (): boolean => {
-      for (const stream of [out, err]) stream.removeAllListeners("data");
-      for (const stream of [stdout, stderr]) stream.end();
-      return isSound;
-    },
-  };
-};

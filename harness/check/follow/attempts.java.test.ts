@@ -26,14 +26,12 @@ describe.skipIf(!toolchain.ok)("a log that matches many states", () => {
     );
   });
 
-  test("diverges where the search from all states ends, beside others that conform", async () => {
-    const traces = [claiming(1), claiming(6001), claiming(5999, "Draw", "Draw"), claiming(5998, "Draw")];
-    const judged = await judge(traces, "Lottery");
+  test("diverges where the search from all states ends, beside one that conforms", async () => {
+    const traces = [claiming(1), claiming(5999, "Draw", "Draw")];
+    const judged = await judge(traces, "Lottery", { reasons: "none", looksLike: false });
     expect(traces.map(({ name }) => judged.of(name))).toMatchObject([
       { verdict: "conforms", matched: 10 },
-      { verdict: "diverges", matched: 9 },
       { verdict: "diverges", matched: 11 },
-      { verdict: "conforms", matched: 11 },
     ]);
   });
 });

@@ -79,8 +79,14 @@ const followNarrowly = async (
     const stuck = result.followed.filter(mayGetFurther);
     open = stuck.map(({ trace }) => trace);
     if (open.length === 0) break;
-    if (WIDTHS[attempt + 1] === Infinity && stuck[0] !== undefined)
-      session.progress(`${failedText(stuck[0])} in the first ${width} ways; trying all`);
+    if (WIDTHS[attempt + 1] !== Infinity) continue;
+    // The whole search may take hours: other traces do not wait for it.
+    if (traces.length > 1) {
+      for (const trace of open) decided.delete(trace);
+      aside.push(...open);
+      break;
+    }
+    for (const one of stuck) session.progress(`${failedText(one)} in the first ${width} ways; trying all`);
   }
   return { followed: traces.flatMap((trace) => decided.get(trace) ?? []), aside, runs, problems };
 };

@@ -15,7 +15,8 @@ test.skipIf(!toolchain.ok)(
   "easy traces have their verdicts long before a hard one runs out of time",
   async () => {
     const traces: readonly TestTrace[] = [
-      { name: "hard", events: Array.from({ length: 20 }, () => ({ action: "Draw" })) },
+      // No way leads to its end, so that all must be tried.
+      { name: "hard", events: [...Array.from({ length: 20 }, () => ({ action: "Draw" })), ...easy(1)] },
       { name: "diverges", events: easy(4, [1]) },
       ...Array.from({ length: 25 }, (_, index) => ({ name: `easy ${index}`, events: easy(index + 1) })),
     ];

@@ -38,7 +38,7 @@ export const judgeRuns = async (
   const known = new Map<string, Partial<TraceReport>>();
   for (const { file, story, events } of read.traces) {
     const run = logs.find((one) => isCalled(one, file));
-    const files = run && (await pathsOf(file, run, spec));
+    const files = run && (await pathsOf(file, run, spec))?.toSorted();
     const unanswered = events.filter(({ event }) => isOpen(event)).length;
     known.set(file, { ...(files && { files }), story, ...(unanswered > 0 && { unanswered }) });
   }

@@ -5,10 +5,12 @@ import { createHash } from "node:crypto";
 import {
   chmodSync,
   copyFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -63,6 +65,17 @@ if (process.argv[2] === process.argv[1]) process.argv.splice(2, 1);
 createRequire(path.join(folder, "start.cjs"))("./start.cjs");
 `;
 
+/** The executable is a copy of this Node. Its licence lies beside it, above it, or with a system's documents. */
+const nodeLicence = () => {
+  const folder = path.dirname(realpathSync(process.execPath));
+  const file = ["LICENSE", "../LICENSE", "../share/doc/nodejs/LICENSE", "../share/doc/nodejs/copyright"]
+    .map((place) => path.join(folder, place))
+    .find((candidate) => existsSync(candidate));
+  if (file === undefined)
+    throw new Error(`the licence of Node is not found near ${folder}: use a Node from nodejs.org`);
+  return readFileSync(file);
+};
+
 /** What npm would publish, and the packages that it needs. */
 const packageFiles = () => {
   const listed = execFileSync(npm, ["pack", "--dry-run", "--json", "--ignore-scripts"], {
@@ -81,6 +94,7 @@ const packageFiles = () => {
   const names = [...files.map((file) => file.path), ...needed];
   return new Map([
     ...names.toSorted().map((name) => /** @type {const} */ ([name, readFileSync(path.join(ROOT, name))])),
+    ["dist/licence-of-node.txt", nodeLicence()],
     ["start.cjs", Buffer.from('void import("./dist/cli.js");\n')],
   ]);
 };
@@ -101,6 +115,7 @@ try {
   mkdirSync(path.dirname(TARGET), { recursive: true });
   copyFileSync(process.execPath, TARGET);
   chmodSync(TARGET, 0o755);
+  writeFileSync(path.join(ROOT, "dist", "licence-of-node.txt"), nodeLicence());
   const isMac = process.platform === "darwin";
   if (isMac) execFileSync("codesign", ["--remove-signature", TARGET]);
   const { inject } = await import("postject");

@@ -65,6 +65,6 @@ jobs:
       - run: |
           mv "dist/${{ matrix.file }}" "${{ matrix.name }}"
           gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" --generate-notes || true
-          gh release upload "$GITHUB_REF_NAME" "${{ matrix.name }}" --clobber
+          gh release upload "$GITHUB_REF_NAME" "${{ matrix.name }}" dist/licence-of-node.txt --clobber
         env:
           GH_TOKEN: ${{ github.token }}

@@ -4,6 +4,7 @@ import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import { addCommands, EXAMPLES } from "./cliCommands.ts";
 import type { Reported } from "./cliReporters.ts";
+import { asInstalled } from "./installed.ts";
 import { interruption, isAbandoned } from "./cliInterrupt.ts";
 import {
   failedResult,
@@ -32,6 +33,10 @@ export const runCommandLine = async (): Promise<void> => {
     .description("Checks that an implementation and its TLA+ spec tell the same story.")
     .version(packageVersion())
     .exitOverride()
+    .configureOutput({
+      writeOut: (text) => process.stdout.write(asInstalled(text)),
+      writeErr: (text) => process.stderr.write(asInstalled(text)),
+    })
     .showHelpAfterError("(tla-conformance --help shows the commands)")
     .addHelpText("after", EXAMPLES);
   addCommands(program, perform);
@@ -292,7 +297,7 @@ const watchOutputs = (): void => {
 /** Waits until the text, and all before it, is written or cannot be. */
 const print = (text: string): Promise<void> =>
   new Promise((resolve) => {
-    process.stdout.write(text === "" ? "" : `${text}\n`, (error) => {
+    process.stdout.write(text === "" ? "" : `${asInstalled(text)}\n`, (error) => {
       // The stream emits its error event only after this.
       if (error == null) resolve();
       else setImmediate(resolve);

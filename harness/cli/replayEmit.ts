@@ -16,6 +16,7 @@ import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { shellLine } from "../text.ts";
 import { usage } from "./options.ts";
 import type { ReplayCommandOptions } from "./replayRandom.ts";
+import { asInstalled } from "./installed.ts";
 
 type EmitOptions = Pick<ReplayCommandOptions, "emit" | "out">;
 
@@ -101,7 +102,8 @@ const partsOf = async (
 });
 
 /** The command that writes the same file again from its folder, however and wherever it was first run. */
-const commandOf = (...words: readonly string[]): string => shellLine(["npx", "tla-conformance", ...words]);
+const commandOf = (...words: readonly string[]): string =>
+  asInstalled(shellLine(["npx", "tla-conformance", ...words]));
 
 /** The options that name a model, in that folder. */
 const specWords = ({ spec, project }: EmitInput, folder: string): readonly string[] => {

@@ -1,0 +1,19 @@
+import path from "node:path";
+import { expect, test } from "vitest";
+import { asInstalled } from "./installed.ts";
+
+const TEXT = "try: npx tla-conformance doctor, then npx tla-conformance";
+const FOLDER = path.resolve("/opt", "tools");
+const installed = (executable: string | null) => ({
+  env: { PATH: FOLDER },
+  platform: process.platform,
+  executable,
+});
+
+test("commands stay as they are where npm has installed the tool", () => {
+  expect(asInstalled(TEXT, installed(null))).toBe(TEXT);
+});
+
+test("the single executable is called by its own name", () => {
+  expect(asInstalled(TEXT, installed(path.join(FOLDER, "tla")))).toBe("try: tla doctor, then tla");
+});

@@ -269,7 +269,9 @@ describe("the check accepts exactly what the published schema accepts, and every
       fc.property(header, fc.option(expected), fc.option(change), (plain, refused, how) => {
         const good = refused === null ? plain : { ...plain, expect: refused };
         const candidate = how === null ? good : changed(good, how);
-        const accepted = accepts(definition("TraceHeader"), candidate);
+        // The producer's details are free: they hold no values of the spec.
+        const ofSpec = { ...(candidate as object), producer: null };
+        const accepted = valid(definition("TraceHeader"), candidate) && isExact(ofSpec);
         expect(isTraceHeader(candidate)).toBe(accepted);
         expect(headerFindings(candidate).length === 0).toBe(accepted);
       }),

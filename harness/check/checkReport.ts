@@ -66,7 +66,7 @@ export interface TraceReport {
   readonly silent?: SilentReport;
   /** Matched events that name no action and can be stuttering steps; absent when there are none. */
   readonly stuttering?: number;
-  /** Calls without an end: each may have happened or not. Absent when there are none. */
+  /** How many calls never ended: each may have happened or not. Absent if all calls ended. */
   readonly unanswered?: number;
   /** Why the verdict is inconclusive. */
   readonly reason?: string;

@@ -9,7 +9,7 @@ import { explainTraces, type Explained, type Reasons } from "../explain/explain.
 import { otherStart } from "../module/initialValues.ts";
 import { WINDOW } from "../explain/repairs/variant.ts";
 import { failedText, followSilently } from "../follow/attempts.ts";
-import { type Explanation, type SegmentResult } from "../follow/follow.ts";
+import type { Explanation, SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
 import { fromMark, markBefore, type Mark } from "../module/marks.ts";
 import { slowSearches, sum } from "../follow/slowSearch.ts";

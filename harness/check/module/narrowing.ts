@@ -3,7 +3,7 @@ import type { Segment } from "../input/composition.ts";
 import { PRINT_TAG } from "./printed.ts";
 import type { Recorder } from "./recorder.ts";
 
-// A trace conforms if one behaviour fits it, and where a log leaves much open, nearly any will do. So a search that has
+// A trace conforms if one behaviour fits it, and where a log leaves much open, many often do. So a search that has
 // become wide goes on from a few states only. If one of them leads to the end, that is the verdict. If none does, nothing
 // is known, and the trace is followed again with more of them.
 

@@ -72,7 +72,6 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
   const { java, scratch } = await spawnJava(needed);
   const handles = [java, ...java.stdio.filter((stream) => stream instanceof Socket)];
   let idleTimer: NodeJS.Timeout | undefined;
-  let isGone = false;
   /** Tells the current run that Java has ended. */
   let onClose: ((end: ChildEnd) => void) | undefined;
 
@@ -81,16 +80,14 @@ const startResident = async (needed: JavaNeeded): Promise<Resident> => {
     if (waiting.includes(resident)) waiting.splice(waiting.indexOf(resident), 1);
   };
   const end = (): void => {
-    if (isGone) return;
-    isGone = true;
+    if (!alive.delete(resident)) return;
     leaveQueue();
-    alive.delete(resident);
     killGroup(java.pid, "SIGKILL");
     rmSync(scratch, REMOVE);
   };
   /** Until its next run it does not keep this process alive. */
   const wait = (): void => {
-    if (isGone) return;
+    if (!alive.has(resident)) return;
     for (const handle of handles) handle.unref();
     idleTimer = setTimeout(end, LONGEST_WAIT_MILLISECONDS).unref();
     waiting.push(resident);

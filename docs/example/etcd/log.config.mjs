@@ -9,6 +9,12 @@ const STEPS = {
   BecomeLeader: ({ i }) => ({ action: "BecomeLeader", args: { i } }),
   Replicate: ({ i }) => ({ action: "ClientRequest", args: { i } }),
   Commit: ({ i }) => ({ action: "AdvanceCommitIndex", args: { i } }),
+  ChangeConf: ({ i, prop }) => {
+    const [{ action, nid: j }] = prop.cc.changes;
+    return { action: action === "RemoveServer" ? "DeleteServer" : action, args: { i, j } };
+  },
+  // Until term 1 a server only founds the cluster, which the spec does not describe.
+  ApplyConfChange: ({ i, term }) => term > 1 && { action: "ApplySimpleConfChange", args: { i } },
   Ready: ({ i }) => ({ action: "Ready", args: { i } }),
   SendRequestVoteRequest: ({ i, j }) => ({ action: "RequestVote", args: { i, j } }),
   // Other answers belong to the step that receives the question.
@@ -47,7 +53,7 @@ export default {
   compose: { Handle: [{ action: "Receive", args: { m: "m" }, times: [1, 4] }] },
   silent: ["StepDownToFollower"],
   maxSilent: 1,
-  fromLog: ({ name, nid: i, state, role, msg }) => {
+  fromLog: ({ name, nid: i, state, role, msg, prop }) => {
     const of = (value) => ({ "#at": [[i, value]] });
     const shown = { currentTerm: of(state.term), commitIndex: of(state.commit), state: of(role) };
     if (name.startsWith("Receive"))
@@ -56,7 +62,7 @@ export default {
         args: { m: partsOf(name, msg) },
         before: { ...shown, votedFor: of(state.vote) },
       };
-    const step = STEPS[name]?.({ i, j: msg?.to, msg });
+    const step = STEPS[name]?.({ i, j: msg?.to, term: state.term, msg, prop });
     return step && { ...step, state: shown };
   },
 };

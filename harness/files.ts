@@ -23,9 +23,12 @@ export const packageFile = (...segments: readonly string[]): string => path.join
 export const packageVersion = (): string =>
   (JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as { readonly version: string }).version;
 
+/** The code of an error of the system or of Node, such as `EEXIST`. */
+export const errorCode = (error: unknown): string | undefined =>
+  error instanceof Error && "code" in error ? String(error.code) : undefined;
+
 /** Whether a system call failed because there is no such file or folder. */
-export const isMissing = (error: unknown): boolean =>
-  error instanceof Error && "code" in error && error.code === "ENOENT";
+export const isMissing = (error: unknown): boolean => errorCode(error) === "ENOENT";
 
 /** The first bytes of a file as text; fewer where it ends before. Rejects where it cannot be read. */
 export const fileStart = async (file: string, bytes: number): Promise<string> => {
@@ -43,32 +46,21 @@ export const fileStart = async (file: string, bytes: number): Promise<string> =>
  * folder can neither be found nor created, below /proc say. Rejects with the system's error.
  */
 export const makeFolder = async (folder: string): Promise<void> => {
-  const made = await attempt(folder);
-  if (made === "made") return;
-  const above = path.dirname(path.resolve(folder));
-  if (above === path.resolve(folder)) throw made;
-  await makeFolder(above);
-  const again = await attempt(folder);
-  if (again !== "made") throw again;
-};
-
-/** The error where the folder above is missing; any other error is thrown. */
-const attempt = async (folder: string): Promise<"made" | Error> => {
   try {
-    await mkdir(folder);
-    return "made";
+    await makeLastFolder(folder);
   } catch (error) {
-    if (!(error instanceof Error && "code" in error)) throw error;
-    if (error.code === "EEXIST" && (await isFolder(folder))) return "made";
-    if (error.code === "ENOENT") return error;
-    throw error;
+    const above = path.dirname(path.resolve(folder));
+    if (!isMissing(error) || above === path.resolve(folder)) throw error;
+    await makeFolder(above);
+    await makeLastFolder(folder);
   }
 };
 
-const isFolder = async (name: string): Promise<boolean> => {
-  const found = await stat(name).catch(() => null);
-  return found?.isDirectory() === true;
-};
+const makeLastFolder = (folder: string): Promise<void> =>
+  mkdir(folder).catch(async (error: unknown) => {
+    const found = errorCode(error) === "EEXIST" ? await stat(folder).catch(() => null) : null;
+    if (found?.isDirectory() !== true) throw error;
+  });
 
 /** A text may come in pieces. */
 type Content = string | Uint8Array | Iterable<string>;
@@ -85,8 +77,7 @@ export const replaceFile = (file: string, content: Content): Promise<void> =>
   replaceFiles([{ file, content }]);
 
 /** The same for files that belong together: if there is no room for all of them, none is put in place. */
-export const replaceFiles = (files: readonly NewFile[]): Promise<void> =>
-  writeBeside(files, (partial, file) => rename(partial, file));
+export const replaceFiles = (files: readonly NewFile[]): Promise<void> => writeBeside(files, rename);
 
 /**
  * The same for a file that must not exist yet: of two simultaneous processes one writes it, the other rejects with
@@ -99,10 +90,7 @@ export const createFile = (file: string, content: Content): Promise<void> =>
     await rename(partial, file);
   });
 
-const writeBeside = async (
-  files: readonly NewFile[],
-  put: (partial: string, file: string) => Promise<void>,
-): Promise<void> => {
+const writeBeside = async (files: readonly NewFile[], put: typeof rename): Promise<void> => {
   const pairs: { readonly file: string; readonly partial: string }[] = [];
   try {
     for (const { file, content } of files) {

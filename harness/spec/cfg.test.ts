@@ -54,7 +54,6 @@ describe("a TLC configuration", () => {
       actionConstraints: ["L"],
       symmetry: "Sym",
       view: "V",
-      alias: "Al",
       postconditions: ["Post", "More", "Last", "Again"],
       possible: ["Seen"],
       checkDeadlock: false,

@@ -27,7 +27,6 @@ export interface Cfg {
   readonly actionConstraints: readonly string[];
   readonly symmetry: string | null;
   readonly view: string | null;
-  readonly alias: string | null;
   readonly postconditions: readonly string[];
   /** What must become true in some state, or in some step. */
   readonly possible: readonly string[];
@@ -52,7 +51,9 @@ export interface CfgPlace {
 
 /** Parses a TLC configuration; problems carry file and line (CFG001: bad syntax, or given twice). */
 export const parseCfg = (file: string, text: string): Result<Cfg> => {
-  const tokens = withoutEnd(tokenizeCfg(text));
+  const all = tokenizeCfg(text);
+  // TLC reads nothing after a semicolon; one at the end of a file is harmless.
+  const tokens = all.at(-1)?.text === ";" ? all.slice(0, -1) : all;
   const sections = sectionsIn(tokens);
   const draft: Draft = { constants: [], lists: new Map(), places: new Map(), checkDeadlock: null };
   const mistakes = sections.flatMap((section) => applySection(draft, section) ?? []);
@@ -72,7 +73,6 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
     actionConstraints: list("ACTION_CONSTRAINT"),
     symmetry: single("SYMMETRY"),
     view: single("VIEW"),
-    alias: single("ALIAS"),
     postconditions: list("POSTCONDITION"),
     possible: list("_POSSIBLE"),
     recent: sections.filter(({ kind }) => RECENT.has(kind)).map(({ keyword, line }) => ({ keyword, line })),
@@ -80,10 +80,6 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
     checkDeadlock: draft.checkDeadlock,
   });
 };
-
-/** TLC reads nothing after a semicolon; one at the end of a file is harmless. */
-const withoutEnd = (tokens: readonly CfgToken[]): readonly CfgToken[] =>
-  tokens.at(-1)?.text === ";" ? tokens.slice(0, -1) : tokens;
 
 /** The model values of a cfg: names used as values that nothing else defines. */
 export const modelValuesOf = (cfg: Cfg): ReadonlySet<string> =>
@@ -156,7 +152,7 @@ const isOperand = (before: CfgToken | undefined): boolean =>
 const applySection = (draft: Draft, section: Section): Mistake | null => {
   const { keyword, kind, line, tokens } = section;
   const [first, second] = tokens;
-  if (kind === "CONSTANT") return applyConstants(draft, tokens, line);
+  if (kind === "CONSTANT") return applyConstants(draft, section);
   if (LISTS.includes(kind)) return append(draft, section);
   if (kind === "CHECK_DEADLOCK") {
     if (first?.text !== "TRUE" && first?.text !== "FALSE")
@@ -179,20 +175,14 @@ const append = ({ lists, places }: Draft, { kind, line, tokens }: Section): Mist
   const wrong = tokens.find((token) => token.kind !== "name");
   if (wrong !== undefined) return { message: `expected a name, found ${wrong.text}`, line };
   lists.set(kind, [...(lists.get(kind) ?? []), ...tokens.map(({ text }) => text)]);
-  for (const [index, token] of tokens.entries())
-    if (!places.has(token.text))
-      places.set(token.text, {
-        line: token.line,
-        isFirst: index > 0 && tokens[index - 1]?.line !== token.line,
-      });
+  for (const [index, token] of tokens.entries()) {
+    const isFirst = index > 0 && tokens[index - 1]?.line !== token.line;
+    if (!places.has(token.text)) places.set(token.text, { line: token.line, isFirst });
+  }
   return null;
 };
 
-const applyConstants = (
-  { constants }: Draft,
-  tokens: readonly CfgToken[],
-  sectionLine: number,
-): Mistake | null => {
+const applyConstants = ({ constants }: Draft, { tokens, line: sectionLine }: Section): Mistake | null => {
   const starts = tokens.flatMap((token, index) => (isAssignment(token) ? [index - 1] : []));
   if (tokens.length > 0 && starts[0] !== 0)
     return { message: "expected NAME = value or NAME <- operator", line: sectionLine };
@@ -235,15 +225,10 @@ const valueEnd = (tokens: readonly CfgToken[], start: number): number => {
   const first = tokens[start];
   if (first === undefined) return -1;
   if (first.text !== "{") return first.kind === "symbol" || first.text.startsWith("-") ? -1 : start + 1;
-  let next = start + 1;
-  if (tokens[next]?.text === "}") return next + 1;
-  for (;;) {
-    const end = valueEnd(tokens, next);
-    if (end < 0) return -1;
-    if (tokens[end]?.text === "}") return end + 1;
-    if (tokens[end]?.text !== ",") return -1;
-    next = end + 1;
-  }
+  if (tokens[start + 1]?.text === "}") return start + 2;
+  let end = valueEnd(tokens, start + 1);
+  while (tokens[end]?.text === ",") end = valueEnd(tokens, end + 1);
+  return tokens[end]?.text === "}" ? end + 1 : -1;
 };
 
 const isAssignment = ({ kind, text }: CfgToken): boolean =>

@@ -3,6 +3,7 @@ import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { readInput } from "./readInput.ts";
+import { errorCode } from "../files.ts";
 import { thrownText } from "../text.ts";
 
 /** The purpose of a user's JavaScript module. */
@@ -25,13 +26,8 @@ export const loadModule = async (
   limitMs = LIMIT_MS,
 ): Promise<Result<unknown>> => {
   const { code, repair } = kind;
-  const readable = await readInput(file, {
-    code,
-    what: "file",
-    maxBytes: MOST_BYTES,
-    repair,
-    isModule: true,
-  });
+  const input = { code, repair, what: "file", maxBytes: MOST_BYTES, isModule: true };
+  const readable = await readInput(file, input);
   if (!readable.ok) return readable;
   try {
     const loaded: unknown = await withTimeLimit(limitMs, () => importModule(path.resolve(file)));
@@ -40,7 +36,7 @@ export const loadModule = async (
       ? success(loaded.default)
       : failure({ code, file, message: "the module has no default export", repair });
   } catch (error) {
-    const message = `the module cannot be loaded: ${messageOf(error)}`;
+    const message = `the module cannot be loaded: ${thrownText(error).split("\n")[0] ?? ""}`;
     return failure({ code, file, message, repair: repairOf(error, kind) });
   }
 };
@@ -75,14 +71,12 @@ const importTypeScript = async (file: string): Promise<unknown> => {
 /** Whether a JavaScript module could not be linked because it imports TypeScript. None of its code has run then. */
 const isAboutTypeScript = (error: unknown): boolean => {
   if (!(error instanceof Error)) return false;
-  const code = "code" in error ? String(error.code) : error instanceof SyntaxError ? error.name : "";
+  const code = errorCode(error) ?? (error instanceof SyntaxError ? error.name : "");
   return /^(?:ERR_|SyntaxError)/.test(code) && /TYPESCRIPT|\.[cm]?ts\b/.test(`${code} ${error.message}`);
 };
 
-const messageOf = (error: unknown): string => thrownText(error).split("\n")[0] ?? "";
-
 const repairOf = (error: unknown, { repair }: ModuleKind): string => {
-  const code = error instanceof Error && "code" in error ? error.code : undefined;
+  const code = errorCode(error);
   if (code === "ERR_UNKNOWN_FILE_EXTENSION") return "Give the module a name that ends in .mjs or .js.";
   if (code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND")
     return "Fix the import, or install the package: Node searches from the module's own folder upwards.";
@@ -105,15 +99,9 @@ const withTimeLimit = async <T>(limitMs: number, load: () => Promise<T>): Promis
   const watchdog = new Worker(WATCHDOG, { eval: true, workerData: limitMs });
   watchdog.unref();
   let stop: () => void = () => undefined;
-  const late = new Promise<never>((_, reject) => {
-    stop = () =>
-      reject(
-        new Error(
-          performance.now() - started < limitMs
-            ? "it waits for something that never comes"
-            : `it did not end within ${limitMs / 1000} s`,
-        ),
-      );
+  const late = new Promise<void>((resolve) => (stop = resolve)).then(() => {
+    if (performance.now() - started < limitMs) throw new Error("it waits for something that never comes");
+    throw new Error(`it did not end within ${limitMs / 1000} s`);
   });
   const timer = setTimeout(stop, limitMs + 100).unref();
   // Nothing else is going on, so nothing can end the wait.

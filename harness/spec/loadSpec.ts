@@ -8,7 +8,6 @@ import {
   callOf,
   placeText,
   type SpecModel,
-  type Application,
   type Definition,
   type Expression,
 } from "./expression.ts";
@@ -57,14 +56,11 @@ export interface SpecSource extends SpecFiles, Parsing {
 }
 
 /** Reads, parses and unfolds a spec; returns SPC and CFG problems with file and line, never a stack trace. */
-export const loadSpec = async (source: SpecSource): Promise<Result<LoadedSpec>> => {
-  const read = await readSpec(source);
-  if (!read.ok) return read;
-  const { cfg, modules } = read.value;
-  const model = await (source.loadModel ?? loadModel)({ ...source, modules });
-  const spec = model.ok ? understand({ ...source, modules }, cfg, model.value) : model;
-  return spec.ok ? spec : failure(...withUntranslated(spec.problems, modules));
-};
+export const loadSpec = (source: SpecSource): Promise<Result<LoadedSpec>> => withParsed(source, understand);
+
+/** Warnings about mistakes that TLC silently accepts: values for constants that the spec does not have (CFG020). */
+export const silentMistakes = (source: SpecSource): Promise<Result<readonly Problem[]>> =>
+  withParsed(source, (parsed) => success(unknownConstants(parsed)));
 
 /** The files of a spec, as they were at that time. */
 export type ReadSpec = Pick<LoadedSpec, "cfg" | "modules">;
@@ -76,55 +72,48 @@ export const readSpec = async ({ specFile, cfgFile, libraries }: SpecFiles): Pro
   return modules.ok ? success({ cfg: cfg.value, modules: modules.value }) : modules;
 };
 
-/** Warnings about mistakes that TLC silently accepts: values for constants that the spec does not have (CFG020). */
-export const silentMistakes = async (source: SpecSource): Promise<Result<readonly Problem[]>> => {
+/** A spec as SANY sees it, and its configuration. */
+type Parsed = Pick<LoadedSpec, "specFile" | "cfgFile" | "modules" | "cfg" | "model">;
+
+const withParsed = async <T>(source: SpecSource, use: (parsed: Parsed) => Result<T>): Promise<Result<T>> => {
   const read = await readSpec(source);
   if (!read.ok) return read;
+  const { specFile, cfgFile } = source;
   const { cfg, modules } = read.value;
-  const model = await loadModel({ ...source, modules });
-  if (!model.ok) return failure(...withUntranslated(model.problems, modules));
-  return success(unknownConstants(cfg, model.value));
+  const model = await (source.loadModel ?? loadModel)({ ...source, modules });
+  const result = model.ok ? use({ specFile, cfgFile, modules, cfg, model: model.value }) : model;
+  return result.ok ? result : failure(...withUntranslated(result.problems, modules));
 };
 
-const understand = (
-  source: SpecSource & { readonly modules: SpecModules },
-  cfg: Cfg,
-  written: SpecModel,
-): Result<LoadedSpec> => {
-  const { modules } = source;
+const understand = (parsed: Parsed): Result<LoadedSpec> => {
+  const { modules, cfg } = parsed;
   const problems = [
-    ...mistakableModule(source.specFile, written),
-    ...reservedNames(source.specFile, written),
-    ...mistakableVariables(modules, written),
-    ...unknownConstants(cfg, written, "operator"),
-    ...hiddenReplacements(cfg, written),
+    ...mistakableModule(parsed),
+    ...reservedNames(parsed),
+    ...mistakableVariables(parsed),
+    ...unknownConstants(parsed, "operator"),
+    ...hiddenReplacements(parsed),
   ];
   if (problems.length > 0) return failure(...problems);
-  const model = withReplacements(written, cfg);
+  const model = withReplacements(parsed.model, cfg);
   const behaviour = findBehaviour(cfg, model);
   if (!behaviour.ok) return behaviour;
-  const { specFile, cfgFile } = source;
-  const understood = { modules, cfg, model, behaviour: behaviour.value };
-  const unsound = [
-    ...propertyProblems(understood),
-    ...openAtFirst(understood),
-    ...impure(understood, "registers"),
-  ];
+  const understood = { ...parsed, model, behaviour: behaviour.value };
+  const impure = impureProblems(understood);
+  const unsound = [...propertyProblems(understood), ...openAtFirst(understood), ...impure.errors];
   if (unsound.length > 0) return failure(...unsound);
   const own = model.modules.filter((module) => !isStandardModule(module));
   const texts = own.map((module) => textOfModule(modules, module));
   return success({
-    specFile,
-    cfgFile,
     ...understood,
     shape: unfoldNext(behaviour.value.next, model),
     modelValues: modelValuesIn(modelValuesOf(cfg), texts),
     warnings: [
       ...modules.warnings,
-      ...unknownConstants(cfg, written),
+      ...unknownConstants(parsed),
       ...staleTranslations(model.stale ?? [], modules),
       ...openLater(understood),
-      ...impure(understood, "anything else"),
+      ...impure.warnings,
     ],
     order: nameOrder(cfg.names, modules, own),
     source: createSourceReader(modules),
@@ -146,25 +135,18 @@ const CFG_FILE: InputKind = {
 };
 
 /** TLC has Java code for operators of its own modules and identifies them by the module's name; so do we. */
-const mistakableModule = (file: string, { rootModule }: SpecModel): readonly Problem[] =>
-  isStandardModule(rootModule)
-    ? [
-        {
-          code: "SPC023",
-          file,
-          message: `the spec's module is called ${rootModule}, like a module that ships with TLC`,
-          repair: "Rename the module and its file.",
-        },
-      ]
-    : [];
+const mistakableModule = ({ specFile, model: { rootModule } }: Parsed): readonly Problem[] => {
+  if (!isStandardModule(rootModule)) return [];
+  const message = `the spec's module is called ${rootModule}, like a module that ships with TLC`;
+  return [{ code: "SPC023", file: specFile, message, repair: "Rename the module and its file." }];
+};
 
-const reservedNames = (file: string, model: SpecModel): readonly Problem[] =>
-  [
-    ...model.named.keys(),
-    ...model.local.keys(),
-    ...model.constants.map(({ name }) => name),
-    ...model.variables.map(({ name }) => name),
-  ]
+const reservedNames = ({
+  specFile: file,
+  model: { named, local, constants, variables },
+}: Parsed): readonly Problem[] =>
+  [...named.values(), ...local.values(), ...constants, ...variables]
+    .map(({ name }) => name)
     .filter((name) => name.startsWith(RESERVED_PREFIX))
     .map((name) => ({
       code: "SPC020",
@@ -174,31 +156,31 @@ const reservedNames = (file: string, model: SpecModel): readonly Problem[] =>
     }));
 
 /** TLC refuses to replace a missing constant, but ignores a value for it. */
-const unknownConstant = (constant: CfgConstant, { file }: Cfg, model: SpecModel): Problem => {
-  const { name, line, module } = constant;
-  return {
+const unknownConstants = ({ cfg, model }: Parsed, kind?: CfgConstant["kind"]): readonly Problem[] =>
+  cfg.constants
+    .filter(
+      (constant) =>
+        (kind === undefined || constant.kind === kind) &&
+        !model.constants.some(({ name }) => name === constant.name) &&
+        replacedBy(constant, model).length === 0 &&
+        !isElementOfAnother(constant, cfg),
+    )
     // CFG020: the cfg assigns a name that the spec does not have; a warning for a value, which TLC ignores
-    code: "CFG020",
-    file,
-    line,
-    ...(module === null
-      ? {
-          message: `the configuration assigns ${name}, which the spec neither declares nor defines`,
-          repair: suggestion(name, [
-            ...model.constants.map((declared) => declared.name),
-            ...model.named.keys(),
-          ]),
-        }
-      : unseenIn(module, name, model)),
-  };
-};
+    .map((constant) => ({
+      code: "CFG020",
+      file: cfg.file,
+      line: constant.line,
+      ...whyUnknown(constant, model),
+    }));
 
-/** `Nat <- [Module]Few` replaces what that module sees, not what the spec's own one does. */
-const unseenIn = (
-  module: string,
-  name: string,
-  { seen, definitions }: SpecModel,
-): Pick<Problem, "message" | "repair"> => {
+const whyUnknown = ({ name, module }: CfgConstant, model: SpecModel): Pick<Problem, "message" | "repair"> => {
+  const { constants, named, seen, definitions } = model;
+  if (module === null)
+    return {
+      message: `the configuration assigns ${name}, which the spec neither declares nor defines`,
+      repair: suggestion(name, [...constants.map((declared) => declared.name), ...named.keys()]),
+    };
+  // `Nat <- [Module]Few` replaces what that module sees, not what the spec's own one does.
   const namesIn = (candidate: string): readonly string[] =>
     (seen.get(candidate) ?? []).flatMap((uid) => definitions.get(uid)?.name ?? []);
   const message = `the configuration replaces ${name} in module ${module}`;
@@ -217,17 +199,6 @@ const unseenIn = (
   };
 };
 
-const unknownConstants = (cfg: Cfg, model: SpecModel, kind?: CfgConstant["kind"]): readonly Problem[] =>
-  cfg.constants
-    .filter(
-      (constant) =>
-        (kind === undefined || constant.kind === kind) &&
-        !model.constants.some(({ name }) => name === constant.name) &&
-        replacedBy(constant, model).length === 0 &&
-        !isElementOfAnother(constant, cfg),
-    )
-    .map((constant) => unknownConstant(constant, cfg, model));
-
 /** Many people write `s1 = s1` above `Server = {s1, s2}`, although TLC does not need it: this is not a misspelling. */
 const isElementOfAnother = ({ name, text }: CfgConstant, { constants }: Cfg): boolean =>
   text === name &&
@@ -241,8 +212,8 @@ const TLC_OPERATORS = new Set(
   ).split(" "),
 );
 
-const mistakableVariables = (modules: SpecModules, { variables }: SpecModel): readonly Problem[] =>
-  variables
+const mistakableVariables = ({ modules, model }: Parsed): readonly Problem[] =>
+  model.variables
     .filter(({ name }) => TLC_OPERATORS.has(name))
     .map(({ name, at }) => ({
       code: "SPC021",
@@ -252,7 +223,7 @@ const mistakableVariables = (modules: SpecModules, { variables }: SpecModel): re
     }));
 
 /** The generated modules only extend the spec: there TLC does not replace anything LOCAL, nor by anything LOCAL. */
-const hiddenReplacements = (cfg: Cfg, { local }: SpecModel): readonly Problem[] =>
+const hiddenReplacements = ({ cfg, model: { local } }: Parsed): readonly Problem[] =>
   cfg.constants.flatMap((constant) => {
     const names = constant.kind === "operator" ? [constant.name, constant.text] : [constant.name];
     const hidden = names.find((name) => local.has(name));
@@ -279,34 +250,25 @@ export const withReplacements = (model: SpecModel, { constants }: Cfg): SpecMode
         body: { kind: "opaque", what: "a value of the configuration", at: definition.at, level: 0 },
       });
   // If both are given, TLC takes the operator.
-  for (const constant of constants) {
-    if (constant.kind !== "operator") continue;
+  for (const constant of constants.filter(({ kind }) => kind === "operator")) {
     const other = globalDefinition(constant.text, model) ?? declaredAs(constant.text, model);
     if (other === undefined) continue;
     // The replacement of a declared constant may refer to the state, even to the next one.
     const declared = constant.module === null && model.constants.find(({ name }) => name === constant.name);
     if (declared && declared.uid !== other.uid)
       meanings.set(declared.uid, { ...other, uid: declared.uid, name: declared.name });
-    for (const definition of replacedBy(constant, model))
-      if (definition.parameters.length === other.parameters.length)
-        changed.set(definition.uid, {
-          ...definition,
-          level: other.level,
-          body: model.constants.some(({ uid }) => uid === other.uid)
-            ? other.body
-            : applicationOf(other, definition),
-        });
+    const isDeclared = model.constants.some(({ uid }) => uid === other.uid);
+    for (const definition of replacedBy(constant, model)) {
+      if (definition.parameters.length !== other.parameters.length) continue;
+      const body = isDeclared ? other.body : applicationOf(other, definition);
+      changed.set(definition.uid, { ...definition, level: other.level, body });
+    }
   }
   if (changed.size + meanings.size === 0) return model;
   const update = <K>(all: ReadonlyMap<K, Definition>): ReadonlyMap<K, Definition> =>
     new Map([...all].map(([key, definition]) => [key, changed.get(definition.uid) ?? definition]));
-  const { definitions, named, local } = model;
-  return {
-    ...model,
-    definitions: new Map([...update(definitions), ...meanings]),
-    named: update(named),
-    local: update(local),
-  };
+  const definitions = new Map([...update(model.definitions), ...meanings]);
+  return { ...model, definitions, named: update(model.named), local: update(model.local) };
 };
 
 /** A constant without parameters as TLC sees it: an ordinary operator (`None <- [Inner]NoneValue`). */
@@ -331,7 +293,7 @@ export const replacedBy = ({ name, module }: CfgConstant, model: SpecModel): rea
   );
 };
 
-const applicationOf = (other: Definition, { parameters, at }: Definition): Application => {
+const applicationOf = (other: Definition, { parameters, at }: Definition): Expression => {
   const operands = parameters.map(({ uid, name, arity }): Expression => {
     const operator = { kind: "parameter", uid, name } as const;
     const place = { at, level: 0 };
@@ -341,66 +303,46 @@ const applicationOf = (other: Definition, { parameters, at }: Definition): Appli
 };
 
 /** A spec and the effects of its configuration. */
-type Understood = Pick<LoadedSpec, "modules" | "cfg" | "model" | "behaviour">;
+type Understood = Parsed & Pick<LoadedSpec, "behaviour">;
 
 /** Names in the configuration that cannot be checked as what they are given for: CFG011, CFG037. */
-const propertyProblems = ({ cfg, model }: Understood): readonly Problem[] => {
-  const demand = { cfg, model, level: 3, what: "a formula" };
-  return [
-    ...listProblems(cfg.invariants, { ...demand, level: 1, what: "a predicate of a state" }),
-    ...listProblems(cfg.properties, demand),
-    // TLC has more to say about their form, where they are used.
-    ...listProblems([...cfg.constraints, ...cfg.actionConstraints], demand),
-  ];
+const propertyProblems = (spec: Understood): readonly Problem[] => [
+  ...listProblems(spec.cfg.invariants, "a predicate of a state", spec),
+  ...listProblems(spec.cfg.properties, "a formula", spec),
+  // TLC has more to say about their form, where they are used.
+  ...listProblems([...spec.cfg.constraints, ...spec.cfg.actionConstraints], "a formula", spec),
+];
+
+const listProblems = (
+  names: readonly string[],
+  what: "a predicate of a state" | "a formula",
+  { cfg: { file, places }, model }: Understood,
+): readonly Problem[] => {
+  const problems: Problem[] = [];
+  const repair = "Name an operator without parameters that the spec defines; check the spelling.";
+  for (const name of names) {
+    const definition = globalDefinition(name, model);
+    const { line, isFirst = false } = places.get(name) ?? {};
+    if (definition === undefined) {
+      // `FUTURE Thing` below `INVARIANT Inv` reads like two more invariants. What follows a keyword belongs to it.
+      if (isFirst && /^[A-Z_]+$/.test(name)) return [...problems, strangeKeyword(name, { file, line })];
+      const message = `the configuration names ${name}, which the spec does not define`;
+      problems.push({ code: "CFG011", file, line, message, repair });
+    } else if (definition.parameters.length > 0 || (what !== "a formula" && definition.level > 1)) {
+      const message = `the configuration names ${name}, which is not ${what}`;
+      problems.push({ code: "CFG037", file, line, message, repair });
+    }
+  }
+  return problems;
 };
 
-interface Demand {
-  readonly cfg: Cfg;
-  readonly model: SpecModel;
-  readonly level: number;
-  readonly what: string;
-}
-
-const listProblems = (names: readonly string[], demand: Demand): readonly Problem[] => {
-  const keyword = names.findIndex((name) => isLikeKeyword(name, demand));
-  // What follows a keyword belongs to it.
-  const own = keyword < 0 ? names : names.slice(0, keyword);
-  return [
-    ...own.flatMap((name) => unfit(name, demand)),
-    ...names.slice(own.length, own.length + 1).map((name) => strangeKeyword(name, demand.cfg)),
-  ];
-};
-
-/** `FUTURE Thing` below `INVARIANT Inv` reads like two more invariants. */
-const isLikeKeyword = (name: string, { cfg, model }: Demand): boolean =>
-  cfg.places.get(name)?.isFirst === true &&
-  /^[A-Z_]+$/.test(name) &&
-  globalDefinition(name, model) === undefined;
-
-const strangeKeyword = (name: string, cfg: Cfg): Problem => ({
+const strangeKeyword = (name: string, place: Pick<Problem, "file" | "line">): Problem => ({
   // CFG011: the cfg names an operator that the spec does not define
   code: "CFG011",
-  ...placeOf(name, cfg),
+  ...place,
   message: `${name} is no keyword of a configuration that is known here, and the spec does not define it`,
   repair: "Check the spelling. If it is a keyword of a newer TLC, update this program, or leave it out.",
 });
-
-const placeOf = (name: string, { file, places }: Cfg): Pick<Problem, "file" | "line"> => ({
-  file,
-  line: places.get(name)?.line,
-});
-
-const unfit = (name: string, { cfg, model, level, what }: Demand): readonly Problem[] => {
-  const definition = globalDefinition(name, model);
-  const repair = "Name an operator without parameters that the spec defines; check the spelling.";
-  if (definition === undefined) {
-    const message = `the configuration names ${name}, which the spec does not define`;
-    return [{ code: "CFG011", ...placeOf(name, cfg), message, repair }];
-  }
-  if (definition.parameters.length === 0 && definition.level <= level) return [];
-  const message = `the configuration names ${name}, which is not ${what}`;
-  return [{ code: "CFG037", ...placeOf(name, cfg), message, repair }];
-};
 
 /** SPC054: variables without an initial value. */
 const openAtFirst = ({ modules, model, behaviour: { initial } }: Understood): readonly Problem[] =>
@@ -424,31 +366,25 @@ const leftOpen = (modules: SpecModules, at: SourceRange, variables: readonly str
 });
 
 /** SPC022: uses of TLC registers that the checker needs itself; values that depend on chance, time or TLC's search. */
-const impure = (
-  { modules, cfg, model, behaviour: { initial, next } }: Understood,
-  wanted: "registers" | "anything else",
-): readonly Problem[] => {
+const impureProblems = ({ modules, cfg, model, behaviour: { initial, next } }: Understood) => {
   const properties = [...cfg.invariants, ...cfg.properties].flatMap(
     (name) => globalDefinition(name, model)?.body ?? [],
   );
-  return impureIn([...initial, next, ...properties], model)
-    .filter(({ on }) => (on === "registers") === (wanted === "registers"))
-    .map(({ name, on, call: { at } }) =>
-      on === "registers"
-        ? {
-            // SPC022: the spec depends on chance, time or TLC's search, so that a trace that does not match is inconclusive
-            code: "SPC022",
-            ...placeIn(modules, at),
-            message: `${name} uses a register of TLC that the checker needs`,
-            repair: `Use numbers below ${FIRST_REGISTER}.`,
-          }
-        : {
-            code: "SPC022",
-            ...placeIn(modules, at),
-            message: `${name} depends on ${on}: a trace that does not match is inconclusive, because it might match next time`,
-            repair: "Let the spec allow every value: x' \\in S, not x' = RandomElement(S).",
-          },
-    );
+  const errors: Problem[] = [];
+  const warnings: Problem[] = [];
+  for (const { name, on, call } of impureIn([...initial, next, ...properties], model)) {
+    // SPC022: the spec depends on chance, time or TLC's search, so that a trace that does not match is inconclusive
+    const found = { code: "SPC022", ...placeIn(modules, call.at) };
+    if (on === "registers") {
+      const message = `${name} uses a register of TLC that the checker needs`;
+      errors.push({ ...found, message, repair: `Use numbers below ${FIRST_REGISTER}.` });
+    } else {
+      const message = `${name} depends on ${on}: a trace that does not match is inconclusive, because it might match next time`;
+      const repair = "Let the spec allow every value: x' \\in S, not x' = RandomElement(S).";
+      warnings.push({ ...found, message, repair });
+    }
+  }
+  return { errors, warnings };
 };
 
 const placeIn = (modules: SpecModules, { module, line, column }: SourceRange) => ({

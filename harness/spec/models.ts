@@ -40,7 +40,9 @@ export const createModels = (store: Store, tool: string, parse = loadModel): Mod
     const known = store.get(key, decodeModel);
     const model = known === undefined ? await parse(source) : success(known);
     if (!model.ok) return model;
-    const files = filesOf(ownModules(model.value), source);
+    // Without the modules that were generated to parse it.
+    const own = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
+    const files = filesOf(own, source);
     if (files.some(({ module, digest }) => digest === null && !PURE_MODULES.has(module))) return model;
     // The user's classes may read files or the clock.
     if (source.modules.classPath.length === 0) versions.set(source.modules, { root, files });
@@ -55,10 +57,6 @@ const filesOf = (names: readonly string[], { modules: { byName } }: ModelSource)
     const file = byName.get(module);
     return { module, digest: file === undefined ? null : sha256(file.bytes) };
   });
-
-/** Without the modules that were generated to parse it. */
-const ownModules = ({ modules }: SpecModel): readonly string[] =>
-  modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
 
 /** V8's own format keeps maps, and parts that are shared within a model. */
 const decodeModel = (payload: unknown): SpecModel =>
@@ -84,7 +82,11 @@ export const contextKey = (
   tool: string,
   { spec, version: { root, files } }: { readonly spec: LoadedSpec; readonly version: SpecVersion },
   asked: AskedOfTraces,
-): string => digestOf(tool, root, files, cfgOf(spec), declarationsOf(spec), asked);
+): string => {
+  // As it was read; the file name does not matter.
+  const cfg = { ...spec.cfg, file: null };
+  return digestOf(tool, root, files, cfg, dataIn(spec.declarations ?? NOTHING_DECLARED), asked);
+};
 
 /**
  * Identify the modules of a spec, wherever they are, and what is declared about it. Machines with different versions of
@@ -105,11 +107,3 @@ const dataIn = (declarations: Declarations): readonly string[] =>
       value === undefined || typeof value === "function" ? [] : [JSON.stringify([name, value])],
     )
     .toSorted();
-
-/** As it was read; the file name does not matter. */
-const cfgOf = ({ cfg }: LoadedSpec): unknown => ({ ...cfg, file: null });
-
-const declarationsOf = ({ declarations = NOTHING_DECLARED }: LoadedSpec): unknown => ({
-  ...declarations,
-  compose: [...declarations.compose],
-});

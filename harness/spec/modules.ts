@@ -1,8 +1,9 @@
 import { mkdir, opendir, writeFile, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
-import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { allOf, failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { RESERVED_PREFIX } from "./moduleText.ts";
-import { codeText, moduleCode, readCode } from "./readInput.ts";
+import { errorCode } from "../files.ts";
+import { codeFault, encodingProblem, moduleCode, readCode } from "./readInput.ts";
 import type { SourceRange } from "../tlc/messages.ts";
 import { savedText } from "../../traces/savedText.ts";
 import { readZip } from "../tlc/zipDirectory.ts";
@@ -40,7 +41,7 @@ export const readModules = async (
   if (path.extname(specFile) !== ".tla") return failure(misplaced(specFile));
   const read = await readCode(specFile, SPEC_FILE);
   if (!read.ok) return read;
-  const named = await openLibraries(libraries);
+  const named = allOf(await Promise.all(libraries.map(openLibrary)));
   if (!named.ok) return named;
   const folder = path.dirname(specFile);
   const usual = await Promise.all(USUAL_FOLDERS.map((name) => openFolder(path.join(folder, name))));
@@ -58,8 +59,8 @@ export const readModules = async (
       if (module !== undefined) byName.set(name, module);
     }
   const faults = [...byName.values()].flatMap(({ file, bytes }) => {
-    const text = codeText(bytes, file, SPEC_FILE);
-    return text.ok ? [] : text.problems;
+    const fault = codeFault(bytes);
+    return fault === undefined ? [] : [encodingProblem(file, SPEC_FILE, fault)];
   });
   if (faults.length > 0) return failure(...faults);
   const warnings = root === fileName ? [] : [renamed(specFile, root)];
@@ -73,11 +74,9 @@ const MOST_ENTRIES = 2000;
 
 /** A folder that has only modules needs no Java of its own, and verdicts with it can be cached. */
 const mayHaveClasses = async (library: string): Promise<boolean> => {
-  const folder = await opendir(library, { recursive: true }).catch(() => undefined);
-  if (folder === undefined) return true;
   let entries = 0;
   try {
-    for await (const entry of folder)
+    for await (const entry of await opendir(library, { recursive: true }))
       if (entry.name.endsWith(".class") || entry.isSymbolicLink() || (entries += 1) > MOST_ENTRIES)
         return true;
     return false;
@@ -107,14 +106,12 @@ export const folderForModules = async (parent: string): Promise<string> => {
   await mkdir(parent, { recursive: true });
   for (let number = 1; ; number += 1) {
     const folder = path.join(parent, number === 1 ? "spec" : `spec-${number}`);
-    const isNew = await mkdir(folder).then(
-      () => true,
-      (error: unknown) => {
-        if (error instanceof Error && "code" in error && error.code === "EEXIST") return false;
-        throw error;
-      },
-    );
-    if (isNew) return folder;
+    try {
+      await mkdir(folder);
+      return folder;
+    } catch (error) {
+      if (errorCode(error) !== "EEXIST") throw error;
+    }
   }
 };
 
@@ -130,23 +127,21 @@ export const writeModules = async (folder: string, { root, byName }: SpecModules
 export const fileOfModule = ({ byName }: SpecModules, module: string): string =>
   byName.get(module)?.file ?? `${module}.tla`;
 
+type Texts = Pick<SpecModules, "byName">;
+
 /** Text of one of the spec's modules; empty for others. */
-export const textOfModule = ({ byName }: Pick<SpecModules, "byName">, module: string): string =>
+export const textOfModule = ({ byName }: Texts, module: string): string =>
   byName.get(module)?.bytes.toString() ?? "";
 
 /** Source text by location; joined to one line, because conjuncts may span several. */
-export const createSourceReader = (
-  modules: Pick<SpecModules, "byName">,
-): ((place: SourceRange) => string) => {
+export const createSourceReader = (modules: Texts): ((place: SourceRange) => string) => {
   const files = new Map<string, readonly string[]>();
-  const linesOf = (module: string): readonly string[] => {
-    const known = files.get(module);
-    if (known !== undefined) return known;
-    const lines = textOfModule(modules, module).split(/\r?\n/).map(withoutTabs);
+  return (place) => {
+    const { module } = place;
+    const lines = files.get(module) ?? textOfModule(modules, module).split(/\r?\n/).map(withoutTabs);
     files.set(module, lines);
-    return lines;
+    return slice(lines, place);
   };
-  return (place) => slice(linesOf(place.module), place);
 };
 
 const TAB = 8;
@@ -255,16 +250,7 @@ interface SpecModule {
 /** Returns a module by name, if the library has it. */
 type Library = (name: string) => Promise<SpecModule | undefined>;
 
-const MOST_MODULE_BYTES = 4 * 1024 * 1024;
-
-/** Folders and jars given by the user. Problems: SPC040. */
-const openLibraries = async (libraries: readonly string[]): Promise<Result<readonly Library[]>> => {
-  const opened = await Promise.all(libraries.map(openLibrary));
-  const problems = opened.flatMap((library) => (library.ok ? [] : library.problems));
-  const usable = opened.flatMap((library) => (library.ok ? library.value : []));
-  return problems.length > 0 ? failure(...problems) : success(usable);
-};
-
+/** A folder or a jar given by the user. Problems: SPC040. */
 const openLibrary = async (library: string): Promise<Result<Library>> => {
   const status = await stat(library).catch(() => undefined);
   if (status?.isDirectory() === true) return success(await openFolder(library));
@@ -284,7 +270,7 @@ const openFolder = async (folder: string): Promise<Library> => {
  */
 const readModule = async (file: string): Promise<SpecModule | undefined> => {
   const status = await stat(file).catch(() => undefined);
-  if (status?.isFile() !== true || status.size > MOST_MODULE_BYTES) return undefined;
+  if (status?.isFile() !== true || status.size > SPEC_FILE.maxBytes) return undefined;
   return { file, bytes: savedText(await readFile(file)) };
 };
 
@@ -292,7 +278,7 @@ const readModule = async (file: string): Promise<SpecModule | undefined> => {
 const IN_JAR = /^(?:tla2sany\/StandardModules\/)?(\w+)\.tla$/;
 
 const openJar = async (jar: string): Promise<Library | undefined> => {
-  const limits = { wanted: (name: string) => IN_JAR.test(name), maxBytes: MOST_MODULE_BYTES };
+  const limits = { wanted: (name: string) => IN_JAR.test(name), maxBytes: SPEC_FILE.maxBytes };
   // A file that is not a zip, or is damaged, has no modules.
   const entries = await readZip(jar, limits).catch(() => undefined);
   if (entries === undefined) return undefined;
@@ -327,15 +313,9 @@ export const withUntranslated = (problems: readonly Problem[], modules: SpecModu
     const text = bytes.toString();
     const start = ALGORITHM.exec(text)?.index;
     if (start === undefined || TRANSLATION.test(text)) return [];
-    return [
-      {
-        code: "SPC057",
-        file,
-        line: text.slice(0, start).split("\n").length,
-        message: "this PlusCal algorithm has not been translated, and TLC only reads its translation",
-        repair: translate(file),
-      },
-    ];
+    const line = text.slice(0, start).split("\n").length;
+    const message = "this PlusCal algorithm has not been translated, and TLC only reads its translation";
+    return [{ code: "SPC057", file, line, message, repair: translate(file) }];
   });
   return [...untranslated, ...problems];
 };
@@ -345,12 +325,8 @@ export const staleTranslations = (doubts: readonly string[], modules: SpecModule
   doubts.map((text) => {
     const module = /\bmodule (\w+)/.exec(text)?.[1];
     const file = module === undefined ? undefined : fileOfModule(modules, module);
-    return {
-      code: "SPC057",
-      file,
-      message: `${text.replace(/\.$/, "")}: TLC checks the old translation`,
-      repair: translate(file ?? "the module"),
-    };
+    const message = `${text.replace(/\.$/, "")}: TLC checks the old translation`;
+    return { code: "SPC057", file, message, repair: translate(file ?? "the module") };
   });
 
 /** Whether a module has a translation with checksums. */

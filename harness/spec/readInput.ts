@@ -20,33 +20,28 @@ export interface InputKind {
  * The text of a file given by the user: a regular file of limited size, in UTF-8 or UTF-16, that does not change while
  * it is read. A named pipe, device or folder is refused without opening it.
  */
-export const readInput = async (file: string, kind: InputKind): Promise<Result<string>> => {
-  const bytes = await readBytes(file, kind);
-  return bytes.ok ? asText(bytes.value, file, { ...kind, faultIn: encodingFault }) : bytes;
-};
+export const readInput = (file: string, kind: InputKind): Promise<Result<string>> =>
+  readText(file, kind, encodingFault);
 
 /** The text of a module or a configuration given by the user. Like TLC, it accepts comments in any encoding. */
-export const readCode = async (file: string, kind: InputKind): Promise<Result<string>> => {
-  const bytes = await readBytes(file, kind);
-  return bytes.ok ? codeText(bytes.value, file, kind) : bytes;
-};
+export const readCode = (file: string, kind: InputKind): Promise<Result<string>> =>
+  readText(file, kind, codeFault);
 
-/** The text of a module or a configuration that was read already. */
-export const codeText = (bytes: Buffer, file: string, kind: InputKind): Result<string> =>
-  asText(bytes, file, { ...kind, faultIn: codeFault });
-
-const asText = (
-  bytes: Buffer,
+export const encodingProblem = (
   file: string,
-  { faultIn, ...kind }: InputKind & { readonly faultIn: (text: Buffer) => EncodingFault | undefined },
-): Result<string> => {
-  const fault = faultIn(bytes);
-  return fault === undefined
-    ? success(bytes.toString())
-    : failure({ ...problem(file, kind, fault.message), line: fault.line, repair: TRACE_CODES.TRC013.repair });
-};
+  kind: InputKind,
+  { message, line }: EncodingFault,
+): Problem => ({
+  ...problem(file, kind, message),
+  line,
+  repair: TRACE_CODES.TRC013.repair,
+});
 
-const readBytes = async (file: string, kind: InputKind): Promise<Result<Buffer>> => {
+const readText = async (
+  file: string,
+  kind: InputKind,
+  faultIn: typeof encodingFault,
+): Promise<Result<string>> => {
   const saved = { isUtf16: false };
   const read = await readRegularFile(
     file,
@@ -60,7 +55,8 @@ const readBytes = async (file: string, kind: InputKind): Promise<Result<Buffer>>
   if (saved.isUtf16 && kind.isModule === true)
     return failure({ ...problem(file, kind, "it is in UTF-16"), repair: "Save it as UTF-8." });
   if (bytes === null) return failure(problem(file, kind, `it has more than ${kind.maxBytes} bytes`));
-  return success(bytes);
+  const fault = faultIn(bytes);
+  return fault === undefined ? success(bytes.toString()) : failure(encodingProblem(file, kind, fault));
 };
 
 /** Null if there is more than the limit. */

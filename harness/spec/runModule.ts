@@ -26,20 +26,11 @@ export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "che
 
 /** Runs TLC on a generated module, next to copies of the spec's modules. */
 export const runGenerated = async (
-  {
-    module,
-    config,
-    dump,
-    checkpoints,
-    simulate,
-    onUserLine,
-    onShown,
-    long = false,
-    workers = 1,
-  }: GeneratedRun,
+  run: GeneratedRun,
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {
+  const { module, config, dump, checkpoints, simulate, onUserLine, onShown, long = false, workers = 1 } = run;
   await writeModules(path.dirname(module), spec.modules);
   return runTlc({
     ...session,
@@ -118,14 +109,10 @@ const operatorAt = (place: SourceRange, { definitions }: LoadedSpec["model"]): s
     .toSorted((left, right) => (contains(left.at, right.at) ? 1 : -1))
     .at(0)?.name;
 
+/** By lines first, then by columns. */
 const contains = (outer: SourceRange, inner: SourceRange): boolean =>
-  isBefore([outer.line, outer.column], [inner.line, inner.column]) &&
-  isBefore([inner.endLine, inner.endColumn], [outer.endLine, outer.endColumn]);
-
-const isBefore = (
-  [line, column]: readonly [number, number],
-  [otherLine, otherColumn]: readonly [number, number],
-) => line < otherLine || (line === otherLine && column <= otherColumn);
+  (inner.line - outer.line || inner.column - outer.column) >= 0 &&
+  (outer.endLine - inner.endLine || outer.endColumn - inner.endColumn) >= 0;
 
 const MAX_EXPRESSION = 160;
 

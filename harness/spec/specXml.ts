@@ -89,7 +89,7 @@ export const ownPlaces = (
   problems.map((problem) => {
     const { file, code, message, repair } = problem;
     if (file === undefined) return problem;
-    const [name, extension] = [path.parse(file).name, path.extname(file)];
+    const { name, ext: extension } = path.parse(file);
     const own = extension === ".tla" ? modules.byName.get(name) : undefined;
     if (own !== undefined) return { ...problem, file: own.file };
     if (!name.startsWith(RESERVED_PREFIX)) return problem;

@@ -1,7 +1,7 @@
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { loadSpec, type LoadedSpec } from "../loadSpec.ts";
+import { loadSpec, type LoadedSpec, type ReadSpec } from "../loadSpec.ts";
 import type { SpecFiles } from "../specXml.ts";
 import { folderForModules, writeModules } from "../modules.ts";
 import type { Cfg } from "../cfg.ts";
@@ -73,42 +73,38 @@ const refused = (problems: readonly Problem[]): Explored => ({
 });
 
 /** What TLC's distributed mode accepts and does not check, or not in every state (harness/tlc/distributed/README.md). */
-export const uncheckedParts = (cfg: Cfg): readonly Problem[] =>
-  [
-    {
-      part: "PROPERTY",
-      names: cfg.properties,
-      repair:
-        "Name invariants under INVARIANT, and check properties without --distributed, in a smaller model.",
-    },
-    {
-      part: "ACTION_CONSTRAINT",
-      names: cfg.actionConstraints,
-      repair: "Make it a condition of Next, or use CONSTRAINT.",
-    },
-    { part: "POSTCONDITION", names: cfg.postconditions, repair: "Leave out --distributed." },
-    { part: "_POSSIBLE", names: cfg.possible, repair: "Leave out --distributed." },
-  ]
-    .filter(({ names }) => names.length > 0)
-    .map(({ part, names, repair }) => ({
-      code: "CFG051",
-      file: cfg.file,
-      message: `TLC's distributed mode cannot be trusted with ${part} ${names.join(", ")}`,
-      repair,
-    }));
+export const uncheckedParts = (cfg: Cfg): readonly Problem[] => {
+  const refuse = (part: string, names: readonly string[], repair: string): readonly Problem[] => {
+    const message = `TLC's distributed mode cannot be trusted with ${part} ${names.join(", ")}`;
+    return names.length === 0 ? [] : [{ code: "CFG051", file: cfg.file, message, repair }];
+  };
+  const smaller =
+    "Name invariants under INVARIANT, and check properties without --distributed, in a smaller model.";
+  return [
+    ...refuse("PROPERTY", cfg.properties, smaller),
+    ...refuse("ACTION_CONSTRAINT", cfg.actionConstraints, "Make it a condition of Next, or use CONSTRAINT."),
+    ...refuse("POSTCONDITION", cfg.postconditions, "Leave out --distributed."),
+    ...refuse("_POSSIBLE", cfg.possible, "Leave out --distributed."),
+  ];
+};
 
 const search = async (spec: LoadedSpec, session: TlcSession, address: string): Promise<DistributedRun> => {
-  const { cfgFile, cfg, modules } = spec;
-  const module = await writeModules(await folderForModules(session.runDir), modules);
+  const job = await searchJob(spec, session);
   // Workers get all files from the server, which only looks for them in the folder that it runs in.
-  const config = path.join(path.dirname(module), "Conf_Model.cfg");
-  await copyFile(cfgFile, config);
-  const job = { ...session, module, config, classPath: modules.classPath, workers: session.jobs };
-  return runDistributed(
-    { ...job, short: false, deadlock: cfg.checkDeadlock === true },
-    { address, progress: session.progress },
-  );
+  const config = path.join(path.dirname(job.module), "Conf_Model.cfg");
+  await copyFile(spec.cfgFile, config);
+  return runDistributed({ ...job, config, short: false }, { address, progress: session.progress });
 };
+
+/** What TLC needs to search a copy of a spec with all workers. */
+export const searchJob = async ({ modules, cfg }: ReadSpec, session: TlcSession) => ({
+  ...session,
+  module: await writeModules(await folderForModules(session.runDir), modules),
+  classPath: modules.classPath,
+  workers: session.jobs,
+  // Unlike TLC, only if the configuration asks for it: a model may stop when its budgets are spent.
+  deadlock: cfg.checkDeadlock === true,
+});
 
 const unknown = (message: string): TlcOutcome => ({ kind: "stopped", why: "unknown", message });
 
@@ -122,29 +118,17 @@ const explain = async (
   session: TlcSession,
 ): Promise<TlcOutcome> => {
   const before = states.slice(0, Math.max(1, states.length - 1));
-  const outcome = classify(await judgeFrom(before.at(-1)?.values ?? [], spec, session));
-  switch (outcome.kind) {
-    case "violated":
-    case "evaluation":
-      return { ...outcome, states: [...before, ...outcome.states.slice(1)] };
-    case "finished":
-      return unknown(UNEXPLAINED);
-    case "input":
-    case "stopped":
-      return outcome;
-  }
-};
-
-/** TLC takes two steps from a state, which it has printed earlier. */
-const judgeFrom = (
-  state: CounterexampleState["values"],
-  spec: LoadedSpec,
-  session: TlcSession,
-): Promise<TlcRun> => {
+  // It takes two steps from the last of these states, which it has printed earlier.
   const names = createModelValueNames();
-  const values = state.map(([name, text]) => `${name} = ${valueText(parseTlaValue(text), names)}`);
-  const init = values.join(" /\\ ");
-  return judge(spec, session, { name: "end", init, next: spec.behaviour.nextText, names });
+  const init = (before.at(-1)?.values ?? [])
+    .map(([name, text]) => `${name} = ${valueText(parseTlaValue(text), names)}`)
+    .join(" /\\ ");
+  const outcome = classify(
+    await judge(spec, session, { name: "end", init, next: spec.behaviour.nextText, names }),
+  );
+  if (outcome.kind === "finished") return unknown(UNEXPLAINED);
+  if (outcome.kind === "input" || outcome.kind === "stopped") return outcome;
+  return { ...outcome, states: [...before, ...outcome.states.slice(1)] };
 };
 
 interface SmallSearch {

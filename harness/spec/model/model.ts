@@ -6,18 +6,12 @@ import type { Cfg } from "../cfg.ts";
 import type { TlcOutcome } from "../../tlc/outcome.ts";
 import { faultOf, faultText } from "../runModule.ts";
 import { readSpec, type ReadSpec } from "../loadSpec.ts";
-import {
-  folderForModules,
-  createSourceReader,
-  writeModules,
-  staleTranslations,
-  withUntranslated,
-} from "../modules.ts";
+import { createSourceReader, staleTranslations, withUntranslated } from "../modules.ts";
 import { ownPlaces, type SpecFiles } from "../specXml.ts";
 import type { Figures } from "../../tlc/figures.ts";
 import { inParallel, type TlcSession } from "../../tlc/job.ts";
 import { runTlc } from "../../tlc/run.ts";
-import { explored, exploreDistributed, type Explored } from "./exploreDistributed.ts";
+import { explored, exploreDistributed, searchJob, type Explored } from "./exploreDistributed.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import { readZip } from "../../tlc/zipDirectory.ts";
 
@@ -54,15 +48,13 @@ export const checkModels = async (
   exploration: Exploration = {},
 ): Promise<ModelReport> => {
   const answers = await askAll(questions, { ...session, ...exploration });
-  return modelReport(
-    answers.map(({ model }) => model),
-    {
-      errors: answers.flatMap(({ problems }) => problems),
-      warnings: distinctProblems(answers.flatMap(({ warnings }) => warnings)),
-      tlc: { version: session.toolchain.jar.version ?? "unknown", runs: answers.length },
-      runDir: session.runDir,
-    },
-  );
+  const models = answers.map(({ model }) => model);
+  return modelReport(models, {
+    errors: answers.flatMap(({ problems }) => problems),
+    warnings: distinctProblems(answers.flatMap(({ warnings }) => warnings)),
+    tlc: { version: session.toolchain.jar.version ?? "unknown", runs: answers.length },
+    runDir: session.runDir,
+  });
 };
 
 /** The report on some configurations, wherever they were checked. */
@@ -70,14 +62,8 @@ export const modelReport = (
   models: readonly ModelFigures[],
   rest: Pick<ModelReport, "errors" | "warnings" | "tlc" | "runDir">,
 ): ModelReport => {
-  const [first = EMPTY] = models;
-  return {
-    command: "model",
-    ...first,
-    verdict: overallVerdict(models.flatMap(({ verdict }) => verdict ?? [])),
-    models,
-    ...rest,
-  };
+  const verdict = overallVerdict(models.flatMap((model) => model.verdict ?? []));
+  return { command: "model", ...(models[0] ?? EMPTY), verdict, models, ...rest };
 };
 
 interface ModelSession extends TlcSession, Exploration {}
@@ -199,24 +185,12 @@ const NO_DEADLOCKS: Problem = {
   repair: "Write CHECK_DEADLOCK TRUE, or FALSE if the model may stop.",
 };
 
-const explore = async (
-  question: ModelQuestion,
-  { modules, cfg }: ReadSpec,
-  session: ModelSession,
-): Promise<Explored> =>
-  explored(
-    await runTlc({
-      ...session,
-      module: await writeModules(await folderForModules(session.runDir), modules),
-      folder: path.dirname(question.specFile),
-      classPath: modules.classPath,
-      config: question.cfgFile,
-      workers: session.jobs,
-      short: statesOf(question) < SHORT,
-      // Unlike TLC, only if the configuration asks for it: a model may stop when its budgets are spent.
-      deadlock: cfg.checkDeadlock === true,
-    }),
-  );
+const explore = async (question: ModelQuestion, spec: ReadSpec, session: ModelSession): Promise<Explored> => {
+  const job = await searchJob(spec, session);
+  const folder = path.dirname(question.specFile);
+  const short = statesOf(question) < SHORT;
+  return explored(await runTlc({ ...job, folder, config: question.cfgFile, short }));
+};
 
 const notAsked = ({ name, specFile, cfgFile }: ModelQuestion, problems: readonly Problem[]): Answer => ({
   model: { ...EMPTY, name, spec: specFile, cfg: cfgFile },
@@ -231,10 +205,7 @@ const READER = "tlc2/tool/impl/ModelConfig.class";
  * Refuses the keywords that this TLC does not have (CFG032): it would take them for names, and blame the line above or
  * below.
  */
-const unknownKeywords = async (
-  { file, recent }: Cfg,
-  { jar }: Pick<Toolchain, "jar">,
-): Promise<readonly Problem[]> => {
+const unknownKeywords = async ({ file, recent }: Cfg, { jar }: Toolchain): Promise<readonly Problem[]> => {
   if (recent.length === 0) return [];
   const limits = { wanted: (name: string) => name === READER, maxBytes: 1024 * 1024 };
   const reader = (await readZip(jar.path, limits).catch(() => undefined))?.get(READER);
@@ -285,22 +256,15 @@ export const judgeModel = (
   expected: ModelExpectation,
   { outcome, figures, isCut }: Pick<Explored, "outcome" | "isCut"> & { readonly figures: Counted },
 ): Judgement => {
-  switch (outcome.kind) {
-    case "input":
-      return { verdict: null };
-    case "stopped":
-    case "evaluation":
-      return { verdict: "inconclusive", reason: outcome.message };
-    case "violated":
-      return isCut && expected.violates === outcome.name
-        ? {
-            verdict: "inconclusive",
-            reason: `TLC was stopped while it showed how to violate ${outcome.name}`,
-          }
-        : judgeViolation(expected, outcome);
-    case "finished":
-      return judgeFinished(expected, figures);
-  }
+  if (outcome.kind === "input") return { verdict: null };
+  if (outcome.kind === "finished") return judgeFinished(expected, figures);
+  if (outcome.kind !== "violated") return { verdict: "inconclusive", reason: outcome.message };
+  if (isCut && expected.violates === outcome.name)
+    return {
+      verdict: "inconclusive",
+      reason: `TLC was stopped while it showed how to violate ${outcome.name}`,
+    };
+  return judgeViolation(expected, outcome);
 };
 
 const judgeViolation = (
@@ -318,14 +282,10 @@ const judgeViolation = (
 
 const judgeFinished = ({ violates, figures }: ModelExpectation, counted: Counted): Judgement => {
   if (violates !== undefined) return wrong(`${violates} holds although its violation is expected`);
-  const same =
-    figures === undefined ||
-    ((counted.generated ?? figures.generated) === figures.generated &&
-      figures.distinct === counted.distinct &&
-      (counted.depth ?? Infinity) >= (figures.depth ?? 0));
-  return same
-    ? { verdict: "conforms" }
-    : wrong(
-        `expected ${figures.generated} generated, ${figures.distinct} distinct${figures.depth === undefined ? "" : `, depth at least ${figures.depth}`}`,
-      );
+  if (figures === undefined) return { verdict: "conforms" };
+  const { generated, distinct, depth } = figures;
+  const isSame = (counted.generated ?? generated) === generated && counted.distinct === distinct;
+  if (isSame && (counted.depth ?? Infinity) >= (depth ?? 0)) return { verdict: "conforms" };
+  const least = depth === undefined ? "" : `, depth at least ${depth}`;
+  return wrong(`expected ${generated} generated, ${distinct} distinct${least}`);
 };

@@ -1,6 +1,6 @@
-import type { TlaValue } from "./value.ts";
+import { partsOf, type TlaValue } from "./value.ts";
 
-/** The rank of each name of a spec in TLC's order; see nameOrder.ts. */
+/** The rank of each name of a spec in TLC's order; see `nameOrder` in modules.ts. */
 type NameRanks = ReadonlyMap<string, number>;
 
 /**
@@ -9,26 +9,16 @@ type NameRanks = ReadonlyMap<string, number>;
  * types. If in doubt, the answer is no.
  */
 export const canHold = (value: TlaValue, ranks: NameRanks): boolean => {
-  const hold = (part: TlaValue): boolean => canHold(part, ranks);
-  switch (value.kind) {
-    case "int":
-    case "bool":
-    case "string":
-      return true;
-    case "model":
-      return value.orString !== true;
-    case "set":
-      return value.elements.every(hold) && canSort(value.elements, ranks);
-    case "seq":
-      return value.elements.every(hold);
-    case "record":
-      return value.fields.every(([, field]) => hold(field));
-    case "function": {
-      const keys = value.entries.map(([key]) => key);
-      return value.entries.every(([key, image]) => hold(key) && hold(image)) && canSort(keys, ranks);
-    }
-  }
+  if (value.kind === "model") return value.orString !== true;
+  if (!partsOf(value).every((part) => canHold(part, ranks))) return false;
+  if (value.kind === "set") return canSort(value.elements, ranks);
+  return value.kind !== "function" || canSort(keysOf(value.entries), ranks);
 };
+
+type Entries = Extract<TlaValue, { kind: "function" }>["entries"];
+
+const keysOf = (entries: Entries): readonly TlaValue[] => entries.map(([key]) => key);
+const imagesOf = (entries: Entries): readonly TlaValue[] => entries.map(([, image]) => image);
 
 /** With more mixed values than this, pairs are not checked. */
 const MOST_MIXED = 1000;
@@ -65,7 +55,7 @@ const typeText = (value: TlaValue): string => {
     case "record":
       return `[${value.fields.map(([name, field]) => `${name}:${typeText(field)}`).join(" ")}]`;
     case "function":
-      return `(${common(value.entries.map(([key]) => key))}:${common(value.entries.map(([, image]) => image))})`;
+      return `(${common(keysOf(value.entries))}:${common(imagesOf(value.entries))})`;
   }
 };
 
@@ -78,28 +68,18 @@ type Comparison = "same" | "differ" | "clash";
 const compare = (left: TlaValue, right: TlaValue, ranks: NameRanks): Comparison => {
   if (left.kind === "model" || right.kind === "model") return compareModelValues(left, right);
   if (left.kind === "seq" && right.kind === "seq")
-    return left.elements.length === right.elements.length
-      ? firstDifference(left.elements, right.elements, ranks)
-      : "differ";
+    return firstDifference(left.elements, right.elements, ranks);
   if (left.kind === "record" && right.kind === "record")
     return compareRecords(left.fields, right.fields, ranks);
-  if (left.kind === "set" && right.kind === "set")
-    return left.elements.length === right.elements.length
-      ? anyOrder([left.elements, right.elements], ranks)
-      : "differ";
+  // The order of elements and of arguments only TLC knows: no two of them may clash.
+  if (left.kind === "set" && right.kind === "set") {
+    if (left.elements.length !== right.elements.length) return "differ";
+    return canSort([...left.elements, ...right.elements], ranks) ? "differ" : "clash";
+  }
   if (left.kind === "function" && right.kind === "function") {
-    const sides = [left, right].map(({ entries }) => entries);
     if (left.entries.length !== right.entries.length) return "differ";
-    const keys = anyOrder(
-      sides.map((side) => side.map(([key]) => key)),
-      ranks,
-    );
-    return keys === "clash"
-      ? keys
-      : anyOrder(
-          sides.map((side) => side.map(([, image]) => image)),
-          ranks,
-        );
+    const entries = [...left.entries, ...right.entries];
+    return canSort(keysOf(entries), ranks) && canSort(imagesOf(entries), ranks) ? "differ" : "clash";
   }
   if (left.kind !== right.kind) return "clash";
   return "value" in left && "value" in right && left.value === right.value ? "same" : "differ";
@@ -116,6 +96,7 @@ const firstDifference = (
   right: readonly TlaValue[],
   ranks: NameRanks,
 ): Comparison => {
+  if (left.length !== right.length) return "differ";
   for (const [index, value] of left.entries()) {
     const other = right[index];
     const found = other === undefined ? "differ" : compare(value, other, ranks);
@@ -139,7 +120,3 @@ const compareRecords = (left: Fields, right: Fields, ranks: NameRanks): Comparis
   }
   return "same";
 };
-
-/** For values whose order only TLC knows: no two of them may clash. */
-const anyOrder = (sides: readonly (readonly TlaValue[])[], ranks: NameRanks): Comparison =>
-  canSort(sides.flat(), ranks) ? "differ" : "clash";

@@ -1,4 +1,5 @@
 import type { ItfValue } from "../../traces/itf.ts";
+import { isBigInt, isList, isMap, isSet, isTuple } from "../../traces/jsonValue.ts";
 
 /**
  * TLA+ values as data, in the normal form in which TLC compares them: a function with domain 1..n is a
@@ -69,10 +70,8 @@ const inOrderOf = <Item>(items: readonly Item[], keyOf: (item: Item) => string):
 };
 
 /** The part of a function, a record or a sequence at the keys of another one. */
-export const partAt = (value: TlaValue, keys: readonly TlaValue[]): TlaValue => {
-  const entries = entriesOf(value);
-  return fn(entries.filter(([key]) => keys.some((wanted) => sameValue(key, wanted))));
-};
+export const partAt = (value: TlaValue, keys: readonly TlaValue[]): TlaValue =>
+  fn(entriesOf(value).filter(([key]) => keys.some((wanted) => sameValue(key, wanted))));
 
 /** What stands at each key; a value that is no function has none. */
 export const entriesOf = (value: TlaValue): readonly (readonly [TlaValue, TlaValue])[] => {
@@ -273,35 +272,23 @@ export interface LeafDifference {
   readonly path: string;
   readonly expected: string;
   readonly logged: string;
-  /** For two large sets, which are hard to compare by eye: the elements that only one of them has. */
-  readonly sets?: SetDifference;
-}
-
-/** Elements in TLA+ syntax. */
-interface SetDifference {
-  readonly missing: readonly string[];
-  readonly surplus: readonly string[];
+  /** For two large sets, which are hard to compare by eye: the elements that only one of them has, in TLA+ syntax. */
+  readonly sets?: { readonly missing: readonly string[]; readonly surplus: readonly string[] };
 }
 
 type Differences = (path: string, expected: TlaValue, logged: TlaValue) => readonly LeafDifference[];
 
 /** Finds differences, but compares some pairs of values as a whole, although they have parts. */
 export const differencesWith = (isLeaf: (expected: TlaValue, logged: TlaValue) => boolean): Differences => {
-  const find: Differences = (path, expected, logged) => {
+  const find = (path: string, expected?: TlaValue, logged?: TlaValue): readonly LeafDifference[] => {
+    if (expected === undefined || logged === undefined) return [leafAt(path, expected, logged)];
     if (sameValue(expected, logged)) return [];
     const left = branches(expected);
     const right = branches(logged);
     if (left === null || right === null || expected.kind !== logged.kind || isLeaf(expected, logged))
-      return [
-        {
-          path,
-          expected: canonicalText(expected),
-          logged: canonicalText(logged),
-          ...apart(expected, logged),
-        },
-      ];
+      return [{ ...leafAt(path, expected, logged), ...apart(expected, logged) }];
     const keys = [...new Set([...left.keys(), ...right.keys()])];
-    return keys.flatMap((key) => branchDifference(path + key, [left.get(key), right.get(key)], find));
+    return keys.flatMap((key) => find(path + key, left.get(key), right.get(key)));
   };
   return find;
 };
@@ -321,17 +308,11 @@ const apart = (expected: TlaValue, logged: TlaValue): Pick<LeafDifference, "sets
   return { sets: { missing: without(left, right), surplus: without(right, left) } };
 };
 
-const branchDifference = (
-  path: string,
-  [expected, logged]: readonly [TlaValue | undefined, TlaValue | undefined],
-  find: Differences,
-): readonly LeafDifference[] =>
-  expected !== undefined && logged !== undefined
-    ? find(path, expected, logged)
-    : [{ path, expected: textOrAbsent(expected), logged: textOrAbsent(logged) }];
-
-const textOrAbsent = (value: TlaValue | undefined): string =>
-  value === undefined ? "absent" : canonicalText(value);
+const leafAt = (path: string, expected?: TlaValue, logged?: TlaValue): LeafDifference => ({
+  path,
+  expected: expected === undefined ? "absent" : canonicalText(expected),
+  logged: logged === undefined ? "absent" : canonicalText(logged),
+});
 
 /** One leaf of a value, in TLA+ syntax; sets and values without parts are leaves. */
 export interface Leaf {
@@ -361,8 +342,7 @@ export const stepTo = (key: TlaValue): string =>
   key.kind === "string" ? fieldStep(key.value) : `[${canonicalText(key)}]`;
 
 /** A function on strings is a record, but its arguments may not be valid names. */
-const fieldStep = (name: string): string =>
-  /^\w+$/.test(name) ? `.${name}` : `[${canonicalText(string(name))}]`;
+const fieldStep = (name: string): string => (/^\w+$/.test(name) ? `.${name}` : `[${quote(name)}]`);
 
 /**
  * The names of the model values of a cfg. Those in `asKeys` are not record fields in the spec: an object with such keys
@@ -383,12 +363,11 @@ export const fromItf = (value: ItfValue, modelValues: ModelValues): TlaValue => 
   if (typeof value === "number") return int(value);
   if (typeof value === "boolean") return bool(value);
   if (typeof value === "string") return textOrModel(value, modelValues);
-  if (isArray(value)) return seq(value.map(convert));
-  if (isWrapped(value, "#bigint")) return int(Number(value["#bigint"]));
-  if (isWrapped(value, "#tup")) return seq(value["#tup"].map(convert));
-  if (isWrapped(value, "#set")) return set(value["#set"].map(convert));
-  if (isWrapped(value, "#map"))
-    return fn(value["#map"].map(([key, image]) => [convert(key), convert(image)]));
+  if (isList(value)) return seq(value.map(convert));
+  if (isBigInt(value)) return int(Number(value["#bigint"]));
+  if (isTuple(value)) return seq(value["#tup"].map(convert));
+  if (isSet(value)) return set(value["#set"].map(convert));
+  if (isMap(value)) return fn(value["#map"].map(([key, image]) => [convert(key), convert(image)]));
   return objectValue(
     Object.entries(value).map(([name, field]) => [name, convert(field)] as const),
     modelValues,
@@ -430,13 +409,6 @@ const textOrModel = (text: string, modelValues: ModelValues): TlaValue => {
     ? { kind: "model", name: text, orString: true }
     : model(text);
 };
-
-const isArray = (value: ItfValue): value is readonly ItfValue[] => Array.isArray(value);
-
-const isWrapped = <K extends "#bigint" | "#tup" | "#set" | "#map">(
-  value: object,
-  key: K,
-): value is Extract<ItfValue, Readonly<Record<K, unknown>>> => Object.hasOwn(value, key);
 
 /** The model values of a cfg, and how else its modules use their names. */
 export const modelValuesIn = (names: ReadonlySet<string>, modules: readonly string[]): ModelValues => {

@@ -21,10 +21,8 @@ export const readTlaValue = (text: string): TlaValue | null => {
 };
 
 export class ValueSyntaxError extends Error {
-  readonly offset: number;
   constructor(message: string, offset: number) {
     super(`${message} at character ${offset + 1}`);
-    this.offset = offset;
   }
 }
 
@@ -60,9 +58,9 @@ const parseOperand = (cursor: Cursor): TlaValue => {
 
 const parseAtom = (cursor: Cursor): TlaValue => {
   if (accept(cursor, '"')) return string(unescaped(restOfString(cursor)));
-  if (accept(cursor, "{")) return set(parseList(cursor, "}"));
-  if (accept(cursor, "<<")) return seq(parseList(cursor, ">>"));
-  if (accept(cursor, "[")) return record(parseFields(cursor));
+  if (accept(cursor, "{")) return set(parseList(cursor, "}", parseFunctionSum));
+  if (accept(cursor, "<<")) return seq(parseList(cursor, ">>", parseFunctionSum));
+  if (accept(cursor, "[")) return record(parseList(cursor, "]", parseField));
   if (accept(cursor, "(")) {
     const value = parseFunctionSum(cursor);
     expect(cursor, ")");
@@ -82,24 +80,18 @@ const restOfString = (cursor: Cursor): string => {
   return text.slice(at, close);
 };
 
-const parseList = (cursor: Cursor, close: string): readonly TlaValue[] => {
+const parseList = <T>(cursor: Cursor, close: string, parseItem: (cursor: Cursor) => T): readonly T[] => {
   if (accept(cursor, close)) return [];
-  const elements = [parseFunctionSum(cursor)];
-  while (accept(cursor, ",")) elements.push(parseFunctionSum(cursor));
+  const items = [parseItem(cursor)];
+  while (accept(cursor, ",")) items.push(parseItem(cursor));
   expect(cursor, close);
-  return elements;
+  return items;
 };
 
-const parseFields = (cursor: Cursor): readonly (readonly [string, TlaValue])[] => {
-  const fields: [string, TlaValue][] = [];
-  if (accept(cursor, "]")) return fields;
-  do {
-    const name = accept(cursor, '"') ? restOfString(cursor) : parseWord(cursor);
-    expect(cursor, "|->");
-    fields.push([name, parseFunctionSum(cursor)]);
-  } while (accept(cursor, ","));
-  expect(cursor, "]");
-  return fields;
+const parseField = (cursor: Cursor): readonly [string, TlaValue] => {
+  const name = accept(cursor, '"') ? restOfString(cursor) : parseWord(cursor);
+  expect(cursor, "|->");
+  return [name, parseFunctionSum(cursor)];
 };
 
 /** A number or a name. */

@@ -1,5 +1,6 @@
 import {
   argumentsOf,
+  partsOf,
   reachOf,
   usedIn,
   type Application,
@@ -14,13 +15,14 @@ import {
 import type { SourceRange } from "../tlc/messages.ts";
 import {
   bodyScope,
+  type Call,
   parametersOfInstance,
   printBound,
   printExpression,
   substituted,
 } from "./printExpression.ts";
 import { freshName, ownName, withMeanings, type Scope } from "./scope.ts";
-import { isStandardModule, originOf } from "./specModel.ts";
+import { originOf } from "./specModel.ts";
 import type { FromLog, FromRun } from "../../traces/logEvent.ts";
 import type { Result } from "../../traces/problem.ts";
 
@@ -93,13 +95,11 @@ export const insideGroup = (context: ActionContext, group: BoundGroup): ActionCo
   const { text, scope } = printBound([group], context.scope);
   const constant = group.domain !== null && fixed(group.domain, context);
   const names = group.uids.map(freshName);
+  const binder = { text, names, constant, guards: context.before.length, group, scope: context.scope };
   return {
     ...context,
     scope,
-    binders: [
-      ...context.binders,
-      { text, names, constant, guards: context.before.length, group, scope: context.scope },
-    ],
+    binders: [...context.binders, binder],
     varying: constant ? context.varying : new Set([...context.varying, ...group.uids]),
   };
 };
@@ -114,28 +114,22 @@ export const withVarying = (context: ActionContext, meant: readonly Substitution
   return { ...context, varying: new Set([...context.varying, ...varying]) };
 };
 
-/** The context in which a definition's parameters stand for the operands of a call; null operands change nothing. */
-export const withOperands = (
-  { parameters }: Definition,
+/**
+ * The context of a definition's body, in which its parameters stand for the operands of a call (null: one of an
+ * INSTANCE, which is bound further out). Null if unfolding it would not terminate.
+ */
+export const insideCall = (
+  { definition, texts }: Call,
   operands: readonly (Expression | null)[],
-  context: ActionContext,
-): ActionContext => {
-  const given = argumentsOf(parameters, operands);
-  return { ...withVarying(context, given), scope: withMeanings(context.scope, given, context.scope) };
-};
-
-/** The context of a definition's body; null if unfolding it would not terminate. */
-export const insideDefinition = (
-  definition: Definition,
-  texts: readonly string[],
   context: ActionContext,
 ): ActionContext | null => {
   const { recursive, parameters, name } = definition;
   if (recursive || parameters.some(({ arity }) => arity > 0) || context.path.includes(name)) return null;
-  const scope = bodyScope(definition, texts, context.scope);
+  const given = argumentsOf(parameters, operands);
+  const scope = bodyScope(definition, texts, withMeanings(context.scope, given, context.scope));
   // An operator with parameters is an action, even if it is the only one.
   const isNext = context.isAll && parameters.length === parametersOfInstance(definition, scope.model).length;
-  return { ...context, scope, path: [...context.path, name], isNext, isAll: isNext };
+  return { ...withVarying(context, given), scope, path: [...context.path, name], isNext, isAll: isNext };
 };
 
 /**
@@ -166,24 +160,17 @@ export const waysOfNext = (expression: Application, context: ActionContext): rea
   if (ways === null || ways.some(({ test }) => test !== null && test.level > 1)) return null;
   const { scope } = context;
   const conditions = ways.map(({ test }) => (test === null ? [] : [{ expression: test, scope }]));
-  const print = ({ expression: test }: Condition): string => `(${printExpression(test, scope)})`;
+  const print = ({ expression: test, otherwise }: Condition): string =>
+    // Evaluated as a value: a conjunct with an \E or \/ would otherwise be as many steps as it has reasons to hold.
+    otherwise === true ? `~(${printExpression(test, scope)})` : `(${printExpression(test, scope)}) = TRUE`;
   return ways.flatMap(({ body }, index) => {
     if (isNever(body)) return [];
     const others = conditions.slice(0, index).flat();
-    const own = conditions[index] ?? [];
-    // Evaluated as a value: a conjunct with an \E or \/ would otherwise be as many steps as it has reasons to hold.
-    const before = [
-      ...others.map((condition) => `~${print(condition)}`),
-      ...own.map((condition) => `${print(condition)} = TRUE`),
-    ];
+    const own = [...others.map((other) => ({ ...other, otherwise: true })), ...(conditions[index] ?? [])];
     const inner: ActionContext = {
       ...insideWay(context, body),
-      before: [...context.before, ...before],
-      conditions: [
-        ...context.conditions,
-        ...others.map((condition) => ({ ...condition, otherwise: true })),
-        ...own,
-      ],
+      before: [...context.before, ...own.map(print)],
+      conditions: [...context.conditions, ...own],
     };
     return [{ body, context: inner }];
   });
@@ -206,11 +193,11 @@ export const waysOf = ({ operator, operands }: Application): readonly Way[] | nu
     ];
   if (operator.name !== "$Case") return null;
   // TLC takes the first arm whose condition is true.
-  return operands.flatMap((pair) => {
-    const [condition, body] = pair.kind === "apply" ? pair.operands : [];
-    if (condition === undefined || body === undefined) return [];
-    return [{ test: condition.kind === "opaque" ? null : condition, body }];
-  });
+  return operands
+    .map(partsOf)
+    .flatMap(([condition, body]) =>
+      condition && body ? [{ test: condition.kind === "opaque" ? null : condition, body }] : [],
+    );
 };
 
 /** Whether a branch can never be taken, whatever the state. */
@@ -298,11 +285,9 @@ export const FIRST_REGISTER = 1000;
 interface Impure {
   readonly call: Application;
   readonly name: string;
-  readonly on: ImpureOn;
+  /** What the value depends on; `registers`: those of the checker. */
+  readonly on: "chance" | "the time" | "how TLC searches" | "registers";
 }
-
-/** What the value depends on; `registers`: those of the checker. */
-type ImpureOn = "chance" | "the time" | "how TLC searches" | "registers";
 
 /** Uses of operators that depend on chance, time or TLC's search, in expressions and everything they apply. */
 export const impureIn = (roots: readonly Expression[], model: SpecModel): readonly Impure[] =>
@@ -312,7 +297,7 @@ export const impureIn = (roots: readonly Expression[], model: SpecModel): readon
 
 const impurity = (call: Application, model: SpecModel): Impure | null => {
   const definition = model.definitions.get(call.operator.uid);
-  if (definition === undefined || !isStandardModule(originOf(definition))) return null;
+  if (definition === undefined) return null;
   const name = ownName(definition.name);
   if (originOf(definition) === "Randomization") return { call, name, on: "chance" };
   if (originOf(definition) !== "TLC") return null;

@@ -1,10 +1,9 @@
 import {
   fixed,
-  insideDefinition,
+  insideCall,
   insideGroup,
   insideSubstitution,
   insideWay,
-  withOperands,
   withVarying,
   type ActionContext as Context,
   type ActionOccurrence,
@@ -80,13 +79,8 @@ const unfold = (expression: Expression, context: Context): FoundSteps => {
   if (isNever(expression)) return { occurrences: [], isWhole: true };
   const steps = ifPrintable(() => unfoldKind(expression, context), NOTHING);
   if (steps.isWhole || !context.isNext) return steps;
-  return ifPrintable(
-    () => ({
-      occurrences: [placedStep(expression, context), ...steps.occurrences.map(otherName)],
-      isWhole: true,
-    }),
-    NOTHING,
-  );
+  const placed = ifPrintable(() => placedStep(expression, context), null);
+  return placed ? { occurrences: [placed, ...steps.occurrences.map(otherName)], isWhole: true } : NOTHING;
 };
 
 const unfoldKind = (expression: Expression, context: Context): FoundSteps => {
@@ -117,54 +111,50 @@ const unfoldApplication = (expression: Application, context: Context): FoundStep
  * conjunction part of that operator.
  */
 const unfoldConjunction = (expression: Application, context: Context): FoundSteps => {
-  const { operands } = expression;
+  const actions = expression.operands.filter(({ level }) => level >= 2);
   const isRest = (operand: Expression): boolean => isFrame(operand, context.scope);
   // A conjunct that says that nothing changes is a step only if no other conjunct says what changes.
-  const isIdle = operands.every((operand) => operand.level < 2 || isRest(operand));
-  const steps = operands.flatMap((operand, index) =>
-    mayBeStep(operand, context) && (isIdle || !isRest(operand)) ? [index] : [],
+  const isIdle = actions.every(isRest);
+  const steps = conjunctsOf(expression, context).filter(
+    ({ step }) => mayBeStep(step, context) && (isIdle || !isRest(step)),
   );
   const [only] = steps;
-  const isAll = steps.length === 1 && operands.every((operand, index) => index === only || operand.level < 2);
   if (!context.isNext)
-    return only === undefined || !isAll ? NOTHING : unfoldConjunct(operands, only, context);
+    return only === undefined || actions.length > 1 ? NOTHING : unfoldConjunct(only, context);
   const inner = { ...context, isAll: context.isAll && steps.length === 1 };
   const named = steps
-    .map((index) => ifPrintable(() => unfoldConjunct(operands, index, inner), NOTHING))
+    .map((conjunct) => unfoldConjunct(conjunct, inner))
     .filter(({ occurrences }) => occurrences.some(({ isPlaced }) => !isPlaced));
   // One step with several names: only one name may count it, the one that distinguishes more steps.
   const most = Math.max(...named.filter(({ isWhole }) => isWhole).map(leaves));
   const describe = named.find((found) => found.isWhole && leaves(found) === most);
-  return {
-    occurrences: named.flatMap((found) =>
-      found === describe
-        ? found.occurrences
-        : found.occurrences.filter(({ isPlaced }) => !isPlaced).map(otherName),
-    ),
-    isWhole: describe !== undefined,
-  };
+  const occurrences = named.flatMap((found) =>
+    found === describe
+      ? found.occurrences
+      : found.occurrences.filter(({ isPlaced }) => !isPlaced).map(otherName),
+  );
+  return { occurrences, isWhole: describe !== undefined };
 };
 
 const leaves = ({ occurrences }: FoundSteps): number => occurrences.filter(({ leaf }) => leaf).length;
 
-const unfoldConjunct = (operands: readonly Expression[], index: number, context: Context): FoundSteps => {
-  const step = operands[index];
-  return step === undefined ? NOTHING : unfold(step, beside(othersThan(index, operands, context), context));
-};
-
-/** Conjuncts before and after a step. */
-interface Rest {
+/** A conjunct, and those before and after it. */
+interface Conjunct {
+  readonly step: Expression;
   readonly before: readonly Condition[];
   readonly after: readonly Condition[];
 }
 
-const othersThan = (index: number, operands: readonly Expression[], { scope }: Context): Rest => {
-  const conditions = operands.map((expression) => ({ expression, scope }));
-  return { before: conditions.slice(0, index), after: conditions.slice(index + 1) };
+const conjunctsOf = ({ operands }: Application, { scope }: Context): readonly Conjunct[] => {
+  const all = operands.map((expression) => ({ expression, scope }));
+  return operands.map((step, index) => ({ step, before: all.slice(0, index), after: all.slice(index + 1) }));
 };
 
+const unfoldConjunct = (conjunct: Conjunct, context: Context): FoundSteps =>
+  ifPrintable(() => unfold(conjunct.step, beside(conjunct, context)), NOTHING);
+
 /** The context of a step between other conjuncts. */
-const beside = ({ before, after }: Rest, context: Context): Context => {
+const beside = ({ before, after }: Conjunct, context: Context): Context => {
   const print = ({ expression, scope }: Condition): string => printExpression(expression, scope);
   const conditions = [...before, ...after].filter(({ expression }) => expression.level <= 1);
   return {
@@ -188,16 +178,13 @@ const unfoldNamed = (expression: Application, context: Context): FoundSteps => {
   if (called === undefined) return NOTHING;
   const { definition, texts } = called;
   const operands = [...texts.slice(expression.operands.length).map(() => null), ...expression.operands];
-  const inner = insideDefinition(definition, texts, withOperands(definition, operands, context));
+  const inner = insideCall(called, operands, context);
   const children = inner === null ? NOTHING : unfoldBody(definition.body, inner);
   const handed = inner === null ? null : handedStep(definition, operands, inner);
   const within = { ...context, path: [...context.path, definition.name], isNext: false, isAll: false };
-  const steps =
-    handed === null ? children : ifPrintable(() => unfold(handed.step, beside(handed, within)), NOTHING);
+  const steps = handed === null ? children : unfoldConjunct(handed, within);
   // An event cannot pass a step as an argument.
-  const given = definition.parameters.filter(
-    (_, index) => handed === null || operands[index] !== handed.step,
-  );
+  const given = definition.parameters.filter((_, index) => !handed || operands[index] !== handed.step);
   const self: ActionOccurrence = {
     name: definition.name,
     definition: { ...definition, parameters: given },
@@ -255,8 +242,8 @@ const choicesIn = (whole: Expression, outer: Context): Inside | null => {
     return choicesIn(first, inner) ?? { body: first, context: inner };
   }
   if (!isConjunction(body)) return null;
-  for (const [index, operand] of body.operands.entries()) {
-    const chosen = choicesIn(operand, beside(othersThan(index, body.operands, context), context));
+  for (const conjunct of conjunctsOf(body, context)) {
+    const chosen = choicesIn(conjunct.step, beside(conjunct, context));
     if (chosen !== null) return chosen;
   }
   return null;
@@ -273,35 +260,30 @@ const insideFrames = (body: Expression, context: Context): Inside | null => {
 /**
  * `Send(m)` in `Logged(Send(m), "send")`, where `Logged(step, note)` is `step /\ ...`, and the other conjuncts there.
  */
-interface Handed extends Rest {
-  readonly step: Expression;
-}
-
 const handedStep = (
   { body, parameters }: Definition,
   operands: readonly (Expression | null)[],
   inner: Context,
-): Handed | null => {
+): Conjunct | null => {
   for (const [index, step] of operands.entries()) {
     const uid = parameters[index]?.uid;
     if (step === null || uid === undefined || step.level !== 2) continue;
     const rest = besideParameter(body, uid, inner);
-    if (rest !== null) return { step, ...rest };
+    if (rest !== null) return { ...rest, step };
   }
   return null;
 };
 
-/** The conjuncts of a body before and after the one that is a parameter; null if none is. */
-const besideParameter = (whole: Expression, uid: string, outer: Context): Rest | null => {
+/** The conjunct of a body that is a parameter; null if none is. */
+const besideParameter = (whole: Expression, uid: string, outer: Context): Conjunct | null => {
   const inside = insideFrames(whole, outer);
   if (inside?.body.kind !== "apply") return null;
   const { body, context } = inside;
-  if (!isConjunction(body)) return body.operator.uid === uid ? { before: [], after: [] } : null;
-  for (const [index, operand] of body.operands.entries()) {
-    const inner = besideParameter(operand, uid, context);
+  if (!isConjunction(body)) return body.operator.uid === uid ? { step: body, before: [], after: [] } : null;
+  for (const { step, before, after } of conjunctsOf(body, context)) {
+    const inner = besideParameter(step, uid, context);
     if (inner === null) continue;
-    const { before, after } = othersThan(index, body.operands, context);
-    return { before: [...before, ...inner.before], after: [...inner.after, ...after] };
+    return { ...inner, before: [...before, ...inner.before], after: [...inner.after, ...after] };
   }
   return null;
 };
@@ -325,13 +307,8 @@ const insideLet = (expression: Let, context: Context): Inside | null => {
 };
 
 const isNamedStep = ({ operator, level }: Application, { scope }: Context): boolean => {
-  const definition = scope.model.definitions.get(operator.uid);
-  return (
-    operator.kind === "defined" &&
-    level === 2 &&
-    definition !== undefined &&
-    !isStandardModule(originOf(definition))
-  );
+  const definition = operator.kind === "defined" ? scope.model.definitions.get(operator.uid) : undefined;
+  return level === 2 && definition !== undefined && !isStandardModule(originOf(definition));
 };
 
 /** Whether an action only says that variables do not change: `UNCHANGED x`, `x' = x`. */
@@ -343,13 +320,10 @@ const isFrame = (expression: Expression, scope: Scope): boolean => {
   const definition = definitionIn(operator, scope);
   if (definition !== undefined)
     return definition.parameters.length === 0 && !definition.recursive && isFrame(definition.body, scope);
-  const [left, right] = operands;
-  return operator.name === "=" && left !== undefined && right !== undefined && isSame(left, right, scope);
-};
-
-const isSame = (left: Expression, right: Expression, scope: Scope): boolean => {
-  const [variable] = left.kind === "apply" && left.operator.name === "'" ? left.operands : [];
-  return variable !== undefined && printExpression(variable, scope) === printExpression(right, scope);
+  const [left, right] = operator.name === "=" ? operands : [];
+  const [variable] = left?.kind === "apply" && left.operator.name === "'" ? left.operands : [];
+  if (variable === undefined || right === undefined) return false;
+  return printExpression(variable, scope) === printExpression(right, scope);
 };
 
 /**
@@ -369,16 +343,8 @@ const placedStep = (expression: Expression, context: Context): ActionOccurrence 
     parameters,
     body: withAround(expression, context),
   };
-  return {
-    ...surroundingsOf(context),
-    name,
-    definition,
-    path,
-    leaf: true,
-    isPlaced: true,
-    call: printExpression(expression, scope),
-    args,
-  };
+  const call = printExpression(expression, scope);
+  return { ...surroundingsOf(context), name, definition, path, leaf: true, isPlaced: true, call, args };
 };
 
 /** An expression with what defines the symbols in it. */

@@ -2,7 +2,7 @@ import { failure, success, type Problem, type Result } from "../../traces/proble
 import type { Cfg } from "./cfg.ts";
 import { callOf, usedIn, type Expression, type SpecModel, isConjunction } from "./expression.ts";
 import { printExpression } from "./printExpression.ts";
-import { partsOfFormula } from "./properties.ts";
+import { partsOfFormulas } from "./properties.ts";
 import { ifPrintable, rootScope } from "./scope.ts";
 import { globalDefinition } from "./specModel.ts";
 
@@ -27,23 +27,21 @@ export const findBehaviour = (cfg: Cfg, model: SpecModel): Result<Behaviour> => 
   if (cfg.init === null || cfg.next === null)
     return failure(problem(cfg, "CFG010", "names neither SPECIFICATION nor both INIT and NEXT"));
   const [init, next] = [globalDefinition(cfg.init, model), globalDefinition(cfg.next, model)];
-  if (init !== undefined && next !== undefined) {
-    const behaviour = printed([callOf(init)], callOf(next), model);
-    if (behaviour === null)
-      return failure(
-        // CFG012: the SPECIFICATION is not of the form Init /\ [][Next]_vars, with or without fairness
-        problem(cfg, "CFG012", `names ${cfg.init} and ${cfg.next}, which cannot be written out`),
-      );
-    return model.named.has(cfg.init) ? success({ ...behaviour, init: cfg.init }) : success(behaviour);
+  if (init === undefined || next === undefined) {
+    const missing = [cfg.init, cfg.next].filter((name) => globalDefinition(name, model) === undefined);
+    return failure(...missing.map((name) => undefinedName(cfg, name)));
   }
-  const missing = [cfg.init, cfg.next].filter((name) => globalDefinition(name, model) === undefined);
-  return failure(...missing.map((name) => undefinedName(cfg, name)));
+  const behaviour = printed([callOf(init)], callOf(next), model);
+  // CFG012: the SPECIFICATION is not of the form Init /\ [][Next]_vars, with or without fairness
+  if (behaviour === null)
+    return failure(problem(cfg, "CFG012", `names ${cfg.init} and ${cfg.next}, which cannot be written out`));
+  return success(model.named.has(cfg.init) ? { ...behaviour, init: cfg.init } : behaviour);
 };
 
 const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<Behaviour> => {
   const definition = globalDefinition(name, model);
   if (definition === undefined) return failure(undefinedName(cfg, name));
-  const { initial, step } = partsOfFormula(name, callOf(definition), model);
+  const { initial, step } = partsOfFormulas([[name, callOf(definition)]], model);
   const [square] = step;
   if (square?.subscript === undefined || step.length > 1 || initial.length === 0)
     return failure(problem(cfg, "CFG012", `${name} is not of the form Init /\\ [][Next]_vars`));

@@ -1,6 +1,7 @@
 import {
   isConjunction,
   isDisjunction,
+  uidsOf,
   type Application,
   type Definition,
   type Expression,
@@ -18,7 +19,7 @@ import {
   printExpression,
   substituted,
 } from "./printExpression.ts";
-import { bind, freshName, ownName, rootScope, UnprintableError, type Scope } from "./scope.ts";
+import { bindFresh, freshName, ownName, rootScope, UnprintableError, type Scope } from "./scope.ts";
 import { isStandardModule, originOf } from "./specModel.ts";
 
 /** An action with its choices; `body` is null if it has none, or if they cannot be separated. */
@@ -49,34 +50,27 @@ class TooManyError extends Error {}
  * keeps the structure of the original, so that TLC evaluates the same expressions in the same order. Operators that the
  * configuration replaces (`replaced`) are not unfolded: TLC does not evaluate their bodies.
  */
-export const branchesOf = (
-  definition: Definition,
-  { model, replaced, everyConjunct = false }: BranchOptions,
-): ActionBranches => {
+export const branchesOf = (definition: Definition, options: BranchOptions): ActionBranches => {
   const notes: string[] = [];
-  const state = { notes, replaced, everyConjunct, operators: 0 };
-  const scope = parametersByName(definition, rootScope(model));
+  const scope = parametersByName(definition, rootScope(options.model));
+  const context = { ...options, scope, inside: [definition.uid], calls: [], state: { notes, operators: 0 } };
   try {
-    requireBody(definition, replaced);
-    const context = { scope, inside: [definition.uid], calls: [], state };
+    requireBody(definition, options.replaced);
     const body = pieceOf(definition.body, context);
-    return { body: body ?? (everyConjunct ? alone(definition.body, context) : null), notes };
+    return { body: body ?? (options.everyConjunct ? alone(definition.body, context) : null), notes };
   } catch (error) {
-    return { body: null, notes: [`${definition.name} counts as one branch: ${refusal(error)}`] };
+    if (!(error instanceof TooManyError || error instanceof UnprintableError)) throw error;
+    return { body: null, notes: [`${definition.name} counts as one branch: ${error.message}`] };
   }
 };
 
-interface Context {
+interface Context extends BranchOptions {
   readonly scope: Scope;
   /** Enclosing operators, by SANY's number. */
   readonly inside: readonly string[];
   readonly calls: readonly SourceRange[];
-  readonly state: {
-    readonly notes: string[];
-    readonly replaced: ReadonlySet<string>;
-    readonly everyConjunct: boolean;
-    operators: number;
-  };
+  /** Shared by the whole action. */
+  readonly state: { readonly notes: string[]; operators: number };
 }
 
 /** Null for an expression without a choice. */
@@ -85,32 +79,21 @@ const pieceOf = (expression: Expression, context: Context): Piece | null => {
   if (expression.kind === "substitution")
     return pieceOf(expression.body, { ...context, scope: substituted(expression, context.scope) });
   if (expression.kind !== "apply") return null;
-  return expression.level < 2 ? stateChoice(expression, context) : actionChoice(expression, context);
-};
-
-/** Conditions are alternatives of the step only if they are written as a list. */
-const stateChoice = (expression: Application, context: Context): Piece | null => {
-  if (expression.operator.name === "$DisjList") return disjunction(expression, context);
-  return isConjunction(expression) ? conjunction(expression, context) : null;
-};
-
-const actionChoice = (expression: Application, context: Context): Piece | null => {
   if (isConjunction(expression)) return conjunction(expression, context);
-  if (isDisjunction(expression)) return disjunction(expression, context);
   const { kind, name } = expression.operator;
+  // Conditions are alternatives of the step only if they are written as a list.
+  if (expression.level < 2 && name !== "$DisjList") return null;
+  if (isDisjunction(expression)) return disjunction(expression, context);
   if (name === "$IfThenElse" || name === "$Case") return branching(expression, context);
   if (name === "$BoundedExists") return existential(expression, context);
   return kind === "defined" ? application(expression, context) : null;
 };
 
 const conjunction = ({ operands }: Application, context: Context): Piece | null => {
-  const parts = operands.map((operand) => ({ operand, piece: pieceOf(operand, context) }));
-  if (!context.state.everyConjunct && parts.every(({ piece }) => piece === null)) return null;
-  return {
-    kind: "all",
-    parts: parts.map(({ operand, piece }) => piece ?? plain(operand, context)),
-    of: operands,
-  };
+  const pieces = operands.map((operand) => pieceOf(operand, context));
+  if (!context.everyConjunct && pieces.every((piece) => piece === null)) return null;
+  const parts = operands.map((operand, index) => pieces[index] ?? plain(operand, context));
+  return { kind: "all", parts, of: operands };
 };
 
 const disjunction = ({ operands }: Application, context: Context): Piece | null => {
@@ -122,16 +105,12 @@ const disjunction = ({ operands }: Application, context: Context): Piece | null 
 /** An IF or CASE with a branch that refers to the next state. */
 const branching = (expression: Application, context: Context): Piece | null => {
   const ways = waysOf(expression) ?? [];
-  if (ways.every(({ body }) => body.level < 2)) return null;
+  const bodies = ways.map(({ body }) => body);
+  if (bodies.every(({ level }) => level < 2)) return null;
   const tests = ways.map(({ test }) => (test === null ? "OTHER" : printExpression(test, context.scope)));
   const heads = tests.map((test, index) => `${index === 0 ? "(CASE" : " []"} ${test} -> `);
   const isIf = expression.operator.name === "$IfThenElse";
-  const between = isIf ? [`(IF ${tests[0] ?? ""} THEN `, " ELSE ", ")"] : [...heads, ")"];
-  return choice(
-    between,
-    ways.map(({ body }) => body),
-    context,
-  );
+  return choice(isIf ? [`(IF ${tests[0] ?? ""} THEN `, " ELSE ", ")"] : [...heads, ")"], bodies, context);
 };
 
 const choice = (between: readonly string[], ways: readonly Expression[], context: Context): Piece => {
@@ -151,13 +130,9 @@ const existential = (expression: Application, context: Context): Piece | null =>
   const { text, scope } = printBound(expression.bound, context.scope);
   const inner = pieceOf(body, { ...context, scope });
   if (inner === null) return null;
-  const entered: Piece = {
-    kind: "all",
-    parts: [{ kind: "text", text: "TRUE" }, inner],
-    of: [expression, body],
-  };
-  const { everyConjunct } = context.state;
-  return { kind: "around", before: `(\\E ${text} : `, inner: everyConjunct ? entered : inner, after: ")" };
+  const parts: readonly Piece[] = [{ kind: "text", text: "TRUE" }, inner];
+  const entered: Piece = context.everyConjunct ? { kind: "all", parts, of: [expression, body] } : inner;
+  return { kind: "around", before: `(\\E ${text} : `, inner: entered, after: ")" };
 };
 
 const letChoice = ({ level, definitions, body }: Let, context: Context): Piece | null => {
@@ -169,21 +144,20 @@ const letChoice = ({ level, definitions, body }: Let, context: Context): Piece |
 
 /** An operator that cannot be unfolded is applied as it is. */
 const application = (expression: Application, context: Context): Piece | null => {
-  const { state, inside } = context;
+  const { state, inside, replaced } = context;
   const definition = definitionIn(expression.operator, context.scope);
   if (definition === undefined || inside.includes(definition.uid) || isStandardModule(originOf(definition)))
     return null;
   state.operators += 1;
   if (state.operators > MAX_OPERATORS) throw new TooManyError("it applies too many operators");
   try {
-    requireBody(definition, state.replaced);
+    requireBody(definition, replaced);
     return applied(definition, expression, context);
   } catch (error) {
     if (!(error instanceof UnprintableError)) throw error;
     const { module, line, column } = expression.at;
-    state.notes.push(
-      `${definition.name} at ${module}.tla:${line}:${column} is not looked into: ${error.message}`,
-    );
+    const call = `${definition.name} at ${module}.tla:${line}:${column}`;
+    state.notes.push(`${call} is not looked into: ${error.message}`);
     return null;
   }
 };
@@ -200,19 +174,12 @@ const applied = (definition: Definition, expression: Application, context: Conte
   const name = `Conf_o${context.state.operators}_${definition.uid}`;
   const parameters = definition.parameters.map(({ uid }) => freshName(uid)).join(", ");
   const operands = expression.operands.map((operand) => printExpression(operand, context.scope)).join(", ");
-  return {
-    kind: "around",
-    before: `(LET ${name}(${parameters}) == `,
-    inner,
-    after: ` IN ${name}(${operands}))`,
-  };
+  const before = `(LET ${name}(${parameters}) == `;
+  return { kind: "around", before, inner, after: ` IN ${name}(${operands}))` };
 };
 
 const parametersByName = (definition: Definition, scope: Scope): Scope =>
-  bind(
-    bodyScope(definition, [], scope),
-    definition.parameters.map(({ uid }) => [uid, freshName(uid)] as const),
-  );
+  bindFresh(bodyScope(definition, [], scope), uidsOf(definition.parameters));
 
 const plain = (expression: Expression, { scope }: Context): Piece => ({
   kind: "text",
@@ -222,12 +189,7 @@ const plain = (expression: Expression, { scope }: Context): Piece => ({
 /** An expression that is not a conjunction, treated as a single conjunct if every conjunct counts. */
 const alone = (expression: Expression, context: Context): Piece => {
   const text = plain(expression, context);
-  return context.state.everyConjunct ? { kind: "all", parts: [text], of: [expression] } : text;
-};
-
-const refusal = (error: unknown): string => {
-  if (error instanceof TooManyError || error instanceof UnprintableError) return error.message;
-  throw error;
+  return context.everyConjunct ? { kind: "all", parts: [text], of: [expression] } : text;
 };
 
 /**

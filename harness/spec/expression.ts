@@ -56,9 +56,7 @@ export type Let = Extract<Expression, { kind: "let" }>;
 export type Instanced = Extract<Expression, { kind: "substitution" }>;
 
 /** The expression inside the substitutions of an INSTANCE, which are listed outermost first. */
-export const unwrap = (
-  expression: Expression,
-): { readonly around: readonly Instanced[]; readonly core: Expression } => {
+export const unwrap = (expression: Expression) => {
   const around: Instanced[] = [];
   let core = expression;
   while (core.kind === "substitution") {
@@ -86,11 +84,11 @@ export interface Parameter {
   readonly arity: number;
 }
 
-export interface Definition {
+export const uidsOf = (symbols: readonly Parameter[]): readonly string[] => symbols.map(({ uid }) => uid);
+
+export interface Definition extends Node {
   readonly uid: string;
   readonly name: string;
-  readonly level: number;
-  readonly at: SourceRange;
   readonly parameters: readonly Parameter[];
   readonly body: Expression;
   readonly recursive: boolean;
@@ -108,7 +106,7 @@ export const argumentsOf = (
 
 export const application = (
   operator: OperatorRef,
-  { at, level }: Pick<Expression, "at" | "level">,
+  { at, level }: Node,
   operands: readonly Expression[] = [],
 ): Application => ({ kind: "apply", operator, operands, bound: [], at, level });
 
@@ -119,10 +117,7 @@ export const callOf = (definition: Definition, operands?: readonly Expression[])
 };
 
 /** A declared CONSTANT or VARIABLE. */
-export interface Declaration {
-  readonly uid: string;
-  readonly name: string;
-  readonly arity: number;
+export interface Declaration extends Parameter {
   readonly kind: "constant" | "variable";
   readonly at: SourceRange;
 }
@@ -158,18 +153,32 @@ export const partsOf = (expression: Expression): readonly Expression[] => {
   return expression.kind === "let" ? [expression.body] : [];
 };
 
+/** The fields among the operands of a record, or of a set of records. */
+export const fieldsOf = (pairs: readonly Expression[]): readonly (readonly [string, Expression])[] =>
+  pairs
+    .map(partsOf)
+    .flatMap(([name, value]) => (name?.kind === "string" && value ? [[name.text, value]] : []));
+
 /** SANY's numbers of what an expression itself applies, passes on or defines, without its parts. */
-export const ownSymbols = (expression: Expression): readonly string[] => {
+const ownSymbols = (expression: Expression): readonly string[] => {
   if (expression.kind === "let") return expression.definitions;
   return "operator" in expression ? [expression.operator.uid] : [];
 };
 
-/** Everything that expressions consist of and use, directly or indirectly: each definition once. */
-export const reachOf = (roots: readonly Expression[], { definitions }: SpecModel) => {
+/**
+ * Everything that expressions consist of and use, directly or indirectly: each definition once. It does not look into
+ * a part that is left out.
+ */
+export const reachOf = (
+  roots: readonly Expression[],
+  { definitions }: SpecModel,
+  isLeftOut?: (part: Expression) => boolean,
+) => {
   const expressions: Expression[] = [];
   /** By SANY's number. */
   const symbols = new Set<string>();
   const visit = (expression: Expression): void => {
+    if (isLeftOut?.(expression) === true) return;
     expressions.push(expression);
     partsOf(expression).forEach(visit);
     for (const uid of ownSymbols(expression)) {

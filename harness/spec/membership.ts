@@ -1,4 +1,4 @@
-import { argumentsOf, type Application, type Expression } from "./expression.ts";
+import { argumentsOf, fieldsOf, type Application, type Expression } from "./expression.ts";
 import {
   bodyScope,
   callIn,
@@ -53,20 +53,17 @@ const partly = (value: string, set: Expression, context: Context): Membership | 
     const local = printDefinitions(set.definitions, scope);
     const parts = partly(value, set.body, { ...inner, scope: local.scope });
     const within = (text: string): string => `(LET ${local.text} IN ${text})`;
-    return (
-      parts && { ...parts, test: within(parts.test), size: within(parts.size), some: within(parts.some) }
-    );
+    if (parts === null) return null;
+    return { ...parts, test: within(parts.test), size: within(parts.size), some: within(parts.some) };
   }
-  if (set.kind !== "apply" || hidden(set, context)) return null;
+  if (set.kind !== "apply") return null;
+  if (set.operator.kind === "declared" && context.hidden.has(set.operator.name)) return null;
   const meaning = scope.meanings?.get(set.operator.uid);
   if (meaning !== undefined) return partly(value, meaning.expression, { ...inner, scope: meaning.scope });
   if (set.operator.kind !== "builtin") return partlyDefined(value, set, inner);
   const parts = BUILTIN[set.operator.name]?.(value, set, inner);
   return parts ? { ...parts, of: set } : null;
 };
-
-const hidden = ({ operator }: Application, context: Context): boolean =>
-  operator.kind === "declared" && context.hidden.has(operator.name);
 
 const partlyDefined = (value: string, set: Application, context: Context): Membership | null => {
   const { scope } = context;
@@ -134,32 +131,29 @@ const eachIn = (set: string, read: (element: string) => Parts, { depth }: Contex
 
 /** For `X \cup Y`: if one of them has a test, the other one is enumerated. */
 const joined =
-  (operator: string, some: (first: string) => string): Reader =>
+  (operator: "\\/" | "/\\"): Reader =>
   (value, { operands }, context) => {
     const parts = someOf(value, operands, context);
-    const test = `(${parts?.map((part) => part.test).join(` ${operator} `) ?? ""})`;
-    return parts && { test, size: sum(parts), some: some(parts[0]?.some ?? "{}") };
+    if (parts === null) return null;
+    return {
+      test: `(${parts.map(({ test }) => test).join(` ${operator} `)})`,
+      size: parts.map(({ size }) => size).reduce((sum, size) => `Conf_Sum(${sum}, ${size})`),
+      some: operator === "\\/" ? (parts[0]?.some ?? "{}") : "{}",
+    };
   };
 
-const sum = (parts: readonly Parts[]): string => parts.map(({ size }) => size).reduce(combined("Conf_Sum"));
-
-const combined =
-  (operator: string) =>
-  (left: string, right: string): string =>
-    `${operator}(${left}, ${right})`;
-
-const union = joined("\\/", (first) => first);
-const intersection = joined("/\\", () => "{}");
+const union = joined("\\/");
+const intersection = joined("/\\");
 
 /** Symbols of a set comprehension: the sets in it come from outside of their scope. */
 const [KEY, PART] = ["Conf_key", "Conf_part"];
 
-/** Of a set whose elements consist of these parts. */
+/** Of a set whose elements pass some tests as a whole, and consist of these parts. */
 const product = (tests: readonly string[], element: string, parts: readonly Parts[]): Parts => {
   const symbols = parts.map(({ some }, index) => `${PART}${index + 1} \\in ${some}`);
   return {
-    test: `(${tests.join(" /\\ ")})`,
-    size: parts.map(({ size }) => size).reduce(combined("Conf_Product"), "1"),
+    test: `(${[...tests, ...parts.map(({ test }) => test)].join(" /\\ ")})`,
+    size: parts.reduce((all, { size }) => `Conf_Product(${all}, ${size})`, "1"),
     some: `{${element} : ${symbols.join(", ")}}`,
   };
 };
@@ -189,13 +183,9 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
     const keys = `DOMAIN ${value}`;
     const inDomain = eachIn(keys, (key) => anyOf(key, domain, context), context);
     const inRange = eachIn(keys, (key) => anyOf(`${value}[${key}]`, range, context), context);
-    const tests = [
-      `Conf_IsFunction(${value})`,
-      inDomain.test,
-      `Conf_HasSize(${keys}, ${printExpression(domain, context.scope)})`,
-      inRange.test,
-    ];
-    const constant = `[${KEY} \\in ${printExpression(domain, context.scope)} |-> ${PART}1]`;
+    const all = printExpression(domain, context.scope);
+    const tests = [`Conf_IsFunction(${value})`, inDomain.test, `Conf_HasSize(${keys}, ${all})`, inRange.test];
+    const constant = `[${KEY} \\in ${all} |-> ${PART}1]`;
     return {
       test: `(${tests.join(" /\\ ")})`,
       size: `Conf_Power(${inRange.size}, ${inDomain.size})`,
@@ -203,23 +193,16 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
     };
   },
   $SetOfRcds: (value, { operands }, context) => {
-    const fields = operands.flatMap((pair) => {
-      const [name, set] = pair.kind === "apply" ? pair.operands : [];
-      return name?.kind === "string" && set !== undefined ? [{ name: quote(name.text), set }] : [];
-    });
+    const fields = fieldsOf(operands).map(([name, set]) => ({ name: quote(name), set }));
     const names = `Conf_IsIn(DOMAIN ${value}, {{${fields.map(({ name }) => name).join(", ")}}})`;
     const parts = fields.map(({ name, set }) => anyOf(`${value}[${name}]`, set, context));
-    const tests = [`Conf_IsFunction(${value})`, names, ...parts.map(({ test }) => test)];
+    const tests = [`Conf_IsFunction(${value})`, names];
     const element = fields.map(({ name }, index) => `${name.slice(1, -1)} |-> ${PART}${index + 1}`);
     return fields.length < operands.length ? null : product(tests, `[${element.join(", ")}]`, parts);
   },
   $CartesianProd: (value, { operands }, context) => {
     const parts = operands.map((set, index) => anyOf(`${value}[${index + 1}]`, set, context));
-    const tests = [
-      `Conf_IsSequence(${value})`,
-      `Conf_Len(${value}) = ${operands.length}`,
-      ...parts.map(({ test }) => test),
-    ];
+    const tests = [`Conf_IsSequence(${value})`, `Conf_Len(${value}) = ${operands.length}`];
     const element = parts.map((_, index) => `${PART}${index + 1}`);
     return product(tests, `<<${element.join(", ")}>>`, parts);
   },

@@ -1,6 +1,8 @@
 import {
+  partsOf,
   placeText,
   reachOf,
+  uidsOf,
   unwrap,
   usedIn,
   type Application,
@@ -8,6 +10,7 @@ import {
   type Definition,
   type Expression,
   type OperatorRef,
+  type Instanced,
   type Parameter,
   type SpecModel,
 } from "./expression.ts";
@@ -66,10 +69,7 @@ export const bodyScope = (definition: Definition, texts: readonly string[], scop
 };
 
 /** The scope inside an instanced body. */
-export const substituted = (
-  { substitutions, prefix = "" }: Extract<Expression, { kind: "substitution" }>,
-  scope: Scope,
-): Scope => {
+export const substituted = ({ substitutions, prefix = "" }: Instanced, scope: Scope): Scope => {
   const texts = substitutions.map(({ uid, value }) => [uid, substituteText(value, scope)] as const);
   return {
     ...withMeanings(bind(scope, texts), substitutions, scope),
@@ -82,11 +82,11 @@ export const substituted = (
 const substituteText = (value: Expression, scope: Scope): string =>
   value.kind === "operator" ? printExpression(value, scope) : `(${printExpression(value, scope)})`;
 
-/** `x \in S, <<y, z>> \in T` with fresh names, and the scope in which they are bound. */
-export const printBound = (
-  groups: readonly BoundGroup[],
-  scope: Scope,
-): { readonly text: string; readonly scope: Scope } => {
+/** Text that introduces symbols, and the scope in which they are bound. */
+type Binding = Readonly<{ text: string; scope: Scope }>;
+
+/** `x \in S, <<y, z>> \in T` with fresh names. */
+export const printBound = (groups: readonly BoundGroup[], scope: Scope): Binding => {
   const text = groups.map((group) => {
     const names = group.uids.map((uid) => nameIn(scope, uid)).join(", ");
     const symbols = group.tuple ? `<<${names}>>` : names;
@@ -96,11 +96,8 @@ export const printBound = (
   return { text: text.join(", "), scope: bindFresh(scope, uids) };
 };
 
-/** The definitions of a LET with fresh names, and the scope in which they are bound. */
-export const printDefinitions = (
-  uids: readonly string[],
-  scope: Scope,
-): { readonly text: string; readonly scope: Scope } => {
+/** The definitions of a LET with fresh names. */
+export const printDefinitions = (uids: readonly string[], scope: Scope): Binding => {
   const inner = bindFresh(scope, uids);
   const definitions = uids.map((uid) => definitionOf(uid, scope));
   const announced = definitions
@@ -115,16 +112,10 @@ export const printDefinitions = (
   return { text: [...head, ...texts].join(" "), scope: inner };
 };
 
-const placeholders = (arity: number): string =>
-  applied(
-    "",
-    Array.from({ length: arity }, () => "_"),
-  );
+const placeholders = (arity: number): string => applied("", Array<string>(arity).fill("_"));
 
 const applied = (name: string, operands: readonly string[]): string =>
   operands.length === 0 ? name : `${name}(${operands.join(", ")})`;
-
-const uidsOf = (parameters: readonly Parameter[]): readonly string[] => parameters.map(({ uid }) => uid);
 
 const printApplication = (application: Application, scope: Scope): string => {
   const { operator, operands } = application;
@@ -234,14 +225,14 @@ export const definitionIn = ({ uid, kind }: OperatorRef, scope: Scope): Definiti
   return instancedDefinition(definition, scope) ?? definition;
 };
 
-/**
- * What an application applies, and the texts of its arguments. The parameters of an INSTANCE come first: `Inst!Op(p, x)`
- * for `Inst(p)!Op(x)`.
- */
-export const callIn = (
-  { operator, operands }: Application,
-  scope: Scope,
-): { readonly definition: Definition; readonly texts: readonly string[] } | undefined => {
+/** What an application applies. */
+export interface Call {
+  readonly definition: Definition;
+  /** Of its arguments. The parameters of an INSTANCE come first: `Inst!Op(p, x)` for `Inst(p)!Op(x)`. */
+  readonly texts: readonly string[];
+}
+
+export const callIn = ({ operator, operands }: Application, scope: Scope): Call | undefined => {
   const plain = scope.model.definitions.get(operator.uid);
   if (plain === undefined) return undefined;
   const definition = (scope.texts.has(operator.uid) ? undefined : instanceView(plain, scope)) ?? plain;
@@ -251,10 +242,7 @@ export const callIn = (
 };
 
 /** The expression that a name of a LET stands for; null for one with parameters or a step, which stays in place. */
-export const letMeaning = (
-  uid: string,
-  scope: Scope,
-): { readonly body: Expression; readonly text: string } | null => {
+export const letMeaning = (uid: string, scope: Scope) => {
   const definition = scope.model.definitions.get(uid);
   if (definition === undefined || definition.parameters.length > 0 || definition.level > 1) return null;
   return { body: definition.body, text: `(${printExpression(definition.body, scope)})` };
@@ -350,18 +338,16 @@ const printBuiltin = (application: Application, scope: Scope): string => {
 
 type Writer = (application: Application, scope: Scope) => string;
 
+/** For operands that follow each other in a fixed text. */
+const filled =
+  (write: (...texts: readonly string[]) => string): Writer =>
+  ({ operands }, scope) =>
+    write(...printAll(operands, scope));
+
 const joined =
   (open: string, separator: string, close: string): Writer =>
   ({ operands }, scope) =>
     open + printAll(operands, scope).join(separator) + close;
-
-/** For operands that follow each other in a fixed text. */
-const filled =
-  (write: (first: string, second: string, third: string) => string): Writer =>
-  ({ operands }, scope) => {
-    const [first = "", second = "", third = ""] = printAll(operands, scope);
-    return write(first, second, third);
-  };
 
 const comprehension =
   (write: (binders: string, body: string) => string): Writer =>
@@ -379,8 +365,7 @@ const pairs = (
   scope: Scope,
   write: (key: Expression, value: string) => string,
 ): readonly string[] =>
-  operands.map((pair) => {
-    const [key, value] = pair.kind === "apply" ? pair.operands : [];
+  operands.map(partsOf).map(([key, value]) => {
     if (key === undefined || value === undefined) throw new UnprintableError("$Pair");
     return write(key, printExpression(value, scope));
   });
@@ -402,16 +387,13 @@ const writeExcept: Writer = ({ operands }, scope) => {
   const [base, ...updates] = operands;
   if (base === undefined) throw new UnprintableError("$Except");
   const texts = pairs(updates, scope, (path, value) => {
-    const steps = path.kind === "apply" ? printAll(path.operands, scope) : [];
+    const steps = printAll(partsOf(path), scope);
     return `!${steps.map((step) => `[${step}]`).join("")} = ${value}`;
   });
   return `[${printExpression(base, scope)} EXCEPT ${texts.join(", ")}]`;
 };
 
-const writeApply: Writer = ({ operands }, scope) => {
-  const [base = "", ...args] = printAll(operands, scope);
-  return `(${base})[${args.join(", ")}]`;
-};
+const writeApply = filled((base, ...args) => `(${base})[${args.join(", ")}]`);
 
 /** `f[x \in S] == e`: a LET gives the function the name that its body uses. */
 const writeRecursiveFunction: Writer = ({ bound: [self, ...groups], operands }, scope) => {

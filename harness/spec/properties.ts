@@ -52,25 +52,39 @@ export interface Properties {
  * also through names, instances, LET, `\A x \in S` and negation; a whole specification is a conjunction of them.
  */
 export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
-  const invariants = cfg.invariants.flatMap((name) => {
-    const definition = globalDefinition(name, model);
-    if (definition === undefined) return [];
-    const text = printExpression(callOf(definition), rootScope(model));
-    return [{ name, text, expression: definition.body }];
-  });
-  const found: Found = { initial: [], state: invariants, step: [], live: [], unjudged: [] };
-  for (const name of cfg.properties) {
-    const definition = globalDefinition(name, model);
-    if (definition !== undefined)
-      sort(wholeFormula(asInstance(definition.body, name)), { name, model, found });
-  }
-  return found;
+  const defined = (names: readonly string[]) => names.flatMap((name) => globalDefinition(name, model) ?? []);
+  const invariants = defined(cfg.invariants).map((definition) => ({
+    name: definition.name,
+    text: printExpression(callOf(definition), rootScope(model)),
+    expression: definition.body,
+  }));
+  const formulas = defined(cfg.properties).map(({ name, body }) => [name, asInstance(body, name)] as const);
+  const parts = partsOfFormulas(formulas, model);
+  return { ...parts, state: [...invariants, ...parts.state] };
 };
 
-/** What a specification of that name requires. */
-export const partsOfFormula = (name: string, expression: Expression, model: SpecModel): Properties => {
+/** What some specifications require, each under its name. */
+export const partsOfFormulas = (
+  formulas: readonly (readonly [string, Expression])[],
+  model: SpecModel,
+): Properties => {
   const found: Found = { initial: [], state: [], step: [], live: [], unjudged: [] };
-  sort(wholeFormula(expression), { name, model, found });
+  const sort = (name: string, demanded: Part): void => {
+    const part = unfolded(demanded, model);
+    const { at } = part.expression;
+    if (isLive(part, model)) return void found.live.push({ name, at });
+    const parts = levelOf(part, model) <= 1 ? null : demandedParts(part, model);
+    if (parts !== null) {
+      for (const inner of parts) sort(name, inner);
+      return;
+    }
+    const condition = conditionOf(part, model);
+    if (condition === null) return void found.unjudged.push({ name, at });
+    const { kind, ...property } = condition;
+    found[kind].push({ name, ...property });
+  };
+  for (const [name, expression] of formulas)
+    sort(name, { expression, around: [], holds: true, always: false });
   return found;
 };
 
@@ -82,77 +96,40 @@ const asInstance = (body: Expression, name: string): Expression => {
 
 type Found = { -readonly [Kind in keyof Properties]: Properties[Kind][number][] };
 
-interface Sorting {
-  /** Of the whole property. */
-  readonly name: string;
-  readonly model: SpecModel;
-  readonly found: Found;
-}
-
 /** What stands around a part of a formula and applies to it; outermost first. */
 type Frame =
   /** Of an INSTANCE, or of the parameters of an operator by what it is applied to. */
-  | { readonly kind: "substitution"; readonly of: Instanced }
-  | { readonly kind: "let"; readonly of: Let }
+  | Instanced
+  | Let
   | { readonly kind: "forall"; readonly bound: readonly BoundGroup[] }
   /** The part must only hold if this constant condition does not. */
   | { readonly kind: "unless"; readonly condition: Expression };
 
-interface Part {
+interface Framed {
   readonly expression: Expression;
   readonly around: readonly Frame[];
+}
+
+interface Part extends Framed {
   /** Whether it must hold, or its negation. */
   readonly holds: boolean;
   /** Whether it must do so always, or only at the start. */
   readonly always: boolean;
 }
 
-const wholeFormula = (expression: Expression): Part => ({
-  expression,
-  around: [],
-  holds: true,
-  always: false,
-});
-
-const sort = (demanded: Part, sorting: Sorting): void => {
-  const { name, model, found } = sorting;
-  const part = unfolded(demanded, model);
-  const { at } = part.expression;
-  if (isLive(part, model)) return void found.live.push({ name, at });
-  const parts = levelOf(part, model) <= 1 ? null : demandedParts(part, model);
-  if (parts !== null) {
-    for (const inner of parts) sort(inner, sorting);
-    return;
-  }
-  const condition = conditionOf(part, model);
-  if (condition === null) return void found.unjudged.push({ name, at });
-  const { kind, ...property } = condition;
-  found[kind].push({ name, ...property });
-};
-
 /** The parts that must all hold, each for itself; null if there are none. */
 const demandedParts = (part: Part, model: SpecModel): readonly Part[] | null => {
   const split = partsOf(part);
-  switch (split?.join) {
-    case "and":
-      return split.parts;
-    case "always":
-      return split.parts.map((inner) => ({ ...inner, always: true }));
-    case "each":
-      return isConstant(split.bound, part, model)
-        ? split.parts.map((inner) => below(inner, { kind: "forall", bound: split.bound }))
-        : null;
-    case "or": {
-      const [open, ...others] = split.parts.filter((inner) => levelOf(inner, model) > 0);
-      if (open === undefined || others.length > 0) return null;
-      const conditions = split.parts.filter((inner) => inner !== open).map(asWritten);
-      return [below(open, ...conditions.map((condition) => ({ kind: "unless", condition }) as const))];
-    }
-    case "any":
-    case "eventually":
-    case undefined:
-      return null;
-  }
+  if (split === null) return null;
+  const { join, parts, bound } = split;
+  if (join === "and") return parts;
+  if (join === "always") return parts.map((inner) => ({ ...inner, always: true }));
+  if (join === "each" && isConstant(bound, part, model))
+    return parts.map((inner) => below(inner, { kind: "forall", bound }));
+  const [open, ...others] = join === "or" ? parts.filter((inner) => levelOf(inner, model) > 0) : [];
+  if (open === undefined || others.length > 0) return null;
+  const conditions = parts.filter((inner) => inner !== open).map(asWritten);
+  return [below(open, ...conditions.map((condition) => ({ kind: "unless", condition }) as const))];
 };
 
 const below = (part: Part, ...frames: readonly Frame[]): Part => ({
@@ -183,9 +160,8 @@ const conditionOf = (
   const own = asWritten({ ...part, expression: action });
   if (around.some(({ kind }) => kind === "forall" || kind === "unless")) {
     // Each of several steps may be a stuttering one.
-    const condition = written(
-      builtin("\\lor", [own, builtin("UNCHANGED", [subscript], expression)], expression),
-    );
+    const stutters = builtin("UNCHANGED", [subscript], expression);
+    const condition = written(builtin("\\lor", [own, stutters], expression));
     return condition && { kind: "step", ...condition };
   }
   const [condition, unless] = [written(own), written(subscript)];
@@ -205,9 +181,8 @@ const unfolded = (part: Part, model: SpecModel): Part => {
   const meaning = expression.kind === "apply" ? meaningOf(expression.operator, around) : undefined;
   if (meaning !== undefined) return unfolded({ ...part, ...meaning }, model);
   if (levelOf(part, model) <= 1) return part;
-  if (expression.kind === "substitution")
-    return inside(expression.body, { kind: "substitution", of: expression });
-  if (expression.kind === "let") return inside(expression.body, { kind: "let", of: expression });
+  if (expression.kind === "substitution" || expression.kind === "let")
+    return inside(expression.body, expression);
   if (expression.kind !== "apply") return part;
   const { operator, operands } = expression;
   const [first] = operands;
@@ -218,30 +193,24 @@ const unfolded = (part: Part, model: SpecModel): Part => {
   const body = asInstance(definition.body, definition.name);
   if (definition.parameters.length === 0) return inside(body);
   const substitutions = argumentsOf(definition.parameters, operands);
-  const { at, level } = body;
-  return inside(body, { kind: "substitution", of: { kind: "substitution", substitutions, body, at, level } });
+  return inside(body, { kind: "substitution", substitutions, body, at: body.at, level: body.level });
 };
 
 /** What a parameter, or a declared symbol of an instanced module, stands for, and where. */
-const meaningOf = (
-  { uid }: OperatorRef,
-  around: readonly Frame[],
-): Pick<Part, "expression" | "around"> | undefined => {
-  const index = around.findLastIndex((frame) =>
-    valuesIn(frame).some((substitution) => substitution.uid === uid),
-  );
-  const frame = around[index];
-  const value = frame && valuesIn(frame).find((substitution) => substitution.uid === uid)?.value;
-  return value === undefined || value.kind === "operator"
-    ? undefined
-    : { expression: value, around: around.slice(0, index) };
+const meaningOf = ({ uid }: OperatorRef, around: readonly Frame[]): Framed | undefined => {
+  const values = around.map((frame) => valuesIn(frame).find((one) => one.uid === uid)?.value);
+  const index = values.findLastIndex((value) => value !== undefined);
+  const expression = values[index];
+  return expression && expression.kind !== "operator"
+    ? { expression, around: around.slice(0, index) }
+    : undefined;
 };
 
 const valuesIn = (frame: Frame): readonly Substitution[] =>
-  frame.kind === "substitution" ? frame.of.substitutions : [];
+  frame.kind === "substitution" ? frame.substitutions : [];
 
 /** SANY gives a parameter level 0, whatever is passed for it. */
-const levelOf = ({ expression, around }: Pick<Part, "expression" | "around">, model: SpecModel): number => {
+const levelOf = ({ expression, around }: Framed, model: SpecModel): number => {
   if (around.every((frame) => valuesIn(frame).length === 0)) return expression.level;
   const used = usedIn(expression, model);
   const given = around.flatMap((frame, index) =>
@@ -271,9 +240,7 @@ const JOINS: Readonly<Record<string, readonly [Join, Join]>> = {
 };
 
 /** The parts of a formula, with negations moved inwards. `bound`: by the quantifier that joins them. */
-const partsOf = (
-  part: Part,
-): { readonly join: Join; readonly parts: readonly Part[]; readonly bound: readonly BoundGroup[] } | null => {
+const partsOf = (part: Part) => {
   const { expression, holds } = part;
   if (expression.kind !== "apply") return null;
   const { operator, operands, bound } = expression;
@@ -294,19 +261,9 @@ const isLive = (part: Part, model: SpecModel): boolean => {
   if (levelOf(inner, model) <= 1 || inner.expression.kind !== "apply") return false;
   if (ALWAYS_LIVE.has(inner.expression.operator.name)) return true;
   const split = partsOf(inner);
-  switch (split?.join) {
-    case undefined:
-      return false;
-    case "eventually":
-      return true;
-    case "or":
-      return split.parts.some((side) => isLive(side, model));
-    case "and":
-    case "always":
-    case "each":
-    case "any":
-      return split.parts.every((side) => isLive(side, model));
-  }
+  if (split === null) return false;
+  if (split.join === "or") return split.parts.some((side) => isLive(side, model));
+  return split.join === "eventually" || split.parts.every((side) => isLive(side, model));
 };
 
 /** Their negations are live, too. */
@@ -315,33 +272,22 @@ const ALWAYS_LIVE = new Set(["~>", "\\leadsto", "$WF", "$SF"]);
 const asWritten = ({ expression, holds }: Part): Expression =>
   holds ? expression : builtin("\\lnot", [expression], expression);
 
-const builtin = (
-  name: string,
-  operands: readonly Expression[],
-  place: Pick<Expression, "at" | "level">,
-): Application => application({ kind: "builtin", uid: name, name }, place, operands);
+const builtin = (name: string, operands: readonly Expression[], place: Expression): Application =>
+  application({ kind: "builtin", uid: name, name }, place, operands);
 
 /** A part of a formula with what stands around it, as an expression of the root module. */
 const wrapped = (inner: Expression, around: readonly Frame[], model: SpecModel): Expression =>
   around.reduceRight<Expression>((body, frame, index) => {
+    if (frame.kind === "forall") return { ...builtin("$BoundedForall", [body], body), bound: frame.bound };
+    if (frame.kind === "unless") return builtin("\\lor", [frame.condition, body], body);
     const level = levelOf({ expression: body, around: around.slice(0, index + 1) }, model);
-    switch (frame.kind) {
-      case "substitution": {
-        const { substitutions: all, prefix } = frame.of;
-        const used = usedIn(body, model);
-        // What belongs to a named INSTANCE is recognized by all of its substitutions.
-        const substitutions = all.filter(({ uid }) => prefix !== undefined || used.has(uid));
-        if (substitutions.length === 0 && prefix === undefined) return body;
-        return { ...frame.of, substitutions, body, level };
-      }
-      case "let": {
-        const used = usedIn(body, model);
-        const definitions = frame.of.definitions.filter((uid) => used.has(uid));
-        return definitions.length === 0 ? body : { ...frame.of, definitions, body, level };
-      }
-      case "forall":
-        return { ...builtin("$BoundedForall", [body], body), bound: frame.bound };
-      case "unless":
-        return builtin("\\lor", [frame.condition, body], body);
+    const used = usedIn(body, model);
+    if (frame.kind === "let") {
+      const definitions = frame.definitions.filter((uid) => used.has(uid));
+      return definitions.length === 0 ? body : { ...frame, definitions, body, level };
     }
+    // What belongs to a named INSTANCE is recognized by all of its substitutions.
+    if (frame.prefix !== undefined) return { ...frame, body, level };
+    const substitutions = frame.substitutions.filter(({ uid }) => used.has(uid));
+    return substitutions.length === 0 ? body : { ...frame, substitutions, body, level };
   }, inner);

@@ -5,7 +5,6 @@ import {
   type Expression,
   type Parameter,
   type SpecModel,
-  type Application,
   type BoundGroup,
   type OperatorRef,
 } from "./expression.ts";
@@ -23,32 +22,35 @@ const STANDARD_MODULES = new Set([
  * The model of a spec from the XML of SANY's exporter. The XML may be that of another module that only extends the
  * spec: then it also shows what is LOCAL. Throws on XML that SANY does not write.
  */
-export const parseSpecModel = (xml: string, rootModule?: string): SpecModel => {
+export const parseSpecModel = (xml: string, rootModule: string): SpecModel => {
   const root = parseXml(xml);
   const symbols = symbolsOf(root);
-  const all = [...symbols.values()];
-  const exported = childText(root, "RootModule");
-  const visible = new Set(visibleSymbols(exported, symbols).map(({ uid }) => uid));
-  const listed = visibleSymbols(rootModule ?? exported, symbols);
-  const hidden = new Set(listed.flatMap(({ uid }) => (visible.has(uid) ? [] : uid)));
-  const definitions = all.flatMap((symbol) => definitionOf(symbol, symbols));
-  const declarations = listed.flatMap(declarationOf);
-  const seen = all.flatMap(({ node }) =>
-    node.name === "ModuleNode"
-      ? [[childText(node, "uniquename"), references(node.children, "UserDefinedOpKindRef")] as const]
-      : [],
-  );
+  const all = (kind: string) => [...symbols.values()].filter(({ node }) => node.name === kind);
+  // A module lists only what it declares, defines, extends or instantiates (`Inst!Op`).
+  const lists = new Map(all("ModuleNode").map(({ node }) => [childText(node, "uniquename"), node.children]));
+  const listed = (module: string, kind = "UserDefinedOpKindRef"): readonly string[] => {
+    const list = lists.get(module);
+    if (list === undefined) throw new Error(`SANY's XML does not describe module ${module}`);
+    return references(list, kind);
+  };
+  const modules = [...lists.keys()];
+  const visible = new Set(listed(childText(root, "RootModule")));
+  const hidden = new Set(listed(rootModule).filter((uid) => !visible.has(uid)));
+  const definitions = all("UserDefinedOpKind").flatMap((symbol) => definitionOf(symbol, symbols));
+  const declarations = listed(rootModule, "OpDeclNodeRef")
+    .flatMap((uid) => symbols.get(uid) ?? [])
+    .map(declarationOf);
   return {
-    rootModule: rootModule ?? exported,
-    modules: seen.map(([module]) => module),
+    rootModule,
+    modules,
     constants: declarations.filter(({ kind }) => kind === "constant"),
     variables: declarations.filter(({ kind }) => kind === "variable"),
     definitions: new Map(definitions.map((definition) => [definition.uid, definition])),
     named: byName(definitions.filter(({ uid }) => visible.has(uid))),
     local: byName(definitions.filter(({ uid }) => hidden.has(uid))),
-    seen: new Map(seen),
-    parameters: new Map(all.flatMap(parameterOf).map((parameter) => [parameter.uid, parameter])),
-    theorems: [...new Set(all.flatMap((symbol) => alwaysTrue(symbol, symbols)))],
+    seen: new Map(modules.map((module) => [module, listed(module)])),
+    parameters: new Map(all("FormalParamNode").map((symbol) => [symbol.uid, parameterOf(symbol)])),
+    theorems: [...new Set(all("TheoremNode").flatMap((symbol) => alwaysTrue(symbol, symbols)))],
   };
 };
 
@@ -59,11 +61,9 @@ export const originOf = ({ body }: Definition): string => unwrap(body).core.at.m
 
 /** Definitions of the spec with a value in each state: an event may log them like variables. */
 export const stateDefinitions = ({ model }: { readonly model: SpecModel }): readonly string[] =>
-  [...model.named.values()].flatMap((definition) => {
-    const { name, level, parameters } = definition;
-    const isOfState = level <= 1 && parameters.length === 0 && !isStandardModule(originOf(definition));
-    return isOfState ? [name] : [];
-  });
+  [...model.named.values()]
+    .filter((one) => one.level <= 1 && one.parameters.length === 0 && !isStandardModule(originOf(one)))
+    .map(({ name }) => name);
 
 /** A definition of the root module by name, visible to others or not. */
 export const globalDefinition = (name: string, { named, local }: SpecModel): Definition | undefined =>
@@ -76,44 +76,40 @@ const references = (nodes: readonly XmlNode[], kind: string): readonly string[] 
 const byName = (definitions: readonly Definition[]): ReadonlyMap<string, Definition> =>
   new Map(definitions.map((definition) => [definition.name, definition]));
 
-const symbolsOf = (root: XmlNode): Symbols => {
-  const context = child(root, "context");
-  if (context === undefined) throw new Error("SANY's XML has no <context>");
-  return new Map(
-    context.children.flatMap((entry) => {
+const symbolsOf = (root: XmlNode): Symbols =>
+  new Map(
+    childrenOf(root, "context").flatMap((entry) => {
+      const uid = childText(entry, "UID");
       const node = entry.children.find(({ name }) => name !== "UID");
-      return node === undefined ? [] : [[childText(entry, "UID"), { uid: childText(entry, "UID"), node }]];
+      return node === undefined ? [] : [[uid, { uid, node }]];
     }),
   );
-};
 
-const declarationOf = ({ uid, node }: SpecSymbol): readonly Declaration[] => {
-  if (node.name !== "OpDeclNode") return [];
-  const kind = childText(node, "kind") === "2" ? "constant" : "variable";
-  const arity = Number(childText(node, "arity"));
-  return [{ uid, name: childText(node, "uniquename"), arity, kind, at: placeOf(node) }];
-};
+const parameterOf = ({ uid, node }: SpecSymbol): Parameter => ({
+  uid,
+  name: childText(node, "uniquename"),
+  arity: Number(childText(node, "arity")),
+});
 
-const parameterOf = ({ uid, node }: SpecSymbol): readonly Parameter[] =>
-  node.name === "FormalParamNode"
-    ? [{ uid, name: childText(node, "uniquename"), arity: Number(childText(node, "arity")) }]
-    : [];
+const declarationOf = (symbol: SpecSymbol): Declaration => ({
+  ...parameterOf(symbol),
+  kind: childText(symbol.node, "kind") === "2" ? "constant" : "variable",
+  at: placeOf(symbol.node),
+});
 
-const definitionOf = ({ uid, node }: SpecSymbol, symbols: Symbols): readonly Definition[] => {
-  const body = child(node, "body")?.children[0];
-  if (node.name !== "UserDefinedOpKind" || body === undefined) return [];
-  return [
-    {
-      uid,
-      name: childText(node, "uniquename"),
-      level: Number(childText(node, "level")),
-      at: placeOf(node),
-      parameters: parametersOf(node, symbols),
-      body: decodeBody(body, symbols),
-      recursive: child(node, "recursive") !== undefined,
-    },
-  ];
-};
+const definitionOf = ({ uid, node }: SpecSymbol, symbols: Symbols): readonly Definition[] =>
+  childrenOf(node, "body").map((body) => ({
+    uid,
+    name: childText(node, "uniquename"),
+    level: Number(childText(node, "level")),
+    at: placeOf(node),
+    parameters: childrenOf(node, "params")
+      .flatMap(({ children }) => references(children, "FormalParamNodeRef"))
+      .flatMap((parameter) => symbols.get(parameter) ?? [])
+      .map(parameterOf),
+    body: decodeBody(body, symbols),
+    recursive: child(node, "recursive") !== undefined,
+  }));
 
 /** Bodies of the standard modules are not analysed, so the INSTANCE substitutions around them are not needed. */
 const decodeBody = (body: XmlNode, symbols: Symbols): Expression => {
@@ -125,56 +121,23 @@ const decodeBody = (body: XmlNode, symbols: Symbols): Expression => {
     : decodeExpression(body, symbols);
 };
 
-const parametersOf = (node: XmlNode, symbols: Symbols): readonly Parameter[] =>
-  childrenOf(node, "params")
-    .flatMap(({ children }) => references(children, "FormalParamNodeRef"))
-    .flatMap((uid) => symbols.get(uid) ?? [])
-    .flatMap(parameterOf);
-
-/** What the root module lists: only what it declares, defines, extends or instantiates (`Inst!Op`). */
-const visibleSymbols = (rootModule: string, symbols: Symbols): readonly SpecSymbol[] => {
-  const root = [...symbols.values()].find(
-    ({ node }) => node.name === "ModuleNode" && childText(node, "uniquename") === rootModule,
-  );
-  if (root === undefined) throw new Error(`SANY's XML does not describe module ${rootModule}`);
-  return root.node.children
-    .filter(({ name }) => name === "OpDeclNodeRef" || name === "UserDefinedOpKindRef")
-    .flatMap((reference) => symbols.get(childText(reference, "UID")) ?? []);
-};
-
 /**
  * The operators without operands that always hold according to a theorem: `Spec => []A`, `[](A /\ B)`. Reads the XML
  * only: theorems may contain things that the harness cannot decode, and nothing else in them is needed.
  */
-export const alwaysTrue = ({ node }: SpecSymbol, symbols: Symbols): readonly string[] => {
-  const body = node.name === "TheoremNode" ? child(node, "body")?.children[0] : undefined;
-  return body === undefined ? [] : boxed(body, symbols);
-};
-
-const boxed = (node: XmlNode, symbols: Symbols): readonly string[] => {
-  const { name, operands } = application(node, symbols);
-  if (name === "=>") return operands.slice(1).flatMap((operand) => boxed(operand, symbols));
-  if (isConjunction(name)) return operands.flatMap((operand) => boxed(operand, symbols));
-  return name === "[]" ? operands.flatMap((operand) => named(operand, symbols)) : [];
-};
-
-const named = (node: XmlNode, symbols: Symbols): readonly string[] => {
-  const { name, operands, defined } = application(node, symbols);
-  if (isConjunction(name)) return operands.flatMap((operand) => named(operand, symbols));
-  return defined && operands.length === 0 ? [name] : [];
-};
-
-const isConjunction = (name: string): boolean => name === "\\land" || name === "$ConjList";
-
-const application = (node: XmlNode, symbols: Symbols) => {
-  const reference = node.name === "OpApplNode" ? child(node, "operator")?.children[0] : undefined;
-  const symbol = reference === undefined ? undefined : symbols.get(childText(reference, "UID"));
-  if (reference === undefined || symbol === undefined) return { name: "", operands: [], defined: false };
-  return {
-    name: childText(symbol.node, "uniquename"),
-    operands: childrenOf(node, "operands"),
-    defined: reference.name === "UserDefinedOpKindRef",
+export const alwaysTrue = (theorem: SpecSymbol, symbols: Symbols): readonly string[] => {
+  const namesIn = (node: XmlNode, isAlways: boolean): readonly string[] => {
+    const [reference] = node.name === "OpApplNode" ? childrenOf(node, "operator") : [];
+    const symbol = reference && symbols.get(childText(reference, "UID"));
+    if (symbol === undefined) return [];
+    const name = childText(symbol.node, "uniquename");
+    const operands = childrenOf(node, "operands");
+    if (name === "\\land" || name === "$ConjList") return operands.flatMap((one) => namesIn(one, isAlways));
+    if (isAlways) return reference?.name === "UserDefinedOpKindRef" && operands.length === 0 ? [name] : [];
+    if (name === "=>") return operands.slice(1).flatMap((one) => namesIn(one, false));
+    return name === "[]" ? operands.flatMap((one) => namesIn(one, true)) : [];
   };
+  return childrenOf(theorem.node, "body").flatMap((body) => namesIn(body, false));
 };
 
 /** An entry of SANY's symbol table. */
@@ -190,27 +153,32 @@ export const decodeExpression = (node: XmlNode, symbols: Symbols): Expression =>
   const common = { at: placeOf(node), level: Number(child(node, "level")?.text ?? "0") };
   const decode = (inner: XmlNode): Expression => decodeExpression(inner, symbols);
   switch (node.name) {
-    case "OpApplNode":
-      return appliesOperator(node)
-        ? withOther({ kind: "apply", ...common, ...decodeApplication(node, symbols) })
-        : { kind: "opaque", ...common, what: "a theorem" };
+    case "OpApplNode": {
+      if (!appliesOperator(node)) return { kind: "opaque", ...common, what: "a theorem" };
+      const operator = operatorOf(onlyChild(node, "operator"), symbols);
+      const parts = childrenOf(node, "operands").map(decode);
+      const operands = operator.name === "$Case" ? parts.map(withOther) : parts;
+      const bound = childrenOf(node, "boundSymbols").map((group) => decodeBound(group, symbols));
+      return { kind: "apply", ...common, operator, operands, bound };
+    }
     case "NumeralNode":
       return { kind: "number", ...common, text: child(node, "IntValue")?.text ?? node.text };
     case "StringNode":
       return { kind: "string", ...common, text: child(node, "StringValue")?.text ?? node.text };
-    case "LetInNode":
-      return {
-        kind: "let",
-        ...common,
-        definitions: references(childrenOf(node, "opDefs"), "UserDefinedOpKindRef"),
-        body: decode(onlyChild(node, "body")),
-      };
+    case "LetInNode": {
+      const definitions = references(childrenOf(node, "opDefs"), "UserDefinedOpKindRef");
+      return { kind: "let", ...common, definitions, body: decode(onlyChild(node, "body")) };
+    }
     case "AtNode":
       return { kind: "at", ...common };
     case "OpArgNode":
       return { kind: "operator", ...common, operator: operatorOf(onlyChild(node, "argument"), symbols) };
-    case "SubstInNode":
-      return { kind: "substitution", ...common, ...decodeSubstitution(node, symbols) };
+    case "SubstInNode": {
+      const substitutions = childrenOf(node, "substs").flatMap(({ children: [target, value] }) =>
+        target && value ? [{ uid: childText(target, "UID"), value: decode(value) }] : [],
+      );
+      return { kind: "substitution", ...common, substitutions, body: decode(onlyChild(node, "body")) };
+    }
     case "LabelNode":
       return decode(onlyChild(node, "body"));
     default:
@@ -222,12 +190,7 @@ export const decodeExpression = (node: XmlNode, symbols: Symbols): Expression =>
  * SANY writes the OTHER of a CASE as the string `$Other`, some versions without `StringValue` around it. Nowhere else has
  * that string a meaning.
  */
-const withOther = (expression: Application): Application =>
-  expression.operator.name === "$Case"
-    ? { ...expression, operands: expression.operands.map(withOtherTest) }
-    : expression;
-
-const withOtherTest = (arm: Expression): Expression => {
+const withOther = (arm: Expression): Expression => {
   if (arm.kind !== "apply") return arm;
   const [test, ...body] = arm.operands;
   return test?.kind === "string" && test.text === "$Other"
@@ -238,8 +201,10 @@ const withOtherTest = (arm: Expression): Expression => {
 /** Location of a node; built-ins are at line 0. */
 const placeOf = (node: XmlNode): SourceRange => {
   const location = child(node, "location");
-  const range = (name: string, end: string): number =>
-    Number((location && child(location, name) && child(child(location, name) ?? node, end)?.text) ?? "0");
+  const range = (name: string, end: string): number => {
+    const ends = location && child(location, name);
+    return Number((ends && child(ends, end)?.text) ?? "0");
+  };
   return {
     module: location === undefined ? "" : childText(location, "filename"),
     line: range("line", "begin"),
@@ -249,12 +214,6 @@ const placeOf = (node: XmlNode): SourceRange => {
   };
 };
 
-const decodeApplication = (node: XmlNode, symbols: Symbols) => ({
-  operator: operatorOf(onlyChild(node, "operator"), symbols),
-  operands: childrenOf(node, "operands").map((operand) => decodeExpression(operand, symbols)),
-  bound: childrenOf(node, "boundSymbols").map((group) => decodeBound(group, symbols)),
-});
-
 const decodeBound = (group: XmlNode, symbols: Symbols): BoundGroup => {
   const domain = group.children.find(({ name }) => name !== "FormalParamNodeRef" && name !== "tuple");
   return {
@@ -263,15 +222,6 @@ const decodeBound = (group: XmlNode, symbols: Symbols): BoundGroup => {
     domain: domain === undefined ? null : decodeExpression(domain, symbols),
   };
 };
-
-const decodeSubstitution = (node: XmlNode, symbols: Symbols) => ({
-  substitutions: childrenOf(node, "substs").flatMap((subst) => {
-    const [target, value] = subst.children;
-    if (target === undefined || value === undefined) return [];
-    return [{ uid: childText(target, "UID"), value: decodeExpression(value, symbols) }];
-  }),
-  body: decodeExpression(onlyChild(node, "body"), symbols),
-});
 
 const OPERATOR_KINDS: Readonly<Record<string, OperatorRef["kind"]>> = {
   BuiltInKindRef: "builtin",

@@ -1,9 +1,7 @@
 import {
   isConjunction,
   isDisjunction,
-  ownSymbols,
-  partsOf,
-  usedIn,
+  reachOf,
   type Definition,
   type Expression,
   type SpecModel,
@@ -26,12 +24,12 @@ export const unassignedInNext = (next: Expression, model: SpecModel): readonly U
 
 export const unassignedInInit = (init: readonly Expression[], model: SpecModel): readonly Unassigned[] => {
   const [first] = init;
-  const known = new Set(init.flatMap((part) => mentioned(part, model)));
-  const open = model.variables.filter(({ uid }) => !known.has(uid));
-  return first === undefined || open.length === 0
-    ? []
-    : [{ at: first.at, variables: open.map(({ name }) => name) }];
+  const variables = variablesBut(mentioned(init, model), model);
+  return first === undefined || variables.length === 0 ? [] : [{ at: first.at, variables }];
 };
+
+const variablesBut = (known: readonly string[], { variables }: SpecModel): readonly string[] =>
+  variables.filter(({ uid }) => !known.includes(uid)).map(({ name }) => name);
 
 interface Context {
   readonly model: SpecModel;
@@ -58,7 +56,7 @@ const openWays = (expression: Expression, context: Context): readonly Unassigned
   }
   const definition = operator.kind === "defined" ? model.definitions.get(operator.uid) : undefined;
   if (definition === undefined || !canEnter(definition, inside)) return openIn(expression, context);
-  const more = operands.flatMap((operand) => mentioned(operand, model));
+  const more = mentioned(operands, model);
   const within = { model, beside: [...beside, ...more], inside: [...inside, definition.uid] };
   return openWays(definition.body, within);
 };
@@ -77,31 +75,18 @@ const isChoice = (operand: Expression): boolean =>
 /** A branch that mentions no variable at all is a condition, and perhaps never true; FALSE never is. */
 const openIn = (expression: Expression, { model, beside }: Context): readonly Unassigned[] => {
   if (isNever(expression)) return [];
-  const known = new Set([...beside, ...assigned(expression, model)]);
-  const open = model.variables.filter(({ uid }) => !known.has(uid));
-  return known.size > 0 && open.length > 0 && open.length < model.variables.length
-    ? [{ at: expression.at, variables: open.map(({ name }) => name) }]
+  const variables = variablesBut([...beside, ...assigned(expression, model)], model);
+  return variables.length > 0 && variables.length < model.variables.length
+    ? [{ at: expression.at, variables }]
     : [];
 };
 
 /** Numbers of variables in primed expressions, UNCHANGED, operands and substitutions, which may be primed inside. */
-export const assigned = (expression: Expression, model: SpecModel): ReadonlySet<string> => {
-  const seen = new Set<string>();
-  const known = new Set<string>();
-  const visit = (inner: Expression): void => {
-    if (inner.kind === "apply" && inner.level < 2 && inner.operator.kind !== "parameter") return;
-    const primed = primedIn(inner);
-    for (const part of primed) for (const uid of mentioned(part, model)) known.add(uid);
-    for (const part of partsOf(inner)) if (!primed.includes(part)) visit(part);
-    for (const uid of ownSymbols(inner)) {
-      const definition = seen.has(uid) ? undefined : model.definitions.get(uid);
-      seen.add(uid);
-      if (definition !== undefined) visit(definition.body);
-    }
-  };
-  visit(expression);
-  return known;
-};
+export const assigned = (expression: Expression, model: SpecModel): ReadonlySet<string> =>
+  new Set(mentioned(reachOf([expression], model, isOfOneState).expressions.flatMap(primedIn), model));
+
+const isOfOneState = (part: Expression): boolean =>
+  part.kind === "apply" && part.level < 2 && part.operator.kind !== "parameter";
 
 /** Parts that refer to the next state, or may do so inside the operator they are passed to. */
 const primedIn = (expression: Expression): readonly Expression[] => {
@@ -112,8 +97,8 @@ const primedIn = (expression: Expression): readonly Expression[] => {
   return takes ? operands : [];
 };
 
-/** All variables that an expression uses, directly or indirectly. */
-const mentioned = (expression: Expression, model: SpecModel): readonly string[] => {
-  const used = usedIn(expression, model);
-  return model.variables.flatMap(({ uid }) => (used.has(uid) ? [uid] : []));
+/** All variables that some expressions use, directly or indirectly. */
+const mentioned = (expressions: readonly Expression[], model: SpecModel): readonly string[] => {
+  const { symbols } = reachOf(expressions, model);
+  return model.variables.flatMap(({ uid }) => (symbols.has(uid) ? [uid] : []));
 };

@@ -54,11 +54,8 @@ const saysSomething = (name: string, { model, cfg }: LoadedSpec): boolean => {
 /** The actions that drivers are asked for, each with its parameters. */
 export const actionsOfSpec = (spec: LoadedSpec): ReadonlyMap<string, readonly string[]> => {
   const asked = new Set(leafOccurrences(spec).map(({ name }) => name));
-  return new Map(
-    [...parameterTypes(spec, contextOf(spec))].flatMap(([name, parameters]) =>
-      asked.has(name) ? [[name, [...parameters.keys()]]] : [],
-    ),
-  );
+  const actions = [...parameterTypes(spec, contextOf(spec))].filter(([name]) => asked.has(name));
+  return new Map(actions.map(([name, parameters]) => [name, [...parameters.keys()]]));
 };
 
 const parameterTypes = (

@@ -1,5 +1,5 @@
 import type { LoadedSpec } from "../loadSpec.ts";
-import type { Expression, SpecModel } from "../expression.ts";
+import { fieldsOf, type Application, type Expression, type SpecModel } from "../expression.ts";
 import { model, type TlaValue } from "../value.ts";
 import { readTlaValue } from "../valueParser.ts";
 
@@ -56,12 +56,7 @@ const NUMBER: ValueType = { kind: "number" };
 const STRING: ValueType = { kind: "string", keys: "strings" };
 const BOOLEAN: ValueType = { kind: "boolean" };
 
-const STANDARD_SETS: Readonly<Record<string, ValueType>> = {
-  Nat: NUMBER,
-  Int: NUMBER,
-  STRING,
-  BOOLEAN,
-};
+const STANDARD_SETS: Readonly<Record<string, ValueType>> = { Nat: NUMBER, Int: NUMBER, STRING, BOOLEAN };
 
 /** The type of the elements of a set. */
 export const elementType = (set: Expression | null, context: TypeContext): ValueType => {
@@ -106,10 +101,9 @@ export const elementType = (set: Expression | null, context: TypeContext): Value
 
 /** The type of a value. Of a constant that names one model value, it is that name. */
 export const valueType = (value: Expression | null, context: TypeContext): ValueType => {
-  if (value === null) return UNKNOWN;
-  if (value.kind === "number") return NUMBER;
-  if (value.kind === "string") return { kind: "literal", text: value.text, keys: "strings" };
-  if (value.kind !== "apply") return UNKNOWN;
+  if (value?.kind === "number") return NUMBER;
+  if (value?.kind === "string") return { kind: "literal", text: value.text, keys: "strings" };
+  if (value?.kind !== "apply") return UNKNOWN;
   const { operator, operands, bound } = value;
   switch (operator.name) {
     case "TRUE":
@@ -140,7 +134,7 @@ export const valueType = (value: Expression | null, context: TypeContext): Value
 
 /** What a definition without parameters stands for. */
 const throughDefinition = (
-  { operator: { uid }, operands }: Extract<Expression, { kind: "apply" }>,
+  { operator: { uid }, operands }: Application,
   context: TypeContext,
   typeOf: (body: Expression, inner: TypeContext) => ValueType,
 ): ValueType => {
@@ -152,28 +146,12 @@ const throughDefinition = (
 /** Values of the configuration: other runs have others, of the same kind. */
 const widened = (values: readonly TlaValue[]): ValueType => unionOf(values.map(kindOfValue));
 
+/** A configuration has no sequences, records or functions. */
 const kindOfValue = (value: TlaValue): ValueType => {
-  switch (value.kind) {
-    case "int":
-      return NUMBER;
-    case "bool":
-      return BOOLEAN;
-    case "string":
-      return STRING;
-    case "model":
-      return { kind: "string", keys: "model values" };
-    case "set":
-      return setOf(widened(value.elements));
-    case "seq":
-      return listOf(widened(value.elements));
-    case "record":
-      return { kind: "record", fields: value.fields.map(([name, field]) => [name, kindOfValue(field)]) };
-    case "function":
-      return functionOf(
-        widened(value.entries.map(([key]) => key)),
-        widened(value.entries.map(([, image]) => image)),
-      );
-  }
+  if (value.kind === "set") return setOf(widened(value.elements));
+  if (value.kind === "model") return { kind: "string", keys: "model values" };
+  if (value.kind === "int") return NUMBER;
+  return value.kind === "bool" ? BOOLEAN : STRING;
 };
 
 /** The type of the sets of such elements. */
@@ -189,10 +167,7 @@ const functionOf = (key: ValueType, image: ValueType): ValueType =>
 
 const recordOf = (pairs: readonly Expression[], typeOf: (field: Expression) => ValueType): ValueType => ({
   kind: "record",
-  fields: pairs.flatMap((pair) => {
-    const [name, field] = pair.kind === "apply" ? pair.operands : [];
-    return name?.kind === "string" && field !== undefined ? [[name.text, typeOf(field)] as const] : [];
-  }),
+  fields: fieldsOf(pairs).map(([name, field]) => [name, typeOf(field)]),
 });
 
 export const unionOf = (types: readonly ValueType[]): ValueType => {

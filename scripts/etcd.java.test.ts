@@ -1,10 +1,11 @@
 // @module-tag nightly
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { packageFile } from "../harness/files.ts";
+import { publishedFolder } from "./bench/etcd.ts";
 
 // Go gets the library from its module proxy.
 
@@ -56,6 +57,25 @@ test.skipIf(!hasGo)(
     const heartbeat = judge("11");
     expect(heartbeat.status, heartbeat.text).toBe(1);
     expect(heartbeat.text).toContain('commitIndex["1"]: the spec gives 0, the trace says 1');
+  },
+  LONGEST_MS,
+);
+
+test.skipIf(!hasGo)(
+  "the log that the library publishes conforms to its end, but not with an entry that nobody sent",
+  () => {
+    const lines = readFileSync(path.join(publishedFolder() ?? "", "example.ndjson"), "utf8").split("\n");
+    const judge = (records: readonly string[]) => {
+      writeFileSync(path.join(runs, "published.log"), records.join("\n"));
+      return tool(["check", path.join(runs, "published.log"), "--config", "published.config.mjs"]);
+    };
+    const whole = judge(lines);
+    expect(whole.status, whole.text).toBe(0);
+    const received = lines.findIndex((line) => /ReceiveAppendEntriesRequest.*"entries":1/u.test(line));
+    const changed = lines.with(received, lines[received]?.replace('"entries":1', '"entries":2') ?? "");
+    const wrong = judge(changed.slice(0, 300));
+    expect(wrong.status, wrong.text).toBe(1);
+    expect(wrong.text).toContain(`published.log:${received + 1}: `);
   },
   LONGEST_MS,
 );

@@ -10,12 +10,13 @@ import { runProgram } from "../../harness/tlc/program.ts";
 import { findToolchain, type Toolchain } from "../../harness/tlc/toolchain.ts";
 import { encodeEvent, encodeHeader } from "../../traces/encode.ts";
 import { depotEvents, writeDepotTrace } from "./depot.ts";
+import { PUBLISHED_PROJECT, publishedFolder, writePublished } from "./etcd.ts";
 import { median, timeCommand, type Bench, type Benchmark } from "./runner.ts";
 
 /** How long one person waits: for a first check, after saving a file, and where a log leaves much open. */
-export const answersBenchmark: Benchmark<"rounds" | "participants"> = {
-  sizes: { rounds: 7, participants: 16 },
-  run: async (bench, { rounds, participants }) => {
+export const answersBenchmark: Benchmark<"rounds" | "participants" | "lines"> = {
+  sizes: { rounds: 7, participants: 16, lines: 1000 },
+  run: async (bench, { rounds, participants, lines }) => {
     const found = await findToolchain({ env: process.env });
     if (!found.ok) throw new Error(found.problems[0]?.message ?? "no TLC");
     const alone = await firstChecks(bench, found.value, rounds);
@@ -25,6 +26,7 @@ export const answersBenchmark: Benchmark<"rounds" | "participants"> = {
     await afterSaving(bench, "an agent's next question", { ...saving, open: asking });
     await unloggedSteps(bench);
     await namesOnly(bench, found.value, participants);
+    await publishedLog(bench, found.value, lines);
   },
 };
 
@@ -37,13 +39,18 @@ const secondsOf = async (work: () => Promise<unknown>): Promise<number> => {
   return (performance.now() - started) / 1000;
 };
 
-/** As people start it. */
-const plainTlc = ({ folder, signal }: Bench, { java, jar }: Toolchain, module: string): Promise<number> =>
+/** As people start it. `says`: what it must print. */
+const plainTlc = (
+  { folder, signal }: Bench,
+  { java, jar }: Toolchain,
+  module: string,
+  says = "",
+): Promise<number> =>
   secondsOf(async () => {
     const options = ["-deadlock", "-metadir", path.join(folder, `states-${performance.now()}`)];
     const args = ["-XX:+UseParallelGC", "-Xmx2048m", "-cp", jar.path, "tlc2.TLC", ...options, module];
     const { status, stdout } = await runProgram({ file: java.path, args, cwd: folder, signal });
-    if (status !== 0) throw new Error(`TLC failed: ${stdout}`);
+    if (status !== 0 || !stdout.includes(says)) throw new Error(`TLC failed: ${stdout}`);
   });
 
 const check = (bench: Bench, name: string, args: readonly string[]) =>
@@ -227,6 +234,20 @@ const namesOnly = async (bench: Bench, toolchain: Toolchain, participants: numbe
     `two-phase commit, ${participants} participants, names only: a trace spec by hand refuses it in ${byHand.toFixed(1)} s`,
   );
   bench.compare("refused, with the reason", seconds / byHand, { most: 1 });
+};
+
+/** The log that etcd's Raft library publishes, with all invariants of its spec on both sides. */
+const publishedLog = async (bench: Bench, toolchain: Toolchain, lines: number): Promise<void> => {
+  const published = publishedFolder();
+  if (published === null) return bench.print("etcd's published log: not measured, because that needs Go");
+  const { log, traceSpec } = writePublished(published, path.join(bench.folder, "etcd"), lines);
+  const { report, seconds } = await check(bench, "etcd", [log, "--config", PUBLISHED_PROJECT]);
+  bench.promise(report.verdict === "conforms", "etcd's published log conforms");
+  const own = await plainTlc(bench, toolchain, traceSpec, '"Progress %:", 100');
+  bench.print(
+    `${lines} lines of etcd's published log: its own trace spec accepts them in ${own.toFixed(1)} s`,
+  );
+  bench.compare(`check, ${seconds.toFixed(1)} s`, seconds / own, { most: 0.25 });
 };
 
 const traceSpec = (names: readonly string[]): string => String.raw`---- MODULE CommitTrace ----

@@ -12,7 +12,7 @@ import { timeCommand, type Bench, type Benchmark, type Timed } from "./runner.ts
  * mutants, the cost of an event in short and long traces, the memory of the command, and runs of several processes
  * against the same ones in their true order.
  */
-export const checkBenchmark: Benchmark<"rounds" | "participants" | "traces" | "events" | "mib"> = {
+export const checkBenchmark: Benchmark<"rounds" | "participants" | "lines" | "traces" | "events" | "mib"> = {
   /** Then short traces, events of the longest trace, and MiB of trace files checked at once. */
   sizes: { ...answersBenchmark.sizes, traces: 1000, events: 100_000, mib: 64 },
   run: async (bench, { traces, events, mib, ...sizes }) => {

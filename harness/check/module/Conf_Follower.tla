@@ -76,6 +76,24 @@ Conf_Forbid(kind, name, state) == Conf_Print(<<"Conf", kind, Conf_tid, Conf_l, n
 Conf_Notice(kind, name, state) == Conf_Print(<<"Conf", kind, Conf_tid, Conf_l, name, state>>)
 
 (***************************************************************************)
+(* Costly invariants (costlyInvariants.ts). Register `held` is <<texts,    *)
+(* room>>: the variables that they read, in the last state in which all    *)
+(* invariants held, and how many more characters may be kept. As text,     *)
+(* because TLC cannot compare a string with a number.                      *)
+(***************************************************************************)
+Conf_IfRoom(held, texts) == IF TLCGet(held)[2] < 0 THEN <<>> ELSE texts
+
+Conf_IsAsHeld(held, now, read) ==
+  \E last \in {TLCGet(held)[1]} : Len(now) > 0 /\ Len(last) > 0 /\ \A i \in read : now[i] = last[i]
+
+Conf_NoteHeld(held, now) ==
+  IF Len(now) = 0 THEN TRUE
+  ELSE LET room[i \in 0..Len(now)] ==
+             IF i = 0 THEN TLCGet(held)[2]
+             ELSE room[i - 1] - (IF Conf_IsAsHeld(held, now, {i}) THEN 0 ELSE Len(now[i]))
+       IN  TLCSet(held, <<now, room[Len(now)]>>)
+
+(***************************************************************************)
 (* Events that are a stuttering step. Conf_Stuttered[t]: the last one printed.  *)
 (***************************************************************************)
 Conf_SameAgain ==

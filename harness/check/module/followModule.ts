@@ -12,6 +12,7 @@ import {
 } from "../../spec/writeModule.ts";
 import { SILENT_MODULE, silentLines, silentRecorder, type SilentOptions } from "./silentModule.ts";
 import { CHECK } from "../input/composition.ts";
+import { stateConditions } from "./costlyInvariants.ts";
 import { argumentConstraints } from "./givenBinders.ts";
 import { initialText, saysInitial } from "./initialValues.ts";
 import { CHANGE } from "./patterns.ts";
@@ -138,7 +139,7 @@ const followLines = (
     ...stutterLines(spec, tables, steps),
     ...(tables.optional ? spareLines(tables, isSilent) : []),
     ...stepCases(spec, tables, { ...steps, isSilent }),
-    ...propertyDefinitions(spec, goesOn, isSilent),
+    ...propertyDefinitions(spec, { goesOn, registers }, isSilent),
     ...takeLines(spec, tables, isSilent),
     ...junction("Conf_Event", [
       ...notes.eventStep,
@@ -173,8 +174,8 @@ const followLines = (
 };
 
 /** A definition that is a list of conjuncts. */
-const junction = (head: string, conjuncts: readonly string[]): readonly string[] => [
-  `${head} ==`,
+const junction = (head: string, conjuncts: readonly string[], around = ""): readonly string[] => [
+  `${head} == ${around}`.trimEnd(),
   ...conjuncts.map((conjunct) => `  /\\ ${conjunct}`),
 ];
 
@@ -289,7 +290,7 @@ const stepCases = (
  */
 const propertyDefinitions = (
   spec: LoadedSpec,
-  goesOn: boolean | string,
+  { goesOn, registers }: Pick<FollowerModule, "goesOn" | "registers">,
   isSilent: boolean,
 ): readonly string[] => {
   const holds = ({ name, text }: Property, kind: string, quiet: string, state: string): string => {
@@ -302,11 +303,14 @@ const propertyDefinitions = (
   };
   const initial = `IF Conf_l = 1 THEN ${stateTuple(spec)} ELSE <<>>`;
   const { state, step } = propertiesOf(spec.cfg, spec.model);
+  const check = (property: Property): string => holds(property, "stateProperty", "Conf_quiet", initial);
+  // Where a search goes on in spite of a property, getting past it does not show that it holds.
+  const { around, conjuncts } =
+    goesOn === false
+      ? stateConditions(state, { model: spec.model, registers }, check)
+      : { around: "", conjuncts: state.map(check) };
   return [
-    ...junction("Conf_StateHolds", [
-      "TRUE",
-      ...state.map((property) => holds(property, "stateProperty", "Conf_quiet", initial)),
-    ]),
+    ...junction("Conf_StateHolds", ["TRUE", ...conjuncts], around),
     ...junction("Conf_StepHolds", [
       "TRUE",
       ...step.map((property) => holds(property, "stepProperty", "Conf_quiet'", "<<>>")),

@@ -39,8 +39,8 @@ export const withoutLarge = (
   );
 
 /**
- * A parameter for which an event gives no value stays existential. A name is compared first, which leaves few instances
- * of the action. Any other argument, such as `m.term`, may only be defined where the guards of the action hold.
+ * A parameter for which an event gives no value stays existential. A name, or a tuple of names, is compared first, which
+ * leaves few instances of the action. Any other argument, such as `m.term`, may only be defined where the guards of the action hold.
  */
 export const argumentConstraints = (occurrence: ActionOccurrence, known: Given): Constraints => {
   const { args } = occurrence;
@@ -48,13 +48,18 @@ export const argumentConstraints = (occurrence: ActionOccurrence, known: Given):
   const given = args.filter(({ parameter }) => parameters.includes(parameter));
   const text = ({ parameter, text: value }: ActionArgument): string =>
     `Conf_Fits(${value}, Conf_a[${parameters.indexOf(parameter) + 1}])`;
-  const isName = ({ text: value }: ActionArgument): boolean => /^\(*\w+\)*$/.test(value);
+  const isName = (argument: ActionArgument): boolean => /^(\w+|<<\w+(, \w+)*>>)$/u.test(bareText(argument));
   return {
     first: given.filter(isName).map(text),
     last: given.filter((argument) => !isName(argument)).map(text),
     binders: givenBinders(occurrence, known),
+    early: occurrence.binders.map(({ names }) =>
+      given.filter((argument) => names.includes(bareText(argument))).map(text),
+    ),
   };
 };
+
+const bareText = ({ text }: ActionArgument): string => text.replace(/^\(+|\)+$/gu, "");
 
 /** Whether an argument of an action can take the place of a set. */
 export const isPutIn = ({ binders, args }: ActionOccurrence, parameter: string): boolean => {
@@ -151,7 +156,7 @@ export const takenBy = (
 ): readonly BoundArgument[] =>
   group.uids.map((uid, index) => {
     const name = names[index] ?? freshName(uid);
-    const arg = args.find(({ text }) => text.replace(/^\(+|\)+$/gu, "") === name);
+    const arg = args.find((argument) => bareText(argument) === name);
     const position = arg === undefined ? 0 : parameters.indexOf(arg.parameter) + 1;
     return { uid, name, parameter: arg?.parameter ?? null, position: position === 0 ? null : position };
   });

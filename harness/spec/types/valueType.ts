@@ -56,14 +56,14 @@ const NUMBER: ValueType = { kind: "number" };
 const STRING: ValueType = { kind: "string", keys: "strings" };
 const BOOLEAN: ValueType = { kind: "boolean" };
 
-const STANDARD_SETS: Readonly<Record<string, ValueType>> = { Nat: NUMBER, Int: NUMBER, STRING, BOOLEAN };
+const STANDARD_SETS = new Map(Object.entries<ValueType>({ Nat: NUMBER, Int: NUMBER, STRING, BOOLEAN }));
 
 /** The type of the elements of a set. */
 export const elementType = (set: Expression | null, context: TypeContext): ValueType => {
   if (set?.kind !== "apply") return UNKNOWN;
   const { operator, operands, bound } = set;
   const [first = null, second = null] = operands;
-  const known = STANDARD_SETS[operator.name];
+  const known = STANDARD_SETS.get(operator.name);
   if (known !== undefined && operands.length === 0) return known;
   switch (operator.name) {
     case "$SetEnumerate":

@@ -1,0 +1,66 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { packageFile } from "../../harness/files.ts";
+
+const EXAMPLE = packageFile("docs", "example", "etcd");
+
+/** The project file for the log that etcd's Raft library publishes. */
+export const PUBLISHED_PROJECT = path.join(EXAMPLE, "published.config.mjs");
+
+/** The folder with the library's spec, trace spec and log. Go downloads it; null without Go. */
+export const publishedFolder = (): string | null => {
+  const args = ["mod", "download", "-json", "go.etcd.io/raft/v3"];
+  const { status, stdout } = spawnSync("go", args, { cwd: EXAMPLE, encoding: "utf8" });
+  return status === 0 ? path.join((JSON.parse(stdout) as { Dir: string }).Dir, "tla") : null;
+};
+
+/**
+ * Writes the first lines of the published log into a folder, with the library's own trace spec for them. That is made
+ * for a newer TLC and the CommunityModules. Here it gets the log as a constant, and goes without its questions about
+ * TLC's search, one of which tells whether the log was matched to its end: it also prints that.
+ */
+export const writePublished = (published: string, folder: string, lines: number) => {
+  mkdirSync(folder);
+  const read = (name: string): string => readFileSync(path.join(published, name), "utf8");
+  const write = (name: string, text: string): string => {
+    writeFileSync(path.join(folder, name), text);
+    return path.join(folder, name);
+  };
+  const writeModule = (name: string, text: string) =>
+    write(`${name}.tla`, `---- MODULE ${name} ----\n${text}\n====\n`);
+  const library = path.join(EXAMPLE, "library");
+  for (const name of readdirSync(library)) {
+    const text = readFileSync(path.join(library, name), "utf8");
+    write(name, name === "SequencesExt.tla" ? text.replace("====", `${MORE_OF_SEQUENCES}====`) : text);
+  }
+  const records = read("example.ndjson").split("\n").slice(0, lines);
+  const values = records.map((line) => {
+    const { tag, event } = JSON.parse(line) as Record<string, unknown>;
+    return tlaText({ tag, event });
+  });
+  writeModule("Json", `ndJsonDeserialize(file) == <<${values.join(",\n")}>>`);
+  writeModule("IOUtils", 'IOEnv == [none |-> ""]\natoi(text) == 0');
+  write("etcdraft.tla", read("etcdraft.tla"));
+  write("Traceetcdraft.cfg", read("Traceetcdraft.cfg").replace(/^ +TraceMatched/mu, ""));
+  return {
+    log: write("example.log", `${records.join("\n")}\n`),
+    traceSpec: write("Traceetcdraft.tla", read("Traceetcdraft.tla").replaceAll(/^ASSUME TLCGet.*/gmu, "")),
+  };
+};
+
+/** As far as the trace spec needs them: it only folds with a union. */
+const MORE_OF_SEQUENCES = String.raw`ToSet(s) == {s[k] : k \in DOMAIN s}
+FoldSeq(Op(_, _), base, s) == UNION {Op(s[k], base) : k \in DOMAIN s}
+SelectInSeq(s, Test(_)) ==
+  LET found == {k \in DOMAIN s : Test(s[k])}
+  IN  IF found = {} THEN 0 ELSE CHOOSE k \in found : \A other \in found : k <= other
+`;
+
+const tlaText = (value: unknown): string => {
+  if (Array.isArray(value)) return `<<${value.map(tlaText).join(", ")}>>`;
+  if (typeof value === "boolean") return String(value).toUpperCase();
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  const fields = Object.entries(value).map(([name, field]) => `${name} |-> ${tlaText(field)}`);
+  return fields.length === 0 ? "<<>>" : `[${fields.join(", ")}]`;
+};

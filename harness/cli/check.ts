@@ -1,35 +1,28 @@
 import path from "node:path";
-import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import { traceProblem } from "../../traces/codes.ts";
 import type { Trace } from "../../traces/trace.ts";
 import { findTraces } from "../../traces/traceFile.ts";
 import type { CheckReport, TraceReport } from "../check/checkReport.ts";
 import { checkReport, type Judged } from "../check/result/judged.ts";
-import { judge, type Run } from "../check/judge/judge.ts";
+import { judge } from "../check/judge/judge.ts";
 import type { MergedRun } from "../check/input/mergedRuns.ts";
 import { createScanAhead, type ScanAhead } from "../check/judge/scanAhead.ts";
 import { fileSize, sha256OfFile } from "../files.ts";
 import type { Behaviour } from "../report/behaviour/behaviour.ts";
 import { checkText } from "../report/checkText.ts";
 import type { ChecksReport, FailedReport } from "../report/report.ts";
-import { itemsOf, shardText, WHOLE, type Shard, type WorkItem } from "../shard.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { itemsOf, shardText, WHOLE, type Shard } from "../shard.ts";
 import { specDigests } from "../spec/models.ts";
 import { sha256 } from "../tlc/cache/store.ts";
 import { commandLine, counted } from "../text.ts";
 import { exitCode, strictVerdicts } from "../verdict.ts";
+import { command, misuse, orFail } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { requestedBlob } from "./blob.ts";
 import type { CoverageOptions } from "./coverage.ts";
 import { groupNamed, openProject } from "./openProject.ts";
-import {
-  failedResult,
-  flagsOf,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import { flagsOf, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
 import { expanded, readJudged } from "./userFiles.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {
@@ -43,145 +36,101 @@ export interface CheckOptions extends CommonOptions, CoverageOptions {
   readonly follow?: boolean;
 }
 
+type Checked = CommandResult<CheckReport | ChecksReport | FailedReport<"check">>;
+
+type Check = (paths: readonly string[], options: CheckOptions, context: CommandContext) => Promise<Checked>;
+
 /** `tla-conformance explain TRACE ...`: a check with all details, including frontier states. */
-export const explain: typeof check = (traces, options, context) =>
+export const explain: Check = (traces, options, context) =>
   check(traces, { ...options, verbose: true }, context);
 
 /** `tla-conformance check TRACE|DIR ...` */
-export const check = async (
-  paths: readonly string[],
-  options: CheckOptions,
-  context: CommandContext,
-): Promise<CommandResult<CheckReport | ChecksReport | FailedReport<"check">>> => {
+export const check: Check = command("check", async (paths, options, context) => {
   if (options.follow === true) return follow(paths, options, context);
   const group = await groupNamed(options);
-  if (group.length > 0) {
-    const { checkGroup } = await import("./checkGroup.ts");
-    return checkGroup(group, {
-      judge: (project) => {
-        const progress = (text: string): void => context.progress(`${project}: ${text}`);
-        return check(paths, { ...options, project }, { ...context, progress });
-      },
-      verbose: options.verbose === true,
-      strict: options.strict === true,
-      wanted: await requestedBlob("check", paths, options),
-    });
-  }
-  return checkOne(paths, options, context);
-};
+  if (group.length === 0) return checkOne(paths, options, context);
+  const { checkGroup } = await import("./checkGroup.ts");
+  return checkGroup(group, {
+    judge: (project) => {
+      const progress = (text: string): void => context.progress(`${project}: ${text}`);
+      return check(paths, { ...options, project }, { ...context, progress });
+    },
+    verbose: options.verbose === true,
+    strict: options.strict === true,
+    wanted: await requestedBlob("check", paths, options),
+  });
+});
 
-const checkOne: typeof check = async (paths, options, context) => {
-  const coverage = wantsCoverage(options);
+const checkOne: Check = async (paths, options, context) => {
+  const { everyOrder, coverageOut, lcov } = options;
+  // Any option that says where to write it requests it.
+  const coverage = options.coverage === true || coverageOut !== undefined || lcov !== undefined;
   const wanted = await requestedBlob("check", paths, { ...options, ...(coverage && { coverage }) });
-  const opened = await openProject("check", options, context, {
+  const { session, spec, choice } = await openProject("check", options, context, {
     purpose: "traces",
-    choose: (project) => chosenInput(paths, project, { options, context }),
+    choose: (project) => findInput(paths, project, options, context.failed),
     // The meaning of composed events depends on the spec.
     ahead: ({ ahead }, { declarations }) => (declarations.compose.size === 0 ? ahead : undefined),
   });
-  if (!opened.ok) return failedResult("check", opened.problems);
-  const { session, spec, choice: input } = opened.value;
   const { cache } = session;
-  const verdicts = cache?.verdicts(spec, { coverage });
-  const { everyOrder } = options;
-  const { ahead, runs } = input;
-  const { reordered, ...found } = await judge(runs, spec, {
-    ...session,
-    ahead,
-    coverage,
-    everyOrder,
-    verdicts,
-  });
-  const unwritten = coverage ? await writeCoverage(checkReport(found), spec, options) : [];
+  const { ahead, runs, traces, files } = choice;
+  const how = { ...session, ahead, coverage, everyOrder, verdicts: cache?.verdicts(spec, { coverage }) };
+  const { reordered, ...found } = await judge(runs, spec, how);
+  // Loaded only when needed: its packages take longer to load than a check with all verdicts cached.
+  const unwritten = coverage
+    ? await (await import("./coverage.ts")).writeCoverage(checkReport(found), spec, options)
+    : [];
   const judged: Judged = {
     ...{ spec: found.spec, traces: found.traces },
     report: {
       ...found.report,
       explain: explainLine(options),
-      warnings: [...input.warnings, ...found.report.warnings, ...(cache?.close() ?? [])],
+      warnings: [...choice.warnings, ...found.report.warnings, ...(cache?.close() ?? [])],
       errors: [...found.report.errors, ...unwritten],
     },
   };
   const report = checkReport(judged);
   const traceOf = async (file: string): Promise<Trace | null> =>
-    reordered.get(file) ?? input.traceOf(file, spec);
+    reordered.get(file) ?? readJudged(file, runs, { spec });
   const specStates = async ({ file, matched }: TraceReport): Promise<Behaviour | null> => {
     const trace = await traceOf(file);
     const { specStates: find } = await import("../debug/counterexampleSteps.ts");
     return trace && find(trace, { spec, session, matched });
   };
   if (wanted === undefined) return { ...checkResult(report, options), traceOf, specStates };
-  const { traces, digest } = input;
-  const read = { ...specDigests(spec), cfg: await digestOfFiles([spec.cfgFile]), traces: await digest() };
+  const cfg = await digestOfFiles([spec.cfgFile]);
+  const input = { ...specDigests(spec), cfg, traces: await digestOfFiles(files) };
+  const strict = options.strict === true;
   return {
     ...checkResult(wanted.shard.of === 1 ? report : shareOf(report, wanted.shard), options),
     ...{ traceOf, specStates },
-    part: {
-      ...wanted,
-      input: read,
-      found: { kind: "check", part: judged, traces, strict: options.strict === true },
-    },
+    part: { ...wanted, input, found: { kind: "check", part: judged, traces, strict } },
   };
 };
 
-const chosenInput = async (
-  paths: readonly string[],
-  { traces, declarations: { merge, silent, fromRun } }: Project,
-  { options, context }: { readonly options: CheckOptions; readonly context: CommandContext },
-): Promise<Result<CheckInput>> => {
-  if (options.everyOrder === true && silent.length > 0)
-    return failure(
-      usage(
-        "USE025",
-        "--every-order needs logs of all steps, and some are silent",
-        "Log them, or leave it out.",
-      ),
-    );
-  const isNamed = paths.length > 0;
-  const named = await (isNamed ? success(await expanded(paths)) : ownTraces(traces));
-  return named.ok
-    ? findInput(
-        named.value,
-        {
-          ...{ merge: merge === true || options.everyOrder, isNamed, ...options },
-          isChosen: options.merge === true,
-          isWhole: fromRun !== undefined,
-        },
-        context.failed,
-      )
-    : named;
+/** Those of the project file, where nobody names others. */
+const ownTraces = async ({ traces }: Project): Promise<readonly string[]> => {
+  if (traces.length > 0) return orFail(await findTraces(await expanded(traces)));
+  throw misuse(
+    "USE010",
+    "there is nothing to check",
+    "Name traces or logs, or add `traces` to the project file.",
+  );
 };
 
-/** Those of the project file, where nobody names others. */
-const ownTraces = async (patterns: readonly string[]): Promise<Result<readonly string[]>> =>
-  patterns.length > 0
-    ? (await import("./runProject.ts")).findPatterns(patterns)
-    : failure(
-        usage(
-          "USE010",
-          "there is nothing to check",
-          "Name traces or logs, or add `traces` to the project file.",
-        ),
-      );
-
 /** `check --follow`: ends when an event does not fit, or with Ctrl-C. */
-const follow = async (
-  paths: readonly string[],
-  options: CheckOptions,
-  context: CommandContext,
-): ReturnType<typeof check> => {
+const follow: Check = async (paths, options, context) => {
   // The systems of a group judge the same logs.
   const [system] = await groupNamed(options);
   const own = system === undefined ? options : { ...options, project: system };
   const opened = await openProject("check", own, context, {
     purpose: "traces",
-    choose: async ({ traces }) => (paths.length > 0 ? success(paths) : ownTraces(traces)),
+    choose: (project) => (paths.length > 0 ? paths : ownTraces(project)),
   });
-  if (!opened.ok) return failedResult("check", opened.problems);
-  const { choice: logs, spec, session } = opened.value;
+  const { choice: logs, spec, session } = opened;
   if (system !== undefined || spec.declarations?.fromRun !== undefined) {
     const { followWhole } = await import("./followWhole.ts");
-    const judge = (during: CommandContext, renamed: readonly string[]): ReturnType<typeof check> =>
+    const judge = (during: CommandContext, renamed: readonly string[]): Promise<Checked> =>
       check(paths.length > 0 ? [...paths, ...renamed] : paths, { ...options, follow: false }, during);
     return followWhole(logs, judge, context);
   }
@@ -219,81 +168,48 @@ const explainLine = (options: CheckOptions): string => {
   return `${line}${options.merge === true ? " --merge" : ""}`;
 };
 
-// Loaded only when needed: its packages take longer to load than a check with all verdicts cached.
-
-/** Any option that says where to write it requests it. */
-const wantsCoverage = ({ coverage, coverageOut, lcov }: CoverageOptions): boolean =>
-  coverage === true || coverageOut !== undefined || lcov !== undefined;
-
-const writeCoverage = async (
-  report: CheckReport,
-  spec: LoadedSpec,
-  options: CoverageOptions,
-): Promise<readonly Problem[]> => (await import("./coverage.ts")).writeCoverage(report, spec, options);
-
 /** The traces that some paths name. */
 interface CheckInput {
   /** This machine's share of them. */
-  readonly runs: readonly Run[];
+  readonly runs: readonly (string | MergedRun)[];
   readonly ahead?: ScanAhead;
-  /** A run that was judged, by its name in reports. */
-  readonly traceOf: (file: string, spec: LoadedSpec) => Promise<Trace | null>;
   /** The names of all traces in reports, in order. */
   readonly traces: readonly string[];
+  /** Those of all machines. */
+  readonly files: readonly string[];
   readonly warnings: readonly Problem[];
-  /** Of the content of all files: equal on all machines that have the same. */
-  readonly digest: () => Promise<string>;
-}
-
-interface InputOptions {
-  /** The named files are one run, and so are those of each folder. */
-  readonly merge?: boolean | undefined;
-  /** Whoever asks for the run has said that. */
-  readonly isChosen: boolean;
-  /** Otherwise each folder is one run. */
-  readonly isNamed: boolean;
-  /** Only all logs of a run together show its events. */
-  readonly isWhole: boolean;
-  readonly shard?: Shard;
 }
 
 /** Traces in `failed` come first. */
 const findInput = async (
-  paths: readonly string[],
-  { merge = false, isChosen, isNamed, isWhole, shard = WHOLE }: InputOptions,
+  named: readonly string[],
+  project: Project,
+  { merge, everyOrder = false, shard = WHOLE }: CheckOptions,
   failed: ReadonlySet<string> = new Set(),
-): Promise<Result<CheckInput>> => {
-  if (merge || isWhole) {
+): Promise<CheckInput> => {
+  const { declarations } = project;
+  if (everyOrder && declarations.silent.length > 0) {
+    const message = "--every-order needs logs of all steps, and some are silent";
+    throw misuse("USE025", message, "Log them, or leave it out.");
+  }
+  const paths = named.length > 0 ? await expanded(named) : await ownTraces(project);
+  // Only all logs of a run together show its events.
+  const isWhole = declarations.fromRun !== undefined;
+  if (isWhole || (merge ?? (declarations.merge === true || everyOrder))) {
     const { findRuns, findWholeRuns, runName, runsByFolder } = await import("../check/input/mergedRuns.ts");
     const find = isWhole ? findWholeRuns : findRuns;
-    const found = isNamed ? await find(paths) : success(await runsByFolder(paths));
-    if (!found.ok) return found;
-    const runs = found.value.map((run) => ({ ...itemOf(run.files), run, trace: runName(run) }));
-    const ours = itemsOf(runs, shard).map(({ run }) => run);
-    return success({
-      runs: ours,
-      traceOf: (name, spec) => readJudged(name, ours, { spec }),
-      traces: runs.map(({ trace }) => trace),
-      warnings: isChosen ? [] : found.value.flatMap(joinedFolders),
-      digest: () => digestOfFiles(runs.flatMap(({ run }) => run.files)),
-    });
+    const all = named.length > 0 ? orFail(await find(paths)) : await runsByFolder(paths);
+    return {
+      runs: runsOfShard(all, (run) => run.files, shard),
+      traces: all.map(runName),
+      files: all.flatMap((run) => run.files),
+      warnings: merge === true ? [] : all.flatMap(joinedFolders),
+    };
   }
-  const found = await findTraces(paths);
-  if (!found.ok) return found;
-  const files = found.value.toSorted((left, right) => Number(failed.has(right)) - Number(failed.has(left)));
-  const ours = itemsOf(
-    files.map((file) => ({ ...itemOf([file]), file })),
-    shard,
-  ).map(({ file }) => file);
-  const ahead = createScanAhead(ours);
-  return success({
-    ahead,
-    runs: ours,
-    traceOf: (name, spec) => readJudged(name, ours, { spec }),
-    traces: files,
-    warnings: [],
-    digest: () => digestOfFiles(files),
-  });
+  const found = orFail(await findTraces(paths));
+  const files = found.toSorted((left, right) => Number(failed.has(right)) - Number(failed.has(left)));
+  const runs = runsOfShard(files, (file) => [file], shard);
+  return { runs, ahead: createScanAhead(runs), traces: files, files, warnings: [] };
 };
 
 /** A shell turns `runs/*\/*.log` into names of files, and nobody sees any more that they are several runs. */
@@ -307,10 +223,14 @@ const joinedFolders = ({ folder, files }: MergedRun): readonly Problem[] => {
 /** What any trace costs, in bytes of a longer one. */
 const LEAST = 1000;
 
-const itemOf = (files: readonly string[]): WorkItem => ({
-  name: files.map(nameOf).join("\0"),
-  size: files.reduce((sum, file) => sum + fileSize(file), LEAST),
-});
+const runsOfShard = <Run>(all: readonly Run[], filesOf: (run: Run) => readonly string[], shard: Shard) => {
+  const items = all.map((run) => ({
+    run,
+    name: filesOf(run).map(nameOf).join("\0"),
+    size: filesOf(run).reduce((sum, file) => sum + fileSize(file), LEAST),
+  }));
+  return itemsOf(items, shard).map(({ run }) => run);
+};
 
 /** The same on every machine that has the files in the same place of the project. */
 const nameOf = (file: string): string => path.relative(process.cwd(), file).replaceAll(path.sep, "/");

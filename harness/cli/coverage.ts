@@ -19,30 +19,22 @@ import { coverageFilesText } from "../report/coverageText.ts";
 import { lcovText } from "../report/lcovText.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { exitCode } from "../verdict.ts";
-import { failedResult, type CommandResult } from "./options.ts";
+import { command, orFail } from "./command.ts";
 
 /** `tla-conformance coverage FILE|DIR ...`: what several checks covered together. */
-export const coverage = async (
-  paths: readonly string[],
-  { lcov, out }: { readonly lcov?: string; readonly out?: string },
-): Promise<CommandResult> => {
-  const files = await findCoverage(paths);
-  if (!files.ok) return failedResult("coverage", files.problems);
-  const sum = await readAll(files.value);
-  if (!sum.ok) return failedResult("coverage", sum.problems);
-  const { spec, checks, traces } = sum.value;
-  const errors = await writeFiles(sum.value, { lcov, coverageOut: out });
+export const coverage = command("coverage", async (paths: readonly string[], { lcov, out }: SumOptions) => {
+  const files = orFail(await findCoverage(paths));
+  const sum = orFail(await readAll(files));
+  const { spec, checks, traces } = sum;
+  const errors = await writeFiles(sum, { lcov, coverageOut: out });
   const report = {
     command: "coverage" as const,
-    ...{ spec, files: files.value, checks, traces, coverage: reportOf(sum.value) },
-    ...{ errors, warnings: [] },
+    ...{ spec, files, checks, traces, coverage: reportOf(sum), errors, warnings: [] },
   };
-  return {
-    json: report,
-    text: coverageFilesText(report, errors),
-    exitCode: exitCode(["conforms"], errors),
-  };
-};
+  return { json: report, text: coverageFilesText(report, errors), exitCode: exitCode(["conforms"], errors) };
+});
+
+type SumOptions = Pick<CoverageOptions, "lcov"> & { readonly out?: string };
 
 /** Where coverage goes besides the report. */
 export interface CoverageOptions {

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { failure, success, type Result } from "../../traces/problem.ts";
+import type { Result } from "../../traces/problem.ts";
 import { checkReport } from "../check/result/judged.ts";
 import { judge } from "../check/judge/judge.ts";
 import type { CheckReport } from "../check/checkReport.ts";
@@ -13,9 +13,10 @@ import { runTerminal } from "../debug/terminal/terminal.ts";
 import { casesOf } from "../report/cases/cases.ts";
 import { write } from "../report/html/page.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { attempt, command, failed, orFail } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { openProject } from "./openProject.ts";
-import { failedResult, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
+import type { CommandContext, CommonOptions } from "./options.ts";
 import { reportSources } from "./reportFormats.ts";
 import { hasScreen, openBrowser } from "./show.ts";
 import { readShown } from "./userFiles.ts";
@@ -26,20 +27,16 @@ interface DebugOptions extends CommonOptions {
 }
 
 /** `tla-conformance debug TRACE` */
-export const debug = async (
-  file: string,
-  { terminal, ...options }: DebugOptions,
-  context: CommandContext,
-): Promise<CommandResult> => {
-  const opened = await openDebugger(file, options, context);
-  if (!opened.ok) return failedResult("debug", opened.problems);
-  const { debugging, judged, spec } = opened.value;
+export const debug = command("debug", async (file: string, given: DebugOptions, context: CommandContext) => {
+  const { terminal, ...options } = given;
+  const opened = orFail(await openDebugger(file, options, context));
+  const { debugging } = opened;
   try {
     const isPerson = process.stdin.isTTY && process.stdout.isTTY;
     const { signal } = context;
     if (terminal ?? !(isPerson && hasScreen(context.env)))
       await runTerminal(debugging, { input: process.stdin, output: process.stdout, isPerson, signal });
-    else await runBrowser(debugging, judged, spec, context);
+    else await runBrowser(opened, context);
   } finally {
     await debugging.close();
   }
@@ -49,7 +46,7 @@ export const debug = async (
     text: "",
     exitCode: 0,
   };
-};
+});
 
 interface OpenDebugger {
   readonly debugging: Debugger;
@@ -58,30 +55,26 @@ interface OpenDebugger {
 }
 
 /** Reads a trace and its verdict, which is probably in the cache: the user has just checked it. */
-export const openDebugger = async (
+export const openDebugger = (
   file: string,
   options: CommonOptions,
   context: CommandContext,
-): Promise<Result<OpenDebugger>> => {
-  const opened = await openProject("debug", options, context, {
-    purpose: "traces",
+): Promise<Result<OpenDebugger>> =>
+  attempt(async () => {
+    const { project, session, spec } = await openProject("debug", options, context, { purpose: "traces" });
+    const trace = orFail(await readRun(file, spec));
+    const verdicts = session.cache?.verdicts(spec, { coverage: false });
+    const judged = checkReport(await judge([file], spec, { ...session, verdicts }));
+    session.cache?.close();
+    const [report] = judged.traces;
+    if (report === undefined) throw failed(...judged.errors);
+    const debugging = new Debugger({ trace, report }, spec, {
+      // What TLC does meanwhile would be printed across the prompt.
+      session: { ...session, progress: () => undefined },
+      system: systemOf(project, options),
+    });
+    return { debugging, judged, spec };
   });
-  if (!opened.ok) return opened;
-  const { project, session, spec } = opened.value;
-  const trace = await readRun(file, spec);
-  if (!trace.ok) return trace;
-  const verdicts = session.cache?.verdicts(spec, { coverage: false });
-  const judged = checkReport(await judge([file], spec, { ...session, verdicts }));
-  session.cache?.close();
-  const [report] = judged.traces;
-  if (report === undefined) return failure(...judged.errors);
-  const debugging = new Debugger({ trace: trace.value, report }, spec, {
-    // What TLC does meanwhile would be printed across the prompt.
-    session: { ...session, progress: () => undefined },
-    system: systemOf(project, options),
-  });
-  return success({ debugging, judged, spec });
-};
 
 /** The options with which a test gets at the same system. */
 const systemOf = ({ file, name, specFile, cfgFile, driver }: Project, options: CommonOptions): System => {
@@ -106,11 +99,9 @@ const systemOf = ({ file, name, specFile, cfgFile, driver }: Project, options: C
 
 /** `debug` in the browser, until Ctrl-C. */
 const runBrowser = async (
-  debugging: Debugger,
-  judged: CheckReport,
-  spec: LoadedSpec,
+  { debugging, judged, spec }: OpenDebugger,
   { signal, progress }: CommandContext,
-): Promise<void> => {
+) => {
   const { address, close } = await serveTrace(debugging, judged, spec);
   // Others on this machine can read the command line of a browser, but not this file.
   const door = path.resolve(judged.runDir, "debug.html");
@@ -128,15 +119,8 @@ export const serveTrace = async (
   judged: CheckReport,
   { modelValues }: Pick<LoadedSpec, "modelValues">,
 ): Promise<DebugServer> => {
-  const sources = reportSources(readShown, () => {
-    const { file, header, events } = debugging.opened;
-    return Promise.resolve({ file, header, events });
-  });
-  const input = {
-    cases: casesOf(judged),
-    json: judged,
-    sources: { ...sources, modelValuesOf: () => modelValues },
-  };
-  const page = await write(input, true);
-  return serveDebugger(debugging, page);
+  const { file, header, events } = debugging.opened;
+  const read = reportSources(readShown, () => Promise.resolve({ file, header, events }));
+  const sources = { ...read, modelValuesOf: () => modelValues };
+  return serveDebugger(debugging, await write({ cases: casesOf(judged), json: judged, sources }, true));
 };

@@ -4,16 +4,10 @@ import { counted, thrownText } from "../text.ts";
 import { doctorText } from "../report/modelText.ts";
 import { EXIT_CODES } from "../verdict.ts";
 import { doctor as examine, type DoctorFact } from "../tlc/doctor.ts";
-import type { Problem } from "../../traces/problem.ts";
 import { cacheFolder, type Environment } from "../files.ts";
 import { INSTALLED_JAVA, installJava } from "../tlc/java.ts";
-import {
-  failedResult,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import { command, misuse, orFail } from "./command.ts";
+import type { CommandContext, CommonOptions } from "./options.ts";
 import { archiveFolder } from "../tlc/classArchive.ts";
 import { storeFolders } from "./session.ts";
 import { ENTRY } from "../tlc/cache/store.ts";
@@ -28,10 +22,9 @@ interface DoctorOptions extends CommonOptions {
 }
 
 /** `tla-conformance doctor` */
-export const doctor = async (options: DoctorOptions, context: CommandContext): Promise<CommandResult> => {
+export const doctor = command("doctor", async (options: DoctorOptions, context: CommandContext) => {
   const { env, progress } = context;
-  const problems = options.installJava === true ? await install(options, context) : [];
-  if (problems.length > 0) return failedResult("doctor", problems);
+  if (options.installJava === true) await install(options, context);
   const uncleared = options.clearCache === true ? await clear(env) : [];
   const diagnosis = await examine({ env, progress, tla2tools: options.tla2tools });
   const known = await Promise.all(diagnosis.facts.map((fact) => withUsage(fact, env)));
@@ -42,28 +35,18 @@ export const doctor = async (options: DoctorOptions, context: CommandContext): P
     text: doctorText(facts),
     exitCode: healthy ? EXIT_CODES.conforms : EXIT_CODES.tool,
   };
-};
+});
 
-/** Why no Java was installed; nothing when one was. */
-const install = async (
-  { yes = false }: DoctorOptions,
-  { env, ask, progress }: CommandContext,
-): Promise<readonly Problem[]> => {
+const install = async ({ yes = false }: DoctorOptions, { env, ask, progress }: CommandContext) => {
   const what = `Java ${INSTALLED_JAVA} (Eclipse Temurin's JRE, about 50 MB) into ${cacheFolder(env)}`;
   const answer = yes || ((await ask?.(`Download ${what}?`)) ?? null);
-  if (answer === null)
-    return [
-      usage(
-        "USE041",
-        "nobody can be asked here whether to download Java",
-        "Add --yes to download it without a question.",
-      ),
-    ];
-  if (!answer)
-    return [usage("USE041", "nothing was downloaded", "Install Java yourself, or run this again.")];
+  if (answer === null) {
+    const repair = "Add --yes to download it without a question.";
+    throw misuse("USE041", "nobody can be asked here whether to download Java", repair);
+  }
+  if (!answer) throw misuse("USE041", "nothing was downloaded", "Install Java yourself, or run this again.");
   progress(`downloading ${what}`);
-  const installed = await installJava(env);
-  return installed.ok ? [] : installed.problems;
+  orFail(await installJava(env));
 };
 
 /** Says how much is in the cache. */
@@ -96,7 +79,6 @@ const clear = async (env: Environment): Promise<readonly DoctorFact[]> => {
       await rm(folder, { recursive: true, force: true });
     return [];
   } catch (error) {
-    const reason = thrownText(error);
-    return [{ name: "cache", state: "failure", found: `it could not be cleared: ${reason}` }];
+    return [{ name: "cache", state: "failure", found: `it could not be cleared: ${thrownText(error)}` }];
   }
 };

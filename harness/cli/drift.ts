@@ -1,8 +1,9 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { glob } from "tinyglobby";
-import { distinctProblems, failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { distinctProblems, type Problem } from "../../traces/problem.ts";
 import { specVersion } from "../check/result/coverageFiles.ts";
+import { command, failed, orFail } from "./command.ts";
 import { isWrittenTypes } from "./types.ts";
 import { realPath } from "../files.ts";
 import type { CodePlace, DriftReport } from "../report/report.ts";
@@ -15,7 +16,7 @@ import { changesSince, filesOfGit, NO_SOURCES, type Changes } from "./drift/chan
 import { linksIn, type Link } from "./drift/links.ts";
 import { namesIn, recordersIn, type Named } from "./drift/names.ts";
 import { chosenProjects, openSpec } from "./openProject.ts";
-import { failedResult, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
+import type { CommandContext, CommonOptions } from "./options.ts";
 import { openSession, type Session } from "./session.ts";
 
 export interface DriftOptions extends CommonOptions {
@@ -25,14 +26,9 @@ export interface DriftOptions extends CommonOptions {
 }
 
 /** `tla-conformance drift`: do code and spec still speak of the same actions? */
-export const drift = async (options: DriftOptions, context: CommandContext): Promise<CommandResult> => {
+export const drift = command("drift", async (options: DriftOptions, context: CommandContext) => {
   const projects = await chosenProjects(options);
-  if (!projects.ok) return failedResult("drift", projects.problems);
-  const session = await openSession("drift", options, context);
-  if (!session.ok) return failedResult("drift", session.problems);
-  const drifted = await findDrift(projects.value, session.value, options.since);
-  if (!drifted.ok) return failedResult("drift", drifted.problems);
-  const report = drifted.value;
+  const report = await findDrift(projects, await openSession("drift", options, context), options.since);
   const { warnings } = report;
   return {
     json: report,
@@ -43,7 +39,7 @@ export const drift = async (options: DriftOptions, context: CommandContext): Pro
     ].join("\n"),
     exitCode: exitCode(["conforms", ...strictVerdicts(options.strict === true, warnings)], []),
   };
-};
+});
 
 /** `9 of 14 actions are named in code, at 12 places` */
 export const driftLine = ({ actions }: Pick<DriftReport, "actions">): string => {
@@ -75,20 +71,17 @@ export const findDrift = async (
   projects: readonly Project[],
   session: Session,
   since?: string,
-): Promise<Result<DriftReport>> => {
+): Promise<DriftReport> => {
   const specs: DriftSpec[] = [];
   for (const project of projects) {
-    const spec = await openSpec(project, session);
-    if (!spec.ok) return spec;
-    specs.push({ project, spec: spec.value, actions: namesOf(spec.value) });
+    const spec = orFail(await openSpec(project, session));
+    specs.push({ project, spec, actions: namesOf(spec) });
   }
   const folder = path.dirname(path.resolve(projects[0]?.file ?? "none"));
-  const changes = since === undefined ? success(null) : await changesSince(folder, since);
-  if (!changes.ok) return changes;
+  const changes = since === undefined ? null : orFail(await changesSince(folder, since));
   const files = await sourceFiles(folder);
-  if (!files.ok) return files;
   const known = [...new Set(specs.flatMap(({ actions }) => actions))];
-  const { places, names } = placesIn(folder, files.value, { known, drivers: projects.map(driverOf) });
+  const { places, names } = placesIn(folder, files, { known, drivers: projects.map(driverOf) });
   // An event may stand for several steps, and have a name of its own.
   const composed = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
   const actions = known.map((name) => {
@@ -96,10 +89,10 @@ export const findDrift = async (
     const alike = names.filter(({ action, how }) => action === name && how === "declared").map(codePlace);
     return { name, places: own, alike: own.length === 0 && alike.length > 0 ? alike : undefined };
   });
-  const changed = changes.value && (await outdated(specs, places, changes.value, since ?? ""));
-  return success({
+  const changed = changes && (await outdated(specs, places, changes, since ?? ""));
+  return {
     command: "drift",
-    files: files.value.length,
+    files: files.length,
     since,
     actions,
     errors: [],
@@ -108,7 +101,7 @@ export const findDrift = async (
       ...places.flatMap((place) => unknown(place, [...known, ...composed])),
       ...(changed ?? []),
     ],
-  });
+  };
 };
 
 const codePlace = ({ file, line }: CodePlace): CodePlace => ({ file, line });
@@ -133,21 +126,20 @@ const NO_CODE =
   /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|Tests?\.\w+$|(?:^|\/)test_|\.(?:tla|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$|(?:^|\/)(?:tla\.(?:go|rs|py|hpp)|Tla\.java)$/i;
 const [MOST_FILES, MOST_BYTES] = [50_000, 1 << 20];
 
-const sourceFiles = async (folder: string): Promise<Result<readonly string[]>> => {
+const sourceFiles = async (folder: string): Promise<readonly string[]> => {
   const all = (await filesOfGit(folder)) ?? (await glob("**/*", { cwd: folder, ignore: NO_SOURCES }));
   // A folder with a project file of its own is another project.
   const others = all.flatMap((file) => /^(.+\/)conformance\.config\.\w+$/.exec(file)?.[1] ?? []);
   const files = [...new Set(all)]
     .filter((file) => !NO_CODE.test(file) && !others.some((other) => file.startsWith(other)))
     .sort();
-  return files.length <= MOST_FILES
-    ? success(files)
-    : failure({
-        code: "USE071",
-        file: folder,
-        message: `the folder has ${files.length} source files; drift reads at most ${MOST_FILES}`,
-        repair: "Put the project file into the folder of the code that it is about.",
-      });
+  if (files.length <= MOST_FILES) return files;
+  throw failed({
+    code: "USE071",
+    file: folder,
+    message: `the folder has ${files.length} source files; drift reads at most ${MOST_FILES}`,
+    repair: "Put the project file into the folder of the code that it is about.",
+  });
 };
 
 type NamedPlace = Named & { readonly file: string };
@@ -172,14 +164,13 @@ const placesIn = (
     const own = namesIn(file, text, { actions: known, recorders: [...recorders] });
     return own.map((place) => ({ ...place, file: shown(folder, file) }));
   });
-  const recorded = names.flatMap(({ action, how, ...place }): readonly Place[] =>
-    how !== "recorded" ||
+  const isLink = ({ action, ...place }: NamedPlace): boolean =>
     links.some(
       ({ file, line, actions }) => file === place.file && line === place.line && actions.includes(action),
-    )
-      ? []
-      : [{ ...place, actions: [action] }],
-  );
+    );
+  const recorded = names
+    .filter((name) => name.how === "recorded" && !isLink(name))
+    .map(({ action, file, line, about }) => ({ file, line, about, actions: [action] }));
   return { places: [...links, ...recorded], names };
 };
 

@@ -1,23 +1,22 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { failure, success, type Problem } from "../../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import { fileStart, isMissing, makeFolder, replaceFile } from "../files.ts";
 import { checkGraph, checksWarnings } from "../replay/graph/checks/checks.ts";
 import { GRAPH_START } from "../replay/emit/graphJson.ts";
-import { buildGraph, type BuiltGraph, type GraphReport } from "../replay/graph/graph.ts";
+import { buildGraph } from "../replay/graph/graph.ts";
 import { graphLines } from "../replay/graph/graphModule.ts";
-import { simulateReport, simulateSpec, type SimulateRequest } from "../replay/graph/simulate/simulate.ts";
+import { simulateReport, simulateSpec } from "../replay/graph/simulate/simulate.ts";
 import type { StateGraph } from "../replay/graph/stateGraph.ts";
 import { graphText } from "../report/graphText.ts";
 import { simulateText } from "../report/replayText.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { thrownText } from "../text.ts";
-import type { TlcSession } from "../tlc/job.ts";
 import { exitCode, strictVerdicts } from "../verdict.ts";
-import { openProject } from "./openProject.ts";
-import { failedResult, usage, type CommandContext, type CommandResult } from "./options.ts";
+import { command, failOn, orFail } from "./command.ts";
+import { openProject, type OpenProject } from "./openProject.ts";
+import { usage, type CommandContext, type CommandResult } from "./options.ts";
 import { emitGraph, graphData, type EmitInput } from "./replayEmit.ts";
-import { DEFAULT_STEPS, refuseDepth, type RandomOptions } from "./replayRandom.ts";
+import { refuseDepth, simulateRequest, type RandomOptions } from "./replayRandom.ts";
 import { graphRequest, type GraphOptions as Limits } from "./session.ts";
 
 interface GraphOptions extends Limits, RandomOptions {
@@ -27,29 +26,37 @@ interface GraphOptions extends Limits, RandomOptions {
 }
 
 /** `tla-conformance graph [--out FILE] [--strict] [--no-branches]` */
-export const graph = async (options: GraphOptions, context: CommandContext): Promise<CommandResult> => {
-  const { out, simulate, depth = DEFAULT_STEPS, strict = false, branches = true } = options;
+export const graph = command("graph", async (options: GraphOptions, context: CommandContext) => {
+  const { out } = options;
   const opened = await openProject("graph", options, context, {
     purpose: "graph",
-    choose: async () => {
-      const refused = refuseDepth(options) ?? (out === undefined ? null : await refuseGraphFile(out));
-      return refused === null ? success(null) : failure(refused);
-    },
+    choose: async () =>
+      failOn(refuseDepth(options) ?? (out === undefined ? null : await refuseGraphFile(out))),
   });
-  if (!opened.ok) return failedResult("graph", opened.problems);
-  const { project, spec, session } = opened.value;
-  if (simulate !== undefined)
-    return graphSimulated(spec, session, { behaviours: simulate, depth, seed: session.seed });
-  const built = await buildGraph(spec, session, graphRequest(spec, session, options));
-  if (!built.ok) return failedResult("graph", built.problems);
-  const input = { spec, project, graph: built.value.graph };
+  return options.simulate === undefined ? graphWhole(opened, options) : graphSimulated(opened, options);
+});
+
+const graphWhole = async (
+  { project, spec, session }: OpenProject<void>,
+  options: GraphOptions,
+): Promise<CommandResult> => {
+  const { out, strict = false, branches = true } = options;
+  const { graph, report: built } = orFail(
+    await buildGraph(spec, session, graphRequest(spec, session, options)),
+  );
+  const input = { spec, project, graph };
   const unwritten = out === undefined ? [] : await writeGraph(out, input);
-  const checked = await withChecks(built.value, spec, { session, branches });
+  const started = performance.now();
+  const checks = await checkGraph(graph, spec, { session, branches });
+  const ofChecks = checksWarnings(checks, Object.keys(built.actions).length);
   const report = {
-    ...checked,
+    ...built,
+    checks,
+    tlc: { ...built.tlc, runs: built.tlc.runs + (checks.branches.verdict === "known" ? 1 : 0) },
+    durationMs: built.durationMs + Math.round(performance.now() - started),
     graph: options.json === true ? await graphData(input) : undefined,
-    warnings: [...checked.warnings, ...(session.cache?.close() ?? [])],
-    errors: [...checked.errors, ...unwritten],
+    warnings: [...built.warnings, ...ofChecks, ...(session.cache?.close() ?? [])],
+    errors: [...built.errors, ...unwritten],
   };
   const verdicts = ["conforms" as const, ...strictVerdicts(strict, report.warnings)];
   return { json: report, text: graphText(report), exitCode: exitCode(verdicts, report.errors) };
@@ -57,34 +64,15 @@ export const graph = async (options: GraphOptions, context: CommandContext): Pro
 
 /** `tla-conformance graph --simulate N`: random behaviours, counted. */
 const graphSimulated = async (
-  spec: LoadedSpec,
-  session: TlcSession,
-  request: SimulateRequest,
+  { spec, session }: OpenProject<void>,
+  options: GraphOptions,
 ): Promise<CommandResult> => {
   const started = performance.now();
-  const simulated = await simulateSpec(spec, session, { request });
-  if (!simulated.ok) return failedResult("graph", simulated.problems);
+  const request = simulateRequest(options, session);
+  const simulated = orFail(await simulateSpec(spec, session, { request }));
   const durationMs = Math.round(performance.now() - started);
-  const report = simulateReport(simulated.value, { request, spec, session, durationMs });
+  const report = simulateReport(simulated, { request, spec, session, durationMs });
   return { json: report, text: simulateText(report), exitCode: exitCode([report.verdict], report.errors) };
-};
-
-const withChecks = async (
-  { graph: states, report }: BuiltGraph,
-  spec: LoadedSpec,
-  how: { readonly session: TlcSession; readonly branches: boolean },
-): Promise<GraphReport> => {
-  const started = performance.now();
-  const checks = await checkGraph(states, spec, how);
-  const warnings = checksWarnings(checks, Object.keys(report.actions).length);
-  const { runs, ...tlc } = report.tlc;
-  return {
-    ...report,
-    checks,
-    warnings: [...report.warnings, ...warnings],
-    tlc: { ...tlc, runs: checks.branches.verdict === "known" ? runs + 1 : runs },
-    durationMs: report.durationMs + Math.round(performance.now() - started),
-  };
 };
 
 /** As data, for programs and tests in any language, or as dot, for pictures. */
@@ -100,13 +88,9 @@ export const refuseGraphFile = async (file: string): Promise<Problem | null> => 
   try {
     const stats = await stat(file);
     if (stats.isDirectory()) return unwritable(file, "it is a folder");
-    return stats.isFile() && !(await isGraph(file))
-      ? usage(
-          "USE023",
-          `${file} exists already, and is not a graph`,
-          "Choose another --out, or remove it yourself.",
-        )
-      : null;
+    if (!stats.isFile() || (await isGraph(file))) return null;
+    const repair = "Choose another --out, or remove it yourself.";
+    return usage("USE023", `${file} exists already, and is not a graph`, repair);
   } catch (error) {
     return isMissing(error) ? null : unwritable(file, thrownText(error));
   }

@@ -1,14 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import {
-  distinctProblems,
-  failure,
-  settled,
-  success,
-  type Problem,
-  type Result,
-} from "../../traces/problem.ts";
+import { allOf, distinctProblems, type Problem, type Result } from "../../traces/problem.ts";
 import { checkReport, joinJudged } from "../check/result/judged.ts";
 import { mergeReplays, replayReportOf } from "../replay/replayPart.ts";
 import { moduleFiles } from "../report/html/page.ts";
@@ -19,48 +12,38 @@ import { counted, shellLine } from "../text.ts";
 import { openBlob, type Blob } from "./blob.ts";
 import { checkResult } from "./check.ts";
 import { checksResult } from "./checkGroup.ts";
-import {
-  failedResult,
-  type CommandResult,
-  type CommonOptions,
-  type MachineFindings,
-  type SystemFindings,
-} from "./options.ts";
+import { command, failed, failOn, orFail } from "./command.ts";
+import type { CommandResult, CommonOptions, MachineFindings } from "./options.ts";
 import { replayResult } from "./replay.ts";
 import { runResult, runTotals } from "./run.ts";
 import { unitName } from "./runProject.ts";
 
 /** `tla-conformance merge DIR|FILE ...`: the report on all shards of a command, as if one machine had run it. */
-export const merge = async (
-  paths: readonly string[],
-  { verbose = false }: Pick<CommonOptions, "verbose">,
-): Promise<CommandResult> => {
-  const files = await findBlobs(paths);
-  if (!files.ok) return failedResult("merge", files.problems);
-  const results: Result<Blob>[] = [];
-  for (const file of files.value) results.push(await openBlob(file));
-  const opened = settled(results);
-  if (opened.problems.length > 0) return failedResult("merge", opened.problems);
-  const blobs = opened.values.toSorted((left, right) => left.part.shard.index - right.part.shard.index);
-  const problems = notOneRun(blobs);
-  if (problems.length > 0) return failedResult("merge", problems);
-  const merged = mergeFound(
-    blobs.map(({ part }) => part.found),
-    verbose,
-  );
-  if (!merged.ok) return failedResult("merge", merged.problems);
-  const read = (file: string): Buffer | null => {
-    for (const blob of blobs) {
-      const content = blob.read(file);
-      if (content !== null) return content;
-    }
-    return null;
-  };
-  return { ...withLeftOut(merged.value, blobs), read };
-};
+export const merge = command(
+  "merge",
+  async (paths: readonly string[], { verbose = false }: CommonOptions) => {
+    const opened: Result<Blob>[] = [];
+    for (const file of await findBlobs(paths)) opened.push(await openBlob(file));
+    const blobs = orFail(allOf(opened)).toSorted(
+      (left, right) => left.part.shard.index - right.part.shard.index,
+    );
+    // They must be all the parts of one run: none may be missing, or from elsewhere.
+    failOn(otherCommands(blobs));
+    failOn(...otherInput(blobs), ...repeated(blobs), missing(blobs));
+    const found = blobs.map(({ part }) => part.found);
+    const read = (file: string): Buffer | null => {
+      for (const blob of blobs) {
+        const content = blob.read(file);
+        if (content !== null) return content;
+      }
+      return null;
+    };
+    return { ...withLeftOut(mergeFound(found, verbose), blobs), read };
+  },
+);
 
 /** Files as given; in a folder, every `*.blob` below it. Problem: MRG001, a folder without any. */
-const findBlobs = async (paths: readonly string[]): Promise<Result<readonly string[]>> => {
+const findBlobs = async (paths: readonly string[]): Promise<ReadonlySet<string>> => {
   const found: string[] = [];
   const problems: Problem[] = [];
   for (const one of paths) {
@@ -69,7 +52,8 @@ const findBlobs = async (paths: readonly string[]): Promise<Result<readonly stri
     found.push(...files);
     if (files.length === 0) problems.push(nothingThere(one, kind !== null));
   }
-  return problems.length > 0 ? failure(...problems) : success([...new Set(found)]);
+  failOn(...problems);
+  return new Set(found);
 };
 
 const blobsBelow = async (folder: string): Promise<readonly string[]> =>
@@ -87,64 +71,43 @@ const nothingThere = (file: string, isFolder: boolean): Problem => ({
   repair: "Run the shards first (--shard 1/5 and so on), and put the files that they name into one folder.",
 });
 
-/** All results are of one command; null where they contradict each other. */
-const mergeFound = (all: readonly MachineFindings[], verbose: boolean): Result<CommandResult> => {
+/** All results are of one command. Problem: MRG008, they contradict each other. */
+const mergeFound = (all: readonly MachineFindings[], verbose: boolean): CommandResult => {
   const [first] = all;
   switch (first?.kind) {
     case undefined:
       throw new Error("nothing to merge");
     case "result":
-      return success(first);
+      return first;
     case "run": {
       const reports = all.flatMap((found) => (found.kind === "run" ? [found.report] : []));
-      return success(runResult(mergeRuns(reports, first.units), verbose));
+      return runResult(mergeRuns(first.report, reports, first.units), verbose);
     }
     case "check": {
       const parts = all.flatMap((found) => (found.kind === "check" ? [found.part] : []));
-      return success(
-        checkResult(checkReport(joinJudged(parts, first.traces)), { strict: first.strict, verbose }),
-      );
+      return checkResult(checkReport(joinJudged(parts, first.traces)), { strict: first.strict, verbose });
     }
     case "checks": {
-      const machines = all.flatMap((found) => (found.kind === "checks" ? [found.systems] : []));
-      return success(mergeSystems(machines, first.systems, verbose));
+      const shares = all.flatMap((found) => (found.kind === "checks" ? found.systems : []));
+      const checks = first.systems.map(({ name, traces }) => {
+        const parts = shares.filter((share) => share.name === name).map(({ part }) => part);
+        return { name, ...checkReport(joinJudged(parts, traces)) };
+      });
+      const durationMs = Math.max(...checks.map((check) => check.durationMs));
+      const errors = checks.flatMap((check) => check.errors);
+      const strict = first.systems.some((system) => system.strict);
+      return checksResult({ durationMs, checks, errors }, { strict, verbose });
     }
     case "replay": {
-      const shares = all.flatMap((found) => (found.kind === "replay" ? [found] : []));
+      const shares = all.filter((found) => found.kind === "replay");
       const part = mergeReplays(shares.map((share) => share.part));
-      if (part === null) return failure(DIFFERENT);
+      if (part === null) throw failed(DIFFERENT);
       const report = replayReportOf(part);
       const remarks = distinctProblems(shares.flatMap((share) => share.remarks.warnings));
-      const { errors = [] } = first.remarks;
-      return success(
-        replayResult({ ...report, ...first.remarks, warnings: [...report.warnings, ...remarks] }, errors),
-      );
+      const warnings = [...report.warnings, ...remarks];
+      return replayResult({ ...report, ...first.remarks, warnings }, first.remarks.errors ?? []);
     }
   }
-};
-
-/** The result of one check by several systems; `all`: what each machine has of each of them. */
-const mergeSystems = (
-  all: readonly (readonly SystemFindings[])[],
-  systems: readonly SystemFindings[],
-  verbose: boolean,
-): CommandResult => {
-  const checks = systems.map(({ name, traces }) => {
-    const parts = all.flatMap((found) => found.filter((one) => one.name === name));
-    return {
-      name,
-      ...checkReport(
-        joinJudged(
-          parts.map(({ part }) => part),
-          traces,
-        ),
-      ),
-    };
-  });
-  const durationMs = Math.max(...checks.map((check) => check.durationMs));
-  const errors = checks.flatMap((check) => check.errors);
-  const strict = systems.some((system) => system.strict);
-  return checksResult({ durationMs, checks, errors }, { strict, verbose });
 };
 
 const DIFFERENT: Problem = {
@@ -155,16 +118,11 @@ const DIFFERENT: Problem = {
 };
 
 /** The report of one run, from those of machines that shared it; `units`: all parts of the run, in order. */
-const mergeRuns = (parts: readonly RunReport[], units: readonly string[]): RunReport => {
-  const [first] = parts;
-  if (first === undefined) throw new Error("nothing to merge");
-  const targets = first.targets.map((target, index) =>
-    mergeProjects(
-      target,
-      parts.flatMap((part) => part.targets[index] ?? []),
-      units,
-    ),
-  );
+const mergeRuns = (first: RunReport, parts: readonly RunReport[], units: readonly string[]): RunReport => {
+  const targets = first.targets.map((target, index) => {
+    const own = parts.flatMap((part) => part.targets[index] ?? []);
+    return mergeProjects(target, own, units);
+  });
   const errors = distinctProblems(parts.flatMap((part) => part.errors));
   const { verdict, warnings } = runTotals(targets, errors);
   const aboutCache = parts.flatMap((part) => part.warnings.filter(({ code }) => code.startsWith("CAC")));
@@ -182,31 +140,25 @@ const mergeProjects = (
   parts: readonly ProjectReport[],
   units: readonly string[],
 ): ProjectReport => {
-  const inOrder = <T extends { readonly name: string }>(reports: readonly T[], unit: "model" | "replay") => {
+  const inOrder = <T extends { readonly name: string }>(
+    unit: "model" | "replay",
+    of: (part: ProjectReport) => readonly T[],
+  ) => {
     const placeOf = ({ name }: T): number => units.indexOf(unitName[unit](first.name, name));
-    return reports.toSorted((left, right) => placeOf(left) - placeOf(right));
+    return parts.flatMap(of).toSorted((left, right) => placeOf(left) - placeOf(right));
   };
   const tests = parts.map(({ selfTest }) => selfTest);
-  const replays = inOrder(
-    parts.flatMap((part) => part.replays),
-    "replay",
-  );
-  const models = parts.map(({ model }) => model);
+  const replays = inOrder("replay", (part) => part.replays);
+  const models = inOrder("model", (part) => part.model.models);
   const { tlc, runDir } = first.model;
   return {
     ...first,
-    model: modelReport(
-      inOrder(
-        models.flatMap((model) => model.models),
-        "model",
-      ),
-      {
-        errors: distinctProblems(models.flatMap(({ errors }) => errors)),
-        warnings: distinctProblems(models.flatMap(({ warnings }) => warnings)),
-        tlc: { ...tlc, runs: models.reduce((sum, model) => sum + model.tlc.runs, 0) },
-        runDir,
-      },
-    ),
+    model: modelReport(models, {
+      errors: distinctProblems(parts.flatMap(({ model }) => model.errors)),
+      warnings: distinctProblems(parts.flatMap(({ model }) => model.warnings)),
+      tlc: { ...tlc, runs: parts.reduce((sum, { model }) => sum + model.tlc.runs, 0) },
+      runDir,
+    }),
     check: firstOf(parts.map(({ check }) => check)),
     failures: parts.flatMap(({ failures }) => failures),
     replays,
@@ -227,36 +179,22 @@ const withLeftOut = (result: CommandResult, blobs: readonly Blob[]): CommandResu
   const leftOut = blobs.reduce((sum, blob) => sum + blob.leftOut, 0);
   if (leftOut === 0) return result;
   const line = `${counted(leftOut, "trace")} had no room in the results of the shards: reports cannot show the content`;
-  return {
-    ...result,
-    json: { ...result.json, leftOut },
-    text: `${result.text}\n${line}`,
-  };
+  return { ...result, json: { ...result.json, leftOut }, text: `${result.text}\n${line}` };
 };
 
-/** Why some blobs are not all the parts of one run: MRG004 to MRG007. None may be missing, or from elsewhere. */
-const notOneRun = (blobs: readonly Blob[]): readonly Problem[] => {
-  const commands = otherCommands(blobs);
-  if (commands.length > 0) return commands;
-  return [...otherInput(blobs), ...repeated(blobs), ...missing(blobs)];
-};
-
-const otherCommands = (blobs: readonly Blob[]): readonly Problem[] => {
-  const groups = new Map<string, Blob[]>();
-  for (const blob of blobs) {
-    const { words, shard } = blob.part;
-    const command = `${shellLine(words)} --shard N/${shard.of}`;
-    groups.set(command, [...(groups.get(command) ?? []), blob]);
+const otherCommands = (blobs: readonly Blob[]): Problem | null => {
+  const firstFiles = new Map<string, string>();
+  for (const { file, part } of blobs) {
+    const line = `${shellLine(part.words)} --shard N/${part.shard.of}`;
+    if (!firstFiles.has(line)) firstFiles.set(line, file);
   }
-  if (groups.size === 1) return [];
-  const list = [...groups].map(([command, [first]]) => `${command} (${withoutNumber(first?.file ?? "")})`);
-  return [
-    {
-      code: "MRG004",
-      message: `these are results of ${groups.size} commands: ${list.join("; ")}`,
-      repair: "Merge one of them at a time by naming its files, and delete those of earlier runs.",
-    },
-  ];
+  if (firstFiles.size === 1) return null;
+  const list = [...firstFiles].map(([line, file]) => `${line} (${withoutNumber(file)})`);
+  return {
+    code: "MRG004",
+    message: `these are results of ${firstFiles.size} commands: ${list.join("; ")}`,
+    repair: "Merge one of them at a time by naming its files, and delete those of earlier runs.",
+  };
 };
 
 /** The files of all shards, as a shell finds them. */
@@ -271,15 +209,12 @@ const otherInput = (blobs: readonly Blob[]): readonly Problem[] => {
     const unlike = names.filter((what) => part.input[what] !== first.part.input[what]);
     const different = hasSameSpec(blob, first) ? unlike.filter((what) => what === "traces") : unlike;
     if (different.length === 0) return [];
-    const [one, other] = [part, first.part].map(({ shard }) => shardText(shard));
-    return [
-      {
-        code: "MRG005",
-        file,
-        message: `shard ${one ?? ""} did not have the same ${different.join(" and ")} as shard ${other ?? ""}`,
-        repair: "Run all shards on the same commit, with the same files.",
-      },
-    ];
+    return {
+      code: "MRG005",
+      file,
+      message: `shard ${shardText(part.shard)} did not have the same ${different.join(" and ")} as shard ${shardText(first.part.shard)}`,
+      repair: "Run all shards on the same commit, with the same files.",
+    };
   });
 };
 
@@ -309,28 +244,24 @@ const repeated = (blobs: readonly Blob[]): readonly Problem[] =>
   blobs.flatMap(({ file, part }, place) => {
     const earlier = blobs.slice(0, place).find((other) => other.part.shard.index === part.shard.index);
     if (earlier === undefined) return [];
-    return [
-      {
-        code: "MRG006",
-        file,
-        message: `shard ${shardText(part.shard)} is there twice, also as ${earlier.file}`,
-        repair: "Delete the older one, and give each machine a number of its own.",
-      },
-    ];
+    return {
+      code: "MRG006",
+      file,
+      message: `shard ${shardText(part.shard)} is there twice, also as ${earlier.file}`,
+      repair: "Delete the older one, and give each machine a number of its own.",
+    };
   });
 
-const missing = (blobs: readonly Blob[]): readonly Problem[] => {
+const missing = (blobs: readonly Blob[]): Problem | null => {
   const of = blobs[0]?.part.shard.of ?? 0;
   const there = new Set(blobs.map(({ part }) => part.shard.index));
   const left = Array.from({ length: of }, (_, index) => index + 1).filter((index) => !there.has(index));
-  if (left.length === 0) return [];
+  if (left.length === 0) return null;
   const names = left.map((index) => shardText({ index, of })).join(", ");
-  return [
-    {
-      code: "MRG007",
-      message: `${left.length === 1 ? "a shard is" : `${left.length} shards are`} missing: ${names}`,
-      repair:
-        "See what their machines say: what could not start or was interrupted has no result. In CI, upload the results of failed jobs, too.",
-    },
-  ];
+  return {
+    code: "MRG007",
+    message: `${left.length === 1 ? "a shard is" : `${left.length} shards are`} missing: ${names}`,
+    repair:
+      "See what their machines say: what could not start or was interrupted has no result. In CI, upload the results of failed jobs, too.",
+  };
 };

@@ -1,22 +1,16 @@
 import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { findTraces } from "../../traces/traceFile.ts";
-import { failure, settled, success, type Problem, type Result } from "../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { Trace } from "../../traces/trace.ts";
 import { mutate as mutateTraces, type MutateReport } from "../check/mutate/mutate.ts";
 import { OPERATORS, type Mutant, type OperatorName } from "../check/mutate/mutant.ts";
 import { EXIT_CODES, exitCode } from "../verdict.ts";
 import { mutateText } from "../report/mutateText.ts";
 import { encodeTrace } from "../../traces/encode.ts";
+import { allNamed, command, orFail } from "./command.ts";
 import { openProject } from "./openProject.ts";
-import {
-  failedResult,
-  positiveInteger,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import { positiveInteger, usage, type CommandContext, type CommonOptions } from "./options.ts";
 import { writeText } from "./userFiles.ts";
 
 export interface MutateCommandOptions extends CommonOptions {
@@ -27,23 +21,20 @@ export interface MutateCommandOptions extends CommonOptions {
 }
 
 /** `tla-conformance mutate TRACE|DIR ...` */
-export const mutate = async (
-  paths: readonly string[],
-  options: MutateCommandOptions,
-  context: CommandContext,
-): Promise<CommandResult> => {
-  const { out, verbose = false } = options;
-  const opened = await openProject("mutate", options, context, {
-    purpose: "traces",
-    choose: () => readChoice(paths, options),
-  });
-  if (!opened.ok) return failedResult("mutate", opened.problems);
-  const { session, spec, choice } = opened.value;
-  const { files, minScore, ...chosen } = choice;
-  const keep = out === undefined ? undefined : keepIn(out);
-  const report = await mutateTraces(files, spec, { ...chosen, seed: session.seed, session, keep });
-  return { json: report, text: mutateText(report, verbose), exitCode: codeOf(report, minScore) };
-};
+export const mutate = command(
+  "mutate",
+  async (paths: readonly string[], options: MutateCommandOptions, context: CommandContext) => {
+    const { out, verbose = false } = options;
+    const { session, spec, choice } = await openProject("mutate", options, context, {
+      purpose: "traces",
+      choose: () => readChoice(paths, options),
+    });
+    const { files, minScore, ...chosen } = choice;
+    const keep = out === undefined ? undefined : keepIn(out);
+    const report = await mutateTraces(files, spec, { ...chosen, seed: session.seed, session, keep });
+    return { json: report, text: mutateText(report, verbose), exitCode: codeOf(report, minScore) };
+  },
+);
 
 /** Survivors are information; a score below the requested one is a failure. */
 const codeOf = ({ originals, total, errors }: MutateReport, minScore: number | null): number => {
@@ -59,31 +50,22 @@ const MOST_MUTANTS = 100_000;
 
 /** Decodes the options, and reports all mistakes at once. */
 const readChoice = async (paths: readonly string[], options: MutateCommandOptions) => {
-  const limit = positiveInteger("--limit", options.limit, DEFAULT_LIMIT, MOST_MUTANTS);
-  const operators = readOperators(options.operators);
-  const minScore = readScore(options.minScore);
-  const used = await refuseUsed(options.out);
-  if (!limit.ok || !operators.ok || !minScore.ok || used !== null) {
-    const { problems } = settled<unknown>([limit, operators, minScore]);
-    return failure(...problems, ...(used === null ? [] : [used]));
-  }
-  const files = await findTraces(paths);
-  if (!files.ok) return files;
-  const chosen = { limit: limit.value, operators: operators.value, minScore: minScore.value };
-  return success({ ...chosen, files: files.value });
+  const { limit, operators, minScore } = allNamed({
+    limit: positiveInteger("--limit", options.limit, DEFAULT_LIMIT, MOST_MUTANTS),
+    operators: readOperators(options.operators),
+    minScore: readScore(options.minScore),
+    out: await emptyFolder(options.out),
+  });
+  return { limit, operators, minScore, files: orFail(await findTraces(paths)) };
 };
 
 const readOperators = (text: string | undefined): Result<readonly OperatorName[]> => {
   if (text === undefined) return success(OPERATORS);
   const names = text.split(",").map((name) => name.trim());
-  const chosen = OPERATORS.filter((operator) => names.includes(operator));
-  const known: readonly string[] = OPERATORS;
-  const unknown = names.filter((name) => !known.includes(name));
-  return unknown.length === 0
-    ? success(chosen)
-    : failure(
-        usage("USE030", `there is no operator ${unknown.join(", ")}`, `Operators: ${OPERATORS.join(", ")}.`),
-      );
+  const unknown = names.filter((name) => !OPERATORS.some((operator) => operator === name));
+  if (unknown.length === 0) return success(OPERATORS.filter((operator) => names.includes(operator)));
+  const repair = `Operators: ${OPERATORS.join(", ")}.`;
+  return failure(usage("USE030", `there is no operator ${unknown.join(", ")}`, repair));
 };
 
 const readScore = (text: string | undefined): Result<number | null> => {
@@ -96,12 +78,10 @@ const readScore = (text: string | undefined): Result<number | null> => {
 };
 
 /** Mutants of an earlier run must not stand among the new ones. */
-const refuseUsed = async (folder: string | undefined): Promise<Problem | null> => {
-  const files = folder === undefined ? [] : await readdir(folder).catch(() => []);
-  return files.length === 0
-    ? null
-    : usage("USE023", `${folder ?? ""} is not empty`, "Choose another --out, or empty it yourself.");
-};
+const emptyFolder = async (folder: string | undefined): Promise<Result<string | undefined>> =>
+  folder === undefined || (await readdir(folder).catch(() => [])).length === 0
+    ? success(folder)
+    : failure(usage("USE023", `${folder} is not empty`, "Choose another --out, or empty it yourself."));
 
 /** Writes survivors as `name.operator-3.ndjson`; two traces may have the same name. */
 const keepIn =

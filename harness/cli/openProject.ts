@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import type { FromLog } from "../../traces/logEvent.ts";
-import { allOf, failure, settled, success, type Problem, type Result } from "../../traces/problem.ts";
+import { allOf, failure, success, type Result } from "../../traces/problem.ts";
 import { declare } from "../check/input/declare.ts";
 import { MAX_SILENT_STEPS } from "../check/module/silentSteps.ts";
 import type { ScanAhead } from "../check/judge/scanAhead.ts";
@@ -9,22 +9,21 @@ import { refusedProperties } from "../check/result/specWarnings.ts";
 import { NOTHING_DECLARED, type Declarations } from "../spec/actionContext.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/loadSpec.ts";
 import { packageFile } from "../files.ts";
+import { allNamed, attempt, failed, misuse, orFail } from "./command.ts";
 import { findConfig, type Project } from "./config/project.ts";
 import { positiveInteger, usage, type CommandContext, type CommonOptions } from "./options.ts";
 import { openSession, readLimits, type Session } from "./session.ts";
 
-/** What a command looks at: traces, a state graph, or only the names of a spec. */
-type Purpose = "traces" | "graph" | "names";
-
 interface Opening<Choice> {
-  readonly purpose: Purpose;
+  /** What the command looks at: traces, a state graph, or only the names of a spec. */
+  readonly purpose: "traces" | "graph" | "names";
   /** Reads the command's own options and files: mistakes in them are reported before anything is started. */
-  readonly choose?: (project: Project) => Result<Choice> | Promise<Result<Choice>>;
+  readonly choose?: (project: Project) => Choice | Promise<Choice>;
   /** Reads on while SANY parses the spec. */
   readonly ahead?: (choice: Choice, project: Project) => Pick<ScanAhead, "start" | "stop"> | undefined;
 }
 
-interface OpenProject<Choice> {
+export interface OpenProject<Choice> {
   readonly project: Project;
   readonly choice: Choice;
   readonly session: Session;
@@ -36,24 +35,23 @@ export const openProject = async <Choice = undefined>(
   command: string,
   options: CommonOptions,
   context: CommandContext,
-  { purpose, choose = () => success(undefined as Choice), ahead }: Opening<Choice>,
-): Promise<Result<OpenProject<Choice>>> => {
-  const chosen = await chosenProject(options, purpose);
-  if (!chosen.ok) return chosen;
-  const project = chosen.value;
-  const choice = await choose(project);
-  const { problems } = settled<unknown>([readLimits(options), choice]);
-  if (!choice.ok || problems.length > 0) return failure(...problems);
-  const opened = await openSession(command, options, context);
-  if (!opened.ok) return opened;
-  const session = opened.value;
-  if (purpose === "graph" && options.cfg === undefined)
-    session.progress(`configuration: ${path.relative(process.cwd(), project.cfgFile)}`);
-  const reader = ahead?.(choice.value, project);
+  { purpose, choose, ahead }: Opening<Choice>,
+): Promise<OpenProject<Choice>> => {
+  const declared = await chosenProject(options);
+  const isOwnGraph = purpose === "graph" && options.cfg === undefined;
+  const replayed = isOwnGraph ? declared.models.find(({ replay }) => replay) : undefined;
+  const project = { ...declared, cfgFile: replayed?.cfgFile ?? declared.cfgFile };
+  const { choice } = allNamed({
+    limits: await attempt(() => readLimits(options)),
+    choice: await attempt(() => choose?.(project) as Choice),
+  });
+  const session = await openSession(command, options, context);
+  if (isOwnGraph) session.progress(`configuration: ${path.relative(process.cwd(), project.cfgFile)}`);
+  const reader = ahead?.(choice, project);
   const loading = { ...session, whileParsing: reader?.start };
   const spec = await (purpose === "traces" ? openDeclaredSpec : openSpec)(project, loading);
   reader?.stop();
-  return spec.ok ? success({ project, choice: choice.value, session, spec: spec.value }) : spec;
+  return { project, choice, session, spec: orFail(spec) };
 };
 
 /** A spec, as it was parsed the last time if nothing has changed. */
@@ -76,53 +74,41 @@ export const openDeclaredSpec = async (
 };
 
 /** The system of `--spec`, of `--project`, or the first of the project file. */
-export const chosenProject = async (options: CommonOptions, purpose: Purpose): Promise<Result<Project>> => {
-  const projects = await chosenProjects(options);
-  if (!projects.ok) return projects;
-  const [project] = projects.value;
+export const chosenProject = async (options: CommonOptions): Promise<Project> => {
+  const [project] = await chosenProjects(options);
   if (project === undefined) throw new Error("a project file without systems was let through");
-  const replayed = project.models.find(({ replay }) => replay)?.cfgFile;
-  return options.cfg !== undefined || purpose !== "graph" || replayed === undefined
-    ? success(project)
-    : success({ ...project, cfgFile: replayed });
+  return project;
 };
 
 /** All systems of the project file where none is named. Never empty. */
-export const chosenProjects = async (options: CommonOptions): Promise<Result<readonly Project[]>> => {
-  const declared = await (options.spec === undefined ? fromFile(options) : fromCommandLine(options));
-  if (!declared.ok) return declared;
-  return allOf(declared.value.map((project) => withOptions(project, options)));
+export const chosenProjects = async (options: CommonOptions): Promise<readonly Project[]> => {
+  const { spec } = options;
+  const declared = spec === undefined ? await fromFile(options) : [await fromCommandLine(spec, options)];
+  return orFail(allOf(declared.map((project) => withOptions(project, options))));
 };
 
 /** The names of several systems, if `--project` gives what they have in common: `broker` for `broker/election`. */
 export const groupNamed = async (options: CommonOptions): Promise<readonly string[]> => {
   if (options.project === undefined || options.spec !== undefined) return [];
-  const projects = await fromFile(options);
+  const projects = await attempt(() => fromFile(options));
   return projects.ok && projects.value.length > 1 ? projects.value.map(({ name }) => name) : [];
 };
 
-const fromFile = async ({ config, project: wanted }: CommonOptions): Promise<Result<readonly Project[]>> => {
+const fromFile = async ({ config, project: wanted }: CommonOptions): Promise<readonly Project[]> => {
   const known = config === undefined ? knownConfig(wanted) : null;
   const file = config ?? findConfig(process.cwd()) ?? known;
-  if (file === null) return failure(noProjectFile());
-  const read = await readConfig(file);
-  if (!read.ok) return read;
-  const { projects } = read.value;
-  const isThere = projects.some(({ name }) => name === wanted || name.startsWith(`${wanted ?? ""}/`));
-  if (known !== null && known !== file && !isThere) return fromFile({ config: known, project: wanted });
-  if (projects.length === 0)
-    return failure({
-      code: "CFG060",
-      file,
-      message: "the file names no spec",
-      repair: "Add spec and cfg to it, or give --spec and --cfg.",
-    });
+  if (file === null) throw noProjectFile();
+  const { projects } = orFail(await readConfig(file));
   const chosen = projects.filter(({ name }) => wanted === undefined || name === wanted);
   if (chosen.length === 0) chosen.push(...projects.filter(({ name }) => name.startsWith(`${wanted ?? ""}/`)));
+  if (chosen.length > 0) return chosen;
+  if (known !== null && known !== file) return fromFile({ config: known, project: wanted });
+  if (projects.length === 0) {
+    const repair = "Add spec and cfg to it, or give --spec and --cfg.";
+    throw failed({ code: "CFG060", file, message: "the file names no spec", repair });
+  }
   const names = projects.map(({ name }) => name).join(", ");
-  return chosen.length > 0
-    ? success(chosen)
-    : failure(usage("USE010", `there is no project ${wanted ?? ""} in ${file}`, `Projects: ${names}.`));
+  throw misuse("USE010", `there is no project ${wanted ?? ""} in ${file}`, `Projects: ${names}.`);
 };
 
 /** A project file that comes with the tool, for a system that many people run: `--project broker`. */
@@ -136,42 +122,27 @@ const knownConfig = (wanted = ""): string | null => {
  * `--spec` and `--cfg`; a file named with `--config` says what events stand for. Of the nearest project file only
  * `fromLog` applies: the rest is about its own specs.
  */
-const fromCommandLine = async ({
-  config,
-  spec,
-  cfg,
-  project,
-}: CommonOptions): Promise<Result<readonly Project[]>> => {
-  if (spec === undefined || cfg === undefined)
-    return failure(usage("USE011", "--spec needs --cfg, a TLC configuration for the spec"));
+const fromCommandLine = async (spec: string, { config, cfg, project }: CommonOptions): Promise<Project> => {
+  if (cfg === undefined) throw misuse("USE011", "--spec needs --cfg, a TLC configuration for the spec");
   if (project !== undefined)
-    return failure(
-      usage("USE025", "--project selects a system of the project file, and --spec is another one"),
-    );
-  const read = config === undefined ? null : await readConfig(config);
-  if (read?.ok === false) return read;
+    throw misuse("USE025", "--project selects a system of the project file, and --spec is another one");
   const { libraries = [], declarations = { ...NOTHING_DECLARED, findFromLog: nearestFromLog(spec) } } =
-    read?.value.shared ?? {};
-  const name = path.basename(spec, ".tla");
-  const model = { name: path.basename(cfg, ".cfg"), specFile: spec, cfgFile: cfg, libraries };
-  return success([
-    {
-      name,
-      file: null,
-      specFile: spec,
-      cfgFile: cfg,
-      libraries,
-      models: [{ ...model, replay: true, slow: false }],
-      traces: [],
-      record: null,
-      driver: null,
-      mutants: {},
-      types: null,
-      slow: false,
-      declarations,
-      declaredIn: { file: config, silentOnCommandLine: false },
-    },
-  ]);
+    config === undefined ? {} : orFail(await readConfig(config)).shared;
+  const source = { specFile: spec, cfgFile: cfg, libraries };
+  return {
+    name: path.basename(spec, ".tla"),
+    file: null,
+    ...source,
+    models: [{ name: path.basename(cfg, ".cfg"), ...source, replay: true, slow: false }],
+    traces: [],
+    record: null,
+    driver: null,
+    mutants: {},
+    types: null,
+    slow: false,
+    declarations,
+    declaredIn: { file: config, silentOnCommandLine: false },
+  };
 };
 
 /** That of the system with this spec, or else of the first one. Reading a project file may take long, or fail. */
@@ -227,12 +198,12 @@ const cfgPath = (cfg: string, { specFile }: Project): string => {
 const readConfig = async (file: string) => (await import("./config/readConfig.ts")).readConfig(file);
 
 /** Shows the shortest project file that would work here. */
-const noProjectFile = (): Problem => {
+const noProjectFile = (): Error => {
   const files = readdirSync(process.cwd()).toSorted();
   const spec = files.find((name) => name.endsWith(".tla")) ?? "Queue.tla";
   const named = spec.replace(/\.tla$/, ".cfg");
   const cfg = files.includes(named) ? named : (files.find((name) => name.endsWith(".cfg")) ?? named);
-  return usage(
+  return misuse(
     "USE011",
     "there is no project file here or in a folder above",
     `Run npx tla-conformance init, write conformance.config.json: ${JSON.stringify({ spec, cfg })}, or give --spec and --cfg.`,

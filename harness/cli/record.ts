@@ -7,17 +7,11 @@ import { counted, problemLines, thrownText } from "../text.ts";
 import { earlierStarts } from "../check/input/mergedRuns.ts";
 import { runProgram } from "../tlc/program.ts";
 import { exitCode } from "../verdict.ts";
+import { command, failOn, misuse, orFail } from "./command.ts";
 import type { RecordFunction, RecordRequest, RecordResult } from "./config/defineConfig.ts";
 import type { Project } from "./config/project.ts";
 import { chosenProject } from "./openProject.ts";
-import {
-  failedResult,
-  positiveInteger,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import { positiveInteger, type CommandContext, type CommonOptions } from "./options.ts";
 import { makeRunDir } from "./session.ts";
 import { refuseExisting, writeText } from "./userFiles.ts";
 
@@ -29,71 +23,51 @@ interface RecordOptions extends CommonOptions {
 }
 
 /** `record [ARGS ...]`: runs the project's recorder, which writes traces; unknown arguments go to the recorder. */
-export const record = async (
-  args: readonly string[],
-  options: RecordOptions,
-  { signal, progress }: CommandContext,
-): Promise<CommandResult> => {
-  const { mutant, out, force = false } = options;
-  const project = await chosenProject(options, "traces");
-  if (!project.ok) return failedResult("record", project.problems);
-  const seed = positiveInteger("--seed", options.seed, 1);
-  if (!seed.ok) return failedResult("record", seed.problems);
-  // Checked before the run, which may take long.
-  const refused = refusal(project.value, options);
-  if (refused !== null) return failedResult("record", [refused]);
-  const runDir = await makeRunDir("record", options.outDir);
-  if (!runDir.ok) return failedResult("record", runDir.problems);
-  const folder = path.join(runDir.value, "traces");
-  const request = { seed: seed.value, folder, all: false, args, mutant, signal, progress };
-  const recorded = await recordTraces(project.value, request);
-  if (!recorded.ok) return failedResult("record", recorded.problems);
-  const { files, failures, notes } = recorded.value;
-  const moved = await moveTraces(files, out, force);
-  if (!moved.ok) return failedResult("record", moved.problems);
-  const traces = moved.value;
-  // What was recorded until an interruption stays.
-  const errors = signal.aborted ? [INTERRUPTED] : [];
-  return {
-    json: { command: "record", ...traces[0], traces, failures, notes, errors, warnings: [] },
-    text: [
-      ...traces.map(({ file, events }) => `${counted(events, "event")} recorded to ${file}`),
-      ...notes,
-      ...failures.map((text) => `failed: ${text}`),
-      ...errors.flatMap((problem) => problemLines("error", problem)),
-    ].join("\n"),
-    exitCode: exitCode([failures.length === 0 ? "conforms" : "diverges"], errors),
-  };
-};
+export const record = command(
+  "record",
+  async (args: readonly string[], options: RecordOptions, { signal, progress }: CommandContext) => {
+    const { mutant } = options;
+    const project = await chosenProject(options);
+    const seed = orFail(positiveInteger("--seed", options.seed, 1));
+    // Checked before the run, which may take long.
+    checkOptions(project, options);
+    const folder = path.join(await makeRunDir("record", options.outDir), "traces");
+    const request = { seed, folder, all: false, args, mutant, signal, progress };
+    const { files, failures, notes } = orFail(await recordTraces(project, request));
+    const traces = await moveTraces(files, options);
+    // What was recorded until an interruption stays.
+    const errors = signal.aborted ? [INTERRUPTED] : [];
+    return {
+      json: { command: "record", ...traces[0], traces, failures, notes, errors, warnings: [] },
+      text: [
+        ...traces.map(({ file, events }) => `${counted(events, "event")} recorded to ${file}`),
+        ...notes,
+        ...failures.map((text) => `failed: ${text}`),
+        ...errors.flatMap((problem) => problemLines("error", problem)),
+      ].join("\n"),
+      exitCode: exitCode([failures.length === 0 ? "conforms" : "diverges"], errors),
+    };
+  },
+);
 
-const refusal = (project: Project, { mutant, out, force = false }: RecordOptions): Problem | null => {
-  const { name, mutants, record: recorder } = project;
-  if (recorder === null)
-    return usage(
+const checkOptions = ({ name, mutants, record }: Project, { mutant, out, force = false }: RecordOptions) => {
+  if (record === null)
+    throw misuse(
       "USE010",
       `${name} declares nothing that records traces`,
       "Add `record` to the project file.",
     );
   if (mutant !== undefined && !Object.hasOwn(mutants, mutant))
-    return usage("USE020", `there is no mutant ${mutant}`, `Mutants: ${Object.keys(mutants).join(", ")}.`);
-  return out?.endsWith(".ndjson") === true ? refuseExisting(out, force) : null;
+    throw misuse("USE020", `there is no mutant ${mutant}`, `Mutants: ${Object.keys(mutants).join(", ")}.`);
+  if (out?.endsWith(".ndjson") === true) failOn(refuseExisting(out, force));
 };
 
-interface Written {
-  readonly file: string;
-  readonly events: number;
-}
-
 /** Moves traces, with those of earlier starts, to where the user wants them; without --out they stay where they are. */
-const moveTraces = async (
-  files: readonly string[],
-  out: string | undefined,
-  force: boolean,
-): Promise<Result<readonly Written[]>> => {
+const moveTraces = async (files: readonly string[], { out, force = false }: RecordOptions) => {
   const single = out?.endsWith(".ndjson") === true;
   if (single && files.length > 1)
-    return failure(usage("USE022", `the recorder wrote ${files.length} traces`, "Name a folder with --out."));
-  const written: Written[] = [];
+    throw misuse("USE022", `the recorder wrote ${files.length} traces`, "Name a folder with --out.");
+  const written: { readonly file: string; readonly events: number }[] = [];
   const problems: Problem[] = [];
   for (const from of files) {
     const file = out === undefined ? from : single ? out : path.join(out, path.basename(from));
@@ -107,7 +81,8 @@ const moveTraces = async (
     }
     written.push({ file, events });
   }
-  return problems.length > 0 ? failure(...problems) : success(written);
+  failOn(...problems);
+  return written;
 };
 
 type Recorder = Pick<Project, "record" | "file"> & Partial<Pick<Project, "declarations">>;
@@ -126,7 +101,7 @@ export const recordTraces = async (project: Recorder, request: RecordRequest): P
   return !recorded.ok && request.signal.aborted ? failure(INTERRUPTED) : recorded;
 };
 
-export const INTERRUPTED: Problem = {
+const INTERRUPTED: Problem = {
   code: "INC061",
   message: "the command was interrupted while traces were recorded",
   repair: "Run it again.",
@@ -202,7 +177,7 @@ const unread = ({ args }: RecordRequest): Problem => ({
 
 /** A command in the user's own project file, run as npm runs scripts. */
 const runCommand = async (
-  command: string,
+  line: string,
   cwd: string,
   request: RecordRequest,
 ): Promise<Result<RecordResult>> => {
@@ -216,9 +191,9 @@ const runCommand = async (
     CONFORMANCE_ALL: all ? "1" : "",
     CONFORMANCE_MUTANT: mutant,
   };
-  const run = await runProgram({ file, args: [...flags, command], cwd, signal, env });
+  const run = await runProgram({ file, args: [...flags, line], cwd, signal, env });
   if (run.status === 0) return success({});
   const last = `${run.stdout}\n${run.stderr}`.trim().split("\n").at(-1) ?? "";
-  const ended = `\`${command}\` ended with ${run.status ?? run.signal ?? "no status"}: ${last}`;
+  const ended = `\`${line}\` ended with ${run.status ?? run.signal ?? "no status"}: ${last}`;
   return failure(recorderFailed(run.failure ?? ended));
 };

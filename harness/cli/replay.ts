@@ -4,7 +4,7 @@ import { driverProblem } from "../replay/driverFile/driverContext.ts";
 import { drivenSpec, driveWith, type LoadedDriver } from "../replay/driverFile/loadDriver.ts";
 import { driveRequest } from "../replay/driveRequest.ts";
 import { followPath } from "../replay/followPath.ts";
-import { buildGraph, openGraph, type BuiltGraph, type GraphRequest } from "../replay/graph/graph.ts";
+import { buildGraph, openGraph, type BuiltGraph } from "../replay/graph/graph.ts";
 import { graphDigest } from "../replay/graph/stateDigest.ts";
 import { searchGraph, type StateGraph } from "../replay/graph/stateGraph.ts";
 import { readPath } from "../replay/pathText.ts";
@@ -18,14 +18,14 @@ import { problemLines } from "../text.ts";
 import { unheard } from "../tlc/shutdown.ts";
 import { exitCode, EXIT_CODES } from "../verdict.ts";
 import { requestedBlob } from "./blob.ts";
-import type { Project } from "./config/project.ts";
+import { command, orFail } from "./command.ts";
+import type { DriverFile, Project } from "./config/project.ts";
 import { openProject } from "./openProject.ts";
 import {
   failedResult,
   flagsOf,
   MOST_STEPS,
   usage,
-  type BlobRequest,
   type CommandContext,
   type CommandResult,
 } from "./options.ts";
@@ -39,29 +39,25 @@ import {
   replaySimulated,
   simulateAgain,
   type ReplayCommandOptions,
+  type ReplayJob,
 } from "./replayRandom.ts";
-import { graphRequest, type Session } from "./session.ts";
+import { graphRequest } from "./session.ts";
 
 /** `tla-conformance replay`: a model's state graph, paths or behaviours of it, against an implementation. */
-export const replay = async (
-  options: ReplayCommandOptions,
-  context: CommandContext,
-): Promise<CommandResult> => {
+export const replay = command("replay", async (options: ReplayCommandOptions, context: CommandContext) => {
   const wanted = await requestedBlob("replay", [], options);
   // Then it is the time for races: TLC has its usual one.
   const common = options.parallel === true ? { ...options, timeout: undefined } : options;
   const opened = await openProject("replay", common, context, {
     purpose: "graph",
-    choose: (project) => chooseDriver(project, options),
+    choose: (project) => orFail(chooseDriver(project, options)),
   });
-  if (!opened.ok) return failedResult("replay", opened.problems);
-  const { choice, ...job } = opened.value;
-  const loaded = await openDriver(choice, drivenSpec(job.spec), { ...context, mutant: options.mutant });
-  if (!loaded.ok) return failedResult("replay", loaded.problems);
-  return withDriver(loaded.value, (driver) => drive({ ...job, file: choice, driver, options, wanted }));
-};
-
-type DriverFile = NonNullable<Project["driver"]>;
+  const loaded = await openDriver(opened.choice, drivenSpec(opened.spec), {
+    ...context,
+    mutant: options.mutant,
+  });
+  return withDriver(orFail(loaded), (driver) => drive({ ...opened, driver, options, wanted }));
+});
 
 /** All mistakes in the options, before anything runs. Problems: USE. */
 export const chooseDriver = (project: Project, options: ReplayCommandOptions): Result<DriverFile> => {
@@ -79,14 +75,10 @@ export const chooseDriver = (project: Project, options: ReplayCommandOptions): R
 /** What is no module is the command of a program. */
 const chosenDriver = (project: Project, { mutant, driver }: ReplayCommandOptions): Result<DriverFile> => {
   const file = driver === undefined ? project.driver : driverNamed(driver);
-  if (file === null)
-    return failure(
-      usage(
-        "USE012",
-        "replay needs a driver of your implementation",
-        "Give --driver FILE, or name it in the project file: docs/replay.md has an example.",
-      ),
-    );
+  if (file === null) {
+    const repair = "Give --driver FILE, or name it in the project file: docs/replay.md has an example.";
+    return failure(usage("USE012", "replay needs a driver of your implementation", repair));
+  }
   if (mutant === undefined || Object.hasOwn(project.mutants, mutant)) return success(file);
   const known = Object.keys(project.mutants).join(", ");
   const repair =
@@ -130,36 +122,22 @@ const withError = (result: CommandResult, problem: Problem): CommandResult => ({
   part: null,
 });
 
-interface ReplayJob {
-  readonly project: Project;
-  readonly spec: LoadedSpec;
-  readonly session: Session;
-  readonly file: DriverFile;
-  readonly driver: LoadedDriver;
-  readonly options: ReplayCommandOptions;
-  readonly wanted: BlobRequest | undefined;
-}
-
-const drive = async (job: ReplayJob): Promise<CommandResult> => {
+/** A command of its own: the driver is stopped after a problem, too. */
+const drive = command("replay", async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, driver, options } = job;
-  const { simulate, random, path, parallel, mutant, depth = DEFAULT_STEPS } = options;
-  const { seed } = session;
-  if (simulate !== undefined)
-    return replaySimulated(spec, { behaviours: simulate, depth, seed }, { driver, options }, session);
-  const request = graphRequest(spec, session, options);
-  if (random === undefined && path === undefined && parallel !== true) return replayWhole(job, request);
-  const opened = await openGraph(spec, session, request);
-  if (!opened.ok) return failedResult("replay", opened.problems);
-  const { graph } = opened.value;
-  if (parallel === true) return replayParallel(opened.value, job, session);
-  if (path === undefined) return replayRandomly(graph, { driver, options }, session);
-  const steps = readPath(graph, path);
-  if (!steps.ok) return failedResult("replay", steps.problems);
+  const { simulate, random, path, parallel, mutant } = options;
+  if (simulate !== undefined) return replaySimulated(job);
+  if (random === undefined && path === undefined && parallel !== true) return replayWhole(job);
+  const opened = orFail(await openGraph(spec, session, graphRequest(spec, session, options)));
+  const { graph } = opened;
+  if (parallel === true) return replayParallel(opened, job);
+  if (path === undefined) return replayRandomly(graph, job, session);
+  const steps = orFail(readPath(graph, path));
   const report = driver.use(driveRequest(graph, mutant), (driven) =>
-    followPath({ graph, driver: driven }, steps.value),
+    followPath({ graph, driver: driven }, steps),
   );
   return { json: report, text: pathReportText(report), exitCode: exitCode([report.verdict], []) };
-};
+});
 
 /** Random behaviours that take the time of a start of Java or two. */
 const FURTHER = 200;
@@ -168,38 +146,26 @@ const FURTHER = 200;
  * Replays a graph, and writes its suite if requested, whatever the verdict: the suite fails until the implementation
  * follows the spec.
  */
-const replayWhole = async (
-  { project, spec, session, file, driver, options, wanted }: ReplayJob,
-  request: GraphRequest,
-): Promise<CommandResult> => {
+const replayWhole = async (job: ReplayJob): Promise<CommandResult> => {
+  const { spec, session, options, wanted } = job;
   const { seed, progress, signal } = session;
   const { mutant, negative } = options;
-  const built = await buildGraph(spec, session, request);
-  if (!built.ok) return failedResult("replay", built.problems);
-  const { graph, problems } = built.value;
-  const suite = options.emit === undefined ? null : await emitSuite(file, options, { spec, graph, project });
-  if (suite?.ok === false) return failedResult("replay", suite.problems);
+  const built = orFail(await buildGraph(spec, session, graphRequest(spec, session, options)));
+  const { graph, problems } = built;
+  const suite =
+    options.emit === undefined ? undefined : orFail(await emitSuite(job.choice, options, { ...job, graph }));
   const parts: ReplayPart[] = [];
-  const replayed = await replayBuilt(
-    built.value,
-    { spec, driver },
-    {
-      ...{ mutant, negative, seed, progress, signal },
-      commandFor: replayAgain(options),
-      ...(wanted && { shard: wanted.shard, share: (part: ReplayPart) => parts.push(part) }),
-    },
-  );
+  const replayed = await replayBuilt(built, job, {
+    ...{ mutant, negative, seed, progress, signal },
+    commandFor: replayAgain(options),
+    ...(wanted && { shard: wanted.shard, share: (part: ReplayPart) => parts.push(part) }),
+  });
   const further = graph.isUnexplored
     ? simulateAgain(options, { behaviours: FURTHER, depth: depthBeyond(graph), seed })
     : undefined;
   const errors = [...(replayed.errors ?? []), ...problems];
-  const report: ReplayReport = {
-    ...replayed,
-    suite: suite?.value,
-    further,
-    warnings: [...replayed.warnings, ...built.value.report.warnings, ...(session.cache?.close() ?? [])],
-    errors,
-  };
+  const all = [...replayed.warnings, ...built.report.warnings, ...(session.cache?.close() ?? [])];
+  const report: ReplayReport = { ...replayed, suite, further, warnings: all, errors };
   const result = replayResult(report, errors);
   const [part] = parts;
   if (wanted === undefined || part === undefined) return result;
@@ -213,10 +179,7 @@ const replayWhole = async (
 /** The report of an implementation that was driven along all of a graph, as `replay` and `run` have it. */
 export const replayBuilt = async (
   built: BuiltGraph,
-  {
-    spec,
-    driver,
-  }: { readonly spec: LoadedSpec; readonly driver: Pick<LoadedDriver, "use" | "isNative" | "isTimed"> },
+  { spec, driver }: { spec: LoadedSpec; driver: Pick<LoadedDriver, "use" | "isNative" | "isTimed"> },
   { mutant, signal, ...how }: ReplayOptions & { readonly mutant?: string },
 ) => {
   const request = { ...built, ...how };

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { Project } from "./config/project.ts";
+import type { DriverFile, Project } from "./config/project.ts";
 import type { Problem, Result } from "../../traces/problem.ts";
 import { leafOccurrences } from "../spec/actionContext.ts";
 import type { StateGraph } from "../replay/graph/stateGraph.ts";
@@ -20,19 +20,13 @@ import { asInstalled } from "./installed.ts";
 
 type EmitOptions = Pick<ReplayCommandOptions, "emit" | "out">;
 
-type Driver = NonNullable<Project["driver"]>;
-
 /** Problem: USE050 an option is missing, or vitest cannot load the driver. */
-export const refuseEmit = (driver: Driver, { emit, out }: EmitOptions): Problem | null => {
+export const refuseEmit = (driver: DriverFile, { emit, out }: EmitOptions): Problem | null => {
   if ((emit === undefined) !== (out === undefined))
     return usage("USE050", "--emit and --out belong together", "Example: --emit vitest --out suites");
-  return emit === "vitest" && typeof driver !== "string"
-    ? usage(
-        "USE050",
-        "vitest cannot test a program in another language",
-        "Take --emit json: languages/README.md.",
-      )
-    : null;
+  if (emit !== "vitest" || typeof driver === "string") return null;
+  const repair = "Take --emit json: languages/README.md.";
+  return usage("USE050", "vitest cannot test a program in another language", repair);
 };
 
 /** What a suite is made from. */
@@ -45,22 +39,17 @@ export interface EmitInput {
 
 /** Writes the suite of a graph into a folder: for vitest, or as data for any other test runner. RPL006 to RPL009. */
 export const emitSuite = async (
-  driver: Driver,
+  driver: DriverFile,
   { emit, out: folder = "." }: EmitOptions,
   input: EmitInput,
 ): Promise<Result<WrittenSuite>> => {
+  const name = `${input.project.name}-${path.basename(input.spec.cfgFile, ".cfg")}`.replace(/[^\w-]+/g, "-");
   if (emit === "json" || typeof driver !== "string")
-    return emitGraph(path.join(folder, graphFileOf(suiteName(input))), input);
-  const { parts, runner } = await suiteOf(driver, folder, input);
-  return writeSuite(parts, { folder, runner });
-};
-
-/** The suite of a graph for vitest, not yet written. */
-export const suiteOf = async (driver: string, folder: string, input: EmitInput) => {
-  const name = suiteName(input);
+    return emitGraph(path.join(folder, graphFileOf(name)), input);
   const words = [...specWords(input, folder), "--driver", relativeImport(folder, driver)];
   const command = commandOf("replay", ...words, "--emit", "vitest", "--out", ".");
-  return { parts: await partsOf(input, folder, { name, command }), runner: runnerText(name, folder, driver) };
+  const parts = await partsOf(input, folder, { name, command });
+  return writeSuite(parts, { folder, runner: runnerText(name, folder, driver) });
 };
 
 /** Writes a graph as data. */
@@ -82,9 +71,6 @@ const graphParts = (file: string, input: EmitInput): Promise<Suite> => {
   const command = commandOf("graph", ...specWords(input, folder), "--out", path.basename(file));
   return partsOf(input, folder, { name: path.basename(file).replace(/(\.graph)?\.json$/, ""), command });
 };
-
-const suiteName = ({ project, spec }: EmitInput): string =>
-  `${project.name}-${path.basename(spec.cfgFile, ".cfg")}`.replace(/[^\w-]+/g, "-");
 
 /** A graph with all that a file of it says. */
 const partsOf = async (

@@ -9,10 +9,12 @@ import { randomReport } from "../replay/random/randomReport.ts";
 import { randomCommands } from "../replay/random/randomWalks.ts";
 import { simulatedReport } from "../replay/random/simulatedReport.ts";
 import { randomText, simulatedText } from "../report/replayText.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { commandLine, type Flags } from "../text.ts";
 import { exitCode } from "../verdict.ts";
-import { failedResult, flagsOf, usage, type CommandResult } from "./options.ts";
+import { orFail } from "./command.ts";
+import type { DriverFile } from "./config/project.ts";
+import type { OpenProject } from "./openProject.ts";
+import { flagsOf, usage, type BlobRequest, type CommandResult } from "./options.ts";
 import type { GraphOptions, Session } from "./session.ts";
 
 /** What to explore at random instead of a whole graph. */
@@ -27,6 +29,12 @@ export interface RandomOptions {
 
 /** Of one behaviour or walk. */
 export const DEFAULT_STEPS = 100;
+
+/** What `--simulate` asks of TLC. */
+export const simulateRequest = (
+  { simulate = 1, depth = DEFAULT_STEPS }: RandomOptions,
+  { seed }: Session,
+) => ({ behaviours: simulate, depth, seed });
 
 /** Problem: USE090. */
 export const refuseDepth = ({ simulate, random, depth }: RandomOptions): Problem | null =>
@@ -56,16 +64,17 @@ export const replayCommand = (options: ReplayCommandOptions, more: Flags): strin
     ...more,
   });
 
-/** What drives the implementation, and how it was requested. */
-interface Driving {
-  readonly driver: Pick<LoadedDriver, "use">;
+/** A system, what drives its implementation, and what was requested. */
+export interface ReplayJob extends OpenProject<DriverFile> {
+  readonly driver: LoadedDriver;
   readonly options: ReplayCommandOptions;
+  readonly wanted: BlobRequest | undefined;
 }
 
 /** `tla-conformance replay --random N`: random walks through an existing graph. */
 export const replayRandomly = async (
   graph: StateGraph,
-  { driver, options }: Driving,
+  { driver, options }: Pick<ReplayJob, "options"> & { readonly driver: Pick<LoadedDriver, "use"> },
   { seed, timeoutSeconds, signal }: Pick<Session, "seed" | "timeoutSeconds" | "signal">,
 ): Promise<CommandResult> => {
   const started = performance.now();
@@ -87,29 +96,28 @@ export const replayRandomly = async (
 };
 
 /** `tla-conformance replay --simulate N`: random behaviours of large models, each state compared. */
-export const replaySimulated = async (
-  spec: LoadedSpec,
-  request: SimulateRequest,
-  { driver, options }: Driving,
-  session: Session,
-): Promise<CommandResult> => {
+export const replaySimulated = async ({
+  spec,
+  session,
+  driver,
+  options,
+}: ReplayJob): Promise<CommandResult> => {
   const started = performance.now();
   const { mutant, negative } = options;
-  const { seed } = request;
+  const request = simulateRequest(options, session);
   const commandFor = (behaviours: number): string => simulateAgain(options, { ...request, behaviours });
   const drive = { actions: new Set(leafOccurrences(spec).map(({ name }) => name)), mutant };
   const chooses = driver.use(drive, (driven) => driven.chooses ?? new Set<string>());
   let replay: BehaviourReplay | undefined;
   const user = (labels: readonly GraphLabel[]): BehaviourReplay["follow"] => {
     replay = driver.use(drive, (driven) =>
-      createBehaviourReplay(driven, labels, { negative, seed, commandFor }),
+      createBehaviourReplay(driven, labels, { negative, seed: session.seed, commandFor }),
     );
     return replay.follow;
   };
-  const simulated = await simulateSpec(spec, session, { request, user });
-  if (!simulated.ok) return failedResult("replay", simulated.problems);
+  const simulated = orFail(await simulateSpec(spec, session, { request, user }));
   if (replay === undefined) throw new Error("behaviours without anybody to follow them");
-  const report = simulatedReport(simulated.value, replay.followed(), {
+  const report = simulatedReport(simulated, replay.followed(), {
     request,
     chooses,
     runDir: session.runDir,
@@ -120,12 +128,10 @@ export const replaySimulated = async (
 };
 
 /** The command line that repeats the same behaviours, or the first of them. */
-export const simulateAgain = (
-  options: ReplayCommandOptions,
-  { behaviours, ...request }: SimulateRequest,
-): string =>
+export const simulateAgain = (options: ReplayCommandOptions, { behaviours, depth, seed }: SimulateRequest) =>
   replayCommand(options, {
     "--simulate": behaviours,
-    ...flagsOf(request, "depth", "seed"),
-    ...flagsOf(options, "negative"),
+    "--depth": depth,
+    "--seed": seed,
+    "--negative": options.negative,
   });

@@ -1,6 +1,5 @@
 import path from "node:path";
 import type { CheckReport } from "../check/checkReport.ts";
-import type { Environment } from "../files.ts";
 import { checkText } from "../report/checkText.ts";
 import { moduleFiles } from "../report/html/page.ts";
 import { modelText } from "../report/modelText.ts";
@@ -16,11 +15,12 @@ import { exitCode, overallVerdict, type Verdict } from "../verdict.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { requestedBlob } from "./blob.ts";
 import { digestOfFiles } from "./check.ts";
+import { attempt, command } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { driftLine, findDrift, isLinked } from "./drift.ts";
 import { baseOf, compareWithBase } from "./drift/sinceBase.ts";
 import { chosenProjects } from "./openProject.ts";
-import { failedResult, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
+import type { CommandContext, CommandResult, CommonOptions } from "./options.ts";
 import { findPatterns, runProject, unitsOf } from "./runProject.ts";
 import { openSession, type Session } from "./session.ts";
 import { shownText } from "./userFiles.ts";
@@ -31,17 +31,14 @@ interface RunOptions extends CommonOptions {
 }
 
 /** `run`: the main job, everything that the project file declares. */
-export const run = async (options: RunOptions, context: CommandContext): Promise<CommandResult> => {
+export const run = command("run", async (options: RunOptions, context: CommandContext) => {
   const { all = false, verbose = false } = options;
   const wanted = await requestedBlob("run", [], options);
   const chosen = await chosenProjects(options);
-  if (!chosen.ok) return failedResult("run", chosen.problems);
-  const opened = await openSession("run", options, context);
-  if (!opened.ok) return failedResult("run", opened.problems);
-  const session = opened.value;
-  const quick = chosen.value.filter(({ slow }) => !slow);
+  const session = await openSession("run", options, context);
+  const quick = chosen.filter(({ slow }) => !slow);
   // Whoever names a slow system, or has no other, wants it.
-  const projects = all || options.project !== undefined || quick.length === 0 ? chosen.value : quick;
+  const projects = all || options.project !== undefined || quick.length === 0 ? chosen : quick;
   const { seed, runDir, toolchain } = session;
   const { facts } = await examine({ ...session, tla2tools: options.tla2tools, env: context.env });
   const shard = wanted?.shard ?? WHOLE;
@@ -63,8 +60,8 @@ export const run = async (options: RunOptions, context: CommandContext): Promise
     tlc: { version: toolchain.jar.version ?? "unknown" },
     doctor: facts,
   };
-  const report =
-    part === undefined ? await withCode(judged, { projects, session, env: context.env }, options) : judged;
+  const asked = { since: options.since, env: context.env };
+  const report = part === undefined ? await withCode(judged, projects, session, asked) : judged;
   const result: CommandResult = {
     ...runResult(report, verbose),
     traceOf: async (file) => {
@@ -79,22 +76,18 @@ export const run = async (options: RunOptions, context: CommandContext): Promise
     "parts of the run": sha256(names.join("\n")),
   };
   return { ...result, part: { ...wanted, input, found: { kind: "run", report, units: names } } };
-};
-
-interface RunInput {
-  readonly projects: readonly Project[];
-  readonly session: Session;
-  readonly env: Environment;
-}
+});
 
 /** Adds what the code says, and what is new since a commit. */
 const withCode = async (
   report: RunReport,
-  { projects, session, env }: RunInput,
-  { since }: RunOptions,
+  projects: readonly Project[],
+  session: Session,
+  { since, env }: Pick<RunOptions, "since"> & Pick<CommandContext, "env">,
 ): Promise<RunReport> => {
   const base = await baseOf(since, env);
-  const drifted = await findDrift(projects, session, base?.isHere === true ? base.commit : undefined);
+  const commit = base?.isHere === true ? base.commit : undefined;
+  const drifted = await attempt(() => findDrift(projects, session, commit));
   if (!drifted.ok)
     return since === undefined ? report : { ...report, errors: [...report.errors, ...drifted.problems] };
   const drift = drifted.value;

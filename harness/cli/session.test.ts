@@ -26,7 +26,7 @@ it("keeps the last 20 runs and all other files; removes nothing from a folder th
       makeOld(runs, `2020-01-${String(day).padStart(2, "0")}T120000-check`);
     makeOld(runs, "notes");
   }
-  expect(await makeRunDir("check")).toMatchObject({ ok: true });
+  expect(await makeRunDir("check")).toMatch(/-check$/);
   const left = readdirSync("runs")
     .filter((name) => name !== ".gitignore")
     .toSorted();

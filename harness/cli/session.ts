@@ -2,7 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { failure, settled, success, type Problem, type Result } from "../../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import type { VerdictStore } from "../check/result/traceOutcome.ts";
 import { createVerdicts } from "../check/result/verdictStore.ts";
 import { makeFolder, cacheFolder, type Environment } from "../files.ts";
@@ -16,7 +16,8 @@ import { toolDigest } from "../tlc/cache/toolDigest.ts";
 import { createTurns, type TlcSession } from "../tlc/job.ts";
 import { openOutputs, outputFolder } from "../tlc/knownOutputs.ts";
 import { findToolchain, type Toolchain } from "../tlc/toolchain.ts";
-import { positiveInteger, reasonOf, usage, type CommandContext, type CommonOptions } from "./options.ts";
+import { allNamed, misuse, orFail } from "./command.ts";
+import { positiveInteger, reasonOf, type CommandContext, type CommonOptions } from "./options.ts";
 
 /** What a command runs TLC with, and what is remembered of earlier commands; nothing with `--no-cache`. */
 export interface Session extends TlcSession {
@@ -30,50 +31,40 @@ export const openSession = async (
   command: string,
   options: CommonOptions,
   { env, signal, progress }: CommandContext,
-): Promise<Result<Session>> => {
+): Promise<Session> => {
   const limits = readLimits(options);
-  if (!limits.ok) return limits;
   const isCached = options.cache !== false;
   const { tla2tools } = options;
-  const toolchain = await findToolchain({ env, progress, afresh: !isCached, tla2tools });
-  if (!toolchain.ok) return toolchain;
+  const toolchain = orFail(await findToolchain({ env, progress, afresh: !isCached, tla2tools }));
   const runDir = await makeRunDir(command, options.outDir);
-  if (!runDir.ok) return runDir;
-  if (options.outDir !== undefined) progress(`the files of this run are in ${runDir.value}`);
+  if (options.outDir !== undefined) progress(`the files of this run are in ${runDir}`);
   // A run of TLC on the same modules prints the same.
   const outputs = isCached ? await openOutputs(cacheFolder(env)) : undefined;
-  return success({
-    ...limits.value,
-    turns: createTurns(limits.value.jobs),
-    toolchain: { ...toolchain.value, outputs },
-    runDir: runDir.value,
+  return {
+    ...limits,
+    turns: createTurns(limits.jobs),
+    toolchain: { ...toolchain, outputs },
+    runDir,
     signal,
     progress,
-    cache: isCached ? await openResultCache(toolchain.value, env) : undefined,
-  });
+    cache: isCached ? await openResultCache(toolchain, env) : undefined,
+  };
 };
 
 /** The limits of TLC runs and the seed, from the command line; reports all mistakes at once. */
-export const readLimits = (options: CommonOptions) => {
-  const jobs = positiveInteger("--jobs", options.jobs, availableParallelism());
-  const memory = positiveInteger("--memory", options.memory, 2048);
-  const timeout = positiveInteger("--timeout", options.timeout, 600);
-  const seed = positiveInteger("--seed", options.seed, 1);
-  return jobs.ok && memory.ok && timeout.ok && seed.ok
-    ? success({
-        jobs: jobs.value,
-        memoryMiB: memory.value,
-        timeoutSeconds: timeout.value,
-        seed: seed.value,
-      })
-    : failure(...settled([jobs, memory, timeout, seed]).problems);
-};
+export const readLimits = (options: CommonOptions) =>
+  allNamed({
+    jobs: positiveInteger("--jobs", options.jobs, availableParallelism()),
+    memoryMiB: positiveInteger("--memory", options.memory, 2048),
+    timeoutSeconds: positiveInteger("--timeout", options.timeout, 600),
+    seed: positiveInteger("--seed", options.seed, 1),
+  });
 
 /**
  * Each run has its own folder below the given one: two simultaneous runs would read each other's generated modules.
  * Names sort by time, so the last run comes last.
  */
-export const makeRunDir = async (command: string, chosen?: string): Promise<Result<string>> => {
+export const makeRunDir = async (command: string, chosen?: string): Promise<string> => {
   const outDir = chosen ?? "runs";
   const stamp = new Date().toISOString().replaceAll(":", "").replace(/\..*$/, "");
   try {
@@ -86,11 +77,11 @@ export const makeRunDir = async (command: string, chosen?: string): Promise<Resu
       if (!(await isMadeNow(folder))) continue;
       // Cleaning up a folder that the user named is up to the user.
       if (chosen === undefined) await removeOldRuns(outDir);
-      return success(folder);
+      return folder;
     }
   } catch (error) {
     const message = `no run folder can be made in ${outDir} (${reasonOf(error)})`;
-    return failure(usage("USE002", message, "Give a folder you may write to with --out-dir."));
+    throw misuse("USE002", message, "Give a folder you may write to with --out-dir.");
   }
 };
 
@@ -126,7 +117,7 @@ const isMadeNow = async (folder: string): Promise<boolean> => {
     await mkdir(folder);
     return true;
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST") return false;
+    if (reasonOf(error) === "EEXIST") return false;
     throw error;
   }
 };

@@ -2,46 +2,40 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import open from "open";
 import type { Environment } from "../files.ts";
-import {
-  failedResult,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import { command, misuse } from "./command.ts";
+import type { CommandContext, CommonOptions } from "./options.ts";
 import { REPORT } from "./userFiles.ts";
 
 /** `tla-conformance show [REPORT]`: opens an HTML report in the browser; default: that of the last run. */
-export const show = async (
-  named: string | undefined,
-  { outDir = "runs" }: CommonOptions,
-  { env }: Pick<CommandContext, "env">,
-): Promise<CommandResult> => {
-  const file = named ?? lastReport(outDir);
-  if (file === undefined) {
-    const repair = "Run npx tla-conformance first, or name a file: npx tla-conformance show report.html";
-    return failedResult("show", [usage("USE065", `there is no report in ${outDir}`, repair)]);
-  }
-  if (!existsSync(file)) {
-    const repair = "check, model and replay write one with --reporter html=FILE.";
-    return failedResult("show", [usage("USE065", `there is no report ${file}`, repair)]);
-  }
-  const whole = path.resolve(file);
-  const opened = hasScreen(env) && (await openBrowser(whole));
-  return {
-    json: { command: "show", file: whole, opened, errors: [] },
-    text: opened ? `opened ${file}` : `no browser can be started here; open this file in one: ${whole}`,
-    exitCode: 0,
-  };
-};
+export const show = command(
+  "show",
+  async (named: string | undefined, options: CommonOptions, { env }: Pick<CommandContext, "env">) => {
+    const { outDir = "runs" } = options;
+    const file = named ?? lastReport(outDir);
+    if (file === undefined) {
+      const repair = "Run npx tla-conformance first, or name a file: npx tla-conformance show report.html";
+      throw misuse("USE065", `there is no report in ${outDir}`, repair);
+    }
+    if (!existsSync(file)) {
+      const repair = "check, model and replay write one with --reporter html=FILE.";
+      throw misuse("USE065", `there is no report ${file}`, repair);
+    }
+    const whole = path.resolve(file);
+    const opened = hasScreen(env) && (await openBrowser(whole));
+    return {
+      json: { command: "show", file: whole, opened, errors: [] },
+      text: opened ? `opened ${file}` : `no browser can be started here; open this file in one: ${whole}`,
+      exitCode: 0,
+    };
+  },
+);
 
 /** Names of run folders sort by time. */
 const lastReport = (outDir: string): string | undefined =>
   (existsSync(outDir) ? readdirSync(outDir) : [])
     .toSorted()
-    .reverse()
     .map((folder) => path.join(outDir, folder, REPORT))
-    .find((file) => existsSync(file));
+    .findLast((file) => existsSync(file));
 
 /** Whether a browser can be started: on Linux it needs a display, which SSH does not give. */
 export const hasScreen = (env: Environment): boolean =>

@@ -3,57 +3,48 @@ import path from "node:path";
 import type { Language } from "../../languages/language.ts";
 import { LANGUAGES } from "../../languages/languages.ts";
 import { typescript } from "../../languages/typescript/language.ts";
-import { failure, success, type Problem } from "../../traces/problem.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { specNames } from "../spec/types/specNames.ts";
+import { command, failOn, misuse } from "./command.ts";
 import { openProject } from "./openProject.ts";
-import {
-  failedResult,
-  usage,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "./options.ts";
+import type { CommandContext, CommonOptions } from "./options.ts";
 import { writeText } from "./userFiles.ts";
 
+interface TypesOptions extends CommonOptions {
+  readonly out?: string;
+  readonly language?: string;
+}
+
 /** `tla-conformance types`: the names of a spec as source text, in a file or on stdout. */
-export const types = async (
-  options: CommonOptions & { readonly out?: string; readonly language?: string },
-  context: CommandContext,
-): Promise<CommandResult> => {
-  const { out } = options;
+export const types = command("types", async (options: TypesOptions, context: CommandContext) => {
   const language = LANGUAGES.find(({ name }) => name === options.language);
-  const opened = await openProject("types", options, context, {
+  const { spec, choice: file } = await openProject("types", options, context, {
     purpose: "names",
     choose: (project) => {
       const isOther = language !== undefined && language !== languageOf(project.types);
-      const chosen = out ?? (isOther ? null : project.types);
-      const foreign = chosen === null ? null : refuseForeign(chosen);
-      return foreign === null ? success(chosen) : failure(foreign);
+      const file = options.out ?? (isOther ? null : project.types);
+      // Only a file that this command has written may be replaced.
+      if (file === null || !existsSync(file) || isWrittenTypes(readFileSync(file, "utf8"))) return file;
+      throw misuse(
+        "USE023",
+        `${file} exists already, and \`types\` has not written it`,
+        "Choose another --out.",
+      );
     },
   });
-  if (!opened.ok) return failedResult("types", opened.problems);
-  const { spec, choice: file } = opened.value;
   const text = specTypes(spec, file, language);
-  const problem = file === null ? null : await writeText(file, text, true);
-  if (problem !== null) return failedResult("types", [problem]);
+  if (file !== null) failOn(await writeText(file, text, true));
   const shown = file === null ? null : path.relative("", file);
   return {
     json: { command: "types", file: shown, text, errors: [], warnings: [] },
     text: shown === null ? text.trimEnd() : `wrote ${shown}`,
     exitCode: 0,
   };
-};
+});
 
 /** By the ending of its name. */
 const languageOf = (file: string | null): Language =>
   LANGUAGES.find(({ types }) => types?.endings.includes(path.extname(file ?? "").slice(1))) ?? typescript;
-
-/** Only a file that this command has written may be replaced. */
-const refuseForeign = (file: string): Problem | null =>
-  existsSync(file) && !isWrittenTypes(readFileSync(file, "utf8"))
-    ? usage("USE023", `${file} exists already, and \`types\` has not written it`, "Choose another --out.")
-    : null;
 
 /**
  * The names of a spec as source text: its actions with their parameters, and its variables, each with what the type

@@ -18,8 +18,7 @@ export interface Project {
   /** Files, folders or patterns. */
   readonly traces: readonly string[];
   readonly record: RecordFunction | string | null;
-  /** A module, or a program. */
-  readonly driver: string | DriverCommand | null;
+  readonly driver: DriverFile | null;
   readonly mutants: Readonly<Record<string, string>>;
   /** The TypeScript file with the names of the spec. */
   readonly types: string | null;
@@ -28,6 +27,9 @@ export interface Project {
   readonly declarations: Declarations;
   readonly declaredIn: DeclaredIn;
 }
+
+/** A module, or a program. */
+export type DriverFile = string | DriverCommand;
 
 export interface ProjectModel extends ModelQuestion {
   /** Its state graph is replayed against the implementation. */

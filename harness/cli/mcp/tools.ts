@@ -1,7 +1,6 @@
 import { rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { findTraces } from "../../../traces/traceFile.ts";
 import type { Change, State } from "../../debug/answers.ts";
 import type { Debugger } from "../../debug/debugger.ts";
@@ -9,7 +8,8 @@ import { realPath } from "../../files.ts";
 import { coverageLines } from "../../report/coverageText.ts";
 import { counted, cut, cutApart } from "../../text.ts";
 import { createTurns } from "../../tlc/job.ts";
-import { usage, type CommandContext, type CommandResult, type CommonOptions } from "../options.ts";
+import { attempt, misuse, orFail } from "../command.ts";
+import type { CommandContext, CommandResult, CommonOptions } from "../options.ts";
 import { expanded } from "../userFiles.ts";
 import { answerOf, answerToProblems, type Answer } from "./answers.ts";
 
@@ -78,46 +78,40 @@ const createAsk = (options: CommonOptions, root: string, scratch: string) => {
     command: (paths: readonly string[], options: CommandOptions) => Promise<CommandResult>,
     answer: (result: CommandResult) => Answer = answerOf,
   ): Promise<Answer> => {
-    const inside = await insideProject(root, [...paths, ...(cfg === undefined ? [] : [cfg])]);
-    if (!inside.ok) return answerToProblems(inside.problems);
+    await refuseOutside(root, [...paths, ...(cfg === undefined ? [] : [cfg])]);
     asked += 1;
     rmSync(path.join(scratch, String(asked - MOST_KEPT)), { recursive: true, force: true });
     const outDir = options.outDir ?? path.join(scratch, String(asked));
-    const own = { ...options, outDir, cfg: cfg ?? options.cfg };
-    // An absent option leaves the choice to the project file.
-    return answer(await command(paths, merge === undefined ? own : { ...own, merge }));
+    return answer(await command(paths, { ...options, outDir, cfg: cfg ?? options.cfg, merge }));
   };
 };
 
 /** Has the debugger answer about an event of a trace. */
 const createAtEvent =
   (debuggers: ReturnType<typeof createDebuggers>, root: string) =>
-  async (
-    { trace = "", event }: Given,
-    context: CommandContext,
-    look: (place: Place) => Promise<Result<Answer>>,
-  ): Promise<Answer> => {
-    const inside = await insideProject(root, [trace]);
+  async ({ trace = "", event }: Given, context: CommandContext, look: (place: Place) => Promise<Answer>) => {
+    await refuseOutside(root, [trace]);
     const stop = (): void => void debuggers.close();
     context.signal.addEventListener("abort", stop, { once: true });
-    const place = inside.ok ? await placeIn(await debuggers.open(trace, context), event) : inside;
-    const answer = place.ok ? await look(place.value) : place;
-    context.signal.removeEventListener("abort", stop);
-    return answer.ok ? answer.value : answerToProblems(answer.problems);
+    try {
+      return await look(await placeIn(await debuggers.open(trace, context), event));
+    } finally {
+      context.signal.removeEventListener("abort", stop);
+    }
   };
 
-/** The paths as they are, if everything that they name is in the folder. Links out of it do not count. Problem: USE072. */
-const insideProject = async (root: string, paths: readonly string[]): Promise<Result<readonly string[]>> => {
+/** Everything that the paths name must be in the folder. Links out of it do not count. Problem: USE072. */
+const refuseOutside = async (root: string, paths: readonly string[]): Promise<void> => {
   // Before anything outside is even looked for.
   const outside = paths.find(
     (name) => !isInside(root, path.resolve(root, name)) || /(^|[\\/,{])\.\.([\\/,}]|$)/.test(name),
   );
-  if (outside !== undefined) return failure(refused(outside));
+  if (outside !== undefined) throw refused(outside);
   const named = await expanded(paths);
   const traces = await findTraces(named);
   const files = [...named, ...(traces.ok ? traces.value : [])];
   const wrong = files.find((file) => !isInside(realPath(root), realPath(path.resolve(root, file))));
-  return wrong === undefined ? success(named) : failure(refused(wrong));
+  if (wrong !== undefined) throw refused(wrong);
 };
 
 const isInside = (root: string, file: string): boolean => {
@@ -125,15 +119,18 @@ const isInside = (root: string, file: string): boolean => {
   return way !== ".." && !way.startsWith(`..${path.sep}`) && !path.isAbsolute(way);
 };
 
-const refused = (file: string): Problem =>
-  usage("USE072", `${file} is outside of the project's folder`, "Only files of the project can be read.");
+const refused = (file: string): Error =>
+  misuse("USE072", `${file} is outside of the project's folder`, "Only files of the project can be read.");
 
 /** TLC takes all the memory that it may: one question at a time. Models may take long, and logs do not wait for them. */
 const inTurn = (tools: readonly Tool[]): readonly Tool[] => {
   const turn = createTurns(1);
   return tools.map((tool) => ({
     ...tool,
-    answer: (given, context) => turn(() => tool.answer(given, context)),
+    answer: async (given, context) => {
+      const answer = await attempt(() => turn(() => tool.answer(given, context)));
+      return answer.ok ? answer.value : answerToProblems(answer.problems);
+    },
   }));
 };
 
@@ -169,8 +166,8 @@ const toolsForLogs = ({ ask, atEvent }: Asking): readonly Tool[] => [
     input: { trace, event, expression },
     answer: ({ expression = "", ...given }, context) =>
       atEvent(given, context, async ({ debug, state }) => {
-        const value = await debug.evaluate(state, expression);
-        return value.ok ? success({ text: value.value, data: { value: cut(value.value) } }) : value;
+        const value = orFail(await debug.evaluate(state, expression));
+        return { text: value, data: { value: cut(value) } };
       }),
   },
 ];
@@ -236,31 +233,23 @@ interface Place {
   readonly others: number;
 }
 
-const placeIn = async (opened: Result<Debugger>, event?: number): Promise<Result<Place>> => {
-  if (!opened.ok) return opened;
-  const debug = opened.value;
+const placeIn = async (debug: Debugger, event?: number): Promise<Place> => {
   const { report, events, number: trace } = debug.opened;
   const position = (event ?? report.matched + 1) - 1;
   if (position > events.length)
-    return failure(usage("USE073", `the trace has only ${counted(events.length, "event")}`));
-  const matching = await debug.states({ trace, position });
-  if (!matching.ok) return matching;
-  const [state, ...others] = matching.value.states;
-  return state === undefined
-    ? failure(
-        usage(
-          "USE073",
-          `no state matches the trace up to event ${position}${matching.value.more === undefined ? "" : `: ${matching.value.more}`}`,
-          `The first event that does not fit is number ${report.matched + 1}: look there.`,
-        ),
-      )
-    : success({ debug, event: position + 1, state, others: others.length });
+    throw misuse("USE073", `the trace has only ${counted(events.length, "event")}`);
+  const { states, more } = orFail(await debug.states({ trace, position }));
+  const [state] = states;
+  if (state !== undefined) return { debug, event: position + 1, state, others: states.length - 1 };
+  throw misuse(
+    "USE073",
+    `no state matches the trace up to event ${position}${more === undefined ? "" : `: ${more}`}`,
+    `The first event that does not fit is number ${report.matched + 1}: look there.`,
+  );
 };
 
-const possibleSteps = async ({ debug, event, state, others }: Place): Promise<Result<Answer>> => {
-  const possible = await debug.steps(state);
-  if (!possible.ok) return possible;
-  const { steps, more } = possible.value;
+const possibleSteps = async ({ debug, event, state, others }: Place): Promise<Answer> => {
+  const { steps, more } = orFail(await debug.steps(state));
   const located = debug.opened.events[event - 1];
   const place = located === undefined ? "at the end" : `before event ${event} (line ${located.line})`;
   const lines = [
@@ -273,14 +262,8 @@ const possibleSteps = async ({ debug, event, state, others }: Place): Promise<Re
     ),
     ...(more === undefined ? [] : [more]),
   ];
-  return success({
-    text: lines.join("\n"),
-    data: {
-      event,
-      ...(located && { line: located.line }),
-      steps: steps.slice(0, 50).map(({ text }) => cut(text)),
-    },
-  });
+  const texts = steps.slice(0, 50).map(({ text }) => cut(text));
+  return { text: lines.join("\n"), data: { event, ...(located && { line: located.line }), steps: texts } };
 };
 
 const changeText = ({ path, before, after }: Change): string =>
@@ -295,21 +278,19 @@ const createDebuggers = (options: CommonOptions, folder: string) => {
     await debug?.close();
     rmSync(folder, { recursive: true, force: true });
   };
-  const open = async (file: string, context: CommandContext): Promise<Result<Debugger>> => {
+  const open = async (file: string, context: CommandContext): Promise<Debugger> => {
     const stats = statSync(file, { throwIfNoEntry: false });
     const key = JSON.stringify([file, stats?.mtimeMs, stats?.size]);
-    if (last?.key === key) return success(last.debug);
+    if (last?.key === key) return last.debug;
     await close();
     const { openDebugger } = await import("../debug.ts");
     // It outlives this question.
-    const opened = await openDebugger(
-      file,
-      { outDir: folder, ...options },
-      { ...context, progress: () => undefined },
-    );
-    if (!opened.ok) return opened;
-    last = { key, debug: opened.value.debugging };
-    return success(last.debug);
+    const quietly = { ...context, progress: () => undefined };
+    last = {
+      key,
+      debug: orFail(await openDebugger(file, { outDir: folder, ...options }, quietly)).debugging,
+    };
+    return last.debug;
   };
   return { open, close };
 };

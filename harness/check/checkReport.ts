@@ -76,16 +76,19 @@ export interface TraceReport {
   readonly expected?: { readonly line: number; readonly mistake: string; readonly met: boolean };
 }
 
-/** The part of the spec that has no value in a state that the trace reached, and the event for which TLC needed it. */
-export interface TraceFault extends Fault {
+/** An event of a trace, and where it stands. */
+interface EventAt {
   readonly line: number;
   /** The file of `line` if it is not the trace's own, as in a merged trace. */
   readonly file?: string;
-  /** Number of the event in its trace (`seq`). */
+  /** Number of the event in its trace, from 1 (`seq`). */
   readonly event: number;
   readonly action: string | null;
   readonly args: Readonly<Record<string, ItfValue>>;
 }
+
+/** The part of the spec that has no value in a state that the trace reached, and the event for which TLC needed it. */
+export interface TraceFault extends Fault, EventAt {}
 
 /** Steps that no event logs, on one path to the last matched event. */
 export interface SilentReport {
@@ -103,10 +106,7 @@ export interface SilentReport {
 }
 
 /** Where and why a trace is not a behaviour of the spec. Values in text fields are in TLA+ syntax. */
-export interface Divergence {
-  readonly line: number;
-  /** The file of `line` if it is not the trace's own, as in a merged trace. */
-  readonly file?: string;
+export interface Divergence extends EventAt {
   /** Further lines of the file that tell of the event. */
   readonly also?: readonly number[];
   /** The event gives the initial state, and the spec has a different one. */
@@ -117,10 +117,6 @@ export interface Divergence {
   readonly part?: EventPart;
   /** Silent steps that were allowed before each event, if any are declared. */
   readonly silent?: { readonly max: number; readonly boundReached: boolean };
-  /** Number of the event in its trace, from 1 (`seq`). */
-  readonly event: number;
-  readonly action: string | null;
-  readonly args: Readonly<Record<string, ItfValue>>;
   /** States that match everything before the event: variable -> value. */
   readonly frontier: readonly Readonly<Record<string, string>>[];
   /** Number of frontier states; `frontier` shows the first few. */
@@ -147,10 +143,7 @@ export interface BrokenLaw {
 }
 
 /** The next event of a process that cannot go on. */
-export interface WaitingEvent extends Pick<
-  Divergence,
-  "line" | "file" | "action" | "args" | "modelValues" | "why"
-> {
+export interface WaitingEvent extends Omit<EventAt, "event">, Pick<Divergence, "modelValues" | "why"> {
   /** An event of another process that must come first, and could not happen either. */
   readonly after?: { readonly line: number; readonly file?: string };
 }

@@ -52,7 +52,7 @@ const takeAll = async (sources: readonly TraceSource[], limits: BatchLimits) => 
     for (const [segment, trace] of batch)
       if (segment.more === true) batcher.goOn(trace, [[{ kind: "int", value: segment.events.length }]]);
   }
-  return { batches, lost: batcher.lost() };
+  return { batches, lost: batcher.lost };
 };
 
 const limitsOf = (changes: Partial<BatchLimits>): BatchLimits => ({
@@ -147,6 +147,6 @@ describe("the batcher", () => {
       limitsOf({}),
     );
     expect([...lines(batches).keys()]).toEqual(["a", "c"]);
-    expect(lost.map(({ problem }) => problem.code)).toEqual(["TRC004"]);
+    expect(lost.map(({ code }) => code)).toEqual(["TRC004"]);
   });
 });

@@ -2,7 +2,6 @@ import { FileChangedError, type EventCursor } from "../../../traces/traceFile.ts
 import type { Problem } from "../../../traces/problem.ts";
 import { type TlaValue, canonicalText, fromItf } from "../../spec/value.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import { expandEvent, type ComposedEvent, type Segment } from "./composition.ts";
 import type { TraceSource } from "./source.ts";
 import type { TraceHeader, TraceEvent } from "../../../traces/schema.ts";
@@ -17,15 +16,15 @@ export interface OpenTrace {
   readonly key: string;
   readonly cursor: EventCursor;
   /** Events that were read but did not fit, each as its steps. */
-  held: readonly Steps[];
+  readonly held: readonly Steps[];
   /** Where the next segment starts; absent before the first. */
-  start?: readonly (readonly TlaValue[])[];
+  readonly start: Segment["start"];
 }
 
 type Steps = readonly ComposedEvent[];
 
 /** What the batcher needs to know about a spec. */
-export type BatchedSpec = Pick<LoadedSpec, "modelValues" | "declarations">;
+type BatchedSpec = Pick<LoadedSpec, "modelValues" | "declarations">;
 
 export interface BatchLimits {
   /** Size of a data module that SANY can read with the memory it has. */
@@ -44,8 +43,8 @@ export interface Batcher {
   readonly goOn: (trace: OpenTrace, start: NonNullable<OpenTrace["start"]>) => void;
   /** Gives the segment its own batch once nothing else is left. */
   readonly postpone: (segment: Segment, trace: OpenTrace) => void;
-  /** Traces whose file changed after it was found valid. */
-  readonly lost: () => readonly { readonly source: TraceSource; readonly problem: Problem }[];
+  /** Of traces whose file changed after it was found valid. */
+  readonly lost: readonly Problem[];
 }
 
 /** Takes traces as they come; those with other constants wait until there are enough of their kind. */
@@ -55,26 +54,38 @@ export const createBatcher = (
   limits: BatchLimits,
 ): Batcher => {
   const waiting = createWaiting(sources, spec);
-  const lost: { source: TraceSource; problem: Problem }[] = [];
-  const postponed: (readonly [Segment, OpenTrace])[] = [];
+  const lost: Problem[] = [];
+  const postponed: Batch[] = [];
+  const lose = (error: unknown): undefined => {
+    if (!(error instanceof FileChangedError)) throw error;
+    lost.push(error.problem);
+  };
   const take = async (): Promise<Batch | null> => {
     const key = await waiting.fullest();
-    if (key === undefined) {
-      const next = postponed.splice(0, 1);
-      return next.length === 0 ? null : new Map(next);
-    }
-    const filling = createFilling(spec, limits);
+    if (key === undefined) return postponed.shift() ?? null;
+    const batch = new Map<Segment, OpenTrace>();
+    const weigher = createWeigher();
+    let bytes = 0;
     for (let trace = await waiting.next(key); trace !== undefined; trace = await waiting.next(key)) {
-      const fate = await fill(filling, trace);
-      if (fate === "full") waiting.first(trace);
-      if (fate instanceof FileChangedError) lost.push({ source: trace.source, problem: fate.problem });
-      if (fate === "full" || filling.isFull()) break;
+      const piece = await readPiece(trace, weigher, spec, limits).catch(lose);
+      if (piece === undefined) continue;
+      const { taken, left, heavy } = piece;
+      // A trace that makes the batch too heavy is cut if it is alone, and otherwise has to wait.
+      if (heavy && batch.size > 0) {
+        waiting.first({ ...trace, held: [...taken, ...left] });
+        break;
+      }
+      const { file, header } = trace.source;
+      const segment = { file, header, events: taken.flat(), start: trace.start };
+      batch.set(left.length > 0 ? { ...segment, more: true } : segment, { ...trace, held: left });
+      bytes += trace.source.bytes;
+      if (bytes >= limits.share) break;
     }
     // All available traces may have been lost.
-    return filling.batch.size === 0 ? take() : filling.batch;
+    return batch.size === 0 ? take() : batch;
   };
   const goOn: Batcher["goOn"] = (trace, start) => waiting.first({ ...trace, start });
-  return { take, goOn, postpone: (...one) => void postponed.push(one), lost: () => lost };
+  return { take, goOn, postpone: (...one) => void postponed.push(new Map([one])), lost };
 };
 
 /** Waiting traces with other constants; small files wait in memory. */
@@ -92,8 +103,7 @@ const createWaiting = (sources: AsyncIterator<TraceSource>, spec: BatchedSpec) =
   const count = (): number => [...queues.values()].reduce((sum, queue) => sum + queue.length, 0);
   const add = (source: TraceSource): void => {
     const key = constantsKey(source.header, spec);
-    const start = source.begun?.start;
-    const trace = { source, key, cursor: source.read(), held: [], ...(start && { start }) };
+    const trace = { source, key, cursor: source.read(), held: [], start: source.begun?.start };
     queueOf(trace).push(trace);
   };
   const readOn = async (): Promise<void> => {
@@ -118,44 +128,7 @@ const createWaiting = (sources: AsyncIterator<TraceSource>, spec: BatchedSpec) =
   return { fullest, next, first: (trace: OpenTrace) => void queueOf(trace).unshift(trace) };
 };
 
-interface Filling {
-  readonly batch: Batch;
-  readonly add: (segment: Segment, trace: OpenTrace) => void;
-  readonly weigher: Weigher;
-  readonly isFull: () => boolean;
-  readonly limits: BatchLimits;
-  readonly spec: BatchedSpec;
-}
-
-const createFilling = (spec: BatchedSpec, limits: BatchLimits): Filling => {
-  const batch = new Map<Segment, OpenTrace>();
-  let bytes = 0;
-  const add: Filling["add"] = (segment, trace) => {
-    batch.set(segment, trace);
-    bytes += trace.source.bytes;
-  };
-  return { batch, add, weigher: createWeigher(), limits, spec, isFull: () => bytes >= limits.share };
-};
-
-/**
- * Adds the next piece of a trace. One that makes the batch too heavy is cut if it is alone, and otherwise has to wait.
- */
-const fill = async (filling: Filling, trace: OpenTrace): Promise<"added" | "full" | FileChangedError> => {
-  try {
-    filling.weigher.addStart(trace.start ?? []);
-    const { taken, left, heavy } = await readUpTo(filling, trace);
-    const full = heavy && filling.batch.size > 0;
-    trace.held = full ? [...taken, ...left] : left;
-    if (full) return "full";
-    filling.add(segmentOf(trace, taken.flat(), left.length > 0), trace);
-    return "added";
-  } catch (error) {
-    if (error instanceof FileChangedError) return error;
-    throw error;
-  }
-};
-
-interface Reading {
+interface Piece {
   readonly taken: readonly Steps[];
   /** The first event that does not fit, and others that were already read. */
   readonly left: readonly Steps[];
@@ -164,37 +137,32 @@ interface Reading {
 }
 
 /** The events that fit: at least one, because an event cannot be cut. */
-const readUpTo = async ({ weigher, limits, spec }: Filling, trace: OpenTrace): Promise<Reading> => {
+const readPiece = async (
+  { held, cursor, start = [] }: OpenTrace,
+  weigher: Weigher,
+  { declarations }: BatchedSpec,
+  limits: BatchLimits,
+): Promise<Piece> => {
+  const rest = held.values();
+  /** First what was held back, then the rest of the trace. */
+  const next = async (): Promise<Steps | undefined> => {
+    const known = rest.next();
+    if (known.done !== true) return known.value;
+    const located = await cursor.next();
+    return located && expandEvent(located, declarations);
+  };
+  weigher.addStart(start);
   const taken: Steps[] = [];
-  const { next, held } = createReader(trace, spec);
   let count = 0;
   for (let steps = await next(); steps !== undefined; steps = await next()) {
     const heavy = steps.reduce((_, { event }) => weigher.add(event), 0) > limits.maxBytes;
     if (taken.length > 0 && (heavy || count + steps.length > limits.maxEvents))
-      return { taken, left: [steps, ...held()], heavy };
+      return { taken, left: [steps, ...rest], heavy };
     taken.push(steps);
     count += steps.length;
   }
   return { taken, left: [], heavy: false };
 };
-
-/** First what was held back, then the rest of the trace. */
-const createReader = (trace: OpenTrace, { declarations = NOTHING_DECLARED }: BatchedSpec) => {
-  const { held } = trace;
-  let at = 0;
-  const next = async (): Promise<Steps | undefined> => {
-    if (at < held.length) return held[at++];
-    const located = await trace.cursor.next();
-    return located && expandEvent(located, declarations);
-  };
-  return { next, held: () => held.slice(at) };
-};
-
-const segmentOf = (
-  { source: { file, header }, start }: OpenTrace,
-  events: readonly ComposedEvent[],
-  more: boolean,
-): Segment => ({ file, header, events, ...(start && { start }), ...(more && { more }) });
 
 /** Equal for traces that one TLC run can judge together: they have the same constants. */
 export const constantsKey = (
@@ -206,15 +174,13 @@ export const constantsKey = (
     .sort()
     .join("; ");
 
-/** Predicts the size of a batch's data module; SANY needs about 200 times as much memory to read it. */
-interface Weigher {
-  /** Total bytes, including this event. */
-  readonly add: (event: TraceEvent) => number;
-  readonly addStart: (states: readonly (readonly TlaValue[])[]) => void;
-}
+type Weigher = ReturnType<typeof createWeigher>;
 
-/** Every distinct value, argument vector and event is written once (tables.ts), and each use of it as a number. */
-export const createWeigher = (): Weigher => {
+/**
+ * Predicts the size of a batch's data module; SANY needs about 200 times as much memory to read it. Every distinct value,
+ * argument vector and event is written once (tables.ts), and each use of it as a number.
+ */
+export const createWeigher = () => {
   const texts = new Map<string, number>();
   const rows = new Set<string>();
   let bytes = 0;
@@ -226,6 +192,7 @@ export const createWeigher = (): Weigher => {
     texts.set(text, texts.size);
     return texts.size - 1;
   };
+  /** Returns the total bytes, including this event. */
   const add = ({ action = "", args, state = {} }: TraceEvent): number => {
     const parts = Object.entries(state).map(([name, value]) => number(name, value));
     const row = `${action} ${args === undefined ? "" : number(action, args)} ${parts.join(" ")}`;

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/schema.ts";
 import { isOpen } from "../../../traces/times.ts";
 import type { LocatedEvent, Trace } from "../../../traces/trace.ts";
 import type { EventPart } from "../checkReport.ts";
-import type { CompositionStep, Declarations } from "../../spec/actionContext.ts";
+import { NOTHING_DECLARED, type CompositionStep, type Declarations } from "../../spec/actionContext.ts";
 import type { TlaValue } from "../../spec/value.ts";
 
 /**
@@ -33,7 +33,7 @@ export const MAX_TIMES = 100;
 /** Expands composed events into their steps; all later code only sees actions of the spec. */
 export const expandTrace = (
   trace: Trace,
-  { compose }: Pick<Declarations, "compose">,
+  { compose }: Pick<Declarations, "compose"> = NOTHING_DECLARED,
 ): Omit<Trace, "events"> & { readonly events: readonly ComposedEvent[] } =>
   compose.size === 0 && trace.events.every(({ event }) => event.before === undefined && !isOpen(event))
     ? trace
@@ -42,7 +42,7 @@ export const expandTrace = (
 /** The steps of one event: the event itself, unless it logs the state before it, or a composition has its name. */
 export const expandEvent = (
   located: LocatedEvent,
-  declared: Pick<Declarations, "compose">,
+  declared: Pick<Declarations, "compose"> = NOTHING_DECLARED,
 ): readonly ComposedEvent[] => {
   // Of a long trace each look at an event reads its line again.
   const { event: whole } = located;
@@ -53,7 +53,7 @@ export const expandEvent = (
   const check: ComposedEvent = {
     ...located,
     event: { seq, action: CHECK, state: before },
-    checks: { ...(action !== undefined && { action }), ...(args && { args }) },
+    checks: { action, args },
     ...(isStep && { goesOn: true }),
   };
   return isStep ? [check, ...stepsOf({ ...located, event }, event, declared)] : [check];
@@ -70,49 +70,29 @@ const stepsOf = (
   const open = isOpen(event) ? { optional: { afterSilent: true } } : undefined;
   if (action === undefined || steps === undefined)
     return [open === undefined ? located : { ...located, event, ...open }];
-  const all = steps.flatMap((step, index) =>
-    timesOf(step, { event: action, step: index + 1, of: steps.length }),
-  );
+  const all = steps.flatMap((step, index) => {
+    const { times } = step;
+    const part = { event: action, step: index + 1, of: steps.length, ...(times && { times }) };
+    const [least, most] = times ?? [1, 1];
+    // Required steps come last, so that the logged state is compared with a step that did happen.
+    return Array.from({ length: most }, (_, time) => ({ step, part, mustHappen: time >= most - least }));
+  });
   const mayBeNothing = all.every(({ mustHappen }) => !mustHappen);
-  return all.map((one, index) => ({
-    ...stepEvent(located, one, index === all.length - 1),
-    // Silent steps come before an event that may have no steps, otherwise before each step that happens.
-    ...(!one.mustHappen && { optional: { afterSilent: mayBeNothing && index === 0 } }),
-    ...open,
-  }));
-};
-
-interface StepTime {
-  readonly step: CompositionStep;
-  readonly part: EventPart;
-  readonly mustHappen: boolean;
-}
-
-/** Required steps come last, so that the logged state is compared with a step that did happen. */
-const timesOf = (step: CompositionStep, part: EventPart): readonly StepTime[] => {
-  const { times } = step;
-  if (times === undefined) return [{ step, part, mustHappen: true }];
-  const [least, most] = times;
-  return Array.from({ length: most }, (_, time) => ({
-    step,
-    part: { ...part, times },
-    mustHappen: time >= most - least,
-  }));
-};
-
-const stepEvent = (located: LocatedEvent, { step, part }: StepTime, isLast: boolean): ComposedEvent => {
-  const { args, state, ...event } = located.event;
-  return {
+  const { args, state, ...rest } = event;
+  return all.map(({ step, part, mustHappen }, index) => ({
     ...located,
     part,
-    ...(!isLast && { goesOn: true }),
+    ...(index < all.length - 1 && { goesOn: true }),
     event: {
-      ...event,
+      ...rest,
       action: step.action,
-      ...(args === undefined ? {} : { args: stepArgs(step, args) }),
-      ...(isLast && state !== undefined ? { state } : {}),
+      ...(args && { args: stepArgs(step, args) }),
+      ...(state && index === all.length - 1 && { state }),
     },
-  };
+    // Silent steps come before an event that may have no steps, otherwise before each step that happens.
+    ...(!mustHappen && { optional: { afterSilent: mayBeNothing && index === 0 } }),
+    ...open,
+  }));
 };
 
 /** An argument that the event does not give stays open. */

@@ -24,59 +24,43 @@ export const declare = (
   { file, silentOnCommandLine }: DeclaredIn,
 ): Result<LoadedSpec> => {
   const place = file === undefined ? {} : { file };
-  // CFG061: the project file declares an action that the spec does not have
-  const silentPlace = silentOnCommandLine ? { code: "USE013" } : { code: "CFG061", ...place };
-  const problems = [
-    ...declarations.silent.flatMap((name) => unknownSilent(name, spec, silentPlace)),
-    ...[...declarations.compose].flatMap(([event, steps]) =>
-      steps.flatMap((step) => unknownInStep(event, step, { spec, place })),
-    ),
-  ];
+  const actions = [...new Set(spec.shape.occurrences.map(({ name }) => name))];
+  const isUnknown = (name: string): boolean => !actions.includes(name);
+  const unknownSilent = (name: string): Problem => ({
+    // CFG061: the project file declares an action that the spec does not have
+    ...(silentOnCommandLine ? { code: "USE013" } : { code: "CFG061", ...place }),
+    message: `${name} is declared silent, but it is not an action in the next-state relation of ${spec.model.rootModule}`,
+    repair: suggestion(name, actions),
+  });
+  const unknownInStep = (event: string, { action, args = {} }: CompositionStep): readonly Problem[] => {
+    const unknown = actionsIn(action).find(isUnknown);
+    if (unknown !== undefined) {
+      const message = `${event} is composed of ${unknown}, which is not an action in the next-state relation of ${spec.model.rootModule}`;
+      return [{ code: "CFG061", ...place, message, repair: suggestion(unknown, actions) }];
+    }
+    const known = parametersOf(action, spec);
+    return Object.keys(args)
+      .filter((name) => !known.includes(name))
+      .map((name) => ({
+        code: "CFG062",
+        ...place,
+        repair: suggestion(name, known),
+        message: `${event} gives an argument to ${action}, which has no parameter ${name}`,
+      }));
+  };
+  const problems = declarations.silent.filter(isUnknown).map(unknownSilent);
+  const compose = new Map<string, readonly CompositionStep[]>();
+  for (const [event, steps] of declarations.compose) {
+    problems.push(...steps.flatMap((step) => unknownInStep(event, step)));
+    compose.set(event, withArguments(steps, spec));
+  }
   if (problems.length > 0) return failure(...problems);
-  const compose = new Map(
-    [...declarations.compose].map(([event, steps]) => [
-      event,
-      steps.map((step) => withArguments(step, spec)),
-    ]),
-  );
   return success({ ...spec, declarations: { ...declarations, compose } });
 };
 
 /** Default: arguments go to the parameters of the same name. */
-const withArguments = (step: CompositionStep, spec: LoadedSpec): CompositionStep => ({
-  ...step,
-  args: step.args ?? Object.fromEntries(parametersOf(step.action, spec).map((name) => [name, name])),
-});
-
-type Located = Pick<Problem, "code" | "file">;
-
-const unknownSilent = (name: string, spec: LoadedSpec, place: Located): readonly Problem[] => {
-  if (actionsOf(spec).includes(name)) return [];
-  const message = `${name} is declared silent, but it is not an action in the next-state relation of ${spec.model.rootModule}`;
-  return [{ ...place, message, repair: suggestion(name, actionsOf(spec)) }];
-};
-
-const unknownInStep = (
-  event: string,
-  { action, args = {} }: CompositionStep,
-  { spec, place }: { readonly spec: LoadedSpec; readonly place: { readonly file?: string } },
-): readonly Problem[] => {
-  const unknown = actionsIn(action).find((name) => !actionsOf(spec).includes(name));
-  if (unknown !== undefined) {
-    const message = `${event} is composed of ${unknown}, which is not an action in the next-state relation of ${spec.model.rootModule}`;
-    return [{ code: "CFG061", ...place, message, repair: suggestion(unknown, actionsOf(spec)) }];
-  }
-  const known = parametersOf(action, spec);
-  return Object.keys(args)
-    .filter((name) => !known.includes(name))
-    .map((name) => ({
-      code: "CFG062",
-      ...place,
-      repair: suggestion(name, known),
-      message: `${event} gives an argument to ${action}, which has no parameter ${name}`,
-    }));
-};
-
-const actionsOf = ({ shape }: LoadedSpec): readonly string[] => [
-  ...new Set(shape.occurrences.map(({ name }) => name)),
-];
+const withArguments = (steps: readonly CompositionStep[], spec: LoadedSpec): readonly CompositionStep[] =>
+  steps.map((step) => ({
+    ...step,
+    args: step.args ?? Object.fromEntries(parametersOf(step.action, spec).map((name) => [name, name])),
+  }));

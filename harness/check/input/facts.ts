@@ -2,8 +2,9 @@ import { createHash } from "node:crypto";
 import { type LoggedValue, isPoints, type ItfValue } from "../../../traces/itf.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/schema.ts";
 import { canonicalText } from "../../../traces/jsonValue.ts";
-import { actionsIn } from "../../spec/actionContext.ts";
-import { CHECK } from "./composition.ts";
+import type { LocatedEvent } from "../../../traces/trace.ts";
+import { actionsIn, type Declarations } from "../../spec/actionContext.ts";
+import { CHECK, eachStepOnce, expandEvent } from "./composition.ts";
 
 /** What some events log, independent of the spec. JSON-serialisable, and small however many events there are. */
 export interface Facts {
@@ -27,11 +28,6 @@ export interface TraceFacts extends Facts {
   readonly content: string;
 }
 
-export interface FactsCollector {
-  readonly add: (event: TraceEvent) => void;
-  readonly facts: () => TraceFacts;
-}
-
 export const NO_FACTS: Facts = {
   traces: 0,
   events: 0,
@@ -44,7 +40,7 @@ export const NO_FACTS: Facts = {
 };
 
 /** Sums up a trace event by event, in the order of the trace; constants of its header belong to its content. */
-export const createFacts = (constants: TraceHeader["constants"] = {}): FactsCollector => {
+export const createFacts = (constants: TraceHeader["constants"] = {}) => {
   const { append, digest } = createContent(JSON.stringify(constants));
   const counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0 };
   const actions = new Map<string, number>();
@@ -63,11 +59,16 @@ export const createFacts = (constants: TraceHeader["constants"] = {}): FactsColl
     const note = (watches: Map<string, ValueNotes>, name: string, value: LoggedValue): void => {
       const json = JSON.stringify(value);
       content += `\n ${JSON.stringify(name)}:${json}`;
-      watchOf(watches, name).note(value, json);
+      if (!watches.has(name)) watches.set(name, createValueNotes());
+      watches.get(name)?.note(value, json);
     };
     for (const [name, value] of given) for (const action of names) note(args, `${action}.${name}`, value);
     for (const [name, value] of state) note(variables, name, value);
     append(content);
+  };
+  /** An event as it was logged: it may stand for several steps. */
+  const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
+    for (const { event } of eachStepOnce(expandEvent(located, declarations))) add(event);
   };
   const facts = (): TraceFacts => ({
     traces: 1,
@@ -77,7 +78,7 @@ export const createFacts = (constants: TraceHeader["constants"] = {}): FactsColl
     variables: seen(variables),
     content: digest().slice(0, CONTENT_LENGTH),
   });
-  return { add, facts };
+  return { add, addLogged, facts };
 };
 
 /** Hashes several events at once: each call costs more than they do. */
@@ -113,11 +114,9 @@ export const mergeFacts = (left: Facts, right: Facts): Facts => ({
   withoutArgs: left.withoutArgs + right.withoutArgs,
   withoutState: left.withoutState + right.withoutState,
   actions: mergeRecords(left.actions, right.actions, (one = 0, other = 0) => one + other),
-  args: mergeRecords(left.args, right.args, mergedSeen),
-  variables: mergeRecords(left.variables, right.variables, mergedSeen),
+  args: mergeRecords(left.args, right.args, mergeSeen),
+  variables: mergeRecords(left.variables, right.variables, mergeSeen),
 });
-
-const mergedSeen = (one: Seen = NOTHING_SEEN, other: Seen = NOTHING_SEEN): Seen => mergeSeen(one, other);
 
 const mergeRecords = <T>(
   left: Readonly<Record<string, T>>,
@@ -129,26 +128,8 @@ const mergeRecords = <T>(
   return Object.fromEntries([...names].map((name) => [name, merge(ours.get(name), theirs.get(name))]));
 };
 
-const watchOf = (watches: Map<string, ValueNotes>, name: string): ValueNotes => {
-  const known = watches.get(name);
-  if (known !== undefined) return known;
-  const fresh = createValueNotes();
-  watches.set(name, fresh);
-  return fresh;
-};
-
 const seen = (watches: ReadonlyMap<string, ValueNotes>): Facts["args"] =>
   Object.fromEntries([...watches].map(([name, one]) => [name, one.seen()]));
-
-/** The facts of a trace that is in memory. */
-export const factsOf = (trace: {
-  readonly header: TraceHeader;
-  readonly events: readonly { readonly event: TraceEvent }[];
-}): TraceFacts => {
-  const collector = createFacts(trace.header.constants);
-  for (const { event } of trace.events) collector.add(event);
-  return collector.facts();
-};
 
 /** The values that events gave for a variable or an argument, and whether they varied. JSON-serialisable. */
 interface Seen {
@@ -168,37 +149,23 @@ export const MAX_POINTS = 500;
 const NOTHING_SEEN: Seen = { events: 0, varies: false, whole: null, points: {} };
 
 /** Merges the values of two sets of events. Commutative and associative; `NOTHING_SEEN` is neutral. */
-const mergeSeen = (left: Seen, right: Seen): Seen => {
+const mergeSeen = (left: Seen = NOTHING_SEEN, right: Seen = NOTHING_SEEN): Seen => {
   const events = left.events + right.events;
-  const points = joined(left, right);
-  const varies = left.varies || right.varies || points === null || differ(left.whole, right.whole);
-  if (varies) return { events, varies, whole: null, points: {} };
-  return { events, varies, whole: left.whole ?? right.whole, points };
-};
-
-/** Null if a point has two values, or there are too many. */
-const joined = (left: Seen, right: Seen): Seen["points"] | null => {
-  const conflict = Object.entries(left.points).some(([key, value]) =>
-    differ(value, ownValue(right.points, key)),
-  );
   const points = { ...left.points, ...right.points };
-  return conflict || Object.keys(points).length > MAX_POINTS ? null : points;
+  const whole = left.whole ?? right.whole;
+  const varies =
+    left.varies ||
+    right.varies ||
+    (right.whole !== null && right.whole !== whole) ||
+    Object.entries(left.points).some(([key, value]) => points[key] !== value) ||
+    Object.keys(points).length > MAX_POINTS;
+  return varies ? { ...NOTHING_SEEN, events, varies } : { events, varies, whole, points };
 };
 
-const ownValue = (points: Seen["points"], key: string): string | null =>
-  Object.hasOwn(points, key) ? (points[key] ?? null) : null;
-
-const differ = (left: string | null, right: string | null): boolean =>
-  left !== null && right !== null && left !== right;
+type ValueNotes = ReturnType<typeof createValueNotes>;
 
 /** Records one value after the other; costs almost nothing once the value is known to vary, or repeats. */
-interface ValueNotes {
-  /** `json` is the value's JSON. */
-  readonly note: (value: LoggedValue, json: string) => void;
-  readonly seen: () => Seen;
-}
-
-const createValueNotes = (): ValueNotes => {
+const createValueNotes = () => {
   let [events, varies] = [0, false];
   let whole: string | null = null;
   const points = new Map<string, string>();
@@ -215,7 +182,8 @@ const createValueNotes = (): ValueNotes => {
     varies ||= points.size > MAX_POINTS;
   };
   return {
-    note: (value, json) => {
+    /** `json` is the value's JSON. */
+    note: (value: LoggedValue, json: string): void => {
       events += 1;
       if (varies || known.has(json)) return;
       if (known.size < MAX_KNOWN) known.add(json);
@@ -223,9 +191,9 @@ const createValueNotes = (): ValueNotes => {
       else if (isPoints(value)) for (const [key, image] of value["#at"]) notePoint(key, image);
       else noteWhole(value);
     },
-    seen: () =>
+    seen: (): Seen =>
       varies
-        ? { events, varies, whole: null, points: {} }
+        ? { ...NOTHING_SEEN, events, varies }
         : { events, varies, whole, points: Object.fromEntries(points) },
   };
 };

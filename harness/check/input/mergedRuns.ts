@@ -7,7 +7,7 @@ import { decodeTrace, readTrace } from "../../../traces/decode.ts";
 import { findTraces } from "../../../traces/traceFile.ts";
 import { startOf } from "../../../traces/lanes.ts";
 import { mergeTraces } from "../../../traces/merge.ts";
-import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { allOf, failure, settled, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { gapLine } from "../../../traces/recordLine.ts";
 import { latestFiles, rotatedLogs } from "../../../traces/rotatedLogs.ts";
 import type { TraceHeader } from "../../../traces/schema.ts";
@@ -16,7 +16,7 @@ import { readWholeRun } from "../../../traces/wholeRun.ts";
 import { fileStart } from "../../files.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { firstText, readAsLog } from "./source.ts";
+import { alone, firstText, readAsLog } from "./source.ts";
 
 /**
  * The files of one run, usually one per node, and one for each start of its program; the run of a folder has the
@@ -32,13 +32,10 @@ export interface MergedRun {
  * holds traces. Problems: TRC001, TRC002, TRC005.
  */
 export const findRuns = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
-  const folders: string[] = [];
-  const files: string[] = [];
-  for (const one of paths) ((await isFolder(one)) ? folders : files).push(one);
+  const { folders, files } = await byKind(paths);
   const named = files.length > 0 || folders.length === 0 ? await findTraces(files) : success([]);
   const below = folders.length === 0 ? success([]) : await findTraces(folders);
-  const problems = [named, below].flatMap((found) => (found.ok ? [] : found.problems));
-  if (!named.ok || !below.ok) return failure(...problems);
+  if (!named.ok || !below.ok) return failure(...settled([named, below]).problems);
   const together = named.value.length === 0 ? [] : [{ files: named.value }];
   const others = await runsByFolder(below.value);
   return success([...(await Promise.all(together.map(withEarlierStarts))), ...others]);
@@ -46,20 +43,17 @@ export const findRuns = async (paths: readonly string[]): Promise<Result<readonl
 
 /** The same where only all logs of a run together show its events: a folder is one run, with all texts below it. */
 export const findWholeRuns = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
-  const folders: MergedRun[] = [];
-  const files: string[] = [];
-  for (const one of paths) {
-    if (!(await isFolder(one))) {
-      files.push(one);
-      continue;
-    }
-    const below = await textsBelow(one);
+  const { folders, files } = await byKind(paths);
+  const runs: MergedRun[] = [];
+  for (const folder of folders) {
+    const below = await textsBelow(folder);
     if (below.length === 0)
-      return failure(traceProblem("TRC005", { file: one }, "expected logs in the folder, found none"));
-    folders.push({ folder: one, files: below });
+      return failure(traceProblem("TRC005", { file: folder }, "expected logs in the folder, found none"));
+    runs.push({ folder, files: below });
   }
-  const named = files.length > 0 ? await findTraces(files) : success([]);
-  return named.ok ? success([...(files.length > 0 ? [{ files: named.value }] : []), ...folders]) : named;
+  if (files.length === 0) return success(runs);
+  const named = await findTraces(files);
+  return named.ok ? success([{ files: named.value }, ...runs]) : named;
 };
 
 /** Without what has zeros near its beginning, such as the files of a database. */
@@ -104,21 +98,17 @@ export const earlierStarts = async (file: string): Promise<readonly string[]> =>
 };
 
 /** What cannot be read is a problem that the reader of traces reports. */
-const lastStart = async (file: string): Promise<number> => {
-  const [header = ""] = (await fileStart(file, 64 * 1024).catch(() => "")).split("\n");
-  try {
-    return startOf(JSON.parse(header) as TraceHeader);
-  } catch {
-    return 1;
-  }
-};
+const lastStart = (file: string): Promise<number> =>
+  fileStart(file, 64 * 1024)
+    .then((text) => startOf(JSON.parse(text.split("\n")[0] ?? "") as TraceHeader))
+    .catch(() => 1);
 
 /** Inaccessible paths are left to findTraces, which says why. */
-const isFolder = async (file: string): Promise<boolean> =>
-  stat(file).then(
-    (found) => found.isDirectory(),
-    () => false,
-  );
+const byKind = async (paths: readonly string[]) => {
+  const found = await Promise.all(paths.map((one) => stat(one).catch(() => null)));
+  const isFolder = (index: number): boolean => found[index]?.isDirectory() === true;
+  return { folders: paths.filter((_, at) => isFolder(at)), files: paths.filter((_, at) => !isFolder(at)) };
+};
 
 /** The name of its trace in reports. */
 export const runName = ({ folder, files }: MergedRun): string =>
@@ -155,14 +145,10 @@ export const readRuns = async (
   runs: readonly MergedRun[],
   spec: LoadedSpec,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
-  const traces: Trace[] = [];
-  const problems: Problem[] = [];
-  for (const run of runs) {
-    const merged = await readMerged(run, spec);
-    if (merged.ok) traces.push(...merged.value);
-    else problems.push(...merged.problems);
-  }
-  return { traces, problems };
+  const read: Result<readonly Trace[]>[] = [];
+  for (const run of runs) read.push(await readMerged(run, spec));
+  const { values, problems } = settled(read);
+  return { traces: values.flat(), problems };
 };
 
 /** There are several if the logs say so. */
@@ -173,10 +159,9 @@ const readMerged = async (run: MergedRun, spec: LoadedSpec): Promise<Result<read
     const whole = await readWholeRun(files, { spec: spec.model.rootModule, fromLog, fromRun });
     return whole.ok ? mergeNamed(run, whole.value, spec) : whole;
   }
-  const read = (await Promise.all(rotatedLogs(files).logs.map((log) => readInTurn(log, spec)))).flat();
-  const problems = read.flatMap((one) => (one.ok ? [] : one.problems));
-  if (problems.length > 0) return failure(...problems);
-  return mergeNamed(run, { traces: read.flatMap((one) => (one.ok ? one.value : [])) }, spec);
+  const logs = await Promise.all(rotatedLogs(files).logs.map((log) => readInTurn(log, spec)));
+  const read = allOf(logs.flat());
+  return read.ok ? mergeNamed(run, { traces: read.value.flat() }, spec) : read;
 };
 
 /** The files of one log. */
@@ -210,31 +195,20 @@ const mergeNamed = (
   { traces, story }: { readonly traces: readonly Trace[]; readonly story?: Trace["story"] },
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
-  const names = [...new Set(traces.map(({ run: name }) => name))];
-  const merged = names.map((name) => {
-    const parts = traces.filter((trace) => trace.run === name);
-    const one = mergeParts(parts, run, spec);
-    return one.ok && name !== undefined ? success({ ...one.value, file: `${runName(run)} (${name})` }) : one;
-  });
-  const wrong = merged.flatMap((one) => (one.ok ? [] : one.problems));
-  return wrong.length > 0
-    ? failure(...wrong)
-    : success(merged.flatMap((one) => (one.ok ? { ...one.value, ...(story && { story }) } : [])));
-};
-
-const mergeParts = (
-  traces: readonly Trace[],
-  { folder, files }: MergedRun,
-  spec: LoadedSpec,
-): Result<Trace> => {
   const { skew, silent } = spec.declarations ?? NOTHING_DECLARED;
-  const merged = mergeTraces(traces, skew, silent);
-  // An empty run conforms to everything.
-  if (merged.ok && merged.value.events.length === 0 && merged.value.gap === undefined)
-    return failure(
-      traceProblem("TRC011", { file: folder ?? files[0] ?? "" }, "expected events, found headers only"),
-    );
-  return merged.ok ? success({ ...merged.value, file: runName({ folder, files }) }) : merged;
+  const mergeOne = (name: string | undefined): Result<Trace> => {
+    const parts = traces.filter((trace) => trace.run === name);
+    const merged = mergeTraces(parts, skew, silent);
+    if (!merged.ok) return merged;
+    // An empty run conforms to everything.
+    if (merged.value.events.length === 0 && merged.value.gap === undefined) {
+      const file = run.folder ?? run.files[0] ?? "";
+      return failure(traceProblem("TRC011", { file }, "expected events, found headers only"));
+    }
+    const file = name === undefined ? runName(run) : `${runName(run)} (${name})`;
+    return success({ ...merged.value, file, ...(story && { story }) });
+  };
+  return allOf([...new Set(traces.map((trace) => trace.run))].map(mergeOne));
 };
 
 /** The file of a process that was killed: its last line may be incomplete, and it may have done nothing at all. */
@@ -242,13 +216,11 @@ const readPart = async (file: string, spec: LoadedSpec): Promise<Result<readonly
   const log = await readAsLog(file, spec);
   if (log !== undefined) return log;
   const read = await readTrace(file);
-  if (read.ok) return success([read.value]);
-  if (!read.problems.every(({ code }) => KILLED.has(code))) return read;
+  if (read.ok || !read.problems.every(({ code }) => KILLED.has(code))) return alone(read);
   const text = await readFile(file, "utf8");
   const whole = text.slice(0, text.lastIndexOf("\n") + 1);
   const gap = text === whole ? "" : gapLine(whole.split("\n").length - 1, `${file} ${TORN}`);
-  const rest = await decodeTrace(file, whole + gap, { allowNoEvents: true });
-  return rest.ok ? success([rest.value]) : rest;
+  return alone(await decodeTrace(file, whole + gap, { allowNoEvents: true }));
 };
 
 const KILLED = new Set(["TRC011", "TRC019"]);

@@ -1,5 +1,5 @@
 import { suggestion } from "../../text.ts";
-import { traceProblem } from "../../../traces/codes.ts";
+import { traceProblem, type ProblemPlace } from "../../../traces/codes.ts";
 import { isChange } from "../../../traces/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
@@ -46,45 +46,33 @@ export const unknownEventNames = (
   { event, line, file }: LocatedEvent,
   spec: LoadedSpec,
 ): readonly Problem[] => {
-  const known = knownNames(spec);
-  const names = line === FIRST_EVENT_LINE || event.seq === 1 ? known.first : known;
+  const { first, later } = knownNames(spec);
+  const isFirst = line === FIRST_EVENT_LINE || event.seq === 1;
   const place = { file: file ?? trace.file, line };
-  if (isKnown(event, names)) return vagueChanges(event, place, spec);
-  if (
-    !known.actions.has(event.action ?? "") &&
-    known.first.actions.has(event.action ?? "") &&
-    names === known
-  )
-    return [secondRun(event.action ?? "", place)];
+  if (isKnown(event, isFirst ? first : later)) return vagueChanges(event, place, spec);
+  const { action = "" } = event;
+  const isInitial = first.actions.has(action) && !later.actions.has(action);
+  if (isInitial && !isFirst) {
+    const message = `${action} gives the initial state, and there are events before it: a second run starts here`;
+    return [traceProblem("TRC023", place, message)];
+  }
   // Names of the initial state do not help somebody who misspelt an action.
-  const actions = names.actions.has(event.action ?? "") ? names : known;
-  return [...unknownAction(event, place, actions), ...unknownVariables(event, place, known)];
+  const names = isInitial ? first : later;
+  return [...unknownAction(event, place, names), ...unknownVariables(event, place, names)];
 };
-
-const secondRun = (action: string, place: FileLine): Problem =>
-  traceProblem(
-    "TRC023",
-    place,
-    `${action} gives the initial state, and there are events before it: a second run starts here`,
-  );
 
 /** A change is compared with the state before a step, and an event of several steps has several. */
 const vagueChanges = (
   { action = "", state = {} }: TraceEvent,
-  place: FileLine,
+  place: ProblemPlace,
   { declarations = NOTHING_DECLARED }: LoadedSpec,
 ): readonly Problem[] => {
   const steps = declarations.compose.get(action);
   if (steps === undefined || (steps.length === 1 && (steps[0]?.times?.[1] ?? 1) === 1)) return [];
-  return Object.entries(state).flatMap(([name, logged]) =>
-    isChange(logged)
-      ? traceProblem(
-          "TRC045",
-          place,
-          `${action} stands for several steps, and says what has changed in ${name}`,
-        )
-      : [],
-  );
+  return Object.entries(state)
+    .filter(([, logged]) => isChange(logged))
+    .map(([name]) => `${action} stands for several steps, and says what has changed in ${name}`)
+    .map((message) => traceProblem("TRC045", place, message));
 };
 
 /** After the header. */
@@ -101,10 +89,7 @@ interface KnownNames {
 }
 
 /** The names of the arguments of an event; undefined if the spec does not have its action, or one of its actions. */
-const argumentsOf = (
-  action: string,
-  { actions, composed }: Pick<KnownNames, "actions" | "composed">,
-): ReadonlySet<string> | undefined => {
+const argumentsOf = (action: string, { actions, composed }: KnownNames): ReadonlySet<string> | undefined => {
   const one = actions.get(action);
   if (one !== undefined || !action.includes("|")) return one;
   const names = actionsIn(action);
@@ -114,9 +99,7 @@ const argumentsOf = (
 };
 
 /** The first event of a file may also give the initial state, under a name that is not an action. */
-interface AllNames extends KnownNames {
-  readonly first: KnownNames;
-}
+type AllNames = Readonly<Record<"first" | "later", KnownNames>>;
 
 /** Computed once per spec: there may be millions of events. */
 const NAMES = new WeakMap<LoadedSpec, AllNames>();
@@ -137,13 +120,14 @@ const namesOf = (spec: LoadedSpec): AllNames => {
   }
   for (const name of declarations.compose.keys())
     actions.set(name, new Set(composedArguments(name, declarations)));
-  const known = {
+  const later = {
+    actions,
     composed: new Set(declarations.compose.keys()),
     rootModule: model.rootModule,
     variables: new Set([...model.variables.map(({ name }) => name), ...stateDefinitions(spec)]),
   };
   const initial = initialNames(spec).map((name) => [name, new Set<string>()] as const);
-  return { ...known, actions, first: { ...known, actions: new Map([...initial, ...actions]) } };
+  return { later, first: { ...later, actions: new Map([...initial, ...actions]) } };
 };
 
 /** Names of the initial state, in tools and in the spec. */
@@ -152,10 +136,8 @@ const initialNames = ({ behaviour: { initial } }: LoadedSpec): readonly string[]
   ...initial.flatMap((conjunct) => (conjunct.kind === "apply" ? conjunct.operator.name : [])),
 ];
 
-const isKnown = (
-  { action, args = {}, state = {}, before = {} }: TraceEvent,
-  { variables, ...known }: KnownNames,
-): boolean => {
+const isKnown = ({ action, args = {}, state = {}, before = {} }: TraceEvent, known: KnownNames): boolean => {
+  const { variables } = known;
   for (const name of Object.keys(state)) if (!variables.has(name)) return false;
   for (const name of Object.keys(before)) if (!variables.has(name)) return false;
   if (action === undefined) return true;
@@ -165,14 +147,9 @@ const isKnown = (
   return true;
 };
 
-interface FileLine {
-  readonly file: string;
-  readonly line: number;
-}
-
 const unknownVariables = (
   { state = {}, before = {} }: TraceEvent,
-  place: FileLine,
+  place: ProblemPlace,
   { rootModule, variables }: KnownNames,
 ): readonly Problem[] =>
   Object.keys({ ...before, ...state })
@@ -186,30 +163,23 @@ const unknownVariables = (
 
 const unknownAction = (
   { action, args = {} }: TraceEvent,
-  place: FileLine,
-  { rootModule, ...known }: KnownNames,
+  place: ProblemPlace,
+  known: KnownNames,
 ): readonly Problem[] => {
   if (action === undefined) return [];
-  const { actions, composed } = known;
+  const { rootModule, actions, composed } = known;
   const parameters = argumentsOf(action, known);
   if (parameters === undefined) {
     const names = actionsIn(action);
     const wrong =
       names.find((name) => !actions.has(name)) ?? names.find((name) => composed.has(name)) ?? action;
-    return [
-      {
-        ...{ ...place, code: "TRC040" },
-        ...(actions.has(wrong)
-          ? {
-              message: `${wrong} stands for several steps, so it cannot be one of several actions`,
-              repair: "Give the event a name of its own, and compose that.",
-            }
-          : {
-              message: `${wrong} is not an action in the next-state relation of ${rootModule}`,
-              repair: suggestion(wrong, [...actions.keys()]),
-            }),
-      },
-    ];
+    if (actions.has(wrong)) {
+      const message = `${wrong} stands for several steps, so it cannot be one of several actions`;
+      const repair = "Give the event a name of its own, and compose that.";
+      return [{ ...place, code: "TRC040", message, repair }];
+    }
+    const message = `${wrong} is not an action in the next-state relation of ${rootModule}`;
+    return [{ ...place, code: "TRC040", message, repair: suggestion(wrong, [...actions.keys()]) }];
   }
   return Object.keys(args)
     .filter((name) => !parameters.has(name))

@@ -8,10 +8,9 @@ import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/tra
 import { unfoldNext } from "../../spec/actions.ts";
 import { NOTHING_DECLARED, type Declarations } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { eachStepOnce, expandEvent, expandTrace } from "./composition.ts";
 import { begunTrace, type Begun } from "./begunTrace.ts";
 import { unknownEventNames, unknownHeaderNames, unknownNames } from "./names.ts";
-import { createFacts, factsOf, type TraceFacts } from "./facts.ts";
+import { createFacts, type TraceFacts } from "./facts.ts";
 import { readTrace } from "../../../traces/decode.ts";
 import { isItfFile, isItfStart, readItf, type ItfParameter, type ItfSpec } from "../../../traces/fromItf.ts";
 import { isTraceStart, readLog } from "../../../traces/readLog.ts";
@@ -40,7 +39,7 @@ export interface TraceSource {
  */
 export const scanSource = async (
   file: string,
-  declarations: Declarations,
+  declarations: Declarations | undefined,
   onEvent: (located: LocatedEvent) => void = () => undefined,
 ): Promise<Result<TraceSource>> => {
   let facts = createFacts();
@@ -48,7 +47,7 @@ export const scanSource = async (
     facts = createFacts(constants);
   };
   const take = (located: LocatedEvent): void => {
-    for (const { event } of eachStepOnce(expandEvent(located, declarations))) facts.add(event);
+    facts.addLogged(located, declarations);
     onEvent(located);
   };
   const scanned = await scanTraceFile(file, { onHeader, onEvent: take });
@@ -72,17 +71,16 @@ export const fileSource = async (
       ? traceSource(run, spec)
       : success(null);
   }
-  const calls = createCallCheck(file);
-  const names = createNameCheck(file, spec);
-  const seen = { looks: false };
+  const overlaps = createOverlapTest();
+  const unknown: Problem[] = [];
+  const seen = { looks: false, overlap: false };
   const look = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     seen.looks ||= isLook(located.event);
-    names.event(located);
-    calls.event(located);
+    seen.overlap ||= overlaps(located);
+    if (unknown.length < MAX_PROBLEMS) unknown.push(...unknownEventNames({ file }, located, spec));
   };
-  const { declarations = NOTHING_DECLARED } = spec;
-  const scanned = await (ahead ?? scanSource(file, declarations, look));
+  const scanned = await (ahead ?? scanSource(file, spec.declarations, look));
   if (!scanned.ok) return scanned;
   if (ahead !== undefined) await eachEvent(scanned.value, look);
   const { header, gap, events, digest } = scanned.value;
@@ -90,20 +88,20 @@ export const fileSource = async (
     const trace = await readTrace(file);
     if (trace.ok && begunTrace(trace.value, spec) !== undefined) {
       const source = traceSource(trace.value, spec);
-      return source.ok && digest !== undefined ? success({ ...source.value, digest }) : source;
+      return source.ok ? success({ ...source.value, digest }) : source;
     }
   }
-  const problems = [...unknownHeaderNames({ file, header }, spec), ...names.problems()];
+  const problems = [...unknownHeaderNames({ file, header }, spec), ...unknown];
   if (problems.length > 0) return failure(...problems);
-  const isPlain = calls.overlap() === undefined && !(seen.looks && isRecorded({ header }));
+  const isPlain = !seen.overlap && !(seen.looks && isRecorded({ header }));
   return success(isPlain ? scanned.value : null);
 };
 
 /** Equal times and vector clocks leave the order open. */
-const hasOneOrder = ({ file, events }: Trace): boolean =>
+const hasOneOrder = ({ events }: Trace): boolean =>
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
   !hasClocks(events.map(({ event }) => event)) &&
-  overlapIn(file, events) === undefined;
+  !events.some(createOverlapTest());
 
 const eachEvent = async ({ read }: TraceSource, use: (located: LocatedEvent) => void): Promise<void> => {
   const { next } = read();
@@ -116,20 +114,11 @@ export const traceSource = (whole: Trace, spec: LoadedSpec): Result<TraceSource>
   const problems = unknownNames(trace, spec);
   if (problems.length > 0) return failure(...problems);
   const { file, header, events, gap, undecided, unused } = trace;
-  const { declarations = NOTHING_DECLARED } = spec;
-  const read = (): EventCursor => listCursor(events);
+  const collector = createFacts(header.constants);
+  for (const located of events) collector.addLogged(located, spec.declarations);
+  const facts = { ...collector.facts(), ...(unused && { unused }) };
   const counts = { events: events.length, bytes: events.length * EVENT_BYTES };
-  const said = eachStepOnce(expandTrace(trace, declarations).events);
-  return success({
-    file,
-    header,
-    ...counts,
-    ...(gap && { gap }),
-    ...(begun && { begun }),
-    ...(undecided !== undefined && { undecided }),
-    facts: { ...factsOf({ header, events: said }), ...(unused && { unused }) },
-    read,
-  });
+  return success({ file, header, ...counts, gap, begun, undecided, facts, read: () => listCursor(events) });
 };
 
 /** Approximate size of an event in a file. */
@@ -138,41 +127,17 @@ export const EVENT_BYTES = 150;
 /** Problems with names shown per file: one misspelling can be on every line. */
 const MAX_PROBLEMS = 100;
 
-const createNameCheck = (file: string, spec: LoadedSpec) => {
-  const problems: Problem[] = [];
-  return {
-    event: (located: LocatedEvent): void => {
-      if (problems.length < MAX_PROBLEMS) problems.push(...unknownEventNames({ file }, located, spec));
-    },
-    problems: (): readonly Problem[] => problems,
-  };
-};
-
-/** Where calls overlap, or stand in another order, the order of the lines says nothing. */
-const createCallCheck = (file: string) => {
+/** Asked of each event in turn. Where calls overlap, or stand in another order, the order of the lines says nothing. */
+const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
   let latest = -Infinity;
-  let problem: Problem | undefined;
-  return {
-    event: ({ line, event }: LocatedEvent): void => {
-      // What nobody heard the answer to may have happened after all that follows.
-      if (!isOperation(event) && latest < Infinity) return;
-      const range = rangeOf(event);
-      if (range.earliest <= latest)
-        problem ??= traceProblem(
-          "TRC067",
-          { file, line },
-          "this call began before the end of one above it: the order of the lines is not that of the steps",
-        );
-      latest = Math.max(latest, range.latest);
-    },
-    overlap: (): Problem | undefined => problem,
+  return ({ event }) => {
+    // What nobody heard the answer to may have happened after all that follows.
+    if (!isOperation(event) && latest < Infinity) return false;
+    const range = rangeOf(event);
+    const overlaps = range.earliest <= latest;
+    latest = Math.max(latest, range.latest);
+    return overlaps;
   };
-};
-
-const overlapIn = (file: string, events: readonly LocatedEvent[]): Problem | undefined => {
-  const calls = createCallCheck(file);
-  for (const located of events) calls.event(located);
-  return calls.overlap();
 };
 
 type Spec = Pick<LoadedSpec, "declarations" | "model" | "shape">;
@@ -180,9 +145,16 @@ type Spec = Pick<LoadedSpec, "declarations" | "model" | "shape">;
 /** Reads a trace, or a log with one run whose records the project file explains. */
 export const readRun = async (file: string, spec: Spec): Promise<Result<Trace>> => {
   const log = await readAsLog(file, spec);
-  if (log !== undefined) return onlyRun(file, log);
-  const trace = await readTrace(file);
-  return trace.ok ? onlyRun(file, success([withCalls(trace.value)])) : trace;
+  const runs = log ?? alone(await readTrace(file));
+  if (!runs.ok) return runs;
+  const [only, ...others] = log === undefined ? runs.value.map(withCalls) : runs.value;
+  if (only === undefined || others.length > 0)
+    return failure(traceProblem("TRC068", { file }, `this log has ${runs.value.length} runs`));
+  const line = only.events.find(createOverlapTest())?.line;
+  if (line === undefined) return success(only);
+  const message =
+    "this call began before the end of one above it: the order of the lines is not that of the steps";
+  return failure(traceProblem("TRC067", { file, line }, message));
 };
 
 /** What is said of a run counts its calls, not their lines. */
@@ -194,15 +166,6 @@ const withCalls = (trace: Trace): Trace => {
     event: { ...event, seq: index + 1 },
   }));
   return { ...joined, events };
-};
-
-const onlyRun = (file: string, log: Result<readonly Trace[]>): Result<Trace> => {
-  if (!log.ok) return log;
-  const [only, ...others] = log.value;
-  if (only === undefined || others.length > 0)
-    return failure(traceProblem("TRC068", { file }, `this log has ${log.value.length} runs`));
-  const overlap = overlapIn(file, only.events);
-  return overlap === undefined ? success(only) : failure(overlap);
 };
 
 /** The runs in a log, or in an ITF file; undefined for a trace, and where nothing explains logs. */
@@ -231,7 +194,7 @@ export const withItfChoices = async (files: readonly string[], spec: LoadedSpec)
   return spec;
 };
 
-const alone = (run: Result<Trace>): Result<readonly Trace[]> => (run.ok ? success([run.value]) : run);
+export const alone = (run: Result<Trace>): Result<readonly Trace[]> => (run.ok ? success([run.value]) : run);
 
 /** The first characters of a file, unpacked; undefined if it cannot be read. */
 export const firstText = async (file: string): Promise<string | undefined> => {

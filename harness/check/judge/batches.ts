@@ -5,15 +5,16 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { createBatcher, type Batch, type Batcher, type OpenTrace } from "../input/batching.ts";
 import type { CoveragePlan } from "../module/coveragePlan.ts";
 import type { Segment } from "../input/composition.ts";
-import { explainTraces, type Explained, type Reasons } from "../explain/explain.ts";
+import { explainTraces, type Reasons } from "../explain/explain.ts";
 import { otherStart } from "../module/initialValues.ts";
 import { WINDOW } from "../explain/repairs/variant.ts";
 import { failedText, followSilently } from "../follow/attempts.ts";
-import type { Explanation, SegmentResult } from "../follow/follow.ts";
+import type { Explanation, FollowResult, SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
 import { fromMark, markBefore, type Mark } from "../module/marks.ts";
 import { slowSearches, sum } from "../follow/slowSearch.ts";
 import type { TraceSource } from "../input/source.ts";
+import type { Meter } from "../result/judged.ts";
 import { createTraceTally, type TraceOutcome, type TraceTally } from "../result/traceOutcome.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
 
@@ -38,27 +39,20 @@ export interface BatchSession extends Pick<FollowSession, "search">, TlcSession 
   readonly shareBytes?: number;
 }
 
-interface Judged {
-  readonly problems: readonly Problem[];
-  /** What the logs leave open, where that made the search slow. */
-  readonly warnings: readonly Problem[];
-  readonly runs: number;
-}
-
 /**
  * Judges traces with TLC while they are still being read; up to `jobs` runs work at the same time. Each run gets a batch
- * of traces with the same constants. Long traces are cut into pieces.
+ * of traces with the same constants. Long traces are cut into pieces. `warnings`: what the logs leave open, where that made
+ * the search slow.
  */
 export const judgeBatches = async (
   { sources, bytes, count, onJudged }: TracesToJudge,
   spec: LoadedSpec,
-  session: BatchSession,
-): Promise<Judged> => {
+  session: BatchSession & { readonly meter: Meter },
+): Promise<{ readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] }> => {
   const batcher = createBatcher(sources, spec, limitsOf(bytes, session));
-  const queue = createQueue(batcher);
   const tallies = new Map<TraceSource, TraceTally>();
   const [problems, warnings]: [Problem[], Problem[]] = [[], []];
-  let [batches, runs, done] = [0, 0, 0];
+  let [batches, done] = [0, 0];
   const settle = (trace: OpenTrace, followed: SegmentResult): void => {
     const { source } = trace;
     const tally = tallies.get(source) ?? createTraceTally(source, spec, session.coverage);
@@ -82,7 +76,7 @@ export const judgeBatches = async (
       if (open.delete(followed.trace) && trace !== undefined) settle(trace, followed);
     };
     const result = await judgeBatch([...open.keys()], spec, { ...session, runDir, onAccepted: take });
-    runs += result.runs;
+    session.meter.runs += result.runs;
     problems.push(...result.problems);
     for (const followed of result.followed) take(followed);
     for (const segment of result.aside) {
@@ -94,14 +88,8 @@ export const judgeBatches = async (
     );
     session.progress(`judged ${done} of ${count} traces${partly.join("")}${asideText(result.aside)}`);
   };
-  const worker = async (): Promise<void> => {
-    for (let batch = await queue.next(); batch !== null; batch = await queue.next()) {
-      await judge(batch);
-      queue.done();
-    }
-  };
-  await Promise.all(Array.from({ length: Math.max(1, session.jobs) }, worker));
-  return { problems: [...batcher.lost().map(({ problem }) => problem), ...problems], warnings, runs };
+  await eachBatch(batcher, Math.max(1, session.jobs), judge);
+  return { problems: [...batcher.lost, ...problems], warnings };
 };
 
 /** There are no questions about an accepted trace, nor about one that cannot even begin. */
@@ -123,33 +111,22 @@ const limitsOf = (bytes: number, { jobs, memoryMiB, pieceEvents, shareBytes }: B
   share: shareBytes ?? Math.min(MAX_SHARE, Math.max(MIN_SHARE, Math.ceil(bytes / jobs))),
 });
 
-/** One worker at a time takes the next batch; one that finds none waits as long as others may add more. */
-const createQueue = ({ take }: Batcher) => {
-  let turn: Promise<unknown> = Promise.resolve();
-  let busy = 0;
-  let wake: () => void = () => undefined;
-  let change = new Promise<void>((resolve) => (wake = resolve));
-  const attempt = async (): Promise<Batch | null> => {
-    const batch = await take();
-    if (batch !== null) busy += 1;
-    return batch;
-  };
-  const next = async (): Promise<Batch | null> => {
-    for (;;) {
-      const changed = change;
-      const mine = turn.then(attempt);
-      turn = mine.catch(() => undefined);
-      const batch = await mine;
-      if (batch !== null || busy === 0) return batch;
-      await changed;
+/** Judges up to `jobs` batches at a time. Where there is no next one, it waits as long as others may add more. */
+const eachBatch = async ({ take }: Batcher, jobs: number, judge: (batch: Batch) => Promise<void>) => {
+  const running = new Set<Promise<unknown>>();
+  for (;;) {
+    // One of them may end, and add more, while `take` reads.
+    const others = [...running];
+    const batch = others.length < jobs ? await take() : null;
+    if (batch === null && others.length === 0) return;
+    if (batch === null) await Promise.race(others);
+    else {
+      const run: Promise<unknown> = judge(batch).then(() => running.delete(run));
+      // One that fails stays in the set: the race throws its error.
+      run.catch(() => undefined);
+      running.add(run);
     }
-  };
-  const done = (): void => {
-    busy -= 1;
-    wake();
-    change = new Promise((resolve) => (wake = resolve));
-  };
-  return { next, done };
+  }
 };
 
 const asideText = (aside: readonly Segment[]): string =>
@@ -157,37 +134,25 @@ const asideText = (aside: readonly Segment[]): string =>
     ? ""
     : `; much harder than the others, and followed alone after them: ${aside.map(({ file }) => file).join(", ")}`;
 
-/** TLC's results for the segments of a batch. */
-interface BatchResult {
-  /** One per segment that was not set aside; fewer when there are problems. */
-  readonly followed: readonly SegmentResult[];
-  /** Segments that need their own run, after all others. */
-  readonly aside: readonly Segment[];
-  /** What the user has to fix before anything can be judged. */
-  readonly problems: readonly Problem[];
-  readonly runs: number;
+interface EagerSession extends BatchSession {
+  /** Called with each accepted segment at once, before the others are explained. */
+  readonly onAccepted?: (followed: SegmentResult) => void;
 }
 
-/** Follows the segments of a batch, and explains why some of them stopped. */
+/** Follows the segments of a batch, and explains why some of them stopped. With problems, some have no result. */
 export const judgeBatch = async (
   segments: readonly Segment[],
   spec: LoadedSpec,
-  {
-    onAccepted,
-    ...session
-  }: BatchSession & {
-    /** Called with each accepted segment at once, before the others are explained. */
-    readonly onAccepted?: (followed: SegmentResult) => void;
-  },
-): Promise<BatchResult> => {
-  const clashes = createTypeClashes(spec.modelValues);
-  const found = await followSilently(segments, spec, { ...session, clashes });
-  const first = { ...found, followed: found.followed.map((one) => withOtherStart(one, spec)) };
+  { onAccepted, ...options }: EagerSession,
+): Promise<FollowResult> => {
+  const session = { ...options, clashes: createTypeClashes(spec.modelValues) };
+  const found = await followSilently(segments, spec, session);
+  const first = found.followed.map((one) => withOtherStart(one, spec));
   // Callers that want fewer reasons judge many traces like these.
   const isAsked = (session.reasons ?? "all") === "all";
-  const wide = isAsked ? first.followed.filter(isSlow) : [];
-  const slow = wide.length === 0 ? NOTHING_SLOW : await slowSearches(wide, spec, { ...session, clashes });
-  const followed = first.followed.map((one) => withSlowness(one, slow.warnings.get(one.trace)));
+  const wide = isAsked ? first.filter(isSlow) : [];
+  const slow = wide.length === 0 ? undefined : await slowSearches(wide, spec, session);
+  const followed = first.map((one) => withSlowness(one, slow?.warnings.get(one.trace)));
   for (const one of followed) if (one.ended === "accepted") onAccepted?.(one);
   // If the spec cannot be evaluated there, another run would fail, too.
   const stopped = followed.filter(
@@ -202,15 +167,13 @@ export const judgeBatch = async (
     for (const one of followed.filter(({ ended }) => ended === "rejected").slice(0, NAMED))
       session.progress(`${failedText(one)} in the likeliest order; trying others`);
   const ends = new Map(stopped.map((one) => [one.trace, endOf(one)]));
-  const { explanations, runs } =
-    ends.size === 0
-      ? NOTHING_EXPLAINED
-      : await explainTraces([...ends.values()], spec, { ...session, clashes });
+  const asked = ends.size === 0 ? undefined : await explainTraces([...ends.values()], spec, session);
   const explain = (one: SegmentResult): SegmentResult => {
-    const explained = explanations.get(ends.get(one.trace)?.trace ?? one.trace);
+    const explained = asked?.explanations.get(ends.get(one.trace)?.trace ?? one.trace);
     return explained === undefined ? one : { ...one, explained: withOpenStates(explained, one) };
   };
-  return { ...first, followed: followed.map(explain), runs: first.runs + slow.runs + runs };
+  const runs = found.runs + (slow?.runs ?? 0) + (asked?.runs ?? 0);
+  return { ...found, followed: followed.map(explain), runs };
 };
 
 const withOtherStart = (one: SegmentResult, spec: LoadedSpec): SegmentResult => {
@@ -240,10 +203,6 @@ const MANY_TIMES = 10;
 
 const isSlow = ({ states, matched }: SegmentResult): boolean =>
   sum(states) > Math.max(MANY_STATES, MANY_TIMES * Math.max(1, matched));
-
-const NOTHING_SLOW: Awaited<ReturnType<typeof slowSearches>> = { warnings: new Map(), runs: 0 };
-
-const NOTHING_EXPLAINED: Explained = { explanations: new Map(), runs: 0 };
 
 /** How many of them are named while the reasons are looked for. */
 const NAMED = 3;

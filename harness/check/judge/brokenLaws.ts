@@ -1,74 +1,51 @@
-import path from "node:path";
 import type { Trace } from "../../../traces/trace.ts";
-import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import type { BrokenLaw } from "../checkReport.ts";
 import { expandTrace, type Segment } from "../input/composition.ts";
-import { followSilently } from "../follow/attempts.ts";
 import type { SegmentResult } from "../follow/follow.ts";
+import { grouped } from "../module/distinct.ts";
 import { stepProperties } from "../module/followModule.ts";
-import { createTypeClashes } from "../module/typeClashes.ts";
 import { createFixed } from "../module/laneOrder.ts";
+import { followIn, type SearchSession } from "./findOrders.ts";
 
-interface LawSession {
-  readonly spec: LoadedSpec;
-  readonly session: TlcSession;
+interface BrokenRun {
+  readonly trace: Trace;
+  readonly broken: readonly BrokenLaw[];
+  /** It has an event that is no step. */
+  readonly isStopped: boolean;
 }
 
-/**
- * Finds runs that break a property in every order, and where: follows them as far as possible, whatever properties say.
- * `stopped` are those with an event that is no step.
- */
+/** Finds runs that break a property in every order, and where: follows them as far as possible, whatever properties say. */
 export const findBrokenLaws = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: TlcSession,
-): Promise<{
-  readonly laws: ReadonlyMap<Trace, readonly BrokenLaw[]>;
-  readonly stopped: ReadonlySet<Trace>;
-  readonly runs: number;
-}> => {
-  const segments = new Map<Segment, Trace>();
-  for (const trace of traces) segments.set(expandTrace(trace, spec.declarations ?? NOTHING_DECLARED), trace);
-  const { followed, runs } = await follow([...segments.keys()], true, { spec, session });
-  const open = followed.flatMap((one) => {
+  session: SearchSession,
+): Promise<readonly BrokenRun[]> => {
+  const follow = (segments: readonly Segment[], goesOn: true | string) =>
+    followIn(`goes-on-${goesOn === true ? "all" : goesOn}`, segments, spec, { ...session, goesOn });
+  const segments = new Map<Segment, Trace>(traces.map((one) => [expandTrace(one, spec.declarations), one]));
+  const runs: BrokenRun[] = [];
+  for (const one of (await follow([...segments.keys()], true)).followed) {
     const trace = segments.get(one.trace);
-    if (trace === undefined || (one.ended !== "accepted" && one.ended !== "rejected")) return [];
+    if (trace === undefined || (one.ended !== "accepted" && one.ended !== "rejected")) continue;
     const certain = certainLaws(one, trace, spec);
-    return certain.size === 0 ? [] : [{ one, trace, certain }];
-  });
-  const laws = new Map<Trace, BrokenLaw[]>();
-  let more = 0;
-  for (const { one, trace, certain } of open) {
-    const names = [...new Set((one.broken ?? []).map(({ name }) => name))];
-    const found: BrokenLaw[] = [];
-    for (const name of names) {
-      const events = (one.broken ?? []).flatMap((law) => (law.name === name ? law.event : []));
+    if (certain.size === 0) continue;
+    const laws = grouped(one.broken ?? [], ({ name }) => name);
+    const broken: BrokenLaw[] = [];
+    for (const places of laws) {
+      const [{ name }] = places;
       // The log may leave open what the state was: then a property may hold in one of several.
-      const alone = names.length > 1 ? await follow([one.trace], name, { spec, session }) : undefined;
-      more += alone?.runs ?? 0;
+      const alone = laws.length > 1 ? await follow([one.trace], name) : undefined;
       if ((alone?.followed[0]?.matched ?? -1) >= one.matched) continue;
-      const { line = 1, file } = one.trace.events[Math.max(0, Math.min(...events) - 1)] ?? {};
-      found.push({ name, line, ...(file !== undefined && { file }) });
+      const first = Math.min(...places.map(({ event }) => event));
+      const { line = 1, file } = one.trace.events[Math.max(0, first - 1)] ?? {};
+      broken.push({ name, line, ...(file !== undefined && { file }) });
     }
-    if (found.some(({ name }) => certain.has(name))) laws.set(trace, found);
+    const isStopped = one.ended === "rejected";
+    if (broken.some(({ name }) => certain.has(name))) runs.push({ trace, broken, isStopped });
   }
-  const stopped = open.flatMap(({ one, trace }) =>
-    one.ended === "rejected" && laws.has(trace) ? trace : [],
-  );
-  return { laws, stopped: new Set(stopped), runs: runs + more };
+  return runs;
 };
-
-const follow = (segments: readonly Segment[], goesOn: true | string, { spec, session }: LawSession) =>
-  followSilently(segments, spec, {
-    ...{
-      ...session,
-      runDir: path.join(session.runDir, `goes-on-${goesOn === true ? "all" : goesOn}`),
-      goesOn,
-    },
-    clashes: createTypeClashes(spec.modelValues),
-  });
 
 /** Which properties do not hold at a place that all orders have in common. */
 const certainLaws = (

@@ -2,19 +2,38 @@ import path from "node:path";
 import { isTotal } from "../../../traces/runOrder.ts";
 import { isOpen, isOperation } from "../../../traces/times.ts";
 import type { LocatedEvent, RunOrder, Trace } from "../../../traces/trace.ts";
-import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { inParallel, type TlcSession } from "../../tlc/job.ts";
 import { constantsKey } from "../input/batching.ts";
 import { expandTrace, type Segment } from "../input/composition.ts";
 import { followSilently } from "../follow/attempts.ts";
-import type { SegmentResult } from "../follow/follow.ts";
+import type { FollowResult, SegmentResult } from "../follow/follow.ts";
+import type { FollowSession } from "../follow/runFollow.ts";
+import { grouped } from "../module/distinct.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
 import { createCertainty, createFixed, readyEvents } from "../module/laneOrder.ts";
 import { createFootprints } from "../module/footprint.ts";
 import { inOtherOrder, otherOrders } from "../input/otherOrders.ts";
 import { setUnansweredApart } from "../module/unanswered.ts";
 import type { Orders } from "../module/laneModule.ts";
+import type { Meter } from "../result/judged.ts";
+
+export interface SearchSession extends TlcSession, Pick<FollowSession, "orders" | "goesOn"> {
+  readonly meter: Meter;
+}
+
+/** Has TLC follow some traces, in a subfolder of the session. */
+export const followIn = async (
+  folder: string,
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  session: SearchSession,
+): Promise<FollowResult> => {
+  const own = { runDir: path.join(session.runDir, folder), clashes: createTypeClashes(spec.modelValues) };
+  const result = await followSilently(segments, spec, { ...session, ...own });
+  session.meter.runs += result.runs;
+  return result;
+};
 
 /** Whether the events of a run may have happened in another order. */
 export const hasOrders = ({ order }: Trace): boolean => order !== undefined && !isTotal(order);
@@ -35,54 +54,34 @@ export interface OrderedRun {
 export const findOrders = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: TlcSession,
-): Promise<{ readonly orders: ReadonlyMap<Trace, OrderedRun>; readonly runs: number }> => {
-  const segmentOf = (trace: Trace): Segment =>
-    setUnansweredApart(expandTrace(trace, spec.declarations ?? NOTHING_DECLARED));
-  const segments = new Map(traces.filter(hasOrders).map((trace) => [trace, segmentOf(trace)] as const));
-  const { silent } = spec.declarations ?? NOTHING_DECLARED;
-  const footprint = silent.length > 0 ? null : createFootprints(spec);
-  const tried = new Map<Segment, Tried>();
-  let runs = 0;
+  session: SearchSession,
+): Promise<ReadonlyMap<Trace, OrderedRun>> => {
+  const segmentOf = (trace: Trace): Segment => setUnansweredApart(expandTrace(trace, spec.declarations));
+  const runs = traces.filter(hasOrders).map((trace) => ({ trace, segment: segmentOf(trace) }));
+  const isSilent = (spec.declarations?.silent.length ?? 0) > 0;
+  const footprint = isSilent ? null : createFootprints(spec);
+  const tried = new Map<Trace, Tried>();
   for (const orders of ["first", "apart", "all"] as const) {
-    const open = [...segments.values()].filter((segment) =>
-      isWorthTrying(orders, segment, { tried: tried.get(segment), isSilent: silent.length > 0 }),
-    );
+    const open = runs.filter((run) => isWorthTrying(orders, run.segment, tried.get(run.trace), isSilent));
     // A habit is quickly tried: most runs fit in one of them.
-    const ways = [...segments].flatMap(([trace, segment]) =>
-      orders === "first" && open.includes(segment)
-        ? habitsOf(trace).map((way) => ({ ...way, of: segment, way: segmentOf(way.trace) }))
-        : [],
+    const ways = (orders === "first" ? open : []).flatMap(({ trace }) =>
+      habitsOf(trace).map((places) => ({ trace, places, segment: segmentOf(inOtherOrder(trace, places)) })),
     );
-    const { found, runs: more } = await search([...open, ...ways.map(({ way }) => way)], orders, {
-      spec,
-      session,
-    });
-    runs += more;
-    for (const [trace, segment] of segments) {
-      if (!open.includes(segment)) continue;
-      const fitting = ways.find((one) => one.of === segment && found.get(one.way)?.ended === "accepted");
-      const one = found.get(fitting?.way ?? segment);
-      const taken = (one === undefined ? [] : placesOf(one)).map((place) => fitting?.places[place] ?? place);
-      tried.set(segment, {
-        orders,
-        found: one,
-        taken,
-        culprit: one && culpritOf(trace, one, { taken, footprint }),
-      });
+    const segments = [...open, ...ways].map(({ segment }) => segment);
+    const all = await search(segments, orders, spec, session);
+    for (const { trace, segment } of open) {
+      const fitting = ways.find((way) => way.trace === trace && all.get(way.segment)?.ended === "accepted");
+      const found = all.get(fitting?.segment ?? segment);
+      const taken = placesOf(found).map((place) => fitting?.places[place] ?? place);
+      tried.set(trace, { orders, found, taken, culprit: culpritOf(trace, found, taken, footprint) });
     }
   }
-  const orders = [...segments].map(
-    ([trace, segment]) => [trace, ordered(trace, tried.get(segment))] as const,
-  );
-  return { orders: new Map(orders), runs };
+  return new Map(runs.map(({ trace }) => [trace, ordered(trace, tried.get(trace))]));
 };
 
-/** A run in the orders of some habits of its processes, and the events that stand at each place. */
-const habitsOf = (trace: Trace) =>
-  trace.order === undefined || trace.events.length > MOST_EVENTS
-    ? []
-    : otherOrders(trace.order).map((places) => ({ places, trace: inOtherOrder(trace, places) }));
+/** For some habits of the processes of a run, the events that stand at each place. */
+const habitsOf = ({ order, events }: Trace) =>
+  order === undefined || events.length > MOST_EVENTS ? [] : otherOrders(order);
 
 /**
  * Looks for an order that does not fit, up to the event that could not happen. Runs of which every order fits are left
@@ -91,41 +90,27 @@ const habitsOf = (trace: Trace) =>
 export const findMisfits = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: TlcSession,
-): Promise<{ readonly misfits: ReadonlyMap<Trace, Trace>; readonly runs: number }> => {
-  const declared = spec.declarations ?? NOTHING_DECLARED;
-  const runs = traces.filter(hasOrders).map((trace) => [trace, expandTrace(trace, declared)] as const);
-  const segments = runs.map(([, segment]) => segment);
-  const { found, runs: more } = await search(segments, "every", { spec, session });
-  const misfits = runs.flatMap(([trace, segment]) => {
-    const one = found.get(segment);
-    return one?.ended === "accepted" && one.forbidden !== true
-      ? []
-      : [
-          [
-            trace,
-            ordered(trace, {
-              ...{ orders: "every", found: one, culprit: undefined },
-              taken: one === undefined ? [] : placesOf(one),
-            }).trace,
-          ] as const,
-        ];
-  });
-  return { misfits: new Map(misfits), runs: more };
+  session: SearchSession,
+): Promise<ReadonlyMap<Trace, Trace>> => {
+  const runs = new Map(traces.filter(hasOrders).map((one) => [one, expandTrace(one, spec.declarations)]));
+  const all = await search([...runs.values()], "every", spec, session);
+  const misfits = new Map<Trace, Trace>();
+  for (const [trace, segment] of runs) {
+    const found = all.get(segment);
+    if (found?.ended !== "accepted" || found.forbidden === true)
+      misfits.set(trace, ordered(trace, { found, taken: placesOf(found) }).trace);
+  }
+  return misfits;
 };
 
 /** An event that could not happen, and would not in any other order. A silent step may change what it depends on. */
 const culpritOf = (
   trace: Trace,
-  found: SegmentResult,
-  {
-    taken: places,
-    footprint,
-  }: Pick<Tried, "taken"> & {
-    readonly footprint: ReturnType<typeof createFootprints> | null;
-  },
+  found: SegmentResult | undefined,
+  places: readonly number[],
+  footprint: ReturnType<typeof createFootprints> | null,
 ): number | undefined => {
-  if (found.ended !== "rejected" || found.forbidden === true || footprint === null) return undefined;
+  if (found?.ended !== "rejected" || found.forbidden === true || footprint === null) return undefined;
   const taken = new Set(places);
   const isCertain = createCertainty(trace, footprint);
   const ready = readyEvents(trace.order ?? { lanes: [], needs: [] }, taken);
@@ -150,7 +135,8 @@ interface Tried {
 const isWorthTrying = (
   orders: Orders,
   { events, order }: Segment,
-  { tried, isSilent }: { readonly tried: Tried | undefined; readonly isSilent: boolean },
+  tried: Tried | undefined,
+  isSilent: boolean,
 ): boolean => {
   if (tried?.found?.ended === "accepted" || tried?.culprit !== undefined) return false;
   // Of calls that overlap, the first that is possible is often not the right one.
@@ -191,66 +177,53 @@ const MOST_EVENTS = 20_000;
 const search = async (
   segments: readonly Segment[],
   orders: Orders,
-  { spec, session }: { readonly spec: LoadedSpec; readonly session: TlcSession },
-): Promise<{ readonly found: ReadonlyMap<Segment, SegmentResult>; readonly runs: number }> => {
+  spec: LoadedSpec,
+  session: SearchSession,
+): Promise<ReadonlyMap<Segment, SegmentResult>> => {
   const found = new Map<Segment, SegmentResult>();
-  let runs = 0;
-  const follow = async (batch: readonly Segment[], name: string): Promise<void> => {
-    const clashes = createTypeClashes(spec.modelValues);
-    const runDir = path.join(session.runDir, `orders-${orders}-${name}`);
-    const result = await followSilently(batch, spec, { ...session, runDir, clashes, orders });
-    const { followed, aside, problems } = result;
-    runs += result.runs;
+  const follow = async (batch: readonly Segment[], folder: string): Promise<void> => {
+    const { followed, aside, problems } = await followIn(folder, batch, spec, { ...session, orders });
     // The verdict only says that no order was found.
     for (const { message } of problems) session.progress(`TLC refused a search for an order: ${message}`);
     for (const one of followed) found.set(one.trace, one);
-    for (const [index, one] of aside.entries()) await follow([one], `${name}-${index + 1}`);
+    for (const [index, one] of aside.entries()) await follow([one], `${folder}-${index + 1}`);
   };
   await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) =>
-    follow(batch, `${index + 1}`),
+    follow(batch, `orders-${orders}-${index + 1}`),
   );
-  return { found, runs };
+  return found;
 };
 
 /** With fewer events a second run of TLC costs more than it saves. */
 const LEAST_EVENTS = 1000;
 
 /** Those with the same constants together, and a share for each job. */
-const batchesOf = (
-  segments: readonly Segment[],
-  spec: LoadedSpec,
-  jobs: number,
-): readonly (readonly Segment[])[] => {
+const batchesOf = (segments: readonly Segment[], spec: LoadedSpec, jobs: number): readonly Segment[][] => {
   const all = segments.reduce((sum, { events }) => sum + events.length, 0);
   const share = Math.max(LEAST_EVENTS, all / jobs);
-  const batches = new Map<string, { events: number; readonly segments: Segment[] }[]>();
-  for (const segment of segments) {
-    const key = constantsKey(segment.header, spec);
-    const some = batches.get(key) ?? [];
-    batches.set(key, some);
-    const last = some.at(-1);
-    if (last === undefined || last.events >= share || last.events + segment.events.length > MOST_EVENTS)
-      some.push({ events: segment.events.length, segments: [segment] });
-    else {
-      last.events += segment.events.length;
-      last.segments.push(segment);
+  const batches: Segment[][] = [];
+  for (const same of grouped(segments, ({ header }) => constantsKey(header, spec))) {
+    let events = Infinity;
+    for (const segment of same) {
+      if (events >= share || events + segment.events.length > MOST_EVENTS) {
+        batches.push([]);
+        events = 0;
+      }
+      batches.at(-1)?.push(segment);
+      events += segment.events.length;
     }
   }
-  return [...batches.values()].flat().map((batch) => batch.segments);
+  return batches;
 };
 
 /** Without a result TLC has refused the search: then nothing counts against the run. */
-const ordered = ({ file, header, events, gap }: Trace, tried: Tried | undefined): OrderedRun => {
-  const { found, culprit, taken = [] } = tried ?? {};
+const ordered = ({ file, header, events, gap }: Trace, tried: Partial<Tried> = {}): OrderedRun => {
+  const { found, culprit, taken = [] } = tried;
   const isKnown = found?.ended === "accepted" || found?.ended === "rejected";
   const undecided = `not all orders of its events were tried (${found?.reason ?? "TLC refused the search"}): log messages, clocks or times, and there are fewer, or set a longer --timeout`;
   const places = new Set([...taken, ...(culprit === undefined ? [] : [culprit]), ...events.keys()]);
   return {
-    trace: {
-      ...{ file, header, events: inOrder(events, [...places]) },
-      ...(gap && { gap }),
-      ...(!isKnown && { undecided }),
-    },
+    trace: { file, header, events: inOrder(events, [...places]), gap, ...(!isKnown && { undecided }) },
     places: [...places],
     ...(found?.ended === "rejected" && { stopped: taken.length }),
   };
@@ -267,7 +240,9 @@ export const inOrder = (
   });
 
 /** Where the events were that were taken; `took` has the numbers of their steps, from 1. */
-const placesOf = ({ trace, took = [] }: SegmentResult): readonly number[] => {
+const placesOf = (found: SegmentResult | undefined): readonly number[] => {
+  if (found === undefined) return [];
+  const { trace, took = [] } = found;
   const ends = trace.events.flatMap(({ goesOn }, index) => (goesOn === true ? [] : [index + 1]));
   const places = new Map(ends.map((number, place) => [number, place]));
   return took.flatMap((number) => places.get(number) ?? []);

@@ -8,8 +8,8 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TraceSource } from "../input/source.ts";
 import { planCoverage } from "../module/coveragePlan.ts";
 import { VERDICTS_FILE } from "../result/coverageFiles.ts";
-import { effortOf, judgedSpec, type Judged } from "../result/judged.ts";
-import type { JudgedTrace, TraceOutcome, VerdictStore } from "../result/traceOutcome.ts";
+import { effortOf, judgedSpec, type Judged, type Meter } from "../result/judged.ts";
+import type { TraceOutcome, VerdictStore } from "../result/traceOutcome.ts";
 import type { BatchSession } from "./batches.ts";
 import type { ScanAhead } from "./scanAhead.ts";
 
@@ -22,8 +22,13 @@ export interface JudgeSession extends Omit<BatchSession, "coverage"> {
   readonly ahead?: Pick<ScanAhead, "take"> | undefined;
 }
 
+export interface MeteredSession extends JudgeSession {
+  /** Shared by all that lead to one report. */
+  readonly meter: Meter;
+}
+
 /** A trace file, or a trace in memory. */
-export type OneTrace = string | Trace;
+type OneTrace = string | Trace;
 
 interface JudgedInOrder extends Judged {
   readonly outcomes: ReadonlyMap<OneTrace, TraceOutcome>;
@@ -33,24 +38,22 @@ interface JudgedInOrder extends Judged {
 
 /**
  * Has TLC judge traces in the order of their lines. Unreadable ones become errors; the others are still judged. Only a few
- * batches, and one piece of each long trace, are in memory at a time.
+ * batches, and one piece of each long trace, are in memory at a time. `known` need not be judged again.
  */
 export const judgeInOrder = async (
   traces: readonly OneTrace[],
   loaded: LoadedSpec,
-  {
-    coverage: isCovered = false,
-    known = new Map(),
-    ...session
-  }: JudgeSession & { readonly known?: ReadonlyMap<OneTrace, TraceOutcome> },
+  session: MeteredSession,
+  known: ReadonlyMap<OneTrace, TraceOutcome> = new Map(),
 ): Promise<JudgedInOrder> => {
-  const started = performance.now();
   const { runDir, verdicts, signal } = session;
-  const log = await createVerdictLog(runDir);
+  await makeFolder(runDir);
   const outcomes = new Map<OneTrace, TraceOutcome>();
   const keep = (trace: OneTrace, outcome: TraceOutcome): void => {
     outcomes.set(trace, outcome);
-    log({ file: nameOf(trace), outcome });
+    // Written as soon as it is known, so that an interrupted check keeps its results.
+    const line = JSON.stringify({ file: nameOf(trace), ...outcome.report });
+    appendFileSync(path.join(runDir, VERDICTS_FILE), `${line}\n`);
   };
   for (const trace of traces) {
     if (signal?.aborted === true) break;
@@ -60,7 +63,7 @@ export const judgeInOrder = async (
   const unknown = traces.filter((trace) => !outcomes.has(trace));
   const hits = [...outcomes.keys()].filter(isFile).length;
   const spec = unknown.length === 0 ? loaded : await withChoices(unknown, loaded);
-  const coverage = isCovered ? planCoverage(spec) : undefined;
+  const coverage = session.coverage === true ? planCoverage(spec) : undefined;
   const found = await judgeUnknown(unknown, spec, { ...session, coverage, keep });
   const errors =
     found.unread > 0 ? [...found.errors, interrupted(found.unread, traces.length)] : found.errors;
@@ -73,7 +76,7 @@ export const judgeInOrder = async (
     }),
     open: found.open,
     report: {
-      ...effortOf({ ...found, started, errors }, spec, session),
+      ...effortOf({ ...found, errors }, spec, session),
       // The open ones are counted where they are judged.
       ...(verdicts && { cache: { hits, misses: traces.length - hits - found.open.length } }),
     },
@@ -94,7 +97,7 @@ export const isFile = (trace: unknown): trace is string => typeof trace === "str
 const withChoices = async (traces: readonly OneTrace[], spec: LoadedSpec): Promise<LoadedSpec> =>
   (await import("../input/source.ts")).withItfChoices(traces.filter(isFile), spec);
 
-interface UnknownSession extends BatchSession, Pick<JudgeSession, "verdicts" | "ahead"> {
+interface UnknownSession extends BatchSession, Pick<MeteredSession, "verdicts" | "ahead" | "meter"> {
   readonly keep: (trace: OneTrace, outcome: TraceOutcome) => void;
 }
 
@@ -104,9 +107,10 @@ const judgeUnknown = async (
   spec: LoadedSpec,
   { keep, verdicts, ahead, ...session }: UnknownSession,
 ) => {
+  /** What became of the traces that are not judged. */
   const reading = { errors: [] as Problem[], open: [] as string[], unread: 0 };
-  if (traces.length === 0) return { ...reading, warnings: [], runs: 0 };
-  const { EVENT_BYTES } = await import("../input/source.ts");
+  if (traces.length === 0) return { ...reading, warnings: [] };
+  const { EVENT_BYTES, fileSource, traceSource } = await import("../input/source.ts");
   const { judgeBatches } = await import("./batches.ts");
   const sizes = traces.map((trace) => (isFile(trace) ? fileSize(trace) : trace.events.length * EVENT_BYTES));
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -119,44 +123,32 @@ const judgeUnknown = async (
     // Drop the source now: it holds the whole parsed file.
     read.delete(source);
   };
-  const sources = readAll(traces, spec, { reading, read, ahead, signal });
-  const judged = await judgeBatches({ sources, bytes, count: traces.length, onJudged }, spec, session);
-  return { ...judged, ...reading, errors: [...reading.errors, ...judged.problems] };
-};
-
-interface Reading extends Pick<JudgeSession, "ahead" | "signal"> {
-  readonly read: Map<TraceSource, OneTrace>;
-  /** What became of the traces that are not judged. */
-  readonly reading: { readonly errors: Problem[]; readonly open: string[]; unread: number };
-}
-
-/** In order, each only on demand. */
-async function* readAll(
-  traces: readonly OneTrace[],
-  spec: LoadedSpec,
-  { reading, read, ahead, signal }: Reading,
-): AsyncGenerator<TraceSource> {
-  const { fileSource, traceSource } = await import("../input/source.ts");
-  const breathe = createBreath();
-  for (const [place, trace] of traces.entries()) {
-    const source = isFile(trace)
-      ? await fileSource(trace, spec, { ahead: ahead?.take(trace), signal }).catch((error: unknown) => {
-          if (signal?.aborted !== true) throw error;
-        })
-      : traceSource(trace, spec);
-    await breathe();
-    if (source === undefined || signal?.aborted === true) {
-      reading.unread = traces.length - place;
-      return;
-    }
-    if (!source.ok) reading.errors.push(...source.problems);
-    else if (source.value === null) reading.open.push(nameOf(trace));
-    else {
-      read.set(source.value, trace);
-      yield source.value;
+  /** In order, each only on demand. */
+  async function* readAll(): AsyncGenerator<TraceSource> {
+    const breathe = createBreath();
+    for (const [place, trace] of traces.entries()) {
+      const source = isFile(trace)
+        ? await fileSource(trace, spec, { ahead: ahead?.take(trace), signal }).catch((error: unknown) => {
+            if (signal?.aborted !== true) throw error;
+          })
+        : traceSource(trace, spec);
+      await breathe();
+      if (source === undefined || signal?.aborted === true) {
+        reading.unread = traces.length - place;
+        return;
+      }
+      if (!source.ok) reading.errors.push(...source.problems);
+      else if (source.value === null) reading.open.push(nameOf(trace));
+      else {
+        read.set(source.value, trace);
+        yield source.value;
+      }
     }
   }
-}
+  const all = { sources: readAll(), bytes, count: traces.length, onJudged };
+  const { problems, warnings } = await judgeBatches(all, spec, session);
+  return { ...reading, warnings, errors: [...reading.errors, ...problems] };
+};
 
 const BREATH_MILLISECONDS = 4;
 
@@ -168,12 +160,4 @@ const createBreath = (): (() => Promise<void>) => {
     await setImmediate();
     last = performance.now();
   };
-};
-
-/** Writes each verdict as a line as soon as it is known, so that an interrupted check keeps its results. */
-const createVerdictLog = async (runDir: string): Promise<(trace: JudgedTrace) => void> => {
-  await makeFolder(runDir);
-  const file = path.join(runDir, VERDICTS_FILE);
-  return ({ file: trace, outcome }) =>
-    appendFileSync(file, `${JSON.stringify({ file: trace, ...outcome.report })}\n`);
 };

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { MergedRun } from "../input/mergedRuns.ts";
-import { isWrong, joinJudged } from "../result/judged.ts";
+import { createMeter, isWrong, joinJudged } from "../result/judged.ts";
 import { isFile, judgeInOrder } from "./inOrder.ts";
 import type { JudgedRuns, RunSession } from "./severalLogs.ts";
 
@@ -26,7 +26,7 @@ export const judge = async (
   const judgeRuns = async (some: typeof others, own: RunSession): Promise<JudgedRuns> =>
     (await import("./severalLogs.ts")).judgeRuns(some, spec, own);
   if (others.length > 0 && files.length === 0) return judgeRuns(others, session);
-  const judged = await judgeInOrder(files, spec, session);
+  const judged = await judgeInOrder(files, spec, { ...session, meter: createMeter() });
   const rest = [...judged.open.map((file) => ({ files: [file] })), ...others];
   const first = { ...judged, reordered: new Map<string, Trace>() };
   if (rest.length === 0) return withRestarts(first);

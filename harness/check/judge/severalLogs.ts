@@ -3,13 +3,13 @@ import { traceProblem } from "../../../traces/codes.ts";
 import { isOpen } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TraceReport, WaitingEvent } from "../checkReport.ts";
+import type { BrokenLaw, TraceReport, WaitingEvent } from "../checkReport.ts";
 import { isCalled, pathsOf, readRuns, runName, type MergedRun } from "../input/mergedRuns.ts";
-import { isWrong, type Judged } from "../result/judged.ts";
+import { createMeter, isWrong, type Judged } from "../result/judged.ts";
 import type { JudgedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { findBrokenLaws } from "./brokenLaws.ts";
 import { findMisfits, findOrders } from "./findOrders.ts";
-import { judgeInOrder, type JudgeSession } from "./inOrder.ts";
+import { judgeInOrder, type JudgeSession, type MeteredSession } from "./inOrder.ts";
 import { restartsIn, unclearLogs } from "./restarts.ts";
 import { findStops } from "./stops.ts";
 
@@ -32,7 +32,8 @@ export const judgeRuns = async (
   const logs = runs.filter((run) => "files" in run);
   const read = await readRuns(logs, spec);
   const traces = [...runs.filter((run) => "events" in run), ...read.traces];
-  const judged = await (everyOrder ? judgeEveryOrder : judgeAnyOrder)(traces, spec, session);
+  const metered = { ...session, meter: createMeter() };
+  const judged = await (everyOrder ? judgeEveryOrder : judgeAnyOrder)(traces, spec, metered);
   const wrong = new Set(judged.traces.filter(isWrong).map(({ file }) => file));
   const restarts = logs.filter((run) => wrong.has(runName(run))).flatMap(restartsIn);
   const known = new Map<string, Partial<TraceReport>>();
@@ -66,11 +67,10 @@ const withReport = ({ file, outcome }: JudgedTrace, more: Partial<TraceReport>):
 const judgeAnyOrder = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  { coverage, ...session }: JudgeSession,
+  { coverage, ...session }: MeteredSession,
 ): Promise<JudgedRuns> => {
   if (traces.every(({ order }) => order === undefined))
     return { ...(await judgeInOrder(traces, spec, { ...session, coverage })), reordered: new Map() };
-  const started = performance.now();
   const merged = await judgeInOrder(traces, spec, {
     ...{ ...session, coverage, runDir: path.join(session.runDir, "merged") },
     ...{ looksLike: false, reasons: "conforms", search: "quick" },
@@ -82,11 +82,10 @@ const judgeAnyOrder = async (
     (trace) =>
       merged.outcomes.get(trace)?.forbidden === true && !trace.events.some(({ event }) => isOpen(event)),
   );
-  const broken = await judgeBroken(forbidden, spec, session);
-  for (const [trace, outcome] of broken.outcomes) known.set(trace, outcome);
+  for (const [trace, outcome] of await judgeBroken(forbidden, spec, session)) known.set(trace, outcome);
   const misfits = open.filter((trace) => !known.has(trace));
-  const { orders, runs } = await findOrders(misfits, spec, session);
-  const { stops, runs: asked } = await findStops(orders, { spec, session });
+  const orders = await findOrders(misfits, spec, session);
+  const stops = await findStops(orders, spec, session);
   const reordered = new Map<string, Trace>();
   const waiting = new Map<string, readonly WaitingEvent[]>();
   const best = traces.map((trace) => {
@@ -102,31 +101,19 @@ const judgeAnyOrder = async (
     if (stop?.outcome !== undefined && coverage !== true) known.set(ordered, stop.outcome);
     return ordered;
   });
-  const judged = await judgeInOrder(best, spec, {
-    ...{ ...session, coverage, known },
+  const last: MeteredSession = {
+    ...{ ...session, coverage },
     ...(open.every((trace) => orders.get(trace)?.stopped !== undefined) && { search: "thorough" }),
     // Nobody will see what an event looks like if another order may fit.
     ...(best.every(({ undecided }) => undecided !== undefined) && { looksLike: false }),
-  });
-  const all = merged.report.tlc.runs + broken.runs + runs + asked + judged.report.tlc.runs;
-  return {
-    ...{ spec: judged.spec, reordered },
-    traces: judged.traces.map((trace) => {
-      const others = waiting.get(trace.file) ?? [];
-      return isWrong(trace) && others.length > 0 ? withReport(trace, { waiting: others }) : trace;
-    }),
-    report: {
-      ...judged.report,
-      durationMs: Math.round(performance.now() - started),
-      tlc: { ...judged.report.tlc, runs: all },
-    },
   };
+  const judged = await judgeInOrder(best, spec, last, known);
+  const withWaiting = (trace: JudgedTrace): JudgedTrace => {
+    const others = waiting.get(trace.file) ?? [];
+    return isWrong(trace) && others.length > 0 ? withReport(trace, { waiting: others }) : trace;
+  };
+  return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };
 };
-
-interface JudgedBroken {
-  readonly outcomes: ReadonlyMap<Trace, TraceOutcome>;
-  readonly runs: number;
-}
 
 /**
  * Runs that break a property in every order. If the spec allows all events of a run, the report explains the first broken
@@ -135,12 +122,14 @@ interface JudgedBroken {
 const judgeBroken = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: JudgeSession,
-): Promise<JudgedBroken> => {
-  if (traces.length === 0) return { outcomes: new Map(), runs: 0 };
-  const { laws, stopped, runs } = await findBrokenLaws(traces, spec, session);
-  const [whole, others] = [[...laws.keys()].filter((trace) => !stopped.has(trace)), [...stopped]];
-  const inFolder = (name: string): JudgeSession => ({ ...session, runDir: path.join(session.runDir, name) });
+  session: MeteredSession,
+): Promise<ReadonlyMap<Trace, TraceOutcome>> => {
+  const outcomes = new Map<Trace, TraceOutcome>();
+  if (traces.length === 0) return outcomes;
+  const runs = await findBrokenLaws(traces, spec, session);
+  const whole = runs.flatMap(({ trace, isStopped }) => (isStopped ? [] : trace));
+  const others = runs.flatMap(({ trace, isStopped }) => (isStopped ? trace : []));
+  const inFolder = (name: string) => ({ ...session, runDir: path.join(session.runDir, name) });
   const allowed = await judgeInOrder(whole, spec, {
     ...inFolder("broken"),
     ...{ looksLike: false, reasons: "own" },
@@ -148,23 +137,17 @@ const judgeBroken = async (
   const withoutLaws = { ...spec, cfg: { ...spec.cfg, invariants: [], properties: [] } };
   const beyond = await judgeAnyOrder(others, withoutLaws, inFolder("beyond"));
   const judged = [...allowed.traces, ...beyond.traces].filter(isWrong);
-  const outcomes = [...laws].flatMap(([trace, broken]) => {
+  for (const { trace, broken, isStopped } of runs) {
     const outcome = judged.find(({ file }) => file === trace.file)?.outcome;
-    if (outcome === undefined) return [];
-    const report = stopped.has(trace) ? outcome.report : blaming(outcome.report, broken);
-    return [[trace, { ...outcome, report: { ...report, broken } }] as const];
-  });
-  return {
-    outcomes: new Map(outcomes),
-    runs: runs + allowed.report.tlc.runs + beyond.report.tlc.runs,
-  };
+    if (outcome === undefined) continue;
+    const report = isStopped ? outcome.report : blaming(outcome.report, broken);
+    outcomes.set(trace, { ...outcome, report: { ...report, broken } });
+  }
+  return outcomes;
 };
 
 /** The spec allows the event: only a property forbids it. */
-const blaming = (
-  report: TraceOutcome["report"],
-  broken: NonNullable<TraceReport["broken"]>,
-): TraceOutcome["report"] => {
+const blaming = (report: TraceOutcome["report"], broken: readonly BrokenLaw[]): TraceOutcome["report"] => {
   const { divergence } = report;
   if (divergence === undefined || divergence.why.some(({ kind }) => kind === "law")) return report;
   return { ...report, divergence: { ...divergence, why: broken.map(({ name }) => ({ kind: "law", name })) } };
@@ -174,30 +157,22 @@ const blaming = (
 const judgeEveryOrder = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: JudgeSession,
+  session: MeteredSession,
 ): Promise<JudgedRuns> => {
   const runDir = path.join(session.runDir, "every-order");
-  const { misfits, runs } = await findMisfits(traces, spec, { ...session, runDir });
-  const { report, ...judged } = await judgeInOrder(
-    traces.map((trace) => misfits.get(trace) ?? trace),
-    spec,
-    session,
-  );
+  const misfits = await findMisfits(traces, spec, { ...session, runDir });
+  const worst = traces.map((trace) => misfits.get(trace) ?? trace);
+  const { report, ...judged } = await judgeInOrder(worst, spec, session);
   const reordered = new Map([...misfits.values()].map((trace) => [trace.file, trace]));
-  const wrong = judged.traces.filter((trace) => isWrong(trace) && reordered.has(trace.file));
+  const wrong = judged.traces
+    .filter((trace) => isWrong(trace) && reordered.has(trace.file))
+    .map(({ file }) =>
+      traceProblem("TRC069", { file }, "its logs allow an order of events that does not fit"),
+    );
   return {
     ...{ spec: judged.spec, reordered },
     traces: judged.traces.map((trace) => unlessOpen(trace, reordered.get(trace.file))),
-    report: {
-      ...report,
-      warnings: [
-        ...report.warnings,
-        ...wrong.map(({ file }) =>
-          traceProblem("TRC069", { file }, "its logs allow an order of events that does not fit"),
-        ),
-      ],
-      tlc: { ...report.tlc, runs: report.tlc.runs + runs },
-    },
+    report: { ...report, warnings: [...report.warnings, ...wrong] },
   };
 };
 

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { LocatedEvent, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { judgeInOrder, type JudgeSession } from "./inOrder.ts";
+import { judgeInOrder, type MeteredSession } from "./inOrder.ts";
 import type { WaitingEvent } from "../checkReport.ts";
 import { modelValuesIn } from "../explain/divergence.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
@@ -34,8 +34,9 @@ interface Stop {
  */
 export const findStops = async (
   orders: ReadonlyMap<Trace, OrderedRun>,
-  { spec, session }: { readonly spec: LoadedSpec; readonly session: JudgeSession },
-): Promise<{ readonly stops: ReadonlyMap<Trace, Stop>; readonly runs: number }> => {
+  spec: LoadedSpec,
+  session: MeteredSession,
+): Promise<ReadonlyMap<Trace, Stop>> => {
   const isAsked = (session.reasons ?? "all") === "all";
   const next = [...orders].flatMap(([run, ordered]) =>
     isAsked && ordered.stopped !== undefined ? [[run, nextOf(run, ordered, ordered.stopped)] as const] : [],
@@ -56,14 +57,14 @@ export const findStops = async (
         });
   const outcomeOf = (one: Next): TraceOutcome | undefined => answers?.outcomes.get(question(one));
   const whyOf = (one: Next): WaitingEvent["why"] => outcomeOf(one)?.report.divergence?.why ?? [];
-  const stops = next.flatMap(([run, some]) => {
+  const stops = new Map<Trace, Stop>();
+  for (const [run, some] of next) {
     const [nearest, ...others] = some.toSorted((left, right) => missBy(whyOf(left)) - missBy(whyOf(right)));
-    if (nearest === undefined) return [];
+    if (nearest === undefined) continue;
     const waiting = others.map((one) => waitingEvent(one, whyOf(one), spec));
-    const outcome = isWhole ? outcomeOf(nearest) : undefined;
-    return [[run, { trace: nearest.whole, waiting, ...(outcome && { outcome }) }] as const];
-  });
-  return { stops: new Map(stops), runs: answers?.report.tlc.runs ?? 0 };
+    stops.set(run, { trace: nearest.whole, waiting, outcome: isWhole ? outcomeOf(nearest) : undefined });
+  }
+  return stops;
 };
 
 /** How many values differ; an event that is not possible at all is further away. */
@@ -89,11 +90,7 @@ const nextOf = (run: Trace, { trace, places }: OrderedRun, stopped: number): rea
     });
 };
 
-const waitingEvent = (
-  { located, after }: Next,
-  why: WaitingEvent["why"],
-  spec: Pick<LoadedSpec, "modelValues">,
-): WaitingEvent => {
+const waitingEvent = ({ located, after }: Next, why: WaitingEvent["why"], spec: LoadedSpec): WaitingEvent => {
   const { line, file, event } = located;
   const args = event.args ?? {};
   const names = modelValuesIn([{ args }], spec);

@@ -4,7 +4,7 @@ import { readTrace } from "../../../traces/decode.ts";
 import { coverageLines } from "../../report/coverageText.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
 import type { Piece } from "../../spec/piece.ts";
-import { coverageOf } from "./coverage.ts";
+import { coverageOf, createTraceCoverage, nothingCovered } from "./coverage.ts";
 import { planCoverage } from "../module/coveragePlan.ts";
 import type { CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import {
@@ -230,7 +230,9 @@ describe.skipIf(!toolchain.ok)("coverage that is not available", () => {
       expect(problems).toEqual([]);
       expect(followed).toMatchObject([{ matched: 1, ended: "accepted", branches: [] }]);
       expect(runs).toBe(2);
-      const report = coverageOf([{ matched: 1, branches: [] }], plan, spec);
+      const one = createTraceCoverage(plan);
+      one.add({ matched: 1, branches: [] });
+      const report = coverageOf(nothingCovered(plan, spec), [one.counts()]);
       expect(report.unattributed).toBe(1);
       expect(report.notes).toEqual(["1 of the traces could only be followed without coverage"]);
     });

@@ -5,7 +5,7 @@ import type { BranchPlace, CoveredAction, CoveredBranch, CoverageReport } from "
 import type { EventBranches } from "../module/trail.ts";
 
 /** A judged trace: its matched events and their branches (all of them, or none). */
-export interface CoveredTrace {
+interface CoveredTrace {
   readonly matched: number;
   readonly branches: readonly EventBranches[];
 }
@@ -22,31 +22,8 @@ export interface CoverageCounts {
   readonly silentOwners: readonly (readonly [action: number, times: number])[];
 }
 
-/** Counts trace by trace, in any order; keeps numbers only. */
-export interface CoverageTally {
-  readonly add: (trace: CoverageCounts) => void;
-  readonly report: () => CoverageReport;
-}
-
-/** How often the matched events of some traces took each branch of the spec. */
-export const coverageOf = (
-  traces: readonly CoveredTrace[],
-  plan: CoveragePlan,
-  spec: LoadedSpec,
-): CoverageReport => {
-  const tally = createCoverageTally(nothingCovered(plan, spec));
-  for (const trace of traces) {
-    const one = createTraceCoverage(plan);
-    one.add(trace);
-    tally.add(one.counts());
-  }
-  return tally.report();
-};
-
 /** Counts the branches that one trace took, piece by piece. */
-export const createTraceCoverage = (
-  plan: CoveragePlan,
-): { readonly add: (piece: CoveredTrace) => void; readonly counts: () => CoverageCounts } => {
+export const createTraceCoverage = (plan: CoveragePlan) => {
   const [taken, possible, owners, silentOwners] = [newCounts(), newCounts(), newCounts(), newCounts()];
   let [steps, refused] = [0, false];
   const still = standingStill(plan);
@@ -86,35 +63,32 @@ export const nothingCovered = (plan: CoveragePlan, spec: LoadedSpec): CoverageRe
   return { ...totals(actions), unattributed: 0, notes: plan.notes };
 };
 
-/** Adds traces, one after the other, to the coverage of no trace. */
-export const createCoverageTally = (nothing: CoverageReport): CoverageTally => {
-  const [taken, possible, owners, silentOwners] = [newCounts(), newCounts(), newCounts(), newCounts()];
-  let [steps, refused] = [0, 0];
-  const add = (trace: CoverageCounts): void => {
-    steps += trace.steps;
-    refused += trace.refused ? 1 : 0;
-    for (const [branch, times] of trace.taken) count(taken, branch, times);
-    for (const [branch, times] of trace.possible) count(possible, branch, times);
-    for (const [action, times] of trace.owners) count(owners, action, times);
-    for (const [action, times] of trace.silentOwners) count(silentOwners, action, times);
+/** Adds traces, in any order, to the coverage of no trace. */
+export const coverageOf = (nothing: CoverageReport, traces: readonly CoverageCounts[]): CoverageReport => {
+  const sumOf = (kind: "taken" | "possible" | "owners" | "silentOwners"): Counts => {
+    const counts = newCounts();
+    for (const trace of traces) for (const [number, times] of trace[kind]) count(counts, number, times);
+    return counts;
   };
-  const report = (): CoverageReport => {
-    // Branches are numbered from 1, across all actions.
-    let branch = 0;
-    const covered = (one: CoveredBranch): CoveredBranch => {
-      branch += 1;
-      return { ...one, taken: taken.get(branch) ?? 0, possible: possible.get(branch) ?? 0 };
-    };
-    const actions = nothing.actions.map((action, index): CoveredAction => ({
-      ...action,
-      taken: owners.get(index) ?? 0,
-      ...silentPart(silentOwners.get(index)),
-      branches: action.branches.map(covered),
-    }));
-    const left = refused === 0 ? [] : [`${refused} of the traces could only be followed without coverage`];
-    return { ...totals(actions), ...unattributed(steps, actions), notes: [...nothing.notes, ...left] };
+  const [taken, possible] = [sumOf("taken"), sumOf("possible")];
+  const [owners, silentOwners] = [sumOf("owners"), sumOf("silentOwners")];
+  // Branches are numbered from 1, across all actions.
+  let branch = 0;
+  const covered = (one: CoveredBranch): CoveredBranch => {
+    branch += 1;
+    return { ...one, taken: taken.get(branch) ?? 0, possible: possible.get(branch) ?? 0 };
   };
-  return { add, report };
+  const actions = nothing.actions.map((action, index): CoveredAction => ({
+    ...action,
+    taken: owners.get(index) ?? 0,
+    ...(silentOwners.has(index) && { silent: silentOwners.get(index) }),
+    branches: action.branches.map(covered),
+  }));
+  const steps = traces.reduce((sum, trace) => sum + trace.steps, 0);
+  const unattributed = steps - actions.reduce((sum, action) => sum + action.taken, 0);
+  const refused = traces.filter((trace) => trace.refused).length;
+  const left = refused === 0 ? [] : [`${refused} of the traces could only be followed without coverage`];
+  return { ...totals(actions), unattributed, notes: [...nothing.notes, ...left] };
 };
 
 type Counts = Map<number, number>;
@@ -136,12 +110,6 @@ export const totals = (actions: readonly CoveredAction[]): Omit<CoverageReport, 
     branchesTotal: branches.length,
   };
 };
-
-const silentPart = (silent: number | undefined) => (silent === undefined ? {} : { silent });
-
-const unattributed = (steps: number, actions: readonly CoveredAction[]) => ({
-  unattributed: steps - actions.reduce((sum, action) => sum + action.taken, 0),
-});
 
 /** The action that a branch belongs to; all branches of one step belong to the same one. */
 const ownerOf = (branch: number, { actions }: CoveragePlan): number =>

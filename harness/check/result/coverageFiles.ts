@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readdir, readFile, stat, open, rm } from "node:fs/promises";
 import path from "node:path";
 import * as Schema from "@effect/schema/Schema";
@@ -5,6 +6,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { createHash } from "node:crypto";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { replaceFile, sha256OfFile } from "../../files.ts";
+import { grouped } from "../module/distinct.ts";
 import { totals } from "./coverage.ts";
 import type { BranchPlace, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -17,7 +19,7 @@ export const COVERAGE_FILE = "coverage.json";
 export const VERDICTS_FILE = "verdicts.ndjson";
 
 /** The largest spec of this repository needs 20 KB. */
-export const MAX_BYTES = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Reads a coverage file: COV001 unreadable, COV002 too large, COV003 wrong format. */
 export const readCoverage = async (file: string, maxBytes = MAX_BYTES): Promise<Result<CoverageDocument>> => {
@@ -96,14 +98,11 @@ const addAlone = async (file: string, document: CoverageDocument): Promise<reado
 export const coverageText = (document: CoverageDocument): string => `${JSON.stringify(document, null, 1)}\n`;
 
 /** Writes a file atomically (COV006 if the system refuses). */
-export const writeWhole = async (file: string, text: string): Promise<readonly Problem[]> => {
-  try {
-    await replaceFile(file, text);
-    return [];
-  } catch (error) {
-    return [notWritten(file, error)];
-  }
-};
+export const writeWhole = (file: string, text: string): Promise<readonly Problem[]> =>
+  replaceFile(file, text).then(
+    () => [],
+    (error: unknown) => [notWritten(file, error)],
+  );
 
 const notWritten = (file: string, error: unknown): Problem =>
   problem("COV006", file, [
@@ -120,10 +119,8 @@ export const findCoverage = async (paths: readonly string[]): Promise<Result<rea
   const problems: Problem[] = [];
   const named = paths.filter((one) => path.basename(one) !== VERDICTS_FILE);
   for (const one of named.length > 0 ? named : paths) {
-    const isFolder = await stat(one)
-      .then((found) => found.isDirectory())
-      .catch(() => false);
-    const found = isFolder ? await inFolder(one) : [one];
+    const kind = await stat(one).catch(() => null);
+    const found = kind?.isDirectory() === true ? await inFolder(one) : [one];
     files.push(...found);
     if (found.length > 0) continue;
     const repair = "Check with --coverage first: the run folder then holds a coverage.json.";
@@ -139,9 +136,8 @@ const inFolder = async (folder: string): Promise<readonly string[]> => {
   const own = path.join(folder, COVERAGE_FILE);
   const names = await readdir(folder).catch(() => []);
   const files = names.toSorted().map((name) => path.join(folder, name, COVERAGE_FILE));
-  const found = await Promise.all(files.map(exists));
-  const below = files.filter((_, index) => found[index] === true);
-  if (!(await exists(own))) return below;
+  const below = files.filter((file) => existsSync(file));
+  if (!existsSync(own)) return below;
   return (await withoutCopies([own, ...below])).includes(own) ? [own] : below;
 };
 
@@ -159,12 +155,6 @@ const withoutCopies = async (files: readonly string[]): Promise<readonly string[
         copies.add(file);
   return files.filter((file) => !copies.has(file));
 };
-
-const exists = (file: string): Promise<boolean> =>
-  stat(file).then(
-    () => true,
-    () => false,
-  );
 
 const isSame = async (one: string, other: string): Promise<boolean> => {
   const [left, right] = await Promise.all([stat(one), stat(other)]);
@@ -214,7 +204,7 @@ const isMine = async (lock: string): Promise<boolean> => {
     await (await open(lock, "wx")).close();
     return true;
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST") return false;
+    if (reasonOf(error) === "EEXIST") return false;
     throw error;
   }
 };
@@ -224,16 +214,7 @@ export const coverageDocument = (
   { actions, unattributed, notes }: CoverageReport,
   { spec, traces }: { readonly spec: CoverageDocument["spec"]; readonly traces: number },
 ): CoverageDocument =>
-  mergeCoverage(noCoverage(spec), {
-    format: COVERAGE_FORMAT,
-    version: COVERAGE_VERSION,
-    spec,
-    checks: 1,
-    traces,
-    unattributed,
-    actions,
-    notes,
-  });
+  mergeCoverage(noCoverage(spec), { ...noCoverage(spec), checks: 1, traces, unattributed, actions, notes });
 
 export const noCoverage = (spec: CoverageDocument["spec"]): CoverageDocument => ({
   format: COVERAGE_FORMAT,
@@ -308,14 +289,10 @@ const gathered = <T>(
   all: readonly T[],
   key: (one: T) => string,
   add: (one: T, other: T) => T,
-): readonly T[] => {
-  const byKey = new Map<string, T>();
-  for (const one of all) {
-    const known = byKey.get(key(one));
-    byKey.set(key(one), known === undefined ? one : add(known, one));
-  }
-  return [...byKey].toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([, one]) => one);
-};
+): readonly T[] =>
+  grouped(all, key)
+    .toSorted(([left], [right]) => (key(left) < key(right) ? -1 : 1))
+    .map((same) => same.reduce(add));
 
 /** The modules in the spec's folder, and a hash of all their texts: coverage of one version does not fit another. */
 export const specVersion = async ({

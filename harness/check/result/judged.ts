@@ -7,7 +7,7 @@ import type { ActionCount, CheckReport } from "../checkReport.ts";
 import { stateDefinitions } from "../../spec/specModel.ts";
 import type { CoveragePlan } from "../module/coveragePlan.ts";
 import { circleWarnings, silentSteps } from "../module/silentSteps.ts";
-import { createCoverageTally, nothingCovered } from "./coverage.ts";
+import { coverageOf, nothingCovered } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { specWarnings } from "./specWarnings.ts";
 import type { JudgedTrace } from "./traceOutcome.ts";
@@ -27,17 +27,19 @@ export interface Judged {
   >;
 }
 
-interface Effort extends Pick<Judged["report"], "warnings" | "errors"> {
+/** What a verdict has cost so far. Whoever starts TLC for it adds to `runs`. */
+export interface Meter {
   /** By the clock of `performance`. */
   readonly started: number;
-  /** How often TLC was started. */
-  readonly runs: number;
+  runs: number;
 }
 
+export const createMeter = (): Meter => ({ started: performance.now(), runs: 0 });
+
 export const effortOf = (
-  { started, runs, warnings, errors }: Effort,
+  { warnings, errors }: Pick<CheckReport, "warnings" | "errors">,
   { specFile, cfgFile }: LoadedSpec,
-  { toolchain, runDir }: TlcSession,
+  { toolchain, runDir, meter: { started, runs } }: TlcSession & { readonly meter: Meter },
 ): Judged["report"] => ({
   durationMs: Math.round(performance.now() - started),
   ...{ warnings, errors },
@@ -86,13 +88,17 @@ const variablesOf = (spec: LoadedSpec): JudgedSpec["model"]["variables"] => {
 
 /** The report of a check: what was found, and what follows from all traces together. */
 export const checkReport = ({ spec, traces, report: { warnings, ...report } }: Judged): CheckReport => {
-  const coverage = spec.coverage && coverageOf(spec.coverage, traces);
+  const covered = traces.flatMap(({ outcome }) => outcome.coverage ?? []);
+  const untried = traces.flatMap(({ outcome }) => outcome.untried ?? []);
+  const coverage = spec.coverage && coverageOf(spec.coverage, covered);
   const silent = spec.isSilent && { silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)) };
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
+  // Then some traces were not judged.
+  const isInterrupted = report.errors.some(({ code }) => code === "INC061");
   const circles = traces.map(({ file, outcome }) => ({ file, circles: outcome.circles }));
   return {
     command: "check",
-    verdict: verdict !== "diverges" && isInterrupted(report) ? "inconclusive" : verdict,
+    verdict: verdict !== "diverges" && isInterrupted ? "inconclusive" : verdict,
     traces: traces.map(({ file, outcome }) => ({ file, ...outcome.report })),
     actions: countActions(traces),
     ...silent,
@@ -102,23 +108,10 @@ export const checkReport = ({ spec, traces, report: { warnings, ...report } }: J
       ...spec.warnings,
       ...circleWarnings(circles.filter((trace) => trace.circles.length > 0).toSorted(byFile)),
       ...vacuityWarnings(passesOf(traces, coverage), spec),
-      ...untriedWarnings(
-        traces.flatMap(({ outcome }) => outcome.untried ?? []),
-        spec,
-      ),
+      ...untriedWarnings(untried, spec),
       ...warnings,
     ],
   };
-};
-
-/** Then some traces were not judged. */
-const isInterrupted = ({ errors }: Pick<CheckReport, "errors">): boolean =>
-  errors.some(({ code }) => code === "INC061");
-
-const coverageOf = (nothing: CoverageReport, traces: readonly JudgedTrace[]): CoverageReport => {
-  const tally = createCoverageTally(nothing);
-  for (const { outcome } of traces) if (outcome.coverage !== undefined) tally.add(outcome.coverage);
-  return tally.report();
 };
 
 /** How many events, or steps of events, each action matched, in the matched prefixes of all traces; by name. */
@@ -144,14 +137,9 @@ export const untriedWarnings = (
   const [reason] = reasons.toSorted();
   if (reason === undefined) return [];
   const traces = reasons.length === 1 ? "1 diverging trace looks" : `${reasons.length} diverging traces look`;
-  return [
-    {
-      code: "INC070",
-      file: specFile,
-      message: `could not find out what ${traces} like: ${reason}`,
-      repair: "Verdicts and reasons are not affected; see tlc.out below suspects-* in the run folder.",
-    },
-  ];
+  const message = `could not find out what ${traces} like: ${reason}`;
+  const repair = "Verdicts and reasons are not affected; see tlc.out below suspects-* in the run folder.";
+  return [{ code: "INC070", file: specFile, message, repair }];
 };
 
 /** Puts together what was found in parts, or on several machines. `names`: those of all traces, in order. */

@@ -4,9 +4,8 @@ import { isConjunction, type Definition, type Expression, type SpecModel } from 
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { propertiesOf, type OtherPart } from "../../spec/properties.ts";
 import { isStandardModule } from "../../spec/specModel.ts";
-import type { SourceRange } from "../../tlc/messages.ts";
-import { cut } from "../../text.ts";
-import { listed } from "../../text.ts";
+import { cut, listed } from "../../text.ts";
+import { grouped } from "../module/distinct.ts";
 
 /** Parts of the cfg that a trace check leaves out or cannot judge, and invariants that the cfg does not name. */
 export const specWarnings = (spec: LoadedSpec): readonly Problem[] => [
@@ -127,16 +126,20 @@ export const refusedProperties = (spec: LoadedSpec): readonly Problem[] =>
 /** Parts of the cfg that do not count for traces: CFG040 what only limits TLC's search, CFG041 liveness. */
 const unjudgedParts = (spec: LoadedSpec): readonly Problem[] => {
   const { cfg, model } = spec;
-  const { constraints, actionConstraints, symmetry, view, postconditions, possible } = cfg;
   const beside = "it could reject a trace that the spec allows";
   const ofGraph = "it is about all behaviours of the spec together";
+  const leftOut = (section: string, names: readonly string[], because: string): readonly Problem[] => {
+    const message = `${section} ${names.join(", ")} is left out: ${because}`;
+    // CFG040: what the cfg says of the whole model (CONSTRAINT, VIEW, POSTCONDITION ...) is left out when traces are checked
+    return names.length === 0 ? [] : [{ code: "CFG040", file: cfg.file, message }];
+  };
   return [
-    ...leftOut("CONSTRAINT", constraints, { cfg, because: beside }),
-    ...leftOut("ACTION_CONSTRAINT", actionConstraints, { cfg, because: beside }),
-    ...leftOut("SYMMETRY", symmetry === null ? [] : [symmetry], { cfg, because: beside }),
-    ...leftOut("VIEW", view === null ? [] : [view], { cfg, because: beside }),
-    ...leftOut("POSTCONDITION", postconditions, { cfg, because: ofGraph }),
-    ...leftOut("_POSSIBLE", possible, { cfg, because: ofGraph }),
+    ...leftOut("CONSTRAINT", cfg.constraints, beside),
+    ...leftOut("ACTION_CONSTRAINT", cfg.actionConstraints, beside),
+    ...leftOut("SYMMETRY", cfg.symmetry === null ? [] : [cfg.symmetry], beside),
+    ...leftOut("VIEW", cfg.view === null ? [] : [cfg.view], beside),
+    ...leftOut("POSTCONDITION", cfg.postconditions, ofGraph),
+    ...leftOut("_POSSIBLE", cfg.possible, ofGraph),
     ...byName(propertiesOf(cfg, model).live).map(([name, parts]) => ({
       code: "CFG041",
       ...placeOf(name, cfg),
@@ -145,27 +148,8 @@ const unjudgedParts = (spec: LoadedSpec): readonly Problem[] => {
   ];
 };
 
-const leftOut = (
-  section: string,
-  names: readonly string[],
-  { cfg, because }: { readonly cfg: Cfg; readonly because: string },
-): readonly Problem[] =>
-  names.length === 0
-    ? []
-    : [
-        {
-          // CFG040: what the cfg says of the whole model (CONSTRAINT, VIEW, POSTCONDITION ...) is left out when traces are checked
-          code: "CFG040",
-          file: cfg.file,
-          message: `${section} ${names.join(", ")} is left out: ${because}`,
-        },
-      ];
-
-const byName = (parts: readonly OtherPart[]): readonly (readonly [string, readonly SourceRange[]])[] =>
-  [...new Set(parts.map(({ name }) => name))].map((name) => [
-    name,
-    parts.filter((part) => part.name === name).map(({ at }) => at),
-  ]);
+const byName = (parts: readonly OtherPart[]): readonly (readonly [string, readonly OtherPart[]])[] =>
+  grouped(parts, ({ name }) => name).map((same) => [same[0].name, same]);
 
 const placeOf = (name: string, { file, places }: Cfg): Pick<Problem, "file" | "line"> => {
   const line = places.get(name)?.line;
@@ -175,8 +159,8 @@ const placeOf = (name: string, { file, places }: Cfg): Pick<Problem, "file" | "l
 /** How many parts of one property are shown. */
 const MOST = 3;
 
-const textsOf = (parts: readonly SourceRange[], { source }: LoadedSpec): string => {
-  const texts = [...new Set(parts.map((part) => cut(source(part).replaceAll(/\s+/g, " "))))];
+const textsOf = (parts: readonly OtherPart[], { source }: LoadedSpec): string => {
+  const texts = [...new Set(parts.map(({ at }) => cut(source(at).replaceAll(/\s+/g, " "))))];
   const more = texts.length > MOST ? ` and ${texts.length - MOST} more` : "";
   return texts.slice(0, MOST).join(", ") + more;
 };

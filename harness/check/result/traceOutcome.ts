@@ -12,7 +12,7 @@ import {
 import type { SegmentResult } from "../follow/follow.ts";
 import type { TraceSource } from "../input/source.ts";
 import type { TraceFacts } from "../input/facts.ts";
-import { countWhole, type ComposedEvent } from "../input/composition.ts";
+import { countWhole } from "../input/composition.ts";
 
 /** Everything that a check says about one trace and adds to its totals, whatever the file's name. JSON-serialisable. */
 export interface TraceOutcome {
@@ -58,11 +58,10 @@ export interface TraceTally {
   readonly outcome: () => TraceOutcome;
 }
 
-export const createTraceTally = (
-  source: TraceSource,
-  spec: LoadedSpec,
-  plan: CoveragePlan | undefined,
-): TraceTally => {
+/** What is known of a trace without TLC. */
+export type TraceSummary = Omit<TraceSource, "bytes" | "read">;
+
+export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: CoveragePlan): TraceTally => {
   const actions = new Map<string, ActionCount>();
   const coverage = plan && createTraceCoverage(plan);
   const circles: SeenCircle[] = [];
@@ -89,8 +88,7 @@ export const createTraceTally = (
     cut ||= followed.cut;
     const { lacks } = followed.trace.events[Math.max(0, followed.matched)] ?? {};
     const { undecided = lacks, file } = source;
-    const about = { file, ...(undecided !== undefined && { undecided }) };
-    const logged = unlessUndecided(asLogged({ ...followed, cut }, spec), about, spec);
+    const logged = unlessUndecided(asLogged({ ...followed, cut }, spec), { file, undecided }, spec);
     last = { followed, logged };
     matched += logged.matched;
     stuttering += followed.stuttering.length;
@@ -101,7 +99,7 @@ export const createTraceTally = (
     if (last === undefined) throw new Error("a trace without a piece has no outcome");
     const untried = last.followed.explained?.untried;
     return {
-      report: reportOf(source, last, { matched, stuttering, ...(silent && { silent }) }),
+      report: reportOf(source, last, { matched, stuttering, silent }),
       facts: source.facts,
       idle,
       expected: source.header.expect !== undefined,
@@ -148,7 +146,7 @@ interface LastPiece {
 }
 
 const reportOf = (
-  { header, events, gap, begun }: TraceSource,
+  { header: { expect }, events, gap, begun }: TraceSummary,
   { followed, logged: { divergence, reason } }: LastPiece,
   { matched, stuttering, silent }: Pick<TraceReport, "matched" | "silent"> & { readonly stuttering: number },
 ): TraceOutcome["report"] => {
@@ -164,18 +162,14 @@ const reportOf = (
     ...(stuttering > 0 && { stuttering }),
     ...(divergence === null ? {} : { divergence }),
     ...(verdict === "inconclusive" ? { reason: why, ...faultAt(followed) } : {}),
-    ...expectationOf(header.expect, divergence?.line),
+    ...(expect && {
+      expected: { line: expect.line, mistake: expect.mistake, met: expect.line === divergence?.line },
+    }),
   };
 };
 
 /** What a log does not have, if the rest of it fits. */
-const missingText = ({
-  gap,
-  begun,
-}: {
-  readonly gap: TraceSource["gap"];
-  readonly begun: TraceSource["begun"];
-}): string | null => {
+const missingText = ({ gap, begun }: Pick<TraceSource, "gap" | "begun">): string | null => {
   if (begun === undefined)
     return gap ? `the log has a gap in ${placeOf(gap)}, and everything before it fits: ${gap.reason}` : null;
   const end = gap === undefined ? "" : ` up to the gap in ${placeOf(gap)} (${gap.reason})`;
@@ -193,16 +187,8 @@ const faultAt = ({ fault, trace }: SegmentResult): Pick<TraceReport, "fault"> =>
   return { fault: { ...fault, line, ...(file !== undefined && { file }), event: seq, action, args } };
 };
 
-const expectationOf = (
-  expect: TraceSource["header"]["expect"],
-  line: number | undefined,
-): Pick<TraceReport, "expected"> =>
-  expect === undefined
-    ? {}
-    : { expected: { line: expect.line, mistake: expect.mistake, met: expect.line === line } };
-
 /** What is known about a trace, in terms of the logged events. */
-interface AsLogged extends Pick<TraceReport, "events" | "matched" | "silent"> {
+interface AsLogged extends Pick<TraceReport, "matched" | "silent"> {
   readonly divergence: Divergence | null;
   /** Why a divergence proves nothing. */
   readonly reason?: string;
@@ -220,22 +206,20 @@ export const asLogged = (
   const { divergence = null, boundReached = false } = explained ?? {};
   const plan = silentSteps(spec);
   const counts = {
-    events: countWhole(trace.events),
     matched: countWhole(trace.events.slice(0, Math.max(0, matched))),
     ...(plan && {
       silent: silentReport({ trace, silent, circles }, divergence !== null && (boundReached || cut)),
     }),
   };
-  const placed = divergence && placedAt(divergence, trace.events[matched]);
+  // A trace that cannot even begin has no such event.
+  const { file, part, checks } = trace.events[matched] ?? {};
+  const placed = divergence && {
+    ...divergence,
+    ...(file !== undefined && { file }),
+    ...(part && { part }),
+    ...(checks && { action: checks.action ?? null, args: checks.args ?? {} }),
+  };
   if (placed === null || plan === undefined) return { ...counts, divergence: placed };
   const bounded = withinBound(placed, { plan, boundReached: boundReached || cut });
   return "reason" in bounded ? { ...counts, divergence: null, ...bounded } : { ...counts, ...bounded };
 };
-
-/** A trace that cannot even begin has no such event. */
-const placedAt = (divergence: Divergence, located: ComposedEvent | undefined): Divergence => ({
-  ...divergence,
-  ...(located?.file === undefined ? {} : { file: located.file }),
-  ...(located?.part === undefined ? {} : { part: located.part }),
-  ...(located?.checks && { action: located.checks.action ?? null, args: located.checks.args ?? {} }),
-});

@@ -43,8 +43,8 @@ const passes = (changes: Partial<Passes> = {}): Passes => ({
   matched: 3,
   ...changes,
 });
-const codes = (changes: Partial<Passes>, limits = {}): readonly string[] =>
-  vacuityWarnings(passes(changes), spec, limits).map(({ code }) => code);
+const codes = (changes: Partial<Passes>): readonly string[] =>
+  vacuityWarnings(passes(changes), spec).map(({ code }) => code);
 const many = (event: Omit<TraceEvent, "seq">, times = 10) =>
   factsOf(...full, ...Array.from({ length: times }, () => event));
 const trace = (file: string, content: string, idle = false) => ({ file, content, idle });
@@ -78,12 +78,13 @@ describe("warnings about passes that say little", () => {
     expect(codes(changes)).toEqual(expected);
   });
 
-  test("a value that never changes, from a given number of events on", () => {
-    const facts = factsOf(...full.map((event) => ({ ...event, state: { sent: 1, up: true } })));
-    expect(codes({ facts })).toEqual([]);
-    expect(codes({ facts }, { enough: 3 })).toEqual(["VAC004"]);
-    const changes = full.map((event) => ({ ...event, state: { sent: { "#appended": [1] }, up: true } }));
-    const [warning, ...others] = vacuityWarnings(passes({ facts: factsOf(...changes) }), spec, { enough: 3 });
+  test("a value that never changes, from ten events on", () => {
+    const events = [full[0], full[2], ...Array.from({ length: 8 }, () => full[1])];
+    const same = events.map((event) => ({ ...event, state: { sent: 1, up: true } }));
+    expect(codes({ facts: factsOf(...same.slice(0, 9)) })).toEqual([]);
+    expect(codes({ facts: factsOf(...same) })).toEqual(["VAC004"]);
+    const changes = events.map((event) => ({ ...event, state: { sent: { "#appended": [1] }, up: true } }));
+    const [warning, ...others] = vacuityWarnings(passes({ facts: factsOf(...changes) }), spec);
     expect(warning?.message).toMatch(/in all events that log it: up$/);
     expect(others).toEqual([]);
   });

@@ -37,8 +37,9 @@ export interface Passes {
 
 /** What some traces show together. Those that must diverge are no evidence. */
 export const passesOf = (traces: readonly JudgedTrace[], coverage?: CoverageReport): Passes => {
-  const [examples, others] = [traces.filter(isExample), traces.filter((trace) => !isExample(trace))];
-  const passed = others.filter(({ outcome }) => outcome.report.verdict === "conforms").toSorted(byFile);
+  const others = traces.filter(({ outcome }) => !outcome.expected);
+  const conforming = traces.filter(({ outcome }) => outcome.report.verdict === "conforms").toSorted(byFile);
+  const passed = conforming.filter(({ outcome }) => !outcome.expected);
   const silent = passed.flatMap(({ outcome }) => outcome.report.silent ?? []);
   return {
     facts: passed.reduce((all, { outcome }) => mergeFacts(all, outcome.facts), NO_FACTS),
@@ -55,26 +56,19 @@ export const passesOf = (traces: readonly JudgedTrace[], coverage?: CoverageRepo
         : new Map(coverage.actions.map(({ action, taken }) => [action, taken])),
     silentSteps: silent.reduce((sum, { steps }) => sum + steps, 0),
     silentActions: new Set(silent.flatMap(({ taken }) => taken.map(({ action }) => action))),
-    unexpected: examples
-      .filter(({ outcome }) => outcome.report.verdict === "conforms")
-      .map(({ file }) => file)
-      .toSorted(),
-    badExamples: examples.length,
+    unexpected: conforming.filter(({ outcome }) => outcome.expected).map(({ file }) => file),
+    badExamples: traces.length - others.length,
   };
 };
-
-const isExample = ({ outcome }: JudgedTrace): boolean => outcome.expected;
 
 /** Orders traces by name. */
 export const byFile = (left: { readonly file: string }, right: { readonly file: string }): number =>
   left.file < right.file ? -1 : 1;
 
-export interface VacuityLimits {
-  /** Number of events from which an unchanging value is suspicious; default: 10. */
-  readonly enough?: number;
-  /** Share of silent steps that is too high; default: 0.5. */
-  readonly silentShare?: number;
-}
+/** Number of events from which an unchanging value is suspicious. */
+const ENOUGH = 10;
+/** Share of silent steps that is too high. */
+const SILENT_SHARE = 0.5;
 
 /** What the warnings need to know of a spec. */
 export interface SpecShape {
@@ -93,11 +87,7 @@ type NamedStep = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
 };
 
 /** Why a pass may mean less than it seems: one warning per kind for the whole set (docs/verdicts.md). */
-export const vacuityWarnings = (
-  passes: Passes,
-  spec: SpecShape,
-  { enough = 10, silentShare = 0.5 }: VacuityLimits = {},
-): readonly Problem[] => {
+export const vacuityWarnings = (passes: Passes, spec: SpecShape): readonly Problem[] => {
   const { passed, unexpected = [] } = passes;
   const surprises = unexpectedPasses(unexpected);
   if (passed.length === 0) return [...surprises, ...nothingMatched(passes)];
@@ -107,9 +97,10 @@ export const vacuityWarnings = (
     ...stutteringTraces(passes),
     ...freeVariables(passes, spec),
     ...actionsNeverMatched(passes, spec),
-    ...unchanging(passes, enough),
+    ...unchangingVariables(passes),
+    ...unchangingArguments(passes),
     ...identicalTraces(passes),
-    ...silence(passes, silentShare),
+    ...silence(passes),
     ...argumentsNeverGiven(passes, spec),
     ...choicesNotCompared(passes),
   ];
@@ -234,31 +225,32 @@ const mayHaveMatched = (
   );
 };
 
-const unchanging = ({ facts }: Passes, enough: number): readonly Problem[] => {
-  const constant = (all: Facts["args"]): readonly string[] =>
-    Object.entries(all)
-      .filter(([, { events, varies }]) => events >= enough && !varies)
-      .map(([name]) => name)
-      .sort();
-  const [variables, args] = [constant(facts.variables), constant(facts.args)];
-  return [
-    ...(variables.length === 0
-      ? []
-      : warning(
-          // VAC004: variables with one and the same value in all events (10 at least)
-          "VAC004",
-          `logged with one and the same value in all events that log it: ${listed(variables)}`,
-          "Check that the recorder reads it after each step; record runs in which it changes.",
-        )),
-    ...(args.length === 0
-      ? []
-      : warning(
-          // VAC005: arguments with one and the same value in all events of their action (10 at least)
-          "VAC005",
-          `given with one and the same value in all events of its action: ${listed(args)}`,
-          "Check that the recorder does not write a fixed value; record runs in which it differs.",
-        )),
-  ];
+const unchanging = (all: Facts["args"]): readonly string[] =>
+  Object.entries(all)
+    .filter(([, { events, varies }]) => events >= ENOUGH && !varies)
+    .map(([name]) => name)
+    .sort();
+
+const unchangingVariables = ({ facts }: Passes): readonly Problem[] => {
+  const variables = unchanging(facts.variables);
+  if (variables.length === 0) return [];
+  return warning(
+    // VAC004: variables with one and the same value in all events (10 at least)
+    "VAC004",
+    `logged with one and the same value in all events that log it: ${listed(variables)}`,
+    "Check that the recorder reads it after each step; record runs in which it changes.",
+  );
+};
+
+const unchangingArguments = ({ facts }: Passes): readonly Problem[] => {
+  const args = unchanging(facts.args);
+  if (args.length === 0) return [];
+  return warning(
+    // VAC005: arguments with one and the same value in all events of their action (10 at least)
+    "VAC005",
+    `given with one and the same value in all events of its action: ${listed(args)}`,
+    "Check that the recorder does not write a fixed value; record runs in which it differs.",
+  );
 };
 
 /** Each is shown with two paths. */
@@ -281,13 +273,13 @@ const identicalTraces = ({ passed }: Passes): readonly Problem[] => {
   );
 };
 
-const silence = ({ facts, silentSteps = 0 }: Passes, limit: number): readonly Problem[] => {
+const silence = ({ facts, silentSteps = 0 }: Passes): readonly Problem[] => {
   const all = facts.events + silentSteps;
-  if (all === 0 || silentSteps / all <= limit) return [];
+  if (all === 0 || silentSteps / all <= SILENT_SHARE) return [];
   return warning(
     // VAC009: more than half of all steps are silent
     "VAC009",
-    `${silentSteps} of ${all} steps are silent, more than ${Math.round(limit * 100)} %: no event stands for them`,
+    `${silentSteps} of ${all} steps are silent, more than ${SILENT_SHARE * 100} %: no event stands for them`,
     "Log more of what happens, or declare fewer silent steps.",
   );
 };

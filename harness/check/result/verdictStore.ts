@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { closeSync, constants, fstatSync, openSync, readSync, type BigIntStats } from "node:fs";
+import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
+import { fileStamp } from "../../../traces/regularFile.ts";
 import type { VerdictStore, TraceOutcome } from "./traceOutcome.ts";
 import { digestOf, type Store } from "../../tlc/cache/store.ts";
 
@@ -16,11 +17,8 @@ export const createVerdicts = (store: Store, { context, isUnchanged }: VerdictsO
   return {
     find: (file) => {
       const digest = digestOfTrace(file);
-      return Promise.resolve(
-        digest === undefined
-          ? undefined
-          : store.get(digestOf(context, digest), (payload) => payload as TraceOutcome),
-      );
+      if (digest === undefined) return Promise.resolve(undefined);
+      return Promise.resolve(store.get(digestOf(context, digest), (payload) => payload as TraceOutcome));
     },
     keep: (digest, outcome) => {
       const isDecided = outcome.report.verdict !== "inconclusive";
@@ -49,7 +47,7 @@ const digestOfTrace = (file: string): string | undefined => {
       const before = fstatSync(descriptor, { bigint: true });
       if (!before.isFile()) return undefined;
       const digest = digestOfOpened(descriptor, Number(before.size));
-      return isSame(before, fstatSync(descriptor, { bigint: true })) ? digest : undefined;
+      return fileStamp(before) === fileStamp(fstatSync(descriptor, { bigint: true })) ? digest : undefined;
     } finally {
       closeSync(descriptor);
     }
@@ -71,6 +69,3 @@ const digestOfOpened = (descriptor: number, size: number): string => {
   }
   return hash.digest("hex");
 };
-
-const isSame = (before: BigIntStats, after: BigIntStats): boolean =>
-  before.size === after.size && before.mtimeNs === after.mtimeNs;

@@ -1,9 +1,9 @@
 import path from "node:path";
 import type { TraceEvent, TraceHeader } from "../../../traces/schema.ts";
 import type { Trace } from "../../../traces/trace.ts";
-import { checkReport } from "../result/judged.ts";
-import { judge as judgeRuns, type RunSession } from "../judge/judge.ts";
-import type { Divergence, Why } from "../checkReport.ts";
+import { checkReport, type Meter } from "../result/judged.ts";
+import { judge, type Run, type RunSession } from "../judge/judge.ts";
+import type { CheckReport, Divergence, Why } from "../checkReport.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { decodeTrace } from "../../../traces/decode.ts";
 import { encodeTrace } from "../../../traces/encode.ts";
@@ -22,14 +22,29 @@ export interface Draft {
   readonly events: readonly TraceEvent[];
 }
 
-export interface Judge {
-  /**
-   * For each draft, checked together: a trace that diverges for the same reason, not so, or unknown. A draft without a
-   * verdict within the limits (default: those of the session) does not count as a match.
-   */
-  readonly judge: (drafts: readonly Draft[], limits?: Limits) => Promise<readonly JudgedDraft[]>;
-  readonly runs: () => number;
+/**
+ * For each draft, checked together: a trace that diverges for the same reason, not so, or unknown. A draft without a
+ * verdict within the limits (default: those of the session) does not count as a match.
+ */
+export type Judge = (drafts: readonly Draft[], limits?: Limits) => Promise<readonly JudgedDraft[]>;
+
+export interface ShrinkSession extends RunSession {
+  /** Of all checks together. */
+  readonly total: Meter;
 }
+
+/** Checks some runs in a subfolder of the session. */
+export const checkIn = async (
+  folder: string,
+  runs: readonly Run[],
+  spec: LoadedSpec,
+  { total, ...session }: ShrinkSession,
+): Promise<CheckReport> => {
+  const runDir = path.join(session.runDir, folder);
+  const report = checkReport(await judge(runs, spec, { ...session, runDir, looksLike: false }));
+  total.runs += report.tlc.runs;
+  return report;
+};
 
 /** The time for each run of TLC, and the end of all. */
 export type Limits = Pick<RunSession, "timeoutSeconds" | "signal">;
@@ -41,21 +56,17 @@ export type Limits = Pick<RunSession, "timeoutSeconds" | "signal">;
 const MOST_STATES = 8;
 
 /** Calls the checker, round by round. `wanted`: the divergence to preserve. */
-export const createJudge = (wanted: Divergence, spec: LoadedSpec, session: RunSession): Judge => {
-  let runs = 0;
+export const createJudge = (wanted: Divergence, spec: LoadedSpec, session: ShrinkSession): Judge => {
   let rounds = 0;
   const most = Math.max(MOST_STATES, wanted.frontierStates);
-  const judge: Judge["judge"] = async (drafts, limits) => {
+  return async (drafts, limits) => {
     const traces = await Promise.all(
       drafts.map((draft, index) => candidate(`candidate-${index + 1}`, draft)),
     );
     const sound = traces.filter((trace) => trace !== null);
     if (sound.length === 0) return drafts.map(() => "other");
     rounds += 1;
-    const runDir = path.join(session.runDir, `round-${rounds}`);
-    const options = { ...session, ...limits, looksLike: false, reasons: "own", runDir } as const;
-    const report = checkReport(await judgeRuns(sound, spec, options));
-    runs += report.tlc.runs;
+    const report = await checkIn(`round-${rounds}`, sound, spec, { ...session, ...limits, reasons: "own" });
     const reports = new Map(report.traces.map((judged) => [judged.file, judged]));
     return traces.map((trace): JudgedDraft => {
       if (trace === null) return "other";
@@ -67,7 +78,6 @@ export const createJudge = (wanted: Divergence, spec: LoadedSpec, session: RunSe
       return isLast && !isVague && sameReason(divergence, wanted) ? { trace, divergence } : "other";
     });
   };
-  return { judge, runs: () => runs };
 };
 
 /**
@@ -108,7 +118,7 @@ export const pathPattern = (path: string): string => {
 };
 
 /** The draft as a trace, renumbered; null if the format does not allow it. */
-export const candidate = async (file: string, { header, events }: Draft): Promise<Trace | null> => {
+const candidate = async (file: string, { header, events }: Draft): Promise<Trace | null> => {
   const { length } = events;
   const numbered = events.map((event, index) => ({ line: index + 2, event: { ...event, seq: index + 1 } }));
   if (length === 0 || !numbered.every(({ event }) => isTraceEvent(event))) return null;
@@ -117,6 +127,14 @@ export const candidate = async (file: string, { header, events }: Draft): Promis
   const text = encodeTrace({ header: { ...header, ...expected }, events: numbered });
   const decoded = await decodeTrace(file, text);
   return decoded.ok ? decoded.value : null;
+};
+
+/** Events after the divergence are not part of its reason: TLC has never looked at them. */
+export const withoutTail = async ({ trace, divergence }: Diverging): Promise<Diverging> => {
+  const { header, events } = draftOf({ trace });
+  const cut = await candidate(trace.file, { header, events: events.slice(0, Math.max(1, divergence.event)) });
+  if (cut === null) throw new Error("the beginning of a trace is not a valid trace");
+  return { trace: cut, divergence };
 };
 
 export const draftOf = ({ trace: { header, events } }: Pick<Diverging, "trace">): Draft => ({

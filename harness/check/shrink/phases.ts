@@ -1,5 +1,4 @@
 import path from "node:path";
-import type { RunSession } from "../judge/judge.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
 import {
@@ -10,6 +9,7 @@ import {
   type Judge,
   type JudgedDraft,
   type Limits,
+  type ShrinkSession,
 } from "./judge.ts";
 import { findShorter } from "./shorter.ts";
 import type { TlcSession } from "../../tlc/job.ts";
@@ -24,9 +24,9 @@ import type { CheckReport, Divergence } from "../checkReport.ts";
 /** What every phase needs. */
 export interface Phase {
   readonly best: Best;
-  readonly judge: Judge["judge"];
+  readonly judge: Judge;
   readonly spec: LoadedSpec;
-  readonly session: RunSession;
+  readonly session: ShrinkSession;
 }
 
 /** Drops nodes one by one, as long as possible. */

@@ -1,5 +1,6 @@
 import { leafOccurrences, occurrenceText } from "../../spec/actionContext.ts";
-import type { TraceEvent, TraceHeader } from "../../../traces/schema.ts";
+import type { TraceEvent } from "../../../traces/schema.ts";
+import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { runGenerated } from "../../spec/runModule.ts";
 import { stateTuple, writeModule } from "../../spec/writeModule.ts";
@@ -32,16 +33,15 @@ export const findShorter = async (
   session: TlcSession,
 ): Promise<Draft | "none" | "unknown"> => {
   const last = trace.events.at(-1)?.event;
-  const most = trace.events.length - 2;
   const targets = divergence.frontier.flatMap((state) => readState(Object.entries(state), spec) ?? []);
-  if (last === undefined || targets.length === 0 || most < 0) return "none";
+  if (last === undefined || targets.length === 0 || trace.events.length < 2) return "none";
   const timeoutSeconds = Math.min(SEARCH_SECONDS, session.timeoutSeconds ?? Infinity);
   const names = createModelValueNames();
   const files = await writeModule(spec, {
     ...{ runDir: session.runDir, names },
     name: "Conf_Shorter",
     constants: constantDefinitions([trace], spec, names),
-    lines: searchLines({ header: trace.header, targets, most }, spec, names),
+    lines: searchLines(trace, targets, spec, names),
     constraint: "Conf_StateHolds",
     view: "Conf_View",
     checks: { invariants: ["Conf_NotThere"], deadlock: false },
@@ -85,20 +85,13 @@ const eventOf = ({ action, values }: CounterexampleState, spec: LoadedSpec): Tra
 /** TLC reports each step by its own name: this, and its number from 1. */
 const STEP = "Conf_SearchStep";
 
-interface SearchRequest {
-  /** Contains the constants. */
-  readonly header: TraceHeader;
-  readonly targets: readonly State[];
-  /** Most steps of a behaviour. */
-  readonly most: number;
-}
-
 /**
- * The module makes TLC search for the shortest behaviour of the spec to one of some states: breadth-first, up to a given
- * depth, and only through states and steps that the properties of the configuration allow.
+ * The module makes TLC search for the shortest behaviour of the spec to one of some states: breadth-first, in fewer steps
+ * than the trace has before its last event, and only through states and steps that the properties of the configuration allow.
  */
 const searchLines = (
-  { header, targets, most }: SearchRequest,
+  { header, events }: Trace,
+  targets: readonly State[],
   spec: LoadedSpec,
   names: ModelValueNames,
 ): readonly string[] => {
@@ -112,7 +105,7 @@ const searchLines = (
     "VARIABLE Conf_depth",
     `Conf_View == ${stateTuple(spec)}`,
     `Conf_Init == (${spec.behaviour.init}) /\\ Conf_depth = 0`,
-    `Conf_Deeper == Conf_Less(Conf_depth, ${most}) /\\ Conf_depth' = Conf_Inc(Conf_depth)`,
+    `Conf_Deeper == Conf_Less(Conf_depth, ${events.length - 2}) /\\ Conf_depth' = Conf_Inc(Conf_depth)`,
     "Conf_StepHolds == TRUE",
     ...stepProperties(spec).map(({ text }) => `  /\\ (${text})`),
     ...steps.map((text, index) => `${STEP}${index + 1} == Conf_Deeper /\\ (${text}) /\\ Conf_StepHolds`),

@@ -1,12 +1,10 @@
-import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/trace.ts";
-import { checkReport } from "../result/judged.ts";
-import { judge as judgeRuns, type Run, type RunSession } from "../judge/judge.ts";
-import type { CheckReport } from "../checkReport.ts";
+import { createMeter } from "../result/judged.ts";
+import type { RunSession } from "../judge/judge.ts";
 import { readRun } from "../input/source.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { candidate, createJudge, draftOf, isStopped, sameReason, type Diverging } from "./judge.ts";
+import { checkIn, createJudge, isStopped, sameReason, withoutTail, type Diverging } from "./judge.ts";
 import {
   createBest,
   cutLoops,
@@ -32,13 +30,13 @@ export const shrink = async (
   spec: LoadedSpec,
   options: ShrinkOptions,
 ): Promise<ShrinkReport> => {
-  const started = performance.now();
-  const { session } = options;
+  const total = createMeter();
+  const session = { ...options.session, total };
   const read = await readRun(file, spec);
   const check = await checkIn("original", read.ok ? [read.value] : [], spec, session);
   const divergence = check.traces[0]?.divergence;
   const original = read.ok && divergence !== undefined ? { trace: read.value, divergence } : null;
-  const result = original === null ? NOTHING : await shrinkDiverging(original, spec, options);
+  const result = original === null ? NOTHING : await shrinkDiverging(original, spec, session, options.write);
   return {
     command: "shrink",
     verdict: check.verdict,
@@ -46,64 +44,41 @@ export const shrink = async (
     shrunk: result.shrunk,
     steps: result.steps,
     errors: [...(read.ok ? [] : read.problems), ...check.errors, ...result.errors],
-    durationMs: Math.round(performance.now() - started),
+    durationMs: Math.round(performance.now() - total.started),
     interrupted: isStopped(session),
     warnings: check.warnings,
-    tlc: { version: check.tlc.version, runs: check.tlc.runs + result.runs },
+    tlc: { version: check.tlc.version, runs: total.runs },
     spec: check.spec,
     runDir: session.runDir,
   };
 };
 
-const checkIn = async (
-  folder: string,
-  runs: readonly Run[],
-  spec: LoadedSpec,
-  session: RunSession,
-): Promise<CheckReport> => {
-  const runDir = path.join(session.runDir, folder);
-  return checkReport(await judgeRuns(runs, spec, { ...session, runDir, looksLike: false }));
-};
+type Shrunk = Pick<ShrinkReport, "shrunk" | "steps" | "errors">;
 
-interface Shrunk extends Pick<ShrinkReport, "shrunk" | "steps" | "errors"> {
-  readonly runs: number;
-}
-
-const NOTHING: Shrunk = { shrunk: null, steps: [], errors: [], runs: 0 };
+const NOTHING: Shrunk = { shrunk: null, steps: [], errors: [] };
 
 const shrinkDiverging = async (
   original: Diverging,
   spec: LoadedSpec,
-  { session, write }: ShrinkOptions,
+  session: Phase["session"],
+  write: ShrinkOptions["write"],
 ): Promise<Shrunk> => {
-  const { judge, runs } = createJudge(original.divergence, spec, session);
+  const judge = createJudge(original.divergence, spec, session);
   const best = createBest(original, await withoutTail(original), session.progress);
   const phase: Phase = { best, judge, spec, session };
   await dropNodes(phase);
   const minimal = await dropEverything(phase);
   const smallest = best.get();
   const file = await write(smallest.trace);
-  if (typeof file !== "string") return { shrunk: null, steps: best.steps, errors: [file], runs: runs() };
+  if (typeof file !== "string") return { shrunk: null, steps: best.steps, errors: [file] };
   // The proof: the file is read and checked alone.
   const proof = isStopped(session) ? null : await checkIn("proof", [file], spec, session);
   const divergence = proof?.traces[0]?.divergence;
   const isSame = divergence !== undefined && sameReason(divergence, original.divergence);
   if (!isSame && !isStopped(session)) throw new Error(`${file} does not diverge as it did a moment ago`);
   const checked = { divergence: isSame ? divergence : smallest.divergence, checkedAgain: isSame };
-  return {
-    shrunk: { file, ...sizeOfTrace(smallest), ...minimal, ...checked },
-    steps: best.steps,
-    errors: proof?.errors ?? [],
-    runs: runs() + (proof?.tlc.runs ?? 0),
-  };
-};
-
-/** Events after the divergence are not part of its reason: TLC has never looked at them. */
-const withoutTail = async ({ trace, divergence }: Diverging): Promise<Diverging> => {
-  const { header, events } = draftOf({ trace });
-  const cut = await candidate(trace.file, { header, events: events.slice(0, Math.max(1, divergence.event)) });
-  if (cut === null) throw new Error("the beginning of a trace is not a valid trace");
-  return { trace: cut, divergence };
+  const shrunk = { file, ...sizeOfTrace(smallest), ...minimal, ...checked };
+  return { shrunk, steps: best.steps, errors: proof?.errors ?? [] };
 };
 
 /**

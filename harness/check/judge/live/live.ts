@@ -2,10 +2,9 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { FromLog, LogEvent } from "../../../../traces/logEvent.ts";
-import type { Problem, Result } from "../../../../traces/problem.ts";
+import { success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { createLogReader, isTraceStart } from "../../../../traces/readLog.ts";
 import type { Trace } from "../../../../traces/trace.ts";
-import { NOTHING_DECLARED } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
@@ -38,7 +37,7 @@ export const judgeLive = (
       clock += Math.min(PAUSE, performance.now() - before);
     };
     const judge = async (stoppedAt?: number): Promise<"fits" | "waits" | "ended"> => {
-      const judged = run.judge(events.take(), { clock, ...(stoppedAt !== undefined && { stoppedAt }) });
+      const judged = run.judge(events.take(), { clock, stoppedAt });
       for (;;) {
         const first = await Promise.race([judged, delay(PAUSE, "look" as const)]);
         if (first !== "look") return events.problems.length > 0 ? "ended" : first;
@@ -56,12 +55,10 @@ export const judgeLive = (
       while (await events.look());
       await events.look();
       const stoppedAt = clock;
-      state = await judge(stoppedAt);
       // What an event needs may still be written.
-      while (state === "waits") {
+      while ((await judge(stoppedAt)) === "waits") {
         await pause();
         await events.look();
-        state = await judge(stoppedAt);
       }
     }
     await events.close();
@@ -98,7 +95,7 @@ const createLiveEvents = (find: () => Promise<readonly string[]>, spec: LoadedSp
 type LineReader = (lines: NewLines) => Promise<Result<readonly Trace[]>>;
 
 const createLineReader = ({ log, text: start }: NewLines, spec: LoadedSpec): LineReader => {
-  const { fromLog } = spec.declarations ?? NOTHING_DECLARED;
+  const fromLog = spec.declarations?.fromLog;
   const isTrace = fromLog === undefined || isTraceStart(start);
   const read = createLogReader({
     ...{ file: log, spec: spec.model.rootModule },
@@ -112,18 +109,18 @@ const createLineReader = ({ log, text: start }: NewLines, spec: LoadedSpec): Lin
     counted += text.split("\n").length - 1;
     const traces = await read(text, isStart);
     if (!traces.ok || (file === log && skipped === 0)) return traces;
-    const placed = <T extends { readonly line: number }>(one: T): T & { readonly file: string } => ({
+    const placed = <T extends { readonly line: number }>(one: T) => ({
       ...one,
       file,
       line: one.line + skipped,
     });
-    return {
-      ...traces,
-      value: traces.value.map(({ events, gap, ...trace }) => ({
-        ...{ ...trace, events: events.map(placed) },
-        ...(gap && { gap: placed(gap) }),
+    return success(
+      traces.value.map((one) => ({
+        ...one,
+        events: one.events.map(placed),
+        gap: one.gap && placed(one.gap),
       })),
-    };
+    );
   };
 };
 

@@ -1,18 +1,17 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { TraceHeader } from "../../../../traces/schema.ts";
 import type { Trace } from "../../../../traces/trace.ts";
-import { NOTHING_DECLARED } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { counted } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
-import { countWhole, eachStepOnce, expandEvent } from "../../input/composition.ts";
+import { countWhole } from "../../input/composition.ts";
 import type { SegmentResult } from "../../follow/follow.ts";
 import { runName } from "../../input/mergedRuns.ts";
 import { unknownNames } from "../../input/names.ts";
-import { effortOf, judgedSpec, type Judged } from "../../result/judged.ts";
+import { createMeter, effortOf, judgedSpec, type Judged } from "../../result/judged.ts";
 import { createTraceTally, type JudgedTrace, type TraceTally } from "../../result/traceOutcome.ts";
 import { createFacts } from "../../input/facts.ts";
-import { followPiece, idsOf, type FollowedPiece, type Piece } from "./piece.ts";
+import { followPiece, idsOf, type Piece } from "./piece.ts";
 import { createWaiting } from "./waiting.ts";
 
 interface Settled extends Piece {
@@ -37,20 +36,18 @@ interface Now {
 
 /** Judges a run piece by piece. Its memory does not grow with it. `doubt`: why its logs may lack lines. */
 export const createLiveRun = (spec: LoadedSpec, session: TlcSession, doubt: () => string | undefined) => {
-  const started = performance.now();
+  const meter = createMeter();
   const logs = createLogs(spec, doubt);
   const window = createWindow(logs.tally);
   const waiting = createWaiting();
   const problems: Problem[] = [];
-  let runs = 0;
-  const follow = async (piece: Piece, reasons: "all" | "conforms"): Promise<Attempt> => {
-    const found = await followPiece(piece, { ...logs, ...window }, { spec, session, reasons });
-    runs += found.runs;
-    logs.missing(found.gap);
+  const follow = async (piece: Piece, reasons: "all" | "conforms") => {
+    const found = await followPiece(piece, { ...logs, ...window }, spec, { ...session, meter, reasons });
+    logs.run.gap = found.gap;
     return { piece, ...found };
   };
   /** Judges what waits; if it does not fit, then once more with what came before, in any order. */
-  const attempt = async (reasons: "all" | "conforms"): Promise<Attempt> => {
+  const attempt = async (reasons: "all" | "conforms") => {
     const { own, all } = window.piecesWith(waiting.parts);
     const mayDiffer = all.parts.length > own.parts.length && logs.headers.size > 1;
     const found = await follow(own, mayDiffer ? "conforms" : reasons);
@@ -81,7 +78,7 @@ export const createLiveRun = (spec: LoadedSpec, session: TlcSession, doubt: () =
     waiting.add(parts, clock);
     if (waiting.parts.length === 0 || (parts.length > 0 && (await fits()))) return logs.state();
     if (waiting.since() > stoppedAt) {
-      logs.forget(waiting.dropBlocked());
+      logs.run.events -= waiting.dropBlocked();
       return (await fits()) ? logs.state() : "waits";
     }
     if (clock - waiting.since() < PATIENCE) return "waits";
@@ -89,21 +86,17 @@ export const createLiveRun = (spec: LoadedSpec, session: TlcSession, doubt: () =
     const reason = doubt();
     if (followed !== undefined) settle(piece, followed);
     else if (reason === undefined || window.settled.length === 0) problems.push(...reasons);
-    else logs.missing({ line: 1, reason, skipped: 0 });
+    else logs.run.gap = { line: 1, reason, skipped: 0 };
     return followed?.ended === "accepted" ? logs.state() : "ended";
   };
 
   const judged = (others: readonly Problem[]): Judged => ({
     spec: judgedSpec(spec),
     traces: window.settled.length === 0 ? [] : [logs.outcome(window.settled)],
-    report: effortOf({ started, runs, warnings: [], errors: [...others, ...problems] }, spec, session),
+    report: effortOf({ warnings: [], errors: [...others, ...problems] }, spec, { ...session, meter }),
   });
   return { judge, judged };
 };
-
-interface Attempt extends FollowedPiece {
-  readonly piece: Piece;
-}
 
 const fitting = ({ trace, matched }: SegmentResult): number =>
   countWhole(trace.events.slice(0, Math.max(0, matched)));
@@ -140,38 +133,26 @@ const createWindow = (tally: TraceTally) => {
 const createLogs = (spec: LoadedSpec, doubt: () => string | undefined) => {
   const headers = new Map<string, TraceHeader>();
   const facts = createFacts();
-  let events = 0;
-  let gap: Trace["gap"];
-  const source = {
-    ...({
-      file: "",
-      header: { format: "tla-trace", version: 1, spec: spec.model.rootModule },
-      bytes: 0,
-    } as const),
-    read: () => ({ next: () => Promise.resolve(undefined) }),
-    get events() {
-      return events;
-    },
+  /** The tally looks at it again each time. */
+  const run = {
+    file: "",
+    header: { format: "tla-trace", version: 1, spec: spec.model.rootModule } as const,
+    events: 0,
+    gap: undefined as Trace["gap"],
     get facts() {
       return facts.facts();
     },
-    // Undefined until a gap or a doubt is found; the tally only asks whether there is one.
     get undecided() {
-      return doubt() as string;
-    },
-    get gap() {
-      return gap as NonNullable<typeof gap>;
+      return doubt();
     },
   };
-  const tally = createTraceTally(source, spec, undefined);
+  const tally = createTraceTally(run, spec);
   /** Problems: names that the spec does not have. */
   const take = (parts: readonly Trace[]): readonly Problem[] => {
     for (const part of parts) {
       if (!headers.has(part.file)) headers.set(part.file, part.header);
-      events += part.events.length;
-      for (const located of part.events)
-        for (const { event } of eachStepOnce(expandEvent(located, spec.declarations ?? NOTHING_DECLARED)))
-          facts.add(event);
+      run.events += part.events.length;
+      for (const located of part.events) facts.addLogged(located, spec.declarations);
     }
     return parts.flatMap((part) => unknownNames(part, spec));
   };
@@ -180,9 +161,7 @@ const createLogs = (spec: LoadedSpec, doubt: () => string | undefined) => {
     for (const { followed } of last) tally.add(followed);
     return { file: runName({ files: [...headers.keys()] }), outcome: tally.outcome() };
   };
-  const missing = (found: Trace["gap"]): void => void (gap = found);
-  const forget = (count: number): void => void (events -= count);
   /** What comes after a gap is not judged. */
-  const state = (): "fits" | "ended" => (gap === undefined ? "fits" : "ended");
-  return { headers, tally, take, forget, outcome, missing, state };
+  const state = (): "fits" | "ended" => (run.gap === undefined ? "fits" : "ended");
+  return { headers, run, tally, take, outcome, state };
 };

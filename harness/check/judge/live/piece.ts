@@ -3,13 +3,11 @@ import { mergeTraces } from "../../../../traces/merge.ts";
 import { success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { TraceEvent, TraceHeader } from "../../../../traces/schema.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../../traces/trace.ts";
-import { NOTHING_DECLARED } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
 import { expandTrace, type Segment } from "../../input/composition.ts";
 import type { SegmentResult } from "../../follow/follow.ts";
 import { judgeBatch } from "../batches.ts";
-import { findOrders, hasOrders } from "../findOrders.ts";
+import { findOrders, hasOrders, type SearchSession } from "../findOrders.ts";
 
 /** Some events of the logs of a run, and the states in which they begin; none: the initial ones. */
 export interface Piece {
@@ -25,11 +23,10 @@ interface Past {
   readonly ids: ReadonlySet<string>;
 }
 
-export interface FollowedPiece {
+interface FollowedPiece {
   /** Undefined if the events cannot be put into an order. */
   readonly followed: SegmentResult | undefined;
   readonly problems: readonly Problem[];
-  readonly runs: number;
   /** Where events are missing. */
   readonly gap?: LocatedGap | undefined;
 }
@@ -38,29 +35,25 @@ export interface FollowedPiece {
 export const followPiece = async (
   piece: Piece,
   past: Past,
-  {
-    spec,
-    session,
-    reasons,
-  }: { readonly spec: LoadedSpec; readonly session: TlcSession; readonly reasons: "all" | "conforms" },
+  spec: LoadedSpec,
+  { reasons, ...session }: SearchSession & { readonly reasons: "all" | "conforms" },
 ): Promise<FollowedPiece> => {
-  const { declarations = NOTHING_DECLARED } = spec;
-  const merged = merge(piece, past, declarations.skew);
-  if (!merged.ok) return { followed: undefined, problems: merged.problems, runs: 0 };
-  const more = { ...(piece.start && { start: piece.start }), more: true };
+  const merged = merge(piece, past, spec.declarations?.skew);
+  if (!merged.ok) return { followed: undefined, problems: merged.problems };
+  const more = { start: piece.start, more: true };
   const run = { ...merged.value, ...more };
   const own = { ...session, runDir: path.join(session.runDir, "live") };
-  const judge = async (trace: Trace, why: "all" | "conforms") => {
-    const segment = { ...expandTrace(trace, declarations), ...more };
-    const { followed, ...judged } = await judgeBatch([segment], spec, { ...own, reasons: why });
-    return { ...judged, followed: followed[0], gap: trace.gap };
+  const judge = async (trace: Trace, why: "all" | "conforms"): Promise<FollowedPiece> => {
+    const segment = { ...expandTrace(trace, spec.declarations), ...more };
+    const { followed, problems, runs } = await judgeBatch([segment], spec, { ...own, reasons: why });
+    session.meter.runs += runs;
+    return { followed: followed[0], problems, gap: trace.gap };
   };
   if (!hasOrders(run)) return judge(run, reasons);
   const first = await judge(run, "conforms");
   if (first.followed?.ended === "accepted") return first;
-  const { orders, runs } = await findOrders([run], spec, own);
-  const best = await judge(orders.get(run)?.trace ?? run, reasons);
-  return { ...best, runs: first.runs + runs + best.runs };
+  const orders = await findOrders([run], spec, own);
+  return judge(orders.get(run)?.trace ?? run, reasons);
 };
 
 /** By which other events may refer to an event. */

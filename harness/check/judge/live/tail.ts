@@ -92,20 +92,13 @@ export const idOf = ({ dev, ino }: { readonly dev: bigint; readonly ino: bigint 
 /** Of the first and of the last bytes that were read so many are compared: a file that was emptied has others there. */
 const SAMPLE = 4096;
 
-interface Known extends Past {
-  /** `text`: what the bytes contain. */
-  readonly add: (bytes: Buffer, text: Buffer) => void;
-  /** The lines that were added. `isOver`: also the last one, if it has no end. */
-  readonly lines: (isOver: boolean) => string;
-  readonly sample: () => { readonly at: number; readonly start: Buffer; readonly end: Buffer };
-}
-
-const createKnown = (): Known => {
+const createKnown = () => {
   const decoder = createSavedText();
   const hash = createHash("sha256");
   let [at, length] = [0, 0];
   let [start, end, rest] = [Buffer.alloc(0), Buffer.alloc(0), Buffer.alloc(0)];
-  const add: Known["add"] = (bytes, content) => {
+  /** `content`: what the bytes contain. */
+  const add = (bytes: Buffer, content: Buffer): void => {
     at += bytes.length;
     if (start.length < SAMPLE) start = Buffer.concat([start, bytes.subarray(0, SAMPLE - start.length)]);
     end = Buffer.concat([end.subarray(-SAMPLE), bytes.subarray(-SAMPLE)]).subarray(-SAMPLE);
@@ -115,13 +108,14 @@ const createKnown = (): Known => {
     length += text.length;
     rest = Buffer.concat([rest, text]);
   };
-  const lines: Known["lines"] = (isOver) => {
+  /** The lines that were added. `isOver`: also the last one, if it has no end. */
+  const lines = (isOver: boolean): string => {
     const whole = isOver ? rest.length : rest.lastIndexOf("\n") + 1;
     const text = rest.toString("utf8", 0, whole);
     rest = rest.subarray(whole);
     return text === "" || text.endsWith("\n") ? text : `${text}\n`;
   };
-  const restIn: Known["restIn"] = async (copy) => {
+  const restIn: Past["restIn"] = async (copy) => {
     const other = createHash("sha256");
     const more: Buffer[] = [rest];
     let left = length;

@@ -105,10 +105,7 @@ export const operatorContext = (traces: readonly Trace[], spec: LoadedSpec): Ope
       groups.flatMap((group) => (group.includes(name) ? group : [])).filter((other) => other !== name),
     actions: new Map(steps.map(({ name }) => [name, parameters(name)])),
     traces,
-    domains: constants.flatMap((value) => {
-      const list = asList(value);
-      return list === null ? [] : [list.items];
-    }),
+    domains: constants.flatMap((value) => asList(value) ?? []).map(({ items }) => items),
   };
 };
 

@@ -8,7 +8,7 @@ import { readRun } from "../input/source.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { makeMutants, type MutantChoice, operatorContext } from "./makeMutants.ts";
 import { compareMeanings, type Comparison, type Equivalence, type Survivor } from "./meaning/equivalence.ts";
-import { OPERATORS, type Mutant, type OperatorName } from "./mutant.ts";
+import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.ts";
 import { decodeTrace } from "../../../traces/decode.ts";
 import { encodeHeader } from "../../../traces/encode.ts";
 import type { Verdict } from "../../verdict.ts";
@@ -34,7 +34,17 @@ export const mutate = async (
   const check = checkReport(await judge(traces, spec, { ...session, runDir, looksLike: false }));
   const verdicts = new Map(check.traces.map(({ file, verdict }) => [file, verdict]));
   const originals = traces.filter(({ file }) => verdicts.get(file) === "conforms");
-  const { results, survivors, ...judged } = await judgeInChunks(originals, spec, options);
+  const judged: Judged = { results: [], survivors: [], problems: [], runs: 0 };
+  const { results, survivors } = judged;
+  let number = 0;
+  // Mutants are generated, checked and dropped chunk by chunk.
+  for (const mutants of chunks(makeMutants(originals, operatorContext(originals, spec), options))) {
+    if (session.signal?.aborted === true || judged.problems.length > 0) break;
+    number += 1;
+    session.progress(`judging mutants ${results.length + 1} to ${results.length + mutants.length}`);
+    const own = { ...session, runDir: path.join(session.runDir, `mutants-${number}`) };
+    await judgeChunk(mutants, spec, { ...options, session: own }, judged);
+  }
   const by = (operator: OperatorName) => results.filter((result) => result.operator === operator);
   const reasons = (fate: Fate) => results.flatMap((result) => (result.fate === fate ? [result.why] : []));
   return {
@@ -97,10 +107,7 @@ const countBy = (names: readonly string[]): Readonly<Record<string, number>> => 
 type Fate = "refused" | "there" | "later" | "equivalent" | "survived" | "inconclusive";
 
 /** The events of the mutant are not kept. */
-interface MutantResult {
-  readonly name: string;
-  readonly operator: OperatorName;
-  readonly change: string;
+interface MutantResult extends Pick<Mutant, "name" | "operator">, Pick<Edit, "change"> {
   readonly fate: Fate;
   /** The first code of a refusal, the kind of equivalence, or why there is no verdict. */
   readonly why: string;
@@ -121,26 +128,6 @@ interface Judged {
   readonly problems: Problem[];
   runs: number;
 }
-
-/** Mutants are generated, checked and dropped chunk by chunk. */
-const judgeInChunks = async (
-  originals: readonly Trace[],
-  spec: LoadedSpec,
-  options: MutateOptions,
-): Promise<Judged> => {
-  const { session } = options;
-  const judged: Judged = { results: [], survivors: [], problems: [], runs: 0 };
-  let number = 0;
-  for (const mutants of chunks(makeMutants(originals, operatorContext(originals, spec), options))) {
-    if (session.signal?.aborted === true || judged.problems.length > 0) break;
-    number += 1;
-    const first = judged.results.length + 1;
-    session.progress(`judging mutants ${first} to ${judged.results.length + mutants.length}`);
-    const runDir = path.join(session.runDir, `mutants-${number}`);
-    await judgeChunk(mutants, spec, { ...options, session: { ...session, runDir } }, judged);
-  }
-  return judged;
-};
 
 /** Limits of one chunk: mutants, and events of all of them. */
 const MOST_MUTANTS = 2_000;

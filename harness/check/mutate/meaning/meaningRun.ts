@@ -11,6 +11,7 @@ import { canonicalText } from "../../../spec/value.ts";
 import { parseTlaValue } from "../../../spec/valueParser.ts";
 import type { Trace } from "../../../../traces/trace.ts";
 import { constantDefinitions } from "../../module/batchFiles.ts";
+import { createNumbering, remembered } from "../../module/distinct.ts";
 import { silentSteps } from "../../module/silentSteps.ts";
 import { writeFollower } from "../../module/followModule.ts";
 import { NO_CLASHES } from "../../module/typeClashes.ts";
@@ -141,18 +142,8 @@ interface PrintedLine {
 
 /** Reads one or two states as numbers. Most lines repeat those of another trace: each distinct text is parsed once. */
 const createStateReader = (): ((text: string) => readonly number[]) => {
-  const read = new Map<string, readonly number[]>();
-  const numbers = new Map<string, number>();
-  const numberOf = (state: string): number => {
-    const number = numbers.get(state) ?? numbers.size;
-    numbers.set(state, number);
-    return number;
-  };
-  return (text) => {
-    const states = read.get(text) ?? readStates(text).map(numberOf);
-    read.set(text, states);
-    return states;
-  };
+  const { number } = createNumbering<string>(String);
+  return remembered((text: string) => readStates(text).map(number), String);
 };
 
 /** The canonical texts of one or two states; TLC printed the string literal of their text. */

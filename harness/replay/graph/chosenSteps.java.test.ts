@@ -12,8 +12,8 @@ import { writeSuite } from "../emit/writeSuite.ts";
 import { createForbiddenSteps } from "../forbiddenSteps.ts";
 import { pathText, readPath } from "../pathText.ts";
 import { chainOf, labelInstances } from "../random/behaviourReplay.ts";
-import { openGraph, type KeptGraph } from "./graph.ts";
-import { openGraphStore } from "./graphStore.ts";
+import { openGraph } from "./graph.ts";
+import { openGraphStore, type KeptGraph } from "./graphStore.ts";
 import { simulateSpec } from "./simulate/simulate.ts";
 import { askedStep, endOf, labelOf, stepOf, type GraphLabel, type StateGraph } from "./stateGraph.ts";
 

@@ -1,5 +1,6 @@
 import { appendFileSync, createReadStream, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { createNumbering } from "../../check/module/distinct.ts";
 import { PRINT_TAG } from "../../check/module/printed.ts";
 import { DotSyntaxError } from "./dump/readDump.ts";
 import { chosenTuple, printedStep, stepParts, type ActionInstance } from "./instances.ts";
@@ -17,9 +18,7 @@ export const chosenPrint = (step: number, instance: ActionInstance): string =>
 export const chosenFileOf = (dump: string): string => `${dump}.args`;
 
 /** Keeps printed lines in a file, for a later process may resume the search: each line once, and then its number. */
-export const keepChosen = (
-  file: string,
-): { readonly push: (line: string) => void; readonly write: () => void } => {
+export const keepChosen = (file: string) => {
   const known = new Map<string, number>();
   let waiting = "";
   writeFileSync(file, "");
@@ -54,12 +53,7 @@ export const readChosen = async (
   labels: readonly GraphLabel[],
 ): Promise<ChosenSteps | null> => {
   /** By text: equal lines are one step. */
-  const numbers = new Map<string, number>();
-  const numberOf = (line: string): number => {
-    const number = numbers.get(line) ?? numbers.size;
-    numbers.set(line, number);
-    return number;
-  };
+  const lines = createNumbering((line: string) => line);
   const byEdge = createIntList();
   for (const { file, steps: wanted, isWhole } of dumps) {
     const known: number[] = [];
@@ -68,12 +62,12 @@ export const readChosen = async (
       if (count === wanted && isWhole) return null;
       if (count === wanted) break;
       count += 1;
-      if (row.startsWith('"')) known.push(numberOf(row));
+      if (row.startsWith('"')) known.push(lines.number(row) - 1);
       byEdge.push((row.startsWith('"') ? known.at(-1) : known[Number(row)]) ?? -1);
     }
     if (count < wanted) throw new DotSyntaxError(`the arguments of ${wanted - count} steps are missing`);
   }
-  const steps = Array.from(numbers.keys(), (line) => stepOfLine(line, labels));
+  const steps = lines.items.map((line) => stepOfLine(line, labels));
   return distinctSteps(steps, byEdge.toArray());
 };
 

@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import type { SpecFiles } from "../../check/checkReport.ts";
 import { nowAndThen } from "../../nowAndThen.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -8,18 +9,17 @@ import { counted } from "../../text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { ChecksReport } from "./checks/checksReport.ts";
 import { chosenFileOf, keepChosen, readChosen } from "./chosenSteps.ts";
-import { loadTable, type GraphSource, type LoadedTable } from "./dump/loadTable.ts";
+import { loadTable, type GraphSource } from "./dump/loadTable.ts";
 import { writeGraphModule } from "./graphModule.ts";
 import {
-  brokenGraph,
   graphWarnings,
+  judgeDump,
   noStates,
-  partialGraph,
-  slicedGraph,
   syntaxProblem,
   unexploredStates,
-  wrongFigures,
+  type Explored,
 } from "./graphProblems.ts";
+import type { KeptGraph } from "./graphStore.ts";
 import { findInstances, isPrinted, type ActionInstance } from "./instances.ts";
 import {
   coverGraph,
@@ -29,18 +29,14 @@ import {
   type Cover,
   type GraphLimits,
   type StateGraph,
-  type TableGraph,
 } from "./stateGraph.ts";
-import { runStage, type StageOutcome } from "./tlcStage.ts";
+import { runStage } from "./tlcStage.ts";
 import type { Work } from "./work.ts";
 
 /** The state graph of a configuration, tests that cover it, and the report on both. */
-export interface BuiltGraph {
+export interface BuiltGraph extends Pick<OpenGraph, "graph" | "problems"> {
   readonly report: GraphReport;
-  readonly graph: StateGraph;
   readonly cover: Cover;
-  /** Why the graph is incomplete; empty when it is complete. */
-  readonly problems: readonly Problem[];
 }
 
 /** What to explore, and what was explored before. */
@@ -55,15 +51,6 @@ export interface KeptGraphs {
   readonly put: (kept: KeptGraph) => Promise<void>;
   /** A folder for a search that can be resumed; undefined while another process has it. */
   readonly work: () => Promise<Work | undefined>;
-}
-
-/** What TLC has explored. */
-export interface KeptGraph {
-  readonly table: TableGraph;
-  /** Length of the longest shortest path in states, as reported by TLC. */
-  readonly depth: number | null;
-  /** Why the graph is incomplete; empty when it is complete. */
-  readonly problems: readonly Problem[];
 }
 
 /** A state graph, just explored or from the cache. */
@@ -137,11 +124,6 @@ const countActions = (spec: LoadedSpec, graph: StateGraph): Readonly<Record<stri
   return Object.fromEntries(counts);
 };
 
-/** A graph, or a part of one, and whether another run would give the same. */
-interface Explored extends KeptGraph {
-  readonly isRepeatable: boolean;
-}
-
 interface ExploreRequest {
   readonly instances: readonly ActionInstance[];
   readonly limits: GraphLimits;
@@ -194,7 +176,7 @@ const search = async (
   const source: GraphSource = {
     file: dump,
     earlier: work?.earlier,
-    written: running.then(({ kind }) => kind === "finished"),
+    written: running.then((run) => run.ok && run.value.problem === undefined),
     limits,
     readChosen: async (dumps) => {
       stop();
@@ -208,43 +190,13 @@ const search = async (
   const reading = loadTable(source, meanings);
   reading.then(stop, stop);
   const run = await running;
-  if (run.kind === "refused") return reading.then(() => failure(...run.problems));
+  if (!run.ok) return reading.then(() => run);
   const read = await reading.catch(syntaxProblem(dump));
   if ("code" in read) return failure(read);
-  const judged = judgeDump(read, { run, dump, limits });
+  const judged = judgeDump(read, run.value, dump, limits);
   if (judged.ok && work === undefined && read.broken === null)
     for (const file of [dump, chosenFileOf(dump)]) await rm(file, { force: true });
   return judged;
-};
-
-/** The graph of a dump, or the part of it that can be trusted; exported for tests. */
-export const judgeDump = (
-  read: LoadedTable,
-  {
-    run,
-    dump,
-    limits,
-  }: {
-    readonly run: Exclude<StageOutcome, { readonly kind: "refused" }>;
-    readonly dump: string;
-    readonly limits: GraphLimits;
-  },
-): Result<Explored> => {
-  const { table, isSlice, isResumed, broken } = read;
-  const part = (problem: Problem, depth: number | null = null) =>
-    success({ table, depth, problems: [problem], isRepeatable: isSlice });
-  if (isSlice) return part(slicedGraph(table, limits));
-  // When TLC fails at once, its last line may be torn: why it failed says more.
-  if (run.kind !== "finished" && table.from.length === 0) return failure(run.problem);
-  if (broken !== null)
-    // A resumed search is better started again.
-    return isResumed || table.from.length === 0
-      ? failure(syntaxProblem(dump)(broken))
-      : part(brokenGraph(table, broken, dump));
-  const { depth } = run.figures;
-  if (run.kind === "unfinished") return part(partialGraph(table, run), depth);
-  const wrong = wrongFigures(read, run.figures, dump);
-  return wrong === null ? success({ table, depth, problems: [], isRepeatable: true }) : failure(wrong);
 };
 
 /** The JSON document of `tla-conformance graph`. */
@@ -270,7 +222,7 @@ export interface GraphReport {
   readonly warnings: readonly Problem[];
   readonly checks?: ChecksReport;
   readonly tlc: { readonly version: string; readonly runs: number };
-  readonly spec: { readonly file: string; readonly cfg: string };
+  readonly spec: SpecFiles;
   readonly runDir: string;
   readonly durationMs: number;
 }

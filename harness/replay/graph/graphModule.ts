@@ -34,50 +34,33 @@ export const writeGraphModule = async (
   const names = createModelValueNames();
   const { bound, inside } = constraintsOf(spec);
   const unchanged = `UNCHANGED ${stateTuple(spec)}`;
-  const operators = instances.flatMap((instance, index): readonly Operator[] => {
-    const { label } = instance;
-    const printed = isPrinted(label) ? [chosenPrint(index, instance)] : [];
-    const after = inside.length === 0 ? printed : ["Conf_Inside", ...printed];
-    const step: Operator = {
-      name: `Conf_a${index + 1}`,
-      // The guard in front of the call also keeps TLC from naming the edge after what the operator calls.
-      text: instanceText(instance, names, { before: ["Conf_Bound"], after }),
-      meaning: { kind: "step", label },
-    };
-    if (inside.length === 0) return [step];
-    const outside = instanceText(instance, names, { before: ["TRUE"], after: ["~ Conf_Inside"] });
-    return [
-      step,
-      {
-        name: `Conf_x${index + 1}`,
-        text: `Conf_Bound /\\ (ENABLED (${outside})) /\\ ${unchanged}`,
-        meaning: { kind: "cut", label },
-      },
-    ];
-  });
-  if (bound.length > 0)
-    operators.push({
-      name: "Conf_beyond",
-      text: `~ Conf_Bound /\\ ${unchanged}`,
-      meaning: { kind: "beyond" },
-    });
+  const meanings = new Map<string, EdgeMeaning>();
   const lines = [
     `Conf_Init == ${spec.behaviour.init}`,
     `Conf_Bound == ${conjunction(bound)}`,
     `Conf_Inside == ${conjunction(inside)}`,
-    ...operators.map(({ name, text }) => `${name} == ${text}`),
-    operators.length === 0 ? "Conf_Next == FALSE" : "Conf_Next ==",
-    ...operators.map(({ name }) => `  \\/ ${name}`),
   ];
-  const files = await writeModule(spec, { runDir, names, lines, name: "Conf_Graph" });
-  return { ...files, meanings: new Map(operators.map(({ name, meaning }) => [name, meaning])) };
+  const define = (name: string, text: string, meaning: EdgeMeaning): void => {
+    lines.push(`${name} == ${text}`);
+    meanings.set(name, meaning);
+  };
+  for (const [index, instance] of instances.entries()) {
+    const { label } = instance;
+    const printed = isPrinted(label) ? [chosenPrint(index, instance)] : [];
+    const last = inside.length === 0 ? printed : ["Conf_Inside", ...printed];
+    // The guard in front of the call also keeps TLC from naming the edge after what the operator calls.
+    const step = instanceText(instance, names, { first: ["Conf_Bound"], last });
+    define(`Conf_a${index + 1}`, step, { kind: "step", label });
+    if (inside.length === 0) continue;
+    const outside = instanceText(instance, names, { first: ["TRUE"], last: ["~ Conf_Inside"] });
+    const cut = `Conf_Bound /\\ (ENABLED (${outside})) /\\ ${unchanged}`;
+    define(`Conf_x${index + 1}`, cut, { kind: "cut", label });
+  }
+  if (bound.length > 0) define("Conf_beyond", `~ Conf_Bound /\\ ${unchanged}`, { kind: "beyond" });
+  lines.push(meanings.size === 0 ? "Conf_Next == FALSE" : "Conf_Next ==");
+  for (const name of meanings.keys()) lines.push(`  \\/ ${name}`);
+  return { ...(await writeModule(spec, { runDir, names, lines, name: "Conf_Graph" })), meanings };
 };
-
-interface Operator {
-  readonly name: string;
-  readonly text: string;
-  readonly meaning: EdgeMeaning;
-}
 
 /** A constraint on the search depth applies to the step that finds a state, not to the state. */
 const constraintsOf = ({ cfg, model }: LoadedSpec) => {
@@ -92,9 +75,7 @@ const constraintsOf = ({ cfg, model }: LoadedSpec) => {
 };
 
 /** The graph as a dot file, line by line with line ends: states by number, edges with action and arguments. */
-export function* graphLines(graph: StateGraph): Generator<string> {
-  for (const line of dotLines(graphEntries(graph))) yield `${line}\n`;
-}
+export const graphLines = (graph: StateGraph): Generator<string> => dotLines(graphEntries(graph));
 
 /** The graph as entries of a dump: states, then edges. */
 export function* graphEntries(graph: StateGraph): Generator<DotEntry> {

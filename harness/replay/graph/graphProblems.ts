@@ -1,9 +1,11 @@
-import type { Problem } from "../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Figures } from "../../tlc/figures.ts";
 import type { LoadedTable } from "./dump/loadTable.ts";
-import { DotSyntaxError } from "./dump/readDump.ts";
+import { syntaxError, type DotSyntaxError } from "./dump/readDump.ts";
+import type { KeptGraph } from "./graphStore.ts";
 import { isExplored, type GraphLimits, type StateGraph, type TableGraph } from "./stateGraph.ts";
+import type { StageRun } from "./tlcStage.ts";
 
 /** Everything would be true of a model without states. */
 export const noStates = ({ specFile, behaviour }: LoadedSpec): Problem => ({
@@ -16,23 +18,48 @@ export const noStates = ({ specFile, behaviour }: LoadedSpec): Problem => ({
 });
 
 /** Which parts of the cfg are ignored, and why the graph may be larger than the model's own run. */
-export const graphWarnings = ({ cfg, warnings }: LoadedSpec): readonly Problem[] => [
-  ...warnings,
-  ...leftOut("SYMMETRY", cfg.symmetry, cfg.file),
-  ...leftOut("VIEW", cfg.view, cfg.file),
-];
+export const graphWarnings = ({ cfg, warnings }: LoadedSpec): readonly Problem[] => {
+  const leftOut: Problem[] = [];
+  for (const [section, name] of Object.entries({ SYMMETRY: cfg.symmetry, VIEW: cfg.view })) {
+    if (name === null) continue;
+    leftOut.push({
+      // CFG050: SYMMETRY or VIEW is left out when the graph is built: a node of it must be one state
+      code: "CFG050",
+      file: cfg.file,
+      message: `${section} ${name} is left out: a node of the graph must be one state, not one of many`,
+    });
+  }
+  return [...warnings, ...leftOut];
+};
 
-const leftOut = (section: string, name: string | null, file: string): readonly Problem[] =>
-  name === null
-    ? []
-    : [
-        {
-          // CFG050: SYMMETRY or VIEW is left out when the graph is built: a node of it must be one state
-          code: "CFG050",
-          file,
-          message: `${section} ${name} is left out: a node of the graph must be one state, not one of many`,
-        },
-      ];
+/** A graph, or a part of one, and whether another run would give the same. */
+export interface Explored extends KeptGraph {
+  readonly isRepeatable: boolean;
+}
+
+/** The graph of a dump, or the part of it that can be trusted. */
+export const judgeDump = (
+  read: LoadedTable,
+  { figures, problem }: StageRun,
+  dump: string,
+  limits: GraphLimits,
+): Result<Explored> => {
+  const { table, isSlice, isResumed, broken } = read;
+  const part = (why: Problem, depth: number | null = null) =>
+    success({ table, depth, problems: [why], isRepeatable: isSlice });
+  if (isSlice) return part(slicedGraph(table, limits));
+  // When TLC fails at once, its last line may be torn: why it failed says more.
+  if (problem !== undefined && table.from.length === 0) return failure(problem);
+  if (broken !== null)
+    // A resumed search is better started again.
+    return isResumed || table.from.length === 0
+      ? failure(syntaxProblem(dump)(broken))
+      : part(brokenGraph(table, broken, dump));
+  const { depth } = figures;
+  if (problem !== undefined) return part(partialGraph(table, problem, figures), depth);
+  const wrong = wrongFigures(read, figures, dump);
+  return wrong === null ? success({ table, depth, problems: [], isRepeatable: true }) : failure(wrong);
+};
 
 /** The graph must be complete: as many states as TLC counted, and as many steps unless the search was resumed. */
 export const wrongFigures = (
@@ -71,16 +98,13 @@ export const unexploredStates = (graph: StateGraph): number => {
 };
 
 /** Describes the part of a graph that TLC had explored when it was stopped. */
-export const partialGraph = (
-  table: TableGraph,
-  { problem, figures }: { readonly problem: Problem; readonly figures: Figures },
-): Problem => {
+const partialGraph = (table: TableGraph, problem: Problem, figures: Figures): Problem => {
   const queue = figures.queue === null ? "" : ` (TLC's queue held ${figures.queue} when it last said so)`;
   return { ...problem, message: `${problem.message}; the graph is a part: ${partText(table)}${queue}` };
 };
 
 /** A limit has been reached. */
-export const slicedGraph = (table: TableGraph, limits: GraphLimits): Problem => ({
+const slicedGraph = (table: TableGraph, limits: GraphLimits): Problem => ({
   code: "INC051",
   message: `a limit has cut the graph off (${limitText(limits)}): ${partText(table)}; what lies behind them is unknown`,
   repair:
@@ -101,12 +125,9 @@ const partText = ({ states, unexplored }: TableGraph): string => {
 /** The problem for an unreadable dump; any other error is rethrown. */
 export const syntaxProblem =
   (file: string) =>
-  (error: unknown): Problem => {
-    if (!(error instanceof DotSyntaxError)) throw error;
-    return {
-      code: "TLC051",
-      file,
-      message: `TLC's dump of the state graph cannot be read: ${error.message}`,
-      repair: REPORT,
-    };
-  };
+  (error: unknown): Problem => ({
+    code: "TLC051",
+    file,
+    message: `TLC's dump of the state graph cannot be read: ${syntaxError(error).message}`,
+    repair: REPORT,
+  });

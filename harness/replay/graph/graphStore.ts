@@ -1,6 +1,6 @@
 import { randomUUID, createHash } from "node:crypto";
 import { readdirSync, rmSync, statSync, constants } from "node:fs";
-import { rename, rm, utimes, open, type FileHandle } from "node:fs/promises";
+import { rename, rm, utimes, open, writeFile, type FileHandle } from "node:fs/promises";
 import { endianness } from "node:os";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
@@ -9,9 +9,17 @@ import { canonicalText } from "../../spec/value.ts";
 import { parseTlaValue } from "../../spec/valueParser.ts";
 import { thrownText } from "../../text.ts";
 import { pruneFolder } from "../../tlc/cache/store.ts";
-import type { KeptGraph } from "./graph.ts";
-import { graphLabel, type ChosenSteps, type GraphLabel } from "./stateGraph.ts";
+import type { GraphLabel, TableGraph } from "./stateGraph.ts";
 import { takeWork, type Work } from "./work.ts";
+
+/** What TLC has explored. */
+export interface KeptGraph {
+  readonly table: TableGraph;
+  /** Length of the longest shortest path in states, as reported by TLC. */
+  readonly depth: number | null;
+  /** Why the graph is incomplete; empty when it is complete. */
+  readonly problems: readonly Problem[];
+}
 
 /** At most 4 GiB in total: a graph of a million states takes some 300 MiB. */
 const LIMITS = { folderEntries: 64, folderBytes: 4 * 2 ** 30 };
@@ -83,83 +91,46 @@ const removeAbandoned = (folder: string): void => {
 // A graph in a file: what it is, a line of JSON that describes the rest, arrays of numbers, and a checksum of everything.
 
 /** What it is, and the machine's byte order: others are rejected. Then follows the length of the JSON. */
-const START = `tla-state-graph 4 ${endianness()} `;
+const START = `tla-state-graph 5 ${endianness()} `;
 const START_BYTES = 40;
 const CHECKSUM_BYTES = 32;
 
-interface Header extends Omit<KeptGraph, "table"> {
-  readonly key: string;
-  readonly states: number;
-  readonly beyond: number;
-  readonly texts: readonly string[];
-  readonly variables: readonly string[];
-  readonly labels: readonly LabelText[];
-  readonly chosenSteps: readonly LabelText[];
-  readonly askedSteps: readonly LabelText[];
-  /** Numbers in each array, in the order in which they follow. */
-  readonly lengths: readonly number[];
-}
-
-/** Action, name and TLA+ text of each argument, and the names of those that are chosen, by the spec and by the action. */
-type LabelText = readonly [
-  string,
-  readonly (readonly [string, string])[],
-  readonly string[],
-  readonly string[],
-];
-
-const textOfLabel = ({ action, args, chosen = [], own = [] }: GraphLabel): LabelText => [
-  action,
-  Object.entries(args).map(([name, value]) => [name, canonicalText(value)] as const),
-  chosen,
-  own,
-];
-
-const labelOfText = ([action, args, ...names]: LabelText): GraphLabel =>
-  graphLabel(action, Object.fromEntries(args.map(([name, text]) => [name, parseTlaValue(text)])), ...names);
-
-const NO_STEPS: ChosenSteps = { steps: [], byEdge: new Int32Array(0) };
-
 /** Writes a graph to a new file. Rejects with the system's error. */
-export const writeKeptGraph = async (
-  file: string,
-  key: string,
-  { table, ...rest }: KeptGraph,
-): Promise<void> => {
-  const { chosenSteps: chosen = NO_STEPS, askedSteps: asked = NO_STEPS } = table;
-  const arrays = [
-    ...[table.values.data, Int32Array.from(table.initial), table.from, table.to, table.label],
-    ...[chosen.byEdge, asked.byEdge],
-    ...[table.cutStart, table.cuts, Int32Array.from(table.unexplored ?? [])],
-    ...table.columns.values(),
-  ];
-  const header: Header = {
-    ...rest,
-    key,
-    states: table.states,
-    beyond: table.beyond,
-    texts: table.values.texts,
-    variables: [...table.columns.keys()],
-    labels: table.labels.map(textOfLabel),
-    chosenSteps: chosen.steps.map(textOfLabel),
-    askedSteps: asked.steps.map(textOfLabel),
-    lengths: arrays.map(({ length }) => length),
-  };
-  const text = Buffer.from(JSON.stringify(header));
+export const writeKeptGraph = async (file: string, key: string, kept: KeptGraph): Promise<void> => {
+  const arrays: Int32Array[] = [];
+  const text = Buffer.from(JSON.stringify({ key, kept }, toJson(arrays)));
   const start = Buffer.from(`${START}${text.length}`.padEnd(START_BYTES - 1) + "\n");
+  const pieces = [start, text, ...arrays];
   const checksum = createHash("sha256");
-  const handle = await open(file, "wx");
-  try {
-    for (const { buffer, byteOffset, byteLength } of [start, text, ...arrays]) {
-      const piece = new Uint8Array(buffer, byteOffset, byteLength);
-      checksum.update(piece);
-      await handle.writeFile(piece);
-    }
-    await handle.writeFile(checksum.digest());
-  } finally {
-    await handle.close();
-  }
+  for (const piece of pieces) checksum.update(piece);
+  await writeFile(file, [...pieces, checksum.digest()], { flag: "wx" });
 };
+
+/** In the JSON, arguments are TLA+ text, and an array of numbers is only its length: it is added to `arrays`. */
+const toJson =
+  (arrays: Int32Array[]) =>
+  (field: string, value: unknown): unknown => {
+    if (field === "columns") return [...(value as TableGraph["columns"])];
+    if (field === "args")
+      return Object.entries(value as GraphLabel["args"]).map(([name, arg]) => [name, canonicalText(arg)]);
+    if (!(value instanceof Int32Array)) return value;
+    arrays.push(value);
+    return { numbers: value.length };
+  };
+
+/** The reverse: the same arrays are added in the same order, and are still to be filled. */
+const fromJson =
+  (arrays: Int32Array[]) =>
+  (field: string, value: unknown): unknown => {
+    if (field === "columns") return new Map(value as [string, Int32Array][]);
+    if (field === "args")
+      return Object.fromEntries(
+        (value as [string, string][]).map(([name, arg]) => [name, parseTlaValue(arg)]),
+      );
+    if (!(value instanceof Object && "numbers" in value)) return value;
+    arrays.push(new Int32Array(Number(value.numbers)));
+    return arrays.at(-1);
+  };
 
 /** The graph that was saved with this key; undefined for a file that is damaged or was not written by this program. */
 export const readKeptGraph = async (file: string, key: string): Promise<KeptGraph | undefined> => {
@@ -172,21 +143,20 @@ export const readKeptGraph = async (file: string, key: string): Promise<KeptGrap
     let place = 0;
     /** Reads directly into the final memory. */
     const take = async <T extends Uint8Array | Int32Array>(piece: T): Promise<T> => {
-      const bytes = new Uint8Array(piece.buffer, piece.byteOffset, piece.byteLength);
-      if (bytes.length > 0) await handle.read(bytes, 0, bytes.length, place);
-      place += bytes.length;
+      await handle.read(piece, 0, piece.byteLength, place);
+      place += piece.byteLength;
       return piece;
     };
     const start = (await take(Buffer.alloc(START_BYTES))).toString();
     if (!start.startsWith(START)) return undefined;
     const text = await take(Buffer.alloc(Number(start.slice(START.length))));
-    const header = JSON.parse(text.toString()) as Header;
-    if (header.key !== key) return undefined;
     const arrays: Int32Array[] = [];
-    for (const length of header.lengths) arrays.push(await take(new Int32Array(length)));
+    const saved = JSON.parse(text.toString(), fromJson(arrays)) as { key: string; kept: KeptGraph };
+    if (saved.key !== key) return undefined;
+    for (const array of arrays) await take(array);
     const now = new Date();
     await utimes(file, now, now).catch(() => undefined);
-    return keptGraphOf(header, arrays);
+    return saved.kept;
   } finally {
     await handle.close();
   }
@@ -199,24 +169,4 @@ const isWhole = async (handle: FileHandle, end: number): Promise<boolean> => {
     checksum.update(piece as Buffer);
   const { buffer } = await handle.read(Buffer.alloc(CHECKSUM_BYTES), 0, CHECKSUM_BYTES, end);
   return checksum.digest().equals(buffer);
-};
-
-const keptGraphOf = (header: Header, arrays: readonly Int32Array[]): KeptGraph => {
-  const { depth, problems, states, beyond, texts, variables } = header;
-  const none = new Int32Array(0);
-  const [data = none, initial = none, from = none, to = none, label = none, ...more] = arrays;
-  const [chosen = none, asked = none, cutStart = none, cuts = none, unexplored = none, ...columns] = more;
-  const stepsOf = (texts: readonly LabelText[], byEdge: Int32Array): ChosenSteps | undefined =>
-    texts.length === 0 ? undefined : { steps: texts.map(labelOfText), byEdge };
-  const table = {
-    ...{ states, beyond, from, to, label, cutStart, cuts },
-    initial: [...initial],
-    labels: header.labels.map(labelOfText),
-    chosenSteps: stepsOf(header.chosenSteps, chosen),
-    askedSteps: stepsOf(header.askedSteps, asked),
-    values: { data, texts },
-    columns: new Map(variables.map((name, index) => [name, columns[index] ?? none])),
-    unexplored: unexplored.length === 0 ? null : Uint8Array.from(unexplored),
-  };
-  return { table, depth, problems };
 };

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { success, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Result } from "../../../traces/problem.ts";
 import { PRINT_TAG } from "../../check/module/printed.ts";
 import {
   leafOccurrences,
@@ -15,12 +15,11 @@ import { readTlaValue } from "../../spec/valueParser.ts";
 import { stateTuple, writeModule, type GeneratedFiles } from "../../spec/writeModule.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { graphLabel, named, type GraphLabel } from "./stateGraph.ts";
-import { runStage, wholeRun, type StageOutcome } from "./tlcStage.ts";
+import { problemsOfRun, runStage, type StageRun } from "./tlcStage.ts";
 
 /** A step of Next with all of its state-independent existentials fixed, or none. */
 export interface ActionInstance {
-  readonly occurrence: ActionOccurrence;
-  /** The same, with what the action chooses in its own definition as further arguments. */
+  /** The step, with what the action chooses in its own definition as further arguments. */
   readonly inside: ActionOccurrence;
   /** Bound name -> value. */
   readonly bindings: ReadonlyMap<string, TlaValue>;
@@ -39,23 +38,24 @@ export const findInstances = async (
   const whole = new Set<ActionOccurrence>();
   for (;;) {
     const files = await writeInstanceModule(spec, whole, path.join(session.runDir, "instances"));
-    const reader = createInstanceReader(spec, whole);
-    const run = await runStage({ ...files, onUserLine: reader.push }, spec, session);
+    const steps = stepsOf(spec, whole);
+    const run = await runStage({ ...files, onUserLine: (line) => readLine(steps, line) }, spec, session);
     // TLC goes on with the next assumption.
-    const untold = hasNoValue(run) ? reader.untold() : [];
-    if (untold.length === 0) {
-      const done = wholeRun(run);
-      return done.ok ? success(reader.instances()) : done;
+    const untold = steps.filter(({ isComplete, printed }) => !isComplete && printed !== null);
+    if (untold.length === 0 || !hasNoValue(run)) {
+      const problems = problemsOfRun(run);
+      if (problems.length > 0) return failure(...problems);
+      return success(steps.flatMap((step) => step.printed ?? [instanceOf(step, [], [])]));
     }
-    for (const step of untold) whole.add(step);
+    for (const { occurrence } of untold) whole.add(occurrence);
   }
 };
 
 /** TLC reports an assumption that it cannot evaluate as an input error. */
-const hasNoValue = (run: StageOutcome): boolean =>
-  run.kind === "refused"
-    ? run.problems.every(({ code }) => code === "INC050")
-    : run.kind === "unfinished" && !run.exhausted;
+const hasNoValue = (run: Result<StageRun>): boolean =>
+  run.ok
+    ? run.value.problem !== undefined && run.value.exhausted !== true
+    : run.problems.every(({ code }) => code === "INC050");
 
 /**
  * Writes a module without behaviour. Its true assumptions print every instance of every step,
@@ -96,54 +96,42 @@ const knownArguments = ({ args }: ActionOccurrence) => args.filter(({ constant }
 /** Above this, TLC spends more time on naming the step than on taking it. */
 const MAX_INSTANCES = 5000;
 
-/**
- * Collects what TLC prints. A step whose arguments cannot be read, or are too many, has one instance without arguments,
- * like those in `whole`.
- */
-const createInstanceReader = (spec: LoadedSpec, whole: ReadonlySet<ActionOccurrence>) => {
-  const steps = leafOccurrences(spec);
-  const insideOf = withOwnChoices(spec);
-  const joined = new Set(whole);
-  const printed = new Map(steps.map((step): [ActionOccurrence, ActionInstance[]] => [step, []]));
-  const complete = new Set<ActionOccurrence>();
-  const push = (line: string): void => {
-    // The spec may print too.
-    const step = steps[printedStep(line) - 1];
-    if (step === undefined || joined.has(step)) return;
-    const parts = stepParts(line);
-    const [values, args] = parts ?? [];
-    if (parts === null) joined.add(step);
-    else if (values?.kind !== "seq" || args?.kind !== "seq") complete.add(step);
-    else printed.get(step)?.push(instanceOf(step, insideOf(step), [values.elements, args.elements]));
-    const counts = [...printed].map(([other, { length }]) => (joined.has(other) ? 0 : length));
-    if (counts.reduce((sum, count) => sum + count, 0) <= MAX_INSTANCES) return;
-    const largest = steps[counts.indexOf(Math.max(...counts))];
-    if (largest !== undefined) joined.add(largest);
-  };
-  return {
-    push,
-    /** Steps whose instances TLC has not printed completely. */
-    untold: () => steps.filter((step) => !complete.has(step) && !joined.has(step)),
-    instances: () =>
-      steps.flatMap((step) =>
-        joined.has(step) ? [wholeStep(step, insideOf(step))] : (printed.get(step) ?? []),
-      ),
-  };
-};
+/** A step of Next, and what TLC has printed of it. */
+interface Step extends Pick<ActionInstance, "inside"> {
+  readonly occurrence: ActionOccurrence;
+  /** Null: it has one instance without arguments, because they cannot be read, or are too many. */
+  printed: ActionInstance[] | null;
+  /** Whether TLC has printed all of its instances. */
+  isComplete: boolean;
+}
 
-/** Finds for each step the one that also shows what its action chooses; the step itself if it chooses nothing. */
-const withOwnChoices = (spec: LoadedSpec): ((step: ActionOccurrence) => ActionOccurrence) => {
-  const steps = leafOccurrences(spec);
+/** The steps before TLC has printed anything; those in `whole` have no arguments. */
+const stepsOf = (spec: LoadedSpec, whole: ReadonlySet<ActionOccurrence>): readonly Step[] => {
+  // These also show what their actions choose.
   const others = leafOccurrences({ shape: unfoldNext(spec.behaviour.next, spec.model, true) });
-  const inside = new Map(steps.map((step, place) => [step, others[place]]));
-  return (step) => {
-    const other = inside.get(step);
-    return other?.name === step.name && other.args.length > step.args.length ? other : step;
-  };
+  return leafOccurrences(spec).map((occurrence, place) => {
+    const other = others[place];
+    const inside =
+      other?.name === occurrence.name && other.args.length > occurrence.args.length ? other : occurrence;
+    return { occurrence, inside, printed: whole.has(occurrence) ? null : [], isComplete: false };
+  });
 };
 
-const ownNames = (step: ActionOccurrence, inside: ActionOccurrence): readonly string[] =>
-  inside.args.slice(step.args.length).map(({ parameter }) => parameter);
+/** Adds what TLC has printed to its step. */
+const readLine = (steps: readonly Step[], line: string): void => {
+  // The spec may print too.
+  const step = steps[printedStep(line) - 1];
+  if (step === undefined || step.printed === null) return;
+  const parts = stepParts(line);
+  const [values, args] = parts ?? [];
+  if (parts === null) step.printed = null;
+  else if (values?.kind !== "seq" || args?.kind !== "seq") step.isComplete = true;
+  else step.printed.push(instanceOf(step, values.elements, args.elements));
+  const counts = steps.map(({ printed }) => printed?.length ?? 0);
+  if (counts.reduce((sum, count) => sum + count, 0) <= MAX_INSTANCES) return;
+  const largest = steps[counts.indexOf(Math.max(...counts))];
+  if (largest !== undefined) largest.printed = null;
+};
 
 /** The number of the step that a line was printed for, even if the rest cannot be read; NaN for other lines. */
 export const printedStep = (line: string): number => Number(STEP.exec(line)?.[1]);
@@ -157,43 +145,32 @@ export const stepParts = (line: string): readonly TlaValue[] | null => {
 
 const STEP = new RegExp(`^"<<\\\\"${PRINT_TAG}\\\\", (\\d+)`);
 
-const wholeStep = (occurrence: ActionOccurrence, inside: ActionOccurrence): ActionInstance => ({
-  occurrence,
-  inside,
-  bindings: new Map(),
-  label: graphLabel(
-    occurrence.name,
-    {},
-    occurrence.args.map(({ parameter }) => parameter),
-    ownNames(occurrence, inside),
-  ),
-});
-
+/** The parameters that get no argument here are chosen. */
 const instanceOf = (
-  occurrence: ActionOccurrence,
-  inside: ActionOccurrence,
-  [values, args]: readonly [readonly TlaValue[], readonly TlaValue[]],
+  { occurrence, inside }: Step,
+  values: readonly TlaValue[],
+  args: readonly TlaValue[],
 ): ActionInstance => {
-  const parameters = knownArguments(occurrence).map(({ parameter }) => parameter);
-  const chosen = occurrence.args.filter(({ constant }) => !constant).map(({ parameter }) => parameter);
-  return {
-    occurrence,
-    inside,
-    bindings: new Map(named(knownNames(occurrence), values)),
-    label: graphLabel(
-      occurrence.name,
-      Object.fromEntries(named(parameters, args)),
-      chosen,
-      ownNames(occurrence, inside),
-    ),
-  };
+  const known = knownArguments(occurrence).slice(0, args.length);
+  const chosen = parametersOf(occurrence.args.filter((argument) => !known.includes(argument)));
+  const own = parametersOf(inside.args.slice(occurrence.args.length));
+  const label = graphLabel(
+    occurrence.name,
+    Object.fromEntries(named(parametersOf(known), args)),
+    chosen,
+    own,
+  );
+  return { inside, bindings: new Map(named(knownNames(occurrence), values)), label };
 };
+
+const parametersOf = (args: ActionOccurrence["args"]): readonly string[] =>
+  args.map(({ parameter }) => parameter);
 
 /** The step itself, wherever its names are bound: `\E Conf_b7 \in {Conf_m1} : ((guard) /\ (RequestVote(Conf_b7)))`. */
 export const instanceText = (
   { inside, bindings }: ActionInstance,
   names: ModelValueNames,
-  beside: { readonly before: readonly string[]; readonly after: readonly string[] },
+  beside: { readonly first: readonly string[]; readonly last: readonly string[] },
 ): string => {
   // The value is the spec's own: unlike a trace's strings, its strings are as SANY can read them.
   const style = { ...names.style, text: (text: string): string => text };
@@ -207,7 +184,7 @@ export const instanceText = (
   const binders = inside.binders.flatMap((binder) =>
     binder.names.some((name) => bindings.has(name)) ? fixed(binder) : [binder],
   );
-  return occurrenceText({ ...inside, binders }, { first: beside.before, last: beside.after });
+  return occurrenceText({ ...inside, binders }, beside);
 };
 
 /** The arguments that its label does not have, as a tuple of expressions inside the step. */

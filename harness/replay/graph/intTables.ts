@@ -1,17 +1,7 @@
-/** A list of 32-bit integers that grows; millions of them cost four bytes each. */
-export interface IntList {
-  readonly push: (value: number) => void;
-  /** Sets a value at any index, even beyond the end; the gap is filled with 0. */
-  readonly set: (index: number, value: number) => void;
-  readonly at: (index: number) => number;
-  readonly length: () => number;
-  /** Removes all values from an index on. */
-  readonly cut: (length: number) => void;
-  /** A copy of the values so far. */
-  readonly toArray: () => Int32Array;
-}
+export type IntList = ReturnType<typeof createIntList>;
 
-export const createIntList = (): IntList => {
+/** A list of 32-bit integers that grows; millions of them cost four bytes each. */
+export const createIntList = () => {
   let values = new Int32Array(1024);
   let length = 0;
   const set = (index: number, value: number): void => {
@@ -25,14 +15,17 @@ export const createIntList = (): IntList => {
     length = Math.max(length, index + 1);
   };
   return {
-    push: (value) => set(length, value),
+    push: (value: number): void => set(length, value),
+    /** Sets a value at any index, even beyond the end; the gap is filled with 0. */
     set,
-    at: (index) => values[index] ?? 0,
-    length: () => length,
-    cut: (shorter) => {
+    at: (index: number): number => values[index] ?? 0,
+    length: (): number => length,
+    /** Removes all values from an index on. */
+    cut: (shorter: number): void => {
       length = Math.min(length, shorter);
     },
-    toArray: () => values.slice(0, length),
+    /** A copy of the values so far. */
+    toArray: (): Int32Array => values.slice(0, length),
   };
 };
 
@@ -43,6 +36,10 @@ export const at = (values: Int32Array, index: number): number => values[index] ?
 export const add = (values: Int32Array, index: number, amount: number): void => {
   values[index] = at(values, index) + amount;
 };
+
+/** 0 where there are no entries. */
+export const largest = (values: Int32Array): number =>
+  values.reduce((most, value) => Math.max(most, value), 0);
 
 /**
  * Finds the number of a thing by its hash; `hashAt` gives the hash of what has a number already. Open addressing, at most
@@ -77,14 +74,7 @@ export const createHashTable = (hashAt: (number: number) => number) => {
 };
 
 /** Numbers 64-bit names in order of appearance: at least twelve bytes each, and no strings. */
-export interface Fingerprints {
-  /** A new name gets a new number. */
-  readonly number: (name: bigint) => number;
-  readonly count: () => number;
-  readonly name: (number: number) => bigint;
-}
-
-export const createFingerprints = (): Fingerprints => {
+export const createFingerprints = () => {
   const [lows, highs] = [createIntList(), createIntList()];
   // The same eight bytes, as a name and as its halves.
   const name = new BigInt64Array(1);
@@ -93,7 +83,8 @@ export const createFingerprints = (): Fingerprints => {
   const hashOf = (low: number): number => Math.imul(low, 0x9e3779b1);
   const find = createHashTable((number) => hashOf(lows.at(number)));
   return {
-    number: (given) => {
+    /** A new name gets a new number. */
+    number: (given: bigint): number => {
       name[0] = given;
       const [low, high] = [at(halves, 0), at(halves, 1)];
       return find(
@@ -107,7 +98,7 @@ export const createFingerprints = (): Fingerprints => {
       );
     },
     count: lows.length,
-    name: (number) => {
+    name: (number: number): bigint => {
       halves.set([lows.at(number), highs.at(number)]);
       return name[0] ?? 0n;
     },

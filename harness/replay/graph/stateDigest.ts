@@ -7,7 +7,15 @@ import type { StateGraph } from "./stateGraph.ts";
  * variable, in name order). Equal states have equal digests in any graph, whatever their numbers.
  */
 export const stateDigests = (graph: StateGraph): readonly string[] => {
-  const textOf = rememberedTexts();
+  // States share most of their values.
+  const texts = new WeakMap<TlaValue, string>();
+  const textOf = (value: TlaValue): string => {
+    const known = texts.get(value);
+    if (known !== undefined) return known;
+    const text = canonicalText(value);
+    texts.set(value, text);
+    return text;
+  };
   return Array.from({ length: graph.states }, (_, state) => {
     const values = graph.stateOf(state);
     let text = "";
@@ -27,25 +35,12 @@ export const variablesOf = (state: ReadonlyMap<string, TlaValue>): readonly stri
 export const compareTexts = (left: string, right: string): number =>
   left < right ? -1 : left > right ? 1 : 0;
 
-/** The text of each value object: states share most of their values. */
-export const rememberedTexts = (): ((value: TlaValue) => string) => {
-  const texts = new WeakMap<TlaValue, string>();
-  return (value) => {
-    const known = texts.get(value);
-    if (known !== undefined) return known;
-    const text = canonicalText(value);
-    texts.set(value, text);
-    return text;
-  };
-};
-
 /** Equal for graphs with the same states, labels and edges: states are numbered by their values. */
 export const graphDigest = (graph: StateGraph): string => {
   const { states, initial, labels, from, to, label, isUnexplored } = graph;
   const hash = createHash("sha256");
   hash.update(JSON.stringify([states, initial, labels.map(({ text }) => text)]));
-  for (const numbers of [from, to, label])
-    hash.update(new Uint8Array(numbers.buffer, numbers.byteOffset, numbers.byteLength));
+  for (const numbers of [from, to, label]) hash.update(numbers);
   for (let state = 0; isUnexplored !== undefined && state < states; state += 1)
     if (isUnexplored(state)) hash.update(` ${state}`);
   return hash.digest("hex");

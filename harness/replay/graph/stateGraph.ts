@@ -68,7 +68,8 @@ export const indexGraph = (parts: GraphParts): StateGraph => {
 };
 
 /** A graph as arrays, which can be saved: its states are rows of stored values. */
-export interface TableGraph extends Omit<GraphParts, "cutLabels" | "stateOf" | "isUnexplored"> {
+export interface TableGraph extends Omit<GraphParts, "initial" | "cutLabels" | "stateOf" | "isUnexplored"> {
+  readonly initial: Int32Array;
   readonly values: StoredValues;
   /** By variable, in the order of `stateOf`; then by state. */
   readonly columns: ReadonlyMap<string, Int32Array>;
@@ -76,7 +77,7 @@ export interface TableGraph extends Omit<GraphParts, "cutLabels" | "stateOf" | "
   readonly cutStart: Int32Array;
   readonly cuts: Int32Array;
   /** By state: 1 where the steps are unknown; null when all are known. */
-  readonly unexplored: Uint8Array | null;
+  readonly unexplored: Int32Array | null;
 }
 
 export const graphOfTable = (table: TableGraph): StateGraph => {
@@ -84,6 +85,7 @@ export const graphOfTable = (table: TableGraph): StateGraph => {
   const valueOf = createValueView(values);
   return indexGraph({
     ...parts,
+    initial: [...table.initial],
     cutLabels: (state) => [...cuts.subarray(at(cutStart, state), at(cutStart, state + 1))],
     stateOf: (state) => {
       const values = new Map<string, TlaValue>();
@@ -95,10 +97,7 @@ export const graphOfTable = (table: TableGraph): StateGraph => {
 };
 
 /** Stable counting sort: the indices of `keys` by key, and where each key's range begins. */
-export const sortedBy = (
-  keys: Int32Array,
-  count: number,
-): { readonly starts: Int32Array; readonly order: Int32Array } => {
+export const sortedBy = (keys: Int32Array, count: number) => {
   const starts = new Int32Array(count + 1);
   for (const key of keys) add(starts, key + 1, 1);
   for (let key = 0; key < count; key += 1) add(starts, key + 1, at(starts, key));
@@ -126,21 +125,17 @@ export const endOf = (ends: Int32Array, edge: number): number => {
   return state;
 };
 
+type Labelled = Pick<StateGraph, "labels" | "chosenSteps">;
+
 /** A label of the graph or, by the numbers after those, one of its chosen steps. */
-export const labelOf = (
-  { labels, chosenSteps }: Pick<StateGraph, "labels" | "chosenSteps">,
-  number: number,
-): GraphLabel => {
+export const labelOf = ({ labels, chosenSteps }: Labelled, number: number): GraphLabel => {
   const label = labels[number] ?? chosenSteps?.steps[number - labels.length];
   if (label === undefined) throw new Error(`the graph has no label ${number}`);
   return label;
 };
 
 /** Everything that `labelOf` gives, by its number. */
-export const allSteps = ({
-  labels,
-  chosenSteps,
-}: Pick<StateGraph, "labels" | "chosenSteps">): readonly GraphLabel[] =>
+export const allSteps = ({ labels, chosenSteps }: Labelled): readonly GraphLabel[] =>
   chosenSteps === undefined ? labels : [...labels, ...chosenSteps.steps];
 
 /** The number of an edge's step, as `labelOf` takes it. */
@@ -210,37 +205,28 @@ export const stepTables = (
   steps: readonly GraphLabel[],
   byEdge: Int32Array,
 ): Pick<StateGraph, "chosenSteps" | "askedSteps"> => {
-  const tableOf = (
-    names: "chosen" | "own",
-    form: (step: GraphLabel) => GraphLabel,
-  ): ChosenSteps | undefined => {
-    const kept = steps.filter((step) => step[names] !== undefined);
-    if (kept.length === 0) return undefined;
-    const places = new Map(kept.map((step, place) => [step, place]));
-    const placeOf = steps.map((step) => places.get(step) ?? -1);
-    return distinctSteps(
-      kept.map(form),
-      byEdge.map((step) => placeOf[step] ?? -1),
-    );
-  };
+  const tableOf = (some: readonly (GraphLabel | undefined)[]): ChosenSteps | undefined =>
+    some.every((step) => step === undefined) ? undefined : distinctSteps(some, byEdge);
+  const withoutOwn = ({ action, args, chosen, own = [] }: GraphLabel): GraphLabel =>
+    graphLabel(action, without(args, own), chosen);
   return {
-    chosenSteps: tableOf("chosen", ({ action, args, chosen, own = [] }) =>
-      graphLabel(action, without(args, own), chosen),
-    ),
-    askedSteps: tableOf("own", (step) => step),
+    chosenSteps: tableOf(steps.map((step) => step.chosen && withoutOwn(step))),
+    askedSteps: tableOf(steps.map((step) => step.own && step)),
   };
 };
 
 /** Equal steps once, by text: their numbers depend on the model alone. `found`: by edge, a place in `steps` or -1. */
-export const distinctSteps = (steps: readonly GraphLabel[], found: Int32Array): ChosenSteps => {
-  const byText = new Map(steps.map((step) => [step.text, step]));
-  const texts = [...byText.keys()].sort();
-  const numbers = new Map(texts.map((text, number) => [text, number]));
-  const places = steps.map(({ text }) => numbers.get(text) ?? -1);
-  return {
-    steps: texts.flatMap((text) => byText.get(text) ?? []),
-    byEdge: found.map((number) => places[number] ?? -1),
-  };
+export const distinctSteps = (steps: readonly (GraphLabel | undefined)[], found: Int32Array): ChosenSteps => {
+  const distinct = sortedLabels(steps.filter((step) => step !== undefined));
+  const numbers = new Map(distinct.map(({ text }, number) => [text, number]));
+  const places = steps.map((step) => step && numbers.get(step.text));
+  return { steps: distinct, byEdge: found.map((number) => places[number] ?? -1) };
+};
+
+/** Each label once, in the order of their texts. */
+export const sortedLabels = (labels: readonly GraphLabel[]): readonly GraphLabel[] => {
+  const byText = new Map(labels.map((label) => [label.text, label]));
+  return [...byText.keys()].sort().flatMap((text) => byText.get(text) ?? []);
 };
 
 /** `RequestVote(i = S1, j = S2)` */
@@ -292,7 +278,7 @@ export const searchGraph = (graph: Searched): Reached => {
 
 /** The edges of a shortest path from an initial state to a reachable one. */
 export const shortestPath = (
-  graph: Pick<StateGraph, "from">,
+  graph: StateGraph,
   { by }: Pick<Reached, "by">,
   state: number,
 ): readonly number[] => {
@@ -335,7 +321,7 @@ export const coverGraph = (graph: StateGraph): Cover => {
       here = at(graph.to, edge);
       if (isOpen(here)) continue;
       const most = at(reach.depth, nearestToStart() ?? here);
-      for (const step of pathToOpen(graph, isOpen, { from: here, most })) {
+      for (const step of pathToOpen(graph, isOpen, here, most)) {
         test.push(step);
         here = at(graph.to, step);
       }
@@ -352,7 +338,8 @@ const MOST_STATES = 100;
 const pathToOpen = (
   graph: StateGraph,
   isOpen: (state: number) => boolean,
-  { from, most }: { readonly from: number; readonly most: number },
+  from: number,
+  most: number,
 ): readonly number[] => {
   // Iterating over a map includes entries added meanwhile: breadth first.
   const paths = new Map<number, readonly number[]>([[from, []]]);

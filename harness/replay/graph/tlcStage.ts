@@ -14,44 +14,34 @@ import { figures, type Figures } from "../../tlc/figures.ts";
 import { cut } from "../../text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 
-/**
- * The result of running a generated module: `unfinished` when TLC started but did not finish; `exhausted` when only
- * time or memory ran out.
- */
-export type StageOutcome =
-  | { readonly kind: "finished"; readonly figures: Figures }
-  | {
-      readonly kind: "unfinished";
-      readonly figures: Figures;
-      readonly problem: Problem;
-      readonly exhausted: boolean;
-    }
-  | { readonly kind: "refused"; readonly problems: readonly Problem[] };
+/** A run of a generated module that TLC has started. */
+export interface StageRun {
+  readonly figures: Figures;
+  /** Why TLC did not finish; absent when it did. */
+  readonly problem?: Problem;
+  /** Whether only time or memory ran out. */
+  readonly exhausted?: boolean;
+}
 
-/** Runs TLC over a generated module in a folder of its own. */
+/** Runs TLC over a generated module in a folder of its own. Fails where TLC refuses the input. */
 export const runStage = async (
   run: GeneratedRun,
   spec: LoadedSpec,
   session: TlcSession,
-): Promise<StageOutcome> => {
+): Promise<Result<StageRun>> => {
   const runDir = path.dirname(run.module);
   const ended = await runGenerated(run, spec, { ...session, runDir });
   const outcome = outcomeOf(ended, spec);
-  const known = figures(ended);
-  const stopped = (problem: Problem, exhausted = false): StageOutcome => ({
-    kind: "unfinished",
-    figures: known,
-    problem,
-    exhausted,
-  });
+  const stopped = (problem: Problem, exhausted = false): Result<StageRun> =>
+    success({ figures: figures(ended), problem, exhausted });
   switch (outcome.kind) {
     case "finished":
-      return { kind: "finished", figures: known };
+      return success({ figures: figures(ended) });
     case "input":
-      return { kind: "refused", problems: outcome.problems };
+      return failure(...outcome.problems);
     case "violated":
       return outcome.what === "assumption"
-        ? { kind: "refused", problems: [falseAssumption(outcome.message, spec.specFile)] }
+        ? failure(falseAssumption(outcome.message, spec.specFile))
         : stopped(unfinished(outcome.message, runDir));
     case "evaluation": {
       const fault = faultOf(outcome, spec);
@@ -98,8 +88,8 @@ const stateText = ({ state }: Fault): string => {
   return values.length === 0 ? "" : `; in the state ${values.join(", ")}`;
 };
 
-/** The figures of a run that is useless unless it finishes. */
-export const wholeRun = (run: StageOutcome): Result<Figures> => {
-  if (run.kind === "finished") return success(run.figures);
-  return failure(...(run.kind === "refused" ? run.problems : [run.problem]));
+/** Why a run did not start or did not finish; empty when it did both. */
+export const problemsOfRun = (run: Result<StageRun>): readonly Problem[] => {
+  if (!run.ok) return run.problems;
+  return run.value.problem === undefined ? [] : [run.value.problem];
 };

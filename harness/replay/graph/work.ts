@@ -1,4 +1,4 @@
-import { rm, mkdir, readdir } from "node:fs/promises";
+import { rm, mkdir } from "node:fs/promises";
 import path from "node:path";
 import { existsSync, readdirSync, renameSync } from "node:fs";
 import type { Checkpoints } from "../../tlc/job.ts";
@@ -24,12 +24,10 @@ export const takeWork = async (folder: string): Promise<Work | undefined> => {
   if (own === undefined) return undefined;
   const [dumps, meta] = [path.join(own, "dumps"), path.join(own, "meta")];
   const recover = newestCheckpoint(meta);
-  if (recover === undefined) await rm(own, { recursive: true, force: true });
+  const remove = (): Promise<void> => rm(own, { recursive: true, force: true });
+  if (recover === undefined) await remove();
   await mkdir(dumps, { recursive: true });
-  const earlier = (await readdir(dumps))
-    .filter((name) => name.endsWith(".dot"))
-    .toSorted()
-    .map((name) => path.join(dumps, name));
+  const earlier = entriesOf(dumps).filter((file) => file.endsWith(".dot"));
   return {
     earlier,
     dump: path.join(dumps, `${String(earlier.length + 1).padStart(6, "0")}.dot`),
@@ -37,18 +35,19 @@ export const takeWork = async (folder: string): Promise<Work | undefined> => {
     leave: async () => {
       const isKept = newestCheckpoint(meta) !== undefined;
       if (isKept) renameSync(own, folder);
-      else await rm(own, { recursive: true, force: true });
+      else await remove();
       return isKept;
     },
-    remove: () => rm(own, { recursive: true, force: true }),
+    remove,
   };
 };
 
 /** Renaming is the claim: only one process can do it. A folder whose process is gone may be taken over. */
 const claim = (folder: string): string | undefined => {
   const own = `${folder}.${process.pid}`;
-  const left = [folder, ...takenFolders(folder)].filter((name) => existsSync(name));
-  const [first] = left;
+  const isTaken = (other: string): boolean =>
+    path.basename(other).replace(/\.\d+$/, "") === path.basename(folder);
+  const first = existsSync(folder) ? folder : entriesOf(path.dirname(folder)).find(isTaken);
   if (first === undefined) return own;
   const owner = Number(path.extname(first).slice(1));
   if (first !== folder && isAlive(owner)) return undefined;
@@ -60,13 +59,9 @@ const claim = (folder: string): string | undefined => {
   }
 };
 
-const takenFolders = (folder: string): readonly string[] => {
-  const parent = path.dirname(folder);
-  const prefix = `${path.basename(folder)}.`;
-  return (existsSync(parent) ? readdirSync(parent) : [])
-    .filter((name) => name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length)))
-    .map((name) => path.join(parent, name));
-};
+/** The paths of what a folder has, by name; none where there is no such folder. */
+const entriesOf = (folder: string): readonly string[] =>
+  (existsSync(folder) ? readdirSync(folder) : []).toSorted().map((name) => path.join(folder, name));
 
 const isAlive = (pid: number): boolean => {
   try {
@@ -79,7 +74,4 @@ const isAlive = (pid: number): boolean => {
 
 /** TLC makes a folder for each run, named by its start time; it writes the queue last. */
 const newestCheckpoint = (meta: string): string | undefined =>
-  (existsSync(meta) ? readdirSync(meta) : [])
-    .toSorted()
-    .map((name) => path.join(meta, name))
-    .findLast((run) => existsSync(path.join(run, "queue.chkpt")));
+  entriesOf(meta).findLast((run) => existsSync(path.join(run, "queue.chkpt")));

@@ -6,69 +6,73 @@ import {
   createRegisters,
   stateTuple,
   writeModule,
-  type GeneratedFiles,
   type Registers,
 } from "../../../spec/writeModule.ts";
 import { type ActionOccurrence, leafOccurrences, occurrenceText } from "../../../spec/actionContext.ts";
 import { PRINT_TAG, printedParts } from "../../../check/module/printed.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import type { Problem } from "../../../../traces/problem.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
-import { runStage, wholeRun } from "../tlcStage.ts";
+import { problemsOfRun, runStage } from "../tlcStage.ts";
 import { createModelValueNames } from "../../../spec/moduleText.ts";
 import { branchesOf } from "../../../spec/branches.ts";
 import type { Definition, Expression } from "../../../spec/expression.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import { actionsOf, placeOf, replacedBy, branchTexts } from "../../../check/module/coveragePlan.ts";
 import { leavesOf, marksOf, type Arm, type Piece } from "../../../spec/piece.ts";
-import type { BranchPlace } from "../../../check/result/coverageReport.ts";
 import { assigned } from "../../../spec/unassigned.ts";
-import type { Blocked, BranchesReport, CountedConjunct, DeadBranch, NamedBranch } from "./checksReport.ts";
+import type {
+  Blocked,
+  BranchesReport,
+  Conjunct,
+  DeadBranch,
+  NamedBranch,
+  NeverTaken,
+} from "./checksReport.ts";
 
-/** The result of a run that counts the ways through the actions. */
-export interface BranchRun {
-  readonly plan: BranchPlan;
-  /** Ways that are taken, numbered across all actions from 1. */
-  readonly taken: ReadonlySet<number>;
-  /** Ways that are only taken by steps that leave the constraint. */
-  readonly outside: ReadonlySet<number>;
-  /** By counter: how often its conjunct held, rounded down to a power of two. */
-  readonly held: ReadonlyMap<number, number>;
-  /** Why TLC did not finish: then nothing is known about ways not taken. */
-  readonly problems: readonly Problem[];
-}
+/** What TLC prints about a way: steps take it, or only such as leave the constraint. */
+const [OUTSIDE, TAKEN] = [1, 2];
 
-/** Explores the states again, with every action rewritten so that its ways and conjuncts can be distinguished. */
-export const runBranches = async (spec: LoadedSpec, session: TlcSession): Promise<BranchRun> => {
-  const { plan, ...files } = await writeBranchModule(spec, path.join(session.runDir, "ways"));
-  const ways = new Map<number, number>();
-  const held = new Map<number, number>();
-  const onUserLine = (line: string): void => {
-    const [what, number, value] = printedParts(line) ?? [];
-    if (what?.kind !== "string" || number?.kind !== "int" || value?.kind !== "int") return;
-    if (what.value === "way") ways.set(number.value, value.value);
-    if (what.value === "held") held.set(number.value, value.value);
+/** Which branches no step takes, and at which conjunct each of them fails. `deadActions`: those of the graph. */
+export const checkBranches = async (
+  spec: LoadedSpec,
+  session: TlcSession,
+  deadActions: readonly NeverTaken[],
+): Promise<BranchesReport> => {
+  const plan = planBranches(spec);
+  const { ways, held, problems } = await runBranches(spec, plan, session);
+  const branches = plan.actions.flatMap((action) => namedWays(action, spec));
+  const taken = branches.filter(({ number }) => ways.get(number) === TAKEN);
+  // If TLC did not finish, nothing is known about ways not taken.
+  const doubts = problems.map(({ message }) => message);
+  // Both runs of TLC must take the same actions; otherwise this one proves nothing about branches.
+  const [alive, dead] = [taken.map(({ named }) => named.action), deadActions.map(({ name }) => name)];
+  const other = plan.actions
+    .map(({ name }) => name)
+    .filter((name) => alive.includes(name) === dead.includes(name));
+  if (doubts.length === 0 && other.length > 0)
+    doubts.push(`written anew, these take other steps than in the graph: ${other.join(", ")}`);
+  return {
+    verdict: doubts.length === 0 ? "known" : "inconclusive",
+    total: branches.length,
+    taken: taken.length,
+    dead: branches.flatMap(({ number, named, way }) =>
+      ways.has(number) ? [] : [deadBranch(named, way, held, spec)],
+    ),
+    outside: branches.flatMap(({ number, named }) => (ways.get(number) === OUTSIDE ? [named] : [])),
+    notes: [...symmetryNote(spec), ...plan.notes, ...doubts],
   };
-  const run = wholeRun(await runStage({ ...files, onUserLine }, spec, session));
-  const only = (kind: number): ReadonlySet<number> =>
-    new Set([...ways].flatMap(([way, value]) => (value === kind ? [way] : [])));
-  return { plan, taken: only(2), outside: only(1), held, problems: run.ok ? [] : run.problems };
 };
 
 /**
- * Writes the module that explores the same states as the graph's and prints which ways through the actions are taken:
- * `<<"Conf", "way", n, 1 or 2>>` once each (1: so far only by steps that leave the constraint), and how often conjuncts
- * held: `<<"Conf", "held", counter, times>>` at 1, 2, 4, 8 ... times. `Conf_k1`, `Conf_k2`, ... hold the ways of the
- * latest step and do not distinguish states.
+ * Explores the same states as the graph's again, with every action rewritten so that its ways and conjuncts can be
+ * distinguished. The module prints which ways through the actions are taken: `<<"Conf", "way", n, 1 or 2>>` once each
+ * (1: so far only by steps that leave the constraint), and how often conjuncts held: `<<"Conf", "held", counter, times>>`
+ * at 1, 2, 4, 8 ... times. `Conf_k1`, `Conf_k2`, ... hold the ways of the latest step and do not distinguish states.
  */
-const writeBranchModule = async (
-  spec: LoadedSpec,
-  runDir: string,
-): Promise<GeneratedFiles & { readonly plan: BranchPlan }> => {
-  const plan = planBranches(spec);
+const runBranches = async (spec: LoadedSpec, plan: BranchPlan, session: TlcSession) => {
   const registers = createRegisters();
   const files = await writeModule(spec, {
-    runDir,
+    runDir: path.join(session.runDir, "ways"),
     registers,
     names: createModelValueNames(),
     name: "Conf_Ways",
@@ -77,7 +81,17 @@ const writeBranchModule = async (
     // What one state takes, the states that it makes equal to it take with permuted arguments.
     symmetry: spec.cfg.symmetry,
   });
-  return { ...files, plan };
+  /** By way, numbered across all actions from 1: OUTSIDE or TAKEN. */
+  const ways = new Map<number, number>();
+  /** By counter: how often its conjunct held, rounded down to a power of two. */
+  const held = new Map<number, number>();
+  const onUserLine = (line: string): void => {
+    const [what, number, value] = printedParts(line) ?? [];
+    if (what?.kind !== "string" || number?.kind !== "int" || value?.kind !== "int") return;
+    if (what.value === "way") ways.set(number.value, value.value);
+    if (what.value === "held") held.set(number.value, value.value);
+  };
+  return { ways, held, problems: problemsOfRun(await runStage({ ...files, onUserLine }, spec, session)) };
 };
 
 const markName = (slot: number): string => `Conf_k${slot + 1}`;
@@ -120,10 +134,13 @@ const moduleLines = (spec: LoadedSpec, plan: BranchPlan, registers: Registers): 
 };
 
 const bodyLines = ({ definition, text }: ProbedAction, index: number): readonly string[] => {
-  if (text === null) return [];
-  const parameters = definition.parameters.map(({ uid }) => freshName(uid)).join(", ");
-  return [`Conf_Body${index + 1}${parameters === "" ? "" : `(${parameters})`} == ${text}`];
+  const parameters = definition.parameters.map(({ uid }) => freshName(uid));
+  return text === null ? [] : [`${bodyOf(index, parameters)} == ${text}`];
 };
+
+/** The rewritten action at this place of the plan, with parameters or arguments. */
+const bodyOf = (index: number, args: readonly string[]): string =>
+  `Conf_Body${index + 1}${args.length === 0 ? "" : `(${args.join(", ")})`}`;
 
 /** Reports the ways once all conditions of the step hold, except the constraints. */
 const stepText = (occurrence: ActionOccurrence, { actions, marks }: BranchPlan): string => {
@@ -131,10 +148,7 @@ const stepText = (occurrence: ActionOccurrence, { actions, marks }: BranchPlan):
   const action = actions[index];
   if (action === undefined) throw new Error(`${occurrence.name} is not an action of the plan`);
   const texts = occurrence.args.map(({ text }) => text);
-  const call =
-    action.text === null
-      ? `${occurrence.call} /\\ ${mark(0, 1)}`
-      : `Conf_Body${index + 1}${texts.length === 0 ? "" : `(${texts.join(", ")})`}`;
+  const call = action.text === null ? `${occurrence.call} /\\ ${mark(0, 1)}` : bodyOf(index, texts);
   const said = Math.max(1, action.marks);
   const idle = Array.from({ length: marks - said }, (_, slot) => mark(said + slot, 0));
   const reports = Array.from(
@@ -154,7 +168,7 @@ interface BranchPlan {
   readonly notes: readonly string[];
 }
 
-export interface ProbedAction {
+interface ProbedAction {
   readonly name: string;
   readonly definition: Definition;
   /** Null for an action that cannot be rewritten: it is called as it is, and is one way without counters. */
@@ -175,13 +189,10 @@ const planBranches = (spec: LoadedSpec): BranchPlan => {
   };
   const actions: ProbedAction[] = [];
   const notes: string[] = [];
+  const how = { model: spec.model, replaced: replacedBy(spec), everyConjunct: true };
   let before = 0;
   for (const definition of actionsOf(spec)) {
-    const found = branchesOf(definition, {
-      model: spec.model,
-      replaced: replacedBy(spec),
-      everyConjunct: true,
-    });
+    const found = branchesOf(definition, how);
     notes.push(...found.notes);
     const at = placeOf(definition);
     const probed =
@@ -195,19 +206,19 @@ const planBranches = (spec: LoadedSpec): BranchPlan => {
 };
 
 /** A conjunct on a way through an action, and the counter of how often it held there. */
-export interface Link {
+interface Link {
   /** Null at the entry to a branch of an IF, CASE or disjunction. */
   readonly expression: Expression | null;
   readonly counter: number;
 }
 
 /** A way through an action; an action without choices has one. */
-export interface ProbedWay {
+interface ProbedWay {
   readonly at: SourceRange;
   /** Where the enclosing operators are called, outermost first. */
   readonly calls: readonly SourceRange[];
-  /** In the order in which TLC evaluates them. */
-  readonly links: readonly Link[];
+  /** In the order in which TLC evaluates them; those after a choice are added later. */
+  readonly links: Link[];
 }
 
 /** Reserves this many counters and returns the number of the first. */
@@ -224,19 +235,14 @@ export const probedText = (body: Piece, at: SourceRange, reserve: Reserve) => {
   const whole = `${tick(begun)} /\\ ${text}`;
   return writer.total > 0
     ? { text: `(${whole})`, ways: writer.ways, marks: marksOf(body) }
-    : { text: `(${whole} /\\ ${mark(0, 1)})`, ways: [{ at, calls: [], links }], marks: 1 };
+    : { text: `(${whole} /\\ ${mark(0, 1)})`, ways: [{ at, calls: [], links: [...links] }], marks: 1 };
 };
 
 interface Writer {
   readonly reserve: Reserve;
-  readonly ways: OpenWay[];
+  readonly ways: ProbedWay[];
   /** Ways of the whole action. */
   readonly total: number;
-}
-
-/** A way that is not complete yet. */
-interface OpenWay extends ProbedWay {
-  readonly links: Link[];
 }
 
 /** The first free mark, and what held before. */
@@ -285,32 +291,19 @@ const writeAll = (
     if (expression === undefined) throw new Error("a conjunct without an expression");
     const here = part.kind === "text" ? [{ expression, counter: writer.reserve(1) }] : [];
     links = [...written.links, ...here];
-    const after = open.length === 0 ? [] : countBehind(expression, { first, slot, open, ownWays }, writer);
+    const ticks = here.map(({ counter }) => tick(counter));
+    if (open.length > 0) {
+      // Conjuncts after choices are counted by the marks of these choices: one counter for each way, and one for none.
+      const block = writer.reserve(writer.total + 1);
+      for (const [place, way] of open.entries())
+        way.links.push({ expression, counter: block + ownWays + place + 1 });
+      for (let earlier = first; earlier < slot; earlier += 1)
+        ticks.push(`Conf_Tick(Conf_Offset(${block}, ${markName(earlier)}'))`);
+    }
     slot += marksOf(part);
-    return [written.text, ...here.map(({ counter }) => tick(counter)), ...after];
+    return [written.text, ...ticks];
   });
   return { text: `(${texts.join(" /\\ ")})`, links };
-};
-
-/** Counts conjuncts after choices by the marks of these choices: one counter for each way, and one for none. */
-const countBehind = (
-  expression: Expression,
-  behind: {
-    readonly first: number;
-    readonly slot: number;
-    readonly open: readonly OpenWay[];
-    readonly ownWays: number;
-  },
-  { reserve, total }: Writer,
-): readonly string[] => {
-  const { first, slot, open, ownWays } = behind;
-  const block = reserve(total + 1);
-  for (const [index, way] of open.entries())
-    way.links.push({ expression, counter: block + ownWays + index + 1 });
-  return Array.from(
-    { length: slot - first },
-    (_, index) => `Conf_Tick(Conf_Offset(${block}, ${markName(first + index)}'))`,
-  );
 };
 
 const writeArm = (
@@ -330,36 +323,10 @@ const writeArm = (
   return `(${[tick(entered), written.text, ...own, ...idle].join(" /\\ ")})`;
 };
 
-/** Which branches no step takes, and at which conjunct each of them fails. */
-export const branchesReport = (run: BranchRun, spec: LoadedSpec): BranchesReport => {
-  const { plan, taken, outside, problems } = run;
-  const branches = plan.actions.flatMap((action) => namedWays(action, spec));
-  return {
-    verdict: problems.length === 0 ? "known" : "inconclusive",
-    total: branches.length,
-    taken: taken.size,
-    dead: branches.flatMap(({ number, named, way }) =>
-      taken.has(number) || outside.has(number) ? [] : [deadBranch(named, way, run.held, spec)],
-    ),
-    outside: branches.flatMap(({ number, named }) => (outside.has(number) ? [named] : [])),
-    notes: [...symmetryNote(spec), ...plan.notes, ...problems.map(({ message }) => message)],
-  };
-};
-
 const symmetryNote = ({ cfg }: LoadedSpec): readonly string[] =>
   cfg.symmetry === null
     ? []
     : [`branches: states are explored up to SYMMETRY ${cfg.symmetry}, for which the configuration vouches`];
-
-/** The report when branches are not requested. */
-export const BRANCHES_SKIPPED: BranchesReport = {
-  verdict: "skipped",
-  total: 0,
-  taken: 0,
-  dead: [],
-  outside: [],
-  notes: [],
-};
 
 const namedWays = ({ name, definition, ways, before }: ProbedAction, { source }: LoadedSpec) => {
   const texts = branchTexts(ways, { definition, source });
@@ -377,13 +344,13 @@ const namedWays = ({ name, definition, ways, before }: ProbedAction, { source }:
 const deadBranch = (
   named: NamedBranch,
   { at, links }: ProbedWay,
-  counts: BranchRun["held"],
+  counts: ReadonlyMap<number, number>,
   spec: LoadedSpec,
 ): DeadBranch => {
   const times = (link: Link | undefined): number => (link && counts.get(link.counter)) ?? 0;
   const end = links.findIndex((link) => times(link) === 0);
   const before = end < 0 ? links : links.slice(0, end);
-  const held = before.flatMap((link): readonly CountedConjunct[] =>
+  const held = before.flatMap((link) =>
     link.expression === null ? [] : [{ ...conjunctOf(link.expression, spec), times: times(link) }],
   );
   const blocking = links[end];
@@ -410,23 +377,14 @@ const kindOfBranch = (expression: Expression): Blocked["kind"] => {
 /** Variables whose next value a conjunct sets although earlier conjuncts do, with those conjuncts. */
 const givenBefore = (expression: Expression, before: readonly Link[], spec: LoadedSpec): Blocked["again"] => {
   const own = assigned(expression, spec.model);
-  return spec.model.variables
-    .filter(({ uid }) => own.has(uid))
-    .flatMap(({ uid, name }) => {
-      const other = before.find(
-        (link) =>
-          link.expression !== null &&
-          kindOfBranch(link.expression) === "step" &&
-          assigned(link.expression, spec.model).has(uid),
-      );
-      return other?.expression == null ? [] : [{ variable: name, ...conjunctOf(other.expression, spec) }];
-    });
+  const steps = before.flatMap((link) => link.expression ?? []).filter((one) => kindOfBranch(one) === "step");
+  return spec.model.variables.flatMap(({ uid, name }) => {
+    const other = own.has(uid) ? steps.find((step) => assigned(step, spec.model).has(uid)) : undefined;
+    return other === undefined ? [] : [{ variable: name, ...conjunctOf(other, spec) }];
+  });
 };
 
-const conjunctOf = (
-  expression: Expression,
-  { source }: LoadedSpec,
-): { readonly conjunct: string; readonly at: BranchPlace } => ({
+const conjunctOf = (expression: Expression, { source }: LoadedSpec): Conjunct => ({
   conjunct: cut(source(headOf(expression))).replace(/\s*:$/, ""),
   at: branchPlace(expression.at),
 });

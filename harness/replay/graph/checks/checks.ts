@@ -6,8 +6,9 @@ import { canonicalText } from "../../../spec/value.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { listed } from "../../../text.ts";
 import { unexploredStates } from "../graphProblems.ts";
-import { add, at } from "../intTables.ts";
+import { add, at, largest } from "../intTables.ts";
 import {
+  edgesFrom,
   isExplored,
   labelOf,
   searchGraph,
@@ -17,7 +18,7 @@ import {
   type Reached,
   type StateGraph,
 } from "../stateGraph.ts";
-import { BRANCHES_SKIPPED, branchesReport, runBranches, type BranchRun } from "./branchRun.ts";
+import { checkBranches } from "./branchRun.ts";
 import type {
   BranchesReport,
   ChecksReport,
@@ -48,8 +49,17 @@ export const checkGraph = async (
     return { ...checked, branches: { ...BRANCHES_SKIPPED, verdict: "inconclusive", notes } };
   }
   session.progress("graph: branches of the actions");
-  const run = await runBranches(spec, session);
-  return { ...checked, branches: agreeing(run, checked.deadActions, branchesReport(run, spec)) };
+  return { ...checked, branches: await checkBranches(spec, session, checked.deadActions) };
+};
+
+/** The report when branches are not requested. */
+const BRANCHES_SKIPPED: BranchesReport = {
+  verdict: "skipped",
+  total: 0,
+  taken: 0,
+  dead: [],
+  outside: [],
+  notes: [],
 };
 
 /** The checks that need only the graph; `actions`: the names of all actions of Next. */
@@ -62,25 +72,6 @@ export const checkStates = (graph: StateGraph, actions: readonly string[]): Stat
     ...neverTaken(graph, actions),
     deadEnds: deadEndsOf(graph, breadth),
     components: componentsReport(graph, breadth),
-  };
-};
-
-/** Both runs of TLC must take the same actions; otherwise the second proves nothing about branches. */
-const agreeing = (
-  { plan, taken }: BranchRun,
-  deadActions: ChecksReport["deadActions"],
-  report: BranchesReport,
-): BranchesReport => {
-  const dead = new Set(deadActions.map(({ name }) => name));
-  const other = plan.actions.filter(
-    ({ name, ways, before }) => ways.some((_, index) => taken.has(before + index + 1)) === dead.has(name),
-  );
-  if (report.verdict !== "known" || other.length === 0) return report;
-  const names = other.map(({ name }) => name).join(", ");
-  return {
-    ...report,
-    verdict: "inconclusive",
-    notes: [...report.notes, `written anew, these take other steps than in the graph: ${names}`],
   };
 };
 
@@ -117,38 +108,27 @@ const cutLabels = (graph: StateGraph): ReadonlySet<number> => {
   return labels;
 };
 
-/** Where a state's steps lead. 0: to other states; 1: it has no steps; 2: only back to itself; 3: only out of the model. */
-type Kind = 0 | 1 | 2 | 3;
-
 /** States from which no step leads to another state, except those whose steps are unknown. */
 const deadEndsOf = (graph: StateGraph, breadth: Reached): DeadEnds => {
-  const kinds = new Uint8Array(graph.states);
-  const counts = [0, 0, 0, 0];
+  const ends: Record<keyof DeadEnds, number[]> = { stuck: [], loopsOnly: [], leaving: [] };
   for (const state of breadth.order) {
-    if (!isExplored(graph, state)) continue;
-    const kind = kindOf(graph, state);
-    kinds[state] = kind;
-    counts[kind] = (counts[kind] ?? 0) + 1;
+    const edges = edgesFrom(graph, state);
+    if (!isExplored(graph, state) || edges.some((edge) => at(graph.to, edge) !== state)) continue;
+    if (graph.cutLabels(state).length > 0) ends.leaving.push(state);
+    else ends[edges.length === 0 ? "stuck" : "loopsOnly"].push(state);
   }
-  const found = (kind: Kind): FoundStates => ({
-    states: counts[kind] ?? 0,
-    nearest: nearest(graph, breadth, (state) => kinds[state] === kind),
+  const found = (states: readonly number[]): FoundStates => ({
+    states: states.length,
+    nearest: withPath(graph, breadth, states[0]),
   });
-  return { stuck: found(1), loopsOnly: found(2), leaving: found(3) };
-};
-
-const kindOf = (graph: StateGraph, state: number): Kind => {
-  const [start, end] = [at(graph.outStart, state), at(graph.outStart, state + 1)];
-  for (let index = start; index < end; index += 1)
-    if (at(graph.to, at(graph.outEdges, index)) !== state) return 0;
-  if (graph.cutLabels(state).length > 0) return 3;
-  return start === end ? 1 : 2;
+  return { stuck: found(ends.stuck), loopsOnly: found(ends.loopsOnly), leaving: found(ends.leaving) };
 };
 
 /** The report on strongly connected components. */
 const componentsReport = (graph: StateGraph, breadth: Reached): ComponentsReport => {
   const components = componentsOf(graph);
   const back = leadingBack(graph);
+  const without = breadth.order.find((state) => back[state] === 0);
   const returning = back.reduce((sum, leads) => sum + leads, 0);
   return {
     count: components.count,
@@ -158,7 +138,7 @@ const componentsReport = (graph: StateGraph, breadth: Reached): ComponentsReport
     returning: {
       states: returning,
       all: returning === graph.states,
-      nearestWithout: nearest(graph, breadth, (state) => back[state] === 0),
+      nearestWithout: withPath(graph, breadth, without),
     },
   };
 };
@@ -176,17 +156,16 @@ const closedReport = (
     if (!isExplored(graph, state)) known[component] = 0;
     if (graph.cutLabels(state).length > 0) leaving.add(component);
   }
+  const first = breadth.order.find((state) => known[at(of, state)] === 1);
   const closedSizes = sizes.filter((_, component) => known[component] === 1);
   return {
     components: closedSizes.length,
     states: closedSizes.reduce((sum, size) => sum + size, 0),
     largest: largest(closedSizes),
     leaving: [...leaving].filter((component) => known[component] === 1).length,
-    nearest: nearest(graph, breadth, (state) => known[at(of, state)] === 1),
+    nearest: withPath(graph, breadth, first),
   };
 };
-
-const largest = (sizes: Int32Array): number => sizes.reduce((most, size) => Math.max(most, size), 0);
 
 const sizesOf = (sizes: Int32Array): ComponentsReport["sizes"] => {
   const counts = new Map<number, number>();
@@ -202,13 +181,8 @@ const leadingBack = ({ states, initial, from, to }: StateGraph): Int32Array => {
   return searchGraph({ states, initial, to: from, outStart: starts, outEdges: order }).reached;
 };
 
-/** The first matching state in search order, with the path to it. */
-const nearest = (
-  graph: StateGraph,
-  reach: Reached,
-  fits: (state: number) => boolean,
-): NearestState | null => {
-  const state = reach.order.find(fits);
+/** A state with a shortest path to it; null for none. */
+const withPath = (graph: StateGraph, reach: Reached, state: number | undefined): NearestState | null => {
   if (state === undefined) return null;
   const path = shortestPath(graph, reach, state).map((edge) => stepOf(graph, edge).text);
   const values = [...graph.stateOf(state)].map(([name, value]) => [name, canonicalText(value)] as const);
@@ -227,12 +201,7 @@ interface Components {
 }
 
 /** Tarjan's algorithm without recursion. */
-export const componentsOf = ({
-  states,
-  to,
-  outStart,
-  outEdges,
-}: Pick<StateGraph, "states" | "to" | "outStart" | "outEdges">): Components => {
+export const componentsOf = ({ states, edges, from, to, outStart, outEdges }: StateGraph): Components => {
   const of = new Int32Array(states).fill(-1);
   /** By state: its place in the order of the search, from 1. */
   const order = new Int32Array(states);
@@ -275,9 +244,8 @@ export const componentsOf = ({
     }
   }
   const closed = new Uint8Array(sizes.length).fill(1);
-  for (let state = 0; state < states; state += 1)
-    for (let index = at(outStart, state); index < at(outStart, state + 1); index += 1)
-      if (at(of, at(to, at(outEdges, index))) !== at(of, state)) closed[at(of, state)] = 0;
+  for (let edge = 0; edge < edges; edge += 1)
+    if (at(of, at(to, edge)) !== at(of, at(from, edge))) closed[at(of, at(from, edge))] = 0;
   return { count: sizes.length, of, sizes: Int32Array.from(sizes), closed };
 };
 

@@ -55,31 +55,28 @@ export interface DeadBranch extends NamedBranch {
   readonly held: readonly CountedConjunct[];
 }
 
-export interface CountedConjunct {
+export interface Conjunct {
   readonly conjunct: string;
   readonly at: BranchPlace;
+}
+
+export interface CountedConjunct extends Conjunct {
   /** How often it held together with all before it, rounded down to a power of two. */
   readonly times: number;
 }
 
 /** The first conjunct that never held where all before it did. */
-export interface Blocked {
+export interface Blocked extends Conjunct {
   /**
    * "guard": a condition; "step": it constrains the next state, with a second value for a variable, say; "choice":
    * there is no value to choose; "entry": the condition of that way of an IF or CASE, or of the action where Next
    * applies it, never held.
    */
   readonly kind: "guard" | "step" | "choice" | "entry";
-  readonly conjunct: string;
-  readonly at: BranchPlace;
   /** How often all before it held, rounded down to a power of two. */
   readonly tried: number;
   /** Variables whose next value it sets although earlier conjuncts already do. */
-  readonly again: readonly {
-    readonly variable: string;
-    readonly conjunct: string;
-    readonly at: BranchPlace;
-  }[];
+  readonly again: readonly (Conjunct & { readonly variable: string })[];
 }
 
 export interface DeadEnds {

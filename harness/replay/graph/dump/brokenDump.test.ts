@@ -6,8 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { canonicalText } from "../../../spec/value.ts";
 import { DotSyntaxError, dotLines, type DotEntry } from "./readDump.ts";
 import type { EdgeMeanings } from "../graphModule.ts";
-import { brokenGraph, wrongFigures } from "../graphProblems.ts";
-import { judgeDump } from "../graph.ts";
+import { brokenGraph, judgeDump, wrongFigures } from "../graphProblems.ts";
 import { graphLabel, graphOfTable, edgesFrom, endOf, NO_LIMITS } from "../stateGraph.ts";
 import { loadTable, type LoadedTable } from "./loadTable.ts";
 
@@ -48,7 +47,7 @@ const entriesOf = (edges: readonly Edge[]): readonly DotEntry[] => {
   return entries;
 };
 
-const textOf = (edges: readonly Edge[]): string => `${[...dotLines(entriesOf(edges))].join("\n")}\n`;
+const textOf = (edges: readonly Edge[]): string => [...dotLines(entriesOf(edges))].join("");
 
 let files = 0;
 const load = async (text: string): Promise<LoadedTable> => {
@@ -126,8 +125,8 @@ describe("a dump that is broken", () => {
       const { broken, table } = await load(text.replace(what, by));
       return [broken?.message, table.states, table.unexplored, [...table.columns.keys()]];
     };
-    const part = [3, Uint8Array.of(0, 0, 1), ["n", "text"]];
-    const less = [3, Uint8Array.of(0, 1, 1), ["n", "text"]];
+    const part = [3, Int32Array.of(0, 0, 1), ["n", "text"]];
+    const less = [3, Int32Array.of(0, 1, 1), ["n", "text"]];
     expect(await spoil("n = 3", "n = {1, ")).toEqual([
       expect.stringMatching(/^line 12: a value cannot/),
       ...part,
@@ -163,13 +162,8 @@ describe("a dump that is broken", () => {
     expect(read.broken).not.toBeNull();
     const problem = { code: "INC050", message: "x cannot be computed" };
     const figures = { initial: 1, queue: 0, depth: 1, actions: {}, durationMs: 0, distinct: 1, generated: 1 };
-    const run = {
-      kind: "unfinished",
-      figures: { ...figures, initialGenerated: 1 },
-      problem,
-      exhausted: false,
-    } as const;
-    const judged = judgeDump(read, { run, dump: "x", limits: NO_LIMITS });
+    const run = { figures: { ...figures, initialGenerated: 1 }, problem };
+    const judged = judgeDump(read, run, "x", NO_LIMITS);
     expect(judged).toEqual({ ok: false, problems: [problem] });
   });
 });

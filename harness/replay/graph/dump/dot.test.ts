@@ -41,7 +41,7 @@ const loadGraph = async (source: GraphSource, meanings: EdgeMeanings): Promise<S
 
 const graphOf = (entries: Iterable<DotEntry>, meanings: EdgeMeanings): Promise<StateGraph> => {
   const file = path.join(root, "entries.dot");
-  writeFileSync(file, [...dotLines(entries)].join("\n"));
+  writeFileSync(file, [...dotLines(entries)].join(""));
   return loadGraph({ file }, meanings);
 };
 

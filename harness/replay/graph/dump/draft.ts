@@ -1,56 +1,61 @@
 import { splitState } from "../../../tlc/outcome.ts";
 import { parseTlaValue, ValueSyntaxError } from "../../../spec/valueParser.ts";
 import type { EdgeMeaning, EdgeMeanings } from "../graphModule.ts";
-import { createFingerprints, createIntList, type Fingerprints, type IntList } from "../intTables.ts";
+import { createFingerprints, createIntList, type IntList } from "../intTables.ts";
 import { isPrinted } from "../instances.ts";
-import type { GraphLabel, GraphLimits } from "../stateGraph.ts";
+import { sortedLabels, type GraphLimits } from "../stateGraph.ts";
 import { createValueStore } from "../valueStore.ts";
 import { DotSyntaxError, type DotEntry } from "./readDump.ts";
 
 /** A graph as it is in the dump: states are numbered in order of appearance, which is the order of TLC's queue. */
-export interface Draft {
-  readonly store: ReturnType<typeof createValueStore>;
-  readonly names: Fingerprints;
+export type Draft = ReturnType<typeof emptyDraft>;
+
+const emptyDraft = (meanings: EdgeMeanings) => ({
+  store: createValueStore(),
+  names: createFingerprints(),
   /** By variable, in the order of the dump: the value of each state. */
-  readonly columns: Map<string, IntList>;
+  columns: new Map<string, IntList>(),
   /** By state: 1 where the dump has its values, and not only a step to it. */
-  readonly hasValues: IntList;
+  hasValues: createIntList(),
   /** By state: 1 for an initial one. */
-  readonly initial: IntList;
+  initial: createIntList(),
   /** By state: 1 for one outside the model's constraint. */
-  readonly beyond: IntList;
+  beyond: createIntList(),
   /** All labels by their texts, including those of steps that never occur. */
-  readonly labels: readonly GraphLabel[];
-  readonly steps: DraftEdges;
+  labels: sortedLabels(
+    [...meanings.values()].flatMap((meaning) => ("label" in meaning ? meaning.label : [])),
+  ),
+  steps: createEdges(),
   /** Steps that leave the action constraint; `to` is the state itself. */
-  readonly cuts: DraftEdges;
-  readonly progress: Progress;
-}
+  cuts: createEdges(),
+  progress: {
+    /** The state whose steps came last. */
+    source: 0,
+    /** Steps of any kind. */
+    steps: 0,
+    /** Steps with chosen arguments. */
+    chosen: 0,
+    /** Whether each state came before the steps out of it, as TLC writes them: none was missing. */
+    isInOrder: true,
+    /** Whether a limit has been reached. */
+    isFull: false,
+    /** Whether this is the dump of a resumed run, which repeats some states. */
+    isRepeating: false,
+    /** Whether the dump has had a step yet. */
+    hasBegun: false,
+  },
+});
 
-interface Progress {
-  /** The state whose steps came last. */
-  source: number;
-  /** Steps of any kind. */
-  steps: number;
-  /** Steps with chosen arguments. */
-  chosen: number;
-  /** Whether each state came before the steps out of it, as TLC writes them: none was missing. */
-  isInOrder: boolean;
-  /** Whether a limit has been reached. */
-  isFull: boolean;
-  /** Whether this is the dump of a resumed run, which repeats some states. */
-  isRepeating: boolean;
-  /** Whether the dump has had a step yet. */
-  hasBegun: boolean;
-}
+export type DraftEdges = ReturnType<typeof createEdges>;
 
-export interface DraftEdges {
-  readonly from: IntList;
-  readonly to: IntList;
-  readonly label: IntList;
+/** Room for edges. */
+export const createEdges = () => ({
+  from: createIntList(),
+  to: createIntList(),
+  label: createIntList(),
   /** The number of a step with chosen arguments among all of them, from 1; 0 for another one. */
-  readonly chosen: IntList;
-}
+  chosen: createIntList(),
+});
 
 /**
  * A draft, and the function that adds the entries of the dump one by one. After `goOn` they are of the dump of a resumed
@@ -59,36 +64,12 @@ export interface DraftEdges {
  * contains.
  */
 export const createDraft = (meanings: EdgeMeanings, limits: GraphLimits) => {
-  const draft: Draft = {
-    store: createValueStore(),
-    names: createFingerprints(),
-    columns: new Map(),
-    hasValues: createIntList(),
-    initial: createIntList(),
-    beyond: createIntList(),
-    labels: labelsOf(meanings),
-    steps: createEdges(),
-    cuts: createEdges(),
-    progress: {
-      source: 0,
-      steps: 0,
-      chosen: 0,
-      isInOrder: true,
-      isFull: false,
-      isRepeating: false,
-      hasBegun: false,
-    },
-  };
+  const draft = emptyDraft(meanings);
   const { names, progress } = draft;
   const depths = createIntList();
   const addNode = createAddNode(draft);
-  const addEdge = createAddEdge(draft);
-  const add = (entry: DotEntry): void => {
-    if (progress.isFull) return;
-    if (entry.kind === "node") {
-      addNode(entry);
-      return;
-    }
+  const numbers = new Map(draft.labels.map(({ text }, index) => [text, index]));
+  const addEdge = (entry: Extract<DotEntry, { kind: "edge" }>): void => {
     const from = names.number(BigInt(entry.from));
     if (!progress.hasBegun) begin(draft, from);
     const meaning = meaningOf(entry.label, meanings);
@@ -99,7 +80,21 @@ export const createDraft = (meanings: EdgeMeanings, limits: GraphLimits) => {
     const to = names.number(BigInt(entry.to));
     if (to === count) depths.set(to, depths.at(from) + 1);
     progress.isFull = depths.at(from) >= limits.depth || names.count() > limits.states;
-    if (!progress.isFull) addEdge(from, to, meaning);
+    if (progress.isFull) return;
+    if (meaning.kind === "beyond") {
+      draft.beyond.set(from, 1);
+      return;
+    }
+    const isStep = meaning.kind === "step";
+    const isChosen = isStep && isPrinted(meaning.label);
+    if (isChosen) progress.chosen += 1;
+    const label = numbers.get(meaning.label.text) ?? -1;
+    pushEdge(isStep ? draft.steps : draft.cuts, { from, to, label, chosen: isChosen ? progress.chosen : 0 });
+  };
+  const add = (entry: DotEntry): void => {
+    if (progress.isFull) return;
+    if (entry.kind === "node") addNode(entry);
+    else addEdge(entry);
   };
   const goOn = (): void => {
     progress.isRepeating = true;
@@ -107,23 +102,6 @@ export const createDraft = (meanings: EdgeMeanings, limits: GraphLimits) => {
   };
   return { draft, add, goOn };
 };
-
-const labelsOf = (meanings: EdgeMeanings): readonly GraphLabel[] => {
-  const byText = new Map(
-    [...meanings.values()].flatMap((meaning) =>
-      meaning.kind === "beyond" ? [] : [[meaning.label.text, meaning.label] as const],
-    ),
-  );
-  return [...byText.keys()].sort().flatMap((text) => byText.get(text) ?? []);
-};
-
-/** Room for edges. */
-export const createEdges = (): DraftEdges => ({
-  from: createIntList(),
-  to: createIntList(),
-  label: createIntList(),
-  chosen: createIntList(),
-});
 
 /** Newer versions of TLC append an operator's arguments, here none, to its name. */
 const meaningOf = (text: string, meanings: EdgeMeanings): EdgeMeaning => {
@@ -143,7 +121,7 @@ const begin = ({ progress, steps, cuts }: Draft, from: number): void => {
   for (const edges of [steps, cuts]) {
     let length = edges.from.length();
     while (length > 0 && edges.from.at(length - 1) >= from) length -= 1;
-    for (const list of Object.values<IntList>({ ...edges })) list.cut(length);
+    for (const list of Object.values(edges)) list.cut(length);
   }
 };
 
@@ -165,11 +143,8 @@ const createAddNode = ({ store, names, columns, hasValues, initial, progress }: 
     const values = splitState(label).map(([name, text]) => [name, numberOf(text)] as const);
     if (columns.size === 0) for (const [name] of values) columns.set(name, createIntList());
     const variables = [...columns.keys()];
-    if (
-      variables.length === 0 ||
-      variables.length !== values.length ||
-      values.some(([name], index) => name !== variables[index])
-    )
+    const hasSameNames = values.every(([name], index) => name === variables[index]);
+    if (variables.length === 0 || variables.length !== values.length || !hasSameNames)
       throw new DotSyntaxError(
         `a state does not assign the same variables as the others: ${label.slice(0, 200)}`,
       );
@@ -186,21 +161,6 @@ const valueIn = (text: string) => {
     if (!(error instanceof ValueSyntaxError)) throw error;
     throw new DotSyntaxError(`a value cannot be read (${error.message})`);
   }
-};
-
-const createAddEdge = ({ labels, beyond, steps, cuts, progress }: Draft) => {
-  const numbers = new Map(labels.map(({ text }, index) => [text, index]));
-  return (from: number, to: number, meaning: EdgeMeaning): void => {
-    if (meaning.kind === "beyond") {
-      beyond.set(from, 1);
-      return;
-    }
-    const isStep = meaning.kind === "step";
-    const isChosen = isStep && isPrinted(meaning.label);
-    if (isChosen) progress.chosen += 1;
-    const label = numbers.get(meaning.label.text) ?? -1;
-    pushEdge(isStep ? steps : cuts, { from, to, label, chosen: isChosen ? progress.chosen : 0 });
-  };
 };
 
 /** Appends an edge. */

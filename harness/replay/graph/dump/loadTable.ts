@@ -1,6 +1,6 @@
 import { chosenFileOf, type ChosenDump } from "../chosenSteps.ts";
 import type { EdgeMeanings } from "../graphModule.ts";
-import { at, type IntList } from "../intTables.ts";
+import { at, largest } from "../intTables.ts";
 import {
   graphLabel,
   NO_LIMITS,
@@ -12,7 +12,7 @@ import {
 } from "../stateGraph.ts";
 import { compareValues, type StoredValues } from "../valueStore.ts";
 import { createDraft, createEdges, pushEdge, type Draft, type DraftEdges } from "./draft.ts";
-import { DotSyntaxError, readDump, type DumpFile } from "./readDump.ts";
+import { DotSyntaxError, readDump, syntaxError, type DumpFile } from "./readDump.ts";
 
 /** A dump, and how much of it to read (default: all). */
 export interface GraphSource extends DumpFile {
@@ -78,11 +78,6 @@ export const loadTable = async (source: GraphSource, meanings: EdgeMeanings): Pr
   };
 };
 
-const syntaxError = (error: unknown): DotSyntaxError => {
-  if (error instanceof DotSyntaxError) return error;
-  throw error;
-};
-
 const NO_STEPS: ChosenSteps = { steps: [], byEdge: new Int32Array(0) };
 
 /** Whether each step with chosen arguments belongs to the action that the dump names. */
@@ -106,24 +101,21 @@ const finishGraph = (draft: Draft, isPart: boolean, chosen?: ChosenSteps): Table
   const seen = numbersUpTo(names.count()).filter((state) => isThere(draft, state, isPart));
   const kept = seen.filter((state) => beyond.at(state) === 0);
   const values = draft.store.values();
-  const order = orderOfStates(values, draft.columns, kept);
+  const order = orderOfStates(values, draft, kept);
   const numbers = new Int32Array(names.count()).fill(-1);
   for (const [number, state] of order.entries()) numbers[state] = number;
-  const { inside, left } = splitEdges(draft, { numbers, explored, chosen: chosen ?? NO_STEPS });
-  const { chosen: steps, ...edges } = sortEdges(inside, order.length, labels.length);
+  const { inside, left } = splitEdges(draft, numbers, explored, chosen ?? NO_STEPS);
+  const { chosen: steps, ...edges } = sortEdges(inside);
+  const byEdge = steps.map((step) => step - 1);
   return {
     states: order.length,
     labels,
     beyond: seen.length - order.length,
-    initial: [...numbersUpTo(order.length)].filter((number) => draft.initial.at(at(order, number)) === 1),
+    initial: numbersUpTo(order.length).filter((number) => draft.initial.at(at(order, number)) === 1),
     ...edges,
-    ...(chosen &&
-      stepTables(
-        chosen.steps,
-        steps.map((step) => step - 1),
-      )),
-    ...cutTable(left, order.length, labels.length),
-    unexplored: isPart ? Uint8Array.from(order, (state) => (state >= explored ? 1 : 0)) : null,
+    ...(chosen && stepTables(chosen.steps, byEdge)),
+    ...cutTable(left, order.length),
+    unexplored: isPart ? order.map((state) => (state >= explored ? 1 : 0)) : null,
     values,
     columns: new Map(Array.from(draft.columns, ([name, list]) => [name, order.map(list.at)] as const)),
   };
@@ -145,21 +137,16 @@ const isThere = ({ hasValues, names }: Draft, state: number, isPart: boolean): b
   throw new DotSyntaxError(`an edge leads to ${names.name(state)}, which is no state`);
 };
 
-/** What remains of a draft. */
-interface Kept {
-  /** By state of the draft: its new number, or -1. */
-  readonly numbers: Int32Array;
-  /** The states before this one have all of their steps. */
-  readonly explored: number;
-  /** `byEdge`: by the draft's steps with chosen arguments. */
-  readonly chosen: ChosenSteps;
-}
-
-/** Edges among the states that are kept, by their new numbers, and those that leave them. */
+/**
+ * Edges among the states that are kept, by their new numbers, and those that leave them. `numbers`: by state of the draft,
+ * -1 for one that is not kept. The states before `explored` have all of their steps.
+ */
 const splitEdges = (
   { steps, cuts, beyond }: Draft,
-  { numbers, explored, chosen }: Kept,
-): { readonly inside: DraftEdges; readonly left: DraftEdges } => {
+  numbers: Int32Array,
+  explored: number,
+  chosen: ChosenSteps,
+) => {
   const [inside, left] = [createEdges(), createEdges()];
   for (let cut = 0; cut < cuts.from.length(); cut += 1) {
     const from = at(numbers, cuts.from.at(cut));
@@ -181,12 +168,8 @@ const splitEdges = (
 };
 
 /** By state, in order and each once. */
-const cutTable = (
-  left: DraftEdges,
-  states: number,
-  labels: number,
-): Pick<TableGraph, "cutStart" | "cuts"> => {
-  const { from, label } = sortEdges({ ...left, to: left.from }, states, labels);
+const cutTable = (left: DraftEdges, states: number): Pick<TableGraph, "cutStart" | "cuts"> => {
+  const { from, label } = sortEdges({ ...left, to: left.from });
   const kept = numbersUpTo(from.length).filter(
     (cut) => cut === 0 || at(from, cut) !== at(from, cut - 1) || at(label, cut) !== at(label, cut - 1),
   );
@@ -195,57 +178,35 @@ const cutTable = (
 
 // TLC's order of states depends on its fingerprints and workers. This one depends on the model alone.
 
-/**
- * The numbers of the given states, ordered by their values, variable by variable in name order: a stable sort for each
- * variable, from the last to the first.
- */
-const orderOfStates = (
-  stored: StoredValues,
-  columns: ReadonlyMap<string, IntList>,
-  states: Int32Array,
-): Int32Array =>
-  [...columns]
-    .sort(([left], [right]) => (left < right ? 1 : -1))
-    .reduce((order, [, column]) => {
-      const values = order.map(column.at);
-      const distinct = Int32Array.from(new Set(values)).sort((left, right) =>
-        compareValues(stored, left, right),
-      );
-      const ranks = new Map(Array.from(distinct, (value, rank) => [value, rank]));
-      return reordered(
-        order,
-        sortedBy(
-          values.map((value) => ranks.get(value) ?? 0),
-          ranks.size,
-        ).order,
-      );
-    }, states);
+/** The numbers of the given states, ordered by their values, variable by variable in name order. */
+const orderOfStates = (stored: StoredValues, { columns }: Draft, states: Int32Array): Int32Array => {
+  const byName = [...columns].sort(([left], [right]) => (left < right ? -1 : 1));
+  const keys = byName.map(([, column]) => {
+    const values = states.map(column.at);
+    const distinct = Int32Array.from(new Set(values)).sort((left, right) =>
+      compareValues(stored, left, right),
+    );
+    const ranks = new Map(Array.from(distinct, (value, rank) => [value, rank]));
+    return values.map((value) => ranks.get(value) ?? 0);
+  });
+  return reordered(states, orderBy(keys, states.length));
+};
 
 /** The edges by source, then label, then target, then chosen arguments. */
-const sortEdges = (
-  edges: DraftEdges,
-  states: number,
-  labels: number,
-): Readonly<Record<keyof DraftEdges, Int32Array>> => {
+const sortEdges = (edges: DraftEdges): Readonly<Record<keyof DraftEdges, Int32Array>> => {
   const [from, to, label] = [edges.from.toArray(), edges.to.toArray(), edges.label.toArray()];
   const chosen = edges.chosen.toArray();
-  const keys = [
-    { of: chosen, below: 1 + chosen.reduce((most, step) => Math.max(most, step), 0) },
-    { of: to, below: states },
-    { of: label, below: labels },
-    { of: from, below: states },
-  ];
-  const order = keys.reduce(
-    (before, { of, below }) => reordered(before, sortedBy(reordered(of, before), below).order),
-    numbersUpTo(from.length),
-  );
-  return {
-    from: reordered(from, order),
-    to: reordered(to, order),
-    label: reordered(label, order),
-    chosen: reordered(chosen, order),
-  };
+  const order = orderBy([from, label, to, chosen], from.length);
+  const sorted = (values: Int32Array): Int32Array => reordered(values, order);
+  return { from: sorted(from), to: sorted(to), label: sorted(label), chosen: sorted(chosen) };
 };
+
+/** The places of so many things, by their first key, then their second: a stable sort for each key, from the last on. */
+const orderBy = (keys: readonly Int32Array[], count: number): Int32Array =>
+  keys.reduceRight(
+    (order, key) => reordered(order, sortedBy(reordered(key, order), largest(key) + 1).order),
+    numbersUpTo(count),
+  );
 
 /** The entries in a given order. */
 const reordered = (values: Int32Array, order: Int32Array): Int32Array =>

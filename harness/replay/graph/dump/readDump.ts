@@ -1,7 +1,7 @@
+import { existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { setTimeout as wait } from "node:timers/promises";
 import { createLineSplitter, type RawLine } from "../../../../traces/savedText.ts";
-import { isMissing } from "../../../files.ts";
 import { closingQuote } from "../../../tlc/userPrints.ts";
 
 /** A state or a step in TLC's dump; names of states are signed 64-bit fingerprints. */
@@ -11,6 +11,12 @@ export type DotEntry =
 
 /** A dump that ends too early or was not written by `-dump dot,actionlabels`. */
 export class DotSyntaxError extends Error {}
+
+/** What was caught, if it is about the dump; any other error is thrown again. */
+export const syntaxError = (error: unknown): DotSyntaxError => {
+  if (error instanceof DotSyntaxError) return error;
+  throw error;
+};
 
 export interface DumpFile {
   readonly file: string;
@@ -44,8 +50,11 @@ export const readDump = async (
 
 /** The chunks of a file that is still being written and may not exist yet. */
 async function* growing(file: string, hasEnded: () => boolean): AsyncGenerator<Buffer> {
-  const handle = await opened(file, hasEnded);
-  if (handle === null) return;
+  while (!existsSync(file)) {
+    if (hasEnded()) return;
+    await wait(PAUSE_MS);
+  }
+  const handle = await open(file);
   try {
     const buffer = Buffer.alloc(CHUNK_BYTES);
     for (;;) {
@@ -59,19 +68,6 @@ async function* growing(file: string, hasEnded: () => boolean): AsyncGenerator<B
     await handle.close();
   }
 }
-
-const opened = async (file: string, hasEnded: () => boolean) => {
-  for (;;) {
-    const isLast = hasEnded();
-    try {
-      return await open(file);
-    } catch (error) {
-      if (!isMissing(error)) throw error;
-      if (isLast) return null;
-    }
-    await wait(PAUSE_MS);
-  }
-};
 
 /** No state takes that much text. */
 const MAX_LINE_BYTES = 1 << 28;
@@ -109,8 +105,7 @@ const withLine = (number: number, read: () => void): void => {
   try {
     read();
   } catch (error) {
-    if (!(error instanceof DotSyntaxError)) throw error;
-    throw new DotSyntaxError(`line ${number}: ${error.message}`);
+    throw new DotSyntaxError(`line ${number}: ${syntaxError(error).message}`);
   }
 };
 
@@ -150,15 +145,15 @@ const unquoted = (attributes: string): string | null => {
   return rest === null ? null : attributes.slice(0, start) + rest;
 };
 
-/** Lines of a dump with this content, as TLC writes them. */
+/** Lines of a dump with this content, as TLC writes them, with their line ends. */
 export function* dotLines(entries: Iterable<DotEntry>): Generator<string> {
-  yield "strict digraph DiskGraph {";
-  yield "nodesep=0.35;";
-  yield "subgraph cluster_graph {";
-  yield 'color="white";';
-  for (const entry of entries) yield entryLine(entry);
-  yield "}";
-  yield "}";
+  yield "strict digraph DiskGraph {\n";
+  yield "nodesep=0.35;\n";
+  yield "subgraph cluster_graph {\n";
+  yield 'color="white";\n';
+  for (const entry of entries) yield `${entryLine(entry)}\n`;
+  yield "}\n";
+  yield "}\n";
 }
 
 const entryLine = (entry: DotEntry): string => {

@@ -6,17 +6,13 @@ import type { TlcSession } from "../../../tlc/job.ts";
 import { chosenTuple, findInstances, instanceText, type ActionInstance } from "../instances.ts";
 import { leafOccurrences } from "../../../spec/actionContext.ts";
 import type { GraphLabel } from "../stateGraph.ts";
-import { runStage, type StageOutcome } from "../tlcStage.ts";
+import { runStage, type StageRun } from "../tlcStage.ts";
 import { createSimulateReader, type SimulatedBehaviour } from "./simulateReader.ts";
 import { createSimulateTally, type SimulateFigures } from "./simulateTally.ts";
 import { PRINT_TAG } from "../../../check/module/printed.ts";
-import {
-  conjunction,
-  createRegisters,
-  stateTuple,
-  writeModule,
-  type GeneratedFiles,
-} from "../../../spec/writeModule.ts";
+import { conjunction, createRegisters, stateTuple, writeModule } from "../../../spec/writeModule.ts";
+import type { Verdict } from "../../../verdict.ts";
+import type { GraphReport } from "../graph.ts";
 import { nowAndThen } from "../../../nowAndThen.ts";
 import { createModelValueNames } from "../../../spec/moduleText.ts";
 
@@ -73,7 +69,7 @@ export const simulateSpec = async (
   });
   const runDir = path.join(session.runDir, "simulate");
   const job = {
-    ...(await writeSimulateModule(spec, instances.value, { states, runDir })),
+    ...(await writeSimulateModule(spec, instances.value, states, runDir)),
     // TLC's depth counts states.
     simulate: { traces: behaviours, depth: depth + 1, seed },
     onShown: reader.push,
@@ -83,20 +79,20 @@ export const simulateSpec = async (
   reader.end();
   const text = reader.unreadable();
   if (text !== null) return failure(unreadable(spec.specFile, text));
-  if (run.kind === "refused") return failure(...run.problems);
+  if (!run.ok) return run;
   const figures = tally.figures();
-  return success({ figures, problems: missing(figures, request, run) });
+  return success({ figures, problems: missing(figures, behaviours, run.value) });
 };
 
 /** Problems of an incomplete run, which must not pass for a complete one. */
 const missing = (
   { behaviours, steps }: SimulateFigures,
-  { behaviours: wanted }: SimulateRequest,
-  run: Exclude<StageOutcome, { readonly kind: "refused" }>,
+  wanted: number,
+  { problem }: StageRun,
 ): readonly Problem[] => {
   const summary = `TLC generated ${behaviours} of ${wanted} behaviours`;
-  if (run.kind === "unfinished") {
-    const { file, message } = run.problem;
+  if (problem !== undefined) {
+    const { file, message } = problem;
     const repair =
       "Allow more with --timeout; where TLC could not compute something, mend the spec: its output is in that folder.";
     return [{ code: "INC090", file, message: `${summary}: ${message}`, repair }];
@@ -126,18 +122,32 @@ const unreadable = (file: string, text: string): Problem => ({
  *
  * The report is a conjunct in front of all steps, not a step of its own, because TLC may try steps in any order.
  */
-const writeSimulateModule = async (
+const writeSimulateModule = (
   spec: LoadedSpec,
   instances: readonly ActionInstance[],
-  { states, runDir }: { readonly states: boolean; readonly runDir: string },
-): Promise<GeneratedFiles> => {
+  states: boolean,
+  runDir: string,
+) => {
   const names = createModelValueNames();
-  const steps = instances.map((instance, index) =>
-    instanceText(instance, names, {
-      before: [],
-      after: [...afterStep(spec, index + 1), `Conf_args' = ${states ? chosenTuple(instance) : "<<>>"}`],
-    }),
-  );
+  const steps = instances.map((instance, index) => {
+    const last = [
+      ...settled(spec.model, (name) => `(${name})'`),
+      `Conf_Offer(${index + 1})`,
+      ...(spec.cfg.actionConstraints.length === 0 ? [] : ["Conf_Inside"]),
+      `Conf_label' = ${index + 1}`,
+      `Conf_args' = ${states ? chosenTuple(instance) : "<<>>"}`,
+    ];
+    return instanceText(instance, names, { first: [], last });
+  });
+  const invariants = propertiesOf(spec.cfg, spec.model).state.map(({ text }) => `(${text})`);
+  const reported = [
+    `"${PRINT_TAG}"`,
+    "Conf_label",
+    "Conf_Register(Conf_Offers)",
+    `<<${invariants.join(", ")}>>`,
+    states ? stateTuple(spec) : "<<>>",
+    "Conf_args",
+  ];
   const registers = createRegisters();
   registers.take("Conf_Offers", "<<>>");
   const lines = [
@@ -146,7 +156,7 @@ const writeSimulateModule = async (
     `Conf_Inside == ${conjunction(spec.cfg.actionConstraints)}`,
     `Conf_Init == (${spec.behaviour.init}) /\\ ${settled(spec.model, (name) => name).join(" /\\ ")}`,
     "  /\\ Conf_label = 0 /\\ Conf_args = <<>> /\\ Conf_SetRegister(Conf_Offers, << >>)",
-    `Conf_Report == Conf_Show(<<${reported(spec, states).join(", ")}>>)`,
+    `Conf_Report == Conf_Show(<<${reported.join(", ")}>>)`,
     // The instances found possible so far in the current state.
     "Conf_Offer(Conf_number) == Conf_SetRegister(Conf_Offers, Conf_Append(Conf_Register(Conf_Offers), Conf_number))",
     ...steps.map((text, index) => `Conf_a${index + 1} == ${text}`),
@@ -158,13 +168,6 @@ const writeSimulateModule = async (
   return writeModule(spec, { runDir, name: "Conf_Simulate", lines, names, registers, constraint });
 };
 
-const afterStep = ({ cfg, model }: LoadedSpec, number: number): readonly string[] => [
-  ...settled(model, (name) => `(${name})'`),
-  `Conf_Offer(${number})`,
-  ...(cfg.actionConstraints.length === 0 ? [] : ["Conf_Inside"]),
-  `Conf_label' = ${number}`,
-];
-
 /**
  * Makes TLC normalize every function as soon as it exists. Under -simulate TLC does not do so automatically: a bag that
  * grows by `@@`, is printed here and later changed by EXCEPT then has its values at the wrong arguments (found with
@@ -172,17 +175,6 @@ const afterStep = ({ cfg, model }: LoadedSpec, number: number): readonly string[
  */
 const settled = ({ variables }: LoadedSpec["model"], text: (name: string) => string): readonly string[] =>
   variables.map(({ name }) => `${text(name)} = ${text(name)}`);
-
-const reported = ({ cfg, model }: LoadedSpec, states: boolean): readonly string[] => [
-  `"${PRINT_TAG}"`,
-  "Conf_label",
-  "Conf_Register(Conf_Offers)",
-  `<<${propertiesOf(cfg, model)
-    .state.map(({ text }) => `(${text})`)
-    .join(", ")}>>`,
-  states ? stateTuple({ model }) : "<<>>",
-  "Conf_args",
-];
 
 /** What random behaviours of a model have shown: evidence, not proof. */
 export interface SimulatedPart extends SimulateFigures {
@@ -197,54 +189,40 @@ export interface SimulatedPart extends SimulateFigures {
 }
 
 /** The JSON document of `tla-conformance graph --simulate`: not the graph, but random behaviours of it. */
-export interface SimulateReport {
-  readonly command: "graph";
+export interface SimulateReport extends Pick<
+  GraphReport,
+  "command" | "tlc" | "spec" | "runDir" | "durationMs"
+> {
   /** `diverges` when an invariant of the configuration did not hold. */
-  readonly verdict: "conforms" | "diverges" | "inconclusive";
+  readonly verdict: Verdict;
   readonly simulated: SimulatedPart;
   readonly errors: readonly Problem[];
-  readonly tlc: { readonly version: string; readonly runs: number };
-  readonly spec: { readonly file: string; readonly cfg: string };
-  readonly runDir: string;
-  readonly durationMs: number;
 }
 
 export const simulatedPart = (
   figures: SimulateFigures,
   { behaviours: asked, depth, seed }: SimulateRequest,
 ): SimulatedPart => {
-  const actions = Object.entries(figures.actions);
-  return {
-    ...figures,
-    asked,
-    depth,
-    seed,
-    neverPossible: actions.filter(([, { possible, taken }]) => possible + taken === 0).map(([name]) => name),
-    neverTaken: actions
-      .filter(([, { possible, taken }]) => possible > 0 && taken === 0)
-      .map(([name]) => name),
-  };
+  const untaken = Object.entries(figures.actions).filter(([, { taken }]) => taken === 0);
+  const neverPossible = untaken.filter(([, { possible }]) => possible === 0).map(([name]) => name);
+  const neverTaken = untaken.filter(([, { possible }]) => possible > 0).map(([name]) => name);
+  return { ...figures, asked, depth, seed, neverPossible, neverTaken };
 };
 
-/** The part of a report about the session. */
-interface SessionFacts extends Pick<TlcSession, "runDir"> {
-  readonly toolchain: { readonly jar: Pick<TlcSession["toolchain"]["jar"], "version"> };
+/** What a report says about the run besides its result. */
+interface Reporting {
+  readonly request: SimulateRequest;
+  readonly spec: Pick<LoadedSpec, "specFile" | "cfgFile">;
+  readonly session: Pick<TlcSession, "runDir"> & {
+    readonly toolchain: { readonly jar: Pick<TlcSession["toolchain"]["jar"], "version"> };
+  };
+  readonly durationMs: number;
 }
 
 /** A violated invariant decides first; an incomplete run is inconclusive about the rest. */
 export const simulateReport = (
   { figures, problems }: Simulated,
-  {
-    request,
-    spec,
-    session,
-    durationMs,
-  }: {
-    readonly request: SimulateRequest;
-    readonly spec: Pick<LoadedSpec, "specFile" | "cfgFile">;
-    readonly session: SessionFacts;
-    readonly durationMs: number;
-  },
+  { request, spec, session, durationMs }: Reporting,
 ): SimulateReport => ({
   command: "graph",
   verdict: verdictOf({ figures, problems }),
@@ -256,7 +234,7 @@ export const simulateReport = (
   durationMs,
 });
 
-const verdictOf = ({ figures, problems }: Simulated): SimulateReport["verdict"] => {
+const verdictOf = ({ figures, problems }: Simulated): Verdict => {
   if (figures.laws.some(({ broken }) => broken > 0)) return "diverges";
   return problems.length === 0 && figures.steps > 0 ? "conforms" : "inconclusive";
 };

@@ -19,14 +19,9 @@ export interface SimulatedBehaviour {
   readonly broken: readonly (readonly number[])[];
 }
 
-interface Draft {
-  readonly number: number;
-  readonly states: ReadonlyMap<string, TlaValue>[];
-  readonly chosen: number[];
-  readonly args: (readonly TlaValue[])[];
-  readonly possible: (readonly number[] | null)[];
-  readonly broken: (readonly number[])[];
-}
+/** A behaviour that still grows. */
+type Draft = { readonly [Key in keyof SimulatedBehaviour]: Growing<SimulatedBehaviour[Key]> };
+type Growing<Field> = Field extends readonly (infer Entry)[] ? Entry[] : Field;
 
 /** Reads what the generated module prints; emits each behaviour when the next one begins. */
 export const createSimulateReader = (
@@ -40,30 +35,32 @@ export const createSimulateReader = (
     if (draft !== null) use(draft);
     draft = null;
   };
-  const add = (line: Line): void => {
+  const push = (text: string): void => {
+    if (unreadable !== null) return;
+    const [tag, instance, possible, invariants, values, args] = elementsOf(readTlaValue(text));
+    if (tag?.kind !== "string" || tag.value !== PRINT_TAG || instance?.kind !== "int") {
+      unreadable = text;
+      return;
+    }
     // The possible steps of a state are known only once TLC has left it.
-    if (draft !== null) draft.possible[draft.possible.length - 1] = line.possible;
-    if (line.instance === 0) {
+    if (draft !== null) draft.possible[draft.possible.length - 1] = instancesIn(possible);
+    // TLC numbers instances from 1; 0 is an initial state.
+    if (instance.value === 0) {
       end();
       count += 1;
       draft = { number: count, states: [], chosen: [], args: [], possible: [], broken: [] };
     }
     if (draft === null) throw new Error("TLC printed a step before an initial state");
-    if (line.instance > 0) {
-      draft.chosen.push(line.instance - 1);
-      draft.args.push(line.args);
+    if (instance.value > 0) {
+      draft.chosen.push(instance.value - 1);
+      draft.args.push(elementsOf(args));
     }
-    draft.states.push(new Map(named(variables, line.values)));
+    draft.states.push(new Map(named(variables, elementsOf(values))));
     draft.possible.push(null);
-    draft.broken.push(line.broken);
+    draft.broken.push(brokenIn(invariants));
   };
   return {
-    push: (text: string): void => {
-      if (unreadable !== null) return;
-      const line = readLine(text);
-      if (line === null) unreadable = text;
-      else add(line);
-    },
+    push,
     /** Emits the last one, which may be incomplete. */
     end,
     /** The first text that the module did not print, or that holds an unreadable value. */
@@ -71,29 +68,11 @@ export const createSimulateReader = (
   };
 };
 
-interface Line {
-  /** From 1; 0 in an initial state. */
-  readonly instance: number;
-  /** From 0; they belong to the previous state. */
-  readonly possible: readonly number[];
-  readonly broken: readonly number[];
-  readonly values: readonly TlaValue[];
-  readonly args: readonly TlaValue[];
-}
+const instancesIn = (numbers: TlaValue | undefined): readonly number[] =>
+  elementsOf(numbers).flatMap((number) => (number.kind === "int" ? [number.value - 1] : []));
 
-const readLine = (text: string): Line | null => {
-  const [tag, instance, possible, invariants, values, args] = elementsOf(readTlaValue(text));
-  if (tag?.kind !== "string" || tag.value !== PRINT_TAG || instance?.kind !== "int") return null;
-  return {
-    instance: instance.value,
-    possible: elementsOf(possible).flatMap((number) => (number.kind === "int" ? [number.value - 1] : [])),
-    broken: elementsOf(invariants).flatMap((held, index) =>
-      held.kind === "bool" && !held.value ? [index] : [],
-    ),
-    values: elementsOf(values),
-    args: elementsOf(args),
-  };
-};
+const brokenIn = (invariants: TlaValue | undefined): readonly number[] =>
+  elementsOf(invariants).flatMap((held, index) => (held.kind === "bool" && !held.value ? [index] : []));
 
 const elementsOf = (value: TlaValue | null | undefined): readonly TlaValue[] =>
   value?.kind === "seq" ? value.elements : [];

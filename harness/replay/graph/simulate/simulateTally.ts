@@ -22,7 +22,7 @@ export interface SimulateFigures {
   readonly laws: readonly PropertyFigures[];
 }
 
-export interface ActionFigures {
+interface ActionFigures {
   /** Steps. */
   readonly taken: number;
   /** States in which it was possible, including those where TLC chose another step or a constraint forbade it. */
@@ -30,7 +30,7 @@ export interface ActionFigures {
 }
 
 /** An invariant of the configuration. */
-export interface PropertyFigures {
+interface PropertyFigures {
   readonly name: string;
   /** States in which it did not hold. */
   readonly broken: number;
@@ -65,13 +65,7 @@ export const createSimulateTally = ({ labels, actions, laws, depth, states }: Ta
     figures[what] += 1;
     byAction.set(action, figures);
   };
-  const add = ({
-    number: behaviour,
-    chosen,
-    possible,
-    broken,
-    states: visited,
-  }: SimulatedBehaviour): void => {
+  const add = ({ number, chosen, possible, broken, states: visited }: SimulatedBehaviour): void => {
     counts.behaviours += 1;
     counts.steps += chosen.length;
     counts.longest = Math.max(counts.longest, chosen.length);
@@ -84,9 +78,9 @@ export const createSimulateTally = ({ labels, actions, laws, depth, states }: Ta
       taken.add(text);
     }
     for (const [step, numbers] of broken.entries())
-      for (const figures of numbers.flatMap((number) => properties[number] ?? [])) {
+      for (const figures of numbers.flatMap((law) => properties[law] ?? [])) {
         figures.broken += 1;
-        figures.first ??= { behaviour, step };
+        figures.first ??= { behaviour: number, step };
       }
     for (const state of states ? visited : [])
       seen.number(hash("sha256", stateText([...state.values()]), "buffer").readBigInt64LE());

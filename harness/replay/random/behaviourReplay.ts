@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Problem } from "../../../traces/problem.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { stateText } from "../../spec/value.ts";
 import type { ReplayDriver } from "../driver.ts";
 import { endingOf } from "../ending.ts";
 import { MAX_FAILURES } from "../failures.ts";
@@ -20,12 +20,15 @@ import { createTrial } from "../negative.ts";
 import { askedPath, labelsAlong, statesAlong } from "../pathText.ts";
 import { walkCover } from "../positive.ts";
 import { reasonsAtEnd } from "../proof.ts";
-import type { NegativeReport, ReplayedDeviation, ReplayFailure } from "../replayReport.ts";
+import type { ReplayedDeviation, ReplayFailure, ReplayReport } from "../replayReport.ts";
 import { sampleOf, type Sample } from "../sample.ts";
 import type { AskedPath, Finding, Observer } from "../walk.ts";
 
 /** What following behaviours has shown, so far. */
-export interface Followed {
+export interface Followed extends Pick<
+  ReplayReport,
+  "negative" | "compared" | "failuresTotal" | "failureKinds"
+> {
   readonly behaviours: number;
   /** Steps that TLC took. */
   readonly steps: number;
@@ -35,20 +38,15 @@ export interface Followed {
    * By action: steps that the implementation never takes, because it chooses another outcome that the spec may allow.
    */
   readonly unobserved: Readonly<Record<string, number>>;
-  readonly negative: NegativeReport;
   /** All declared ones; random behaviours need not reach each. */
   readonly deviations: readonly ReplayedDeviation[];
-  /** Variables that were compared after every step. */
-  readonly compared: readonly string[];
   /** The first kinds of failure, shortest first. */
   readonly failures: readonly ReplayFailure[];
-  readonly failuresTotal: number;
-  readonly failureKinds: number;
   /** Why the last behaviours were not followed. */
   readonly ended: Problem | undefined;
 }
 
-export interface FollowOptions {
+interface FollowOptions {
   /** The share of the forbidden steps to request (default: up to a hundred per state). */
   readonly negative?: number | undefined;
   readonly seed: number;
@@ -180,11 +178,12 @@ export const chainOf = (behaviour: SimulatedBehaviour, { labels, numbers }: Inst
     label,
     ...stepTables(steps, Int32Array.from(steps.keys())),
     beyond: 0,
-    cutLabels: (state) =>
-      otherLabels(
-        (possible[state] ?? []).map((instance) => numbers[instance] ?? -1),
-        label[state],
-      ),
+    cutLabels: (state) => {
+      const all = (possible[state] ?? []).map((instance) => numbers[instance] ?? -1);
+      // One of them is the step that was taken; a second of its label leads somewhere else.
+      const taken = all.findIndex((number) => number === label[state]);
+      return [...new Set(all.filter((_, place) => place !== taken))];
+    },
     isUnexplored: (state) => (possible[state] ?? null) === null,
     stateOf: (state) => {
       const values = states[state];
@@ -194,22 +193,8 @@ export const chainOf = (behaviour: SimulatedBehaviour, { labels, numbers }: Inst
   });
 };
 
-/** One of them is the step that was taken; a second of its label leads somewhere else. */
-const otherLabels = (possible: readonly number[], taken: number | undefined): readonly number[] => {
-  const others = new Set<number>();
-  let seen = false;
-  for (const label of possible) {
-    if (label === taken && !seen) seen = true;
-    else others.add(label);
-  }
-  return [...others];
-};
-
 /** Failures of many behaviours; similar ones are reported once, with the shortest behaviour that shows them. */
-const createBehaviourFailures = (
-  labels: readonly GraphLabel[],
-  { seed, commandFor }: Pick<FollowOptions, "seed" | "commandFor">,
-) => {
+const createBehaviourFailures = (labels: readonly GraphLabel[], { seed, commandFor }: FollowOptions) => {
   const likeness = likenessOf(labels);
   const kinds = new Map<string, ReplayFailure>();
   let total = 0;
@@ -241,10 +226,7 @@ const createBehaviourFailures = (
  * An earlier difference on the path may hide this one when the path is followed alone; without its round trips it may
  * show.
  */
-const proofOf = <World>(
-  engine: Engine<World>,
-  finding: Finding,
-): Pick<ReplayFailure, "shortest" | "examples" | "counterexample"> => {
+const proofOf = <World>(engine: Engine<World>, finding: Finding) => {
   const whole = askedPath(finding);
   const straight = withoutRounds(engine.graph, whole);
   const shown = isDeepStrictEqual(reasonsAtEnd(engine, straight), finding.why)
@@ -259,21 +241,14 @@ const proofOf = <World>(
 
 /** A path through a chain, without the steps between two equal states. */
 const withoutRounds = (graph: StateGraph, whole: AskedPath): AskedPath => {
-  const textOf = (state: number): string =>
-    JSON.stringify(Array.from(graph.stateOf(state), ([name, value]) => [name, canonicalText(value)]));
-  const kept: number[] = [];
-  const places = new Map([[textOf(whole.start), 0]]);
   const last = whole.forbidden === null ? whole.edges.length - 1 : whole.edges.length;
-  for (const edge of whole.edges.slice(0, last)) {
-    const text = textOf(endOf(graph.to, edge));
-    const before = places.get(text);
-    if (before === undefined) {
-      kept.push(edge);
-      places.set(text, kept.length);
-      continue;
-    }
-    kept.length = before;
-    for (const [known, place] of places) if (place > before) places.delete(known);
-  }
+  const states = [whole.start, ...whole.edges.slice(0, last).map((edge) => endOf(graph.to, edge))];
+  const texts = states.map((state) => stateText([...graph.stateOf(state).values()]));
+  // The path goes on from the last visit of each state.
+  const lastVisits = new Map(texts.map((text, place) => [text, place]));
+  const lastVisitAt = (place: number): number => lastVisits.get(texts[place] ?? "") ?? place;
+  const kept: number[] = [];
+  for (let place = lastVisitAt(0); place < last; place = lastVisitAt(place + 1))
+    kept.push(whole.edges[place] ?? -1);
   return { ...whole, edges: [...kept, ...whole.edges.slice(last)] };
 };

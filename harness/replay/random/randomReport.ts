@@ -2,18 +2,14 @@ import { askedPath, labelsAlong, pathText, statesAlong } from "../pathText.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { StateGraph } from "../graph/stateGraph.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { ReplayFailure } from "../replayReport.ts";
+import type { ReplayFailure, ReplayReport } from "../replayReport.ts";
 import type { RandomWalks, ShortDifference, WalksOptions } from "./randomWalks.ts";
 
 /**
  * The JSON document of `tla-conformance replay --random`. Keys that it shares with a whole replay mean the same for the
  * walks.
  */
-export interface RandomReport {
-  readonly command: "replay";
-  readonly verdict: Verdict;
-  readonly states: number;
-  readonly edges: number;
+export interface RandomReport extends Pick<ReplayReport, "command" | "verdict" | "states" | "edges"> {
   /** Edges that some walk took. */
   readonly edgesCovered: number;
   /** Walks. */
@@ -29,7 +25,7 @@ export interface RandomReport {
   readonly durationMs: number;
 }
 
-export interface RandomFailure extends ReplayFailure {
+interface RandomFailure extends ReplayFailure {
   /** fast-check's own way to it: the seed, the path, and how often it found a shorter walk. */
   readonly fastCheck: { readonly seed: number; readonly path: string; readonly shrinks: number };
   /** The command that follows the shortest walk and prints every step. */
@@ -37,7 +33,7 @@ export interface RandomFailure extends ReplayFailure {
 }
 
 /** How to reproduce a failure: by the same walks, or by following one path. */
-export interface RandomCommands {
+interface RandomCommands {
   readonly again: (request: { readonly walks: number; readonly seed: number }) => string;
   readonly follow: (path: string) => string;
 }
@@ -46,12 +42,9 @@ export interface RandomCommands {
 export const randomReport = (
   graph: StateGraph,
   walked: RandomWalks,
-  {
-    options: { walks: wanted, length, seed },
-    commands,
-    durationMs,
-  }: { readonly options: WalksOptions; readonly commands: RandomCommands; readonly durationMs: number },
+  run: { readonly options: WalksOptions; readonly commands: RandomCommands; readonly durationMs: number },
 ): RandomReport => {
+  const { walks: wanted, length, seed } = run.options;
   const { difference, ...figures } = walked;
   const { refused, excused, exempt, ignored } = walked.asked;
   return {
@@ -64,10 +57,10 @@ export const randomReport = (
     steps: walked.steps,
     negative: { checked: refused + excused + exempt + ignored, excused, exempt, ignored },
     deviations: [],
-    failures: difference === null ? [] : [failureOf(graph, difference, commands)],
+    failures: difference === null ? [] : [failureOf(graph, difference, run.commands)],
     random: { ...figures, length, seed, wanted },
     warnings: warningsOf(walked, wanted),
-    durationMs,
+    durationMs: run.durationMs,
   };
 };
 
@@ -98,23 +91,19 @@ const failureOf = (
   };
 };
 
-const warningsOf = ({ stopped, walks, open }: RandomWalks, wanted: number): readonly Problem[] => [
-  ...(stopped === null
-    ? []
-    : [
-        {
-          code: "INC092",
-          message: `${stopped === "aborted" ? "stopped on request" : "the time is up"} after ${walks} of ${wanted} walks`,
-          repair: "Ask for fewer walks, or allow more time with --timeout.",
-        },
-      ]),
-  ...(open === 0
-    ? []
-    : [
-        {
-          code: "INC091",
-          message: `in ${open} walks the implementation chose an outcome that the graph does not follow; they ended there`,
-          repair: "Let the constraint of the configuration keep more of the model.",
-        },
-      ]),
-];
+const warningsOf = ({ stopped, walks, open }: RandomWalks, wanted: number): readonly Problem[] => {
+  const warnings: Problem[] = [];
+  if (stopped !== null)
+    warnings.push({
+      code: "INC092",
+      message: `${stopped === "aborted" ? "stopped on request" : "the time is up"} after ${walks} of ${wanted} walks`,
+      repair: "Ask for fewer walks, or allow more time with --timeout.",
+    });
+  if (open > 0)
+    warnings.push({
+      code: "INC091",
+      message: `in ${open} walks the implementation chose an outcome that the graph does not follow; they ended there`,
+      repair: "Let the constraint of the configuration keep more of the model.",
+    });
+  return warnings;
+};

@@ -1,12 +1,11 @@
 import { setImmediate } from "node:timers/promises";
-import type { RunDetails, Arbitrary, Command } from "fast-check";
+import type { Command } from "fast-check";
 import { edgesFrom, endOf, isExplored, labelOf, type StateGraph } from "../graph/stateGraph.ts";
 import { GivenUp, type ReplayDriver } from "../driver.ts";
 import { type Engine, judgeInitial, type ReplayPoint } from "../judge.ts";
-import type { Finding } from "../walk.ts";
+import type { Finding, Path } from "../walk.ts";
 import { takeEdge } from "../edge.ts";
 import { judgeForbidden } from "../forbidden.ts";
-import type { ReplayWhy } from "../replayReport.ts";
 
 export interface WalksOptions {
   readonly walks: number;
@@ -59,8 +58,8 @@ export const randomCommands = async <World>(
   driver: ReplayDriver<World>,
   options: WalksOptions,
 ): Promise<RandomWalks> => {
-  const { walks, seed, signal, timeoutSeconds } = options;
-  const counter = createCounter(graph);
+  const { walks, length, seed, signal, timeoutSeconds } = options;
+  const walker = { graph, driver, length, tally: createTally(graph) };
   const ends = performance.now() + (timeoutSeconds ?? Infinity) * 1000;
   let difference: ShortDifference | null = null;
   let stopped: RandomWalks["stopped"] = null;
@@ -70,95 +69,64 @@ export const randomCommands = async <World>(
     if (signal?.aborted === true) stopped = "aborted";
     else if (performance.now() > ends) stopped = "timeout";
     if (stopped !== null) break;
-    const batch = { walks: Math.min(BATCH, walks - begun), seed: seed + begun / BATCH };
-    difference = await runBatch({ graph, driver }, { ...options, ...batch }, counter);
+    difference = await runBatch(walker, Math.min(BATCH, walks - begun), seed + begun / BATCH);
   }
-  return { ...counter.figures(), difference, stopped };
+  return { ...(walker.tally.final ?? figuresOf(walker)), difference, stopped };
 };
 
 const runBatch = async <World>(
-  engine: Engine<World>,
-  { walks, length, seed }: WalksOptions,
-  counter: Counter,
+  walker: Walker<World>,
+  walks: number,
+  seed: number,
 ): Promise<ShortDifference | null> => {
   const fc = await import("fast-check");
-  const { graph } = engine;
-  const rules = { engine, length, counter };
-  const { start, command } = walkArbitraries(fc, graph, (label, pick) => walkCommand(rules, label, pick));
-  const commands = fc.commands([command], { maxCommands: length, size: "max" });
+  const { start, command } = walkArbitraries(fc, walker);
+  const commands = fc.commands([command], { maxCommands: walker.length, size: "max" });
   const property = fc.property(start, commands, (state, sequence) => {
-    counter.begin(state);
     try {
-      fc.modelRun(() => ({ model: beginWalk(engine, state), real: null }), sequence);
+      fc.modelRun(() => ({ model: beginWalk(walker, state), real: null }), sequence);
     } catch (error) {
-      counter.freeze();
+      walker.tally.final ??= figuresOf(walker);
       // Then no shorter walk is looked for.
       if (!(error instanceof GivenUp)) throw error;
     }
   });
-  return shortDifference(fc.check(property, { seed, numRuns: walks }));
-};
-
-const shortDifference = <T>(details: RunDetails<T>): ShortDifference | null => {
+  const details = fc.check(property, { seed, numRuns: walks });
   if (!details.failed) return null;
-  const { errorInstance, seed, numRuns, counterexamplePath, numShrinks } = details;
+  const { errorInstance: error, numRuns, counterexamplePath: path, numShrinks: shrinks } = details;
   // An exception in a driver or a graph is a bug, not a difference.
-  if (!(errorInstance instanceof WalkDifference)) throw errorInstance;
-  return {
-    finding: errorInstance.finding,
-    seed,
-    walks: numRuns,
-    path: counterexamplePath ?? "",
-    shrinks: numShrinks,
-  };
+  if (!(error instanceof WalkDifference)) throw error;
+  return { finding: error.finding, seed: details.seed, walks: numRuns, path: path ?? "", shrinks };
 };
 
-type Counter = ReturnType<typeof createCounter>;
-
-/** Counts what walks do. */
-const createCounter = (graph: StateGraph) => {
-  const [edges, states] = [new Uint8Array(graph.edges), new Uint8Array(graph.states)];
-  const asked = { refused: 0, excused: 0, exempt: 0, ignored: 0 };
-  const counts = { walks: 0, steps: 0, longest: 0, open: 0 };
-  let [current, isFrozen] = [0, false];
-  return {
-    begin: (start: number): void => {
-      if (isFrozen) return;
-      counts.walks += 1;
-      states[start] = 1;
-      current = 0;
-    },
-    take: (edge: number): void => {
-      if (isFrozen) return;
-      counts.steps += 1;
-      current += 1;
-      counts.longest = Math.max(counts.longest, current);
-      edges[edge] = 1;
-      states[endOf(graph.to, edge)] = 1;
-    },
-    ask: (outcome: keyof typeof asked): void => {
-      if (!isFrozen) asked[outcome] += 1;
-    },
-    leaveOpen: (): void => {
-      if (!isFrozen) counts.open += 1;
-    },
-    /** What follows is a search for a shorter walk, which is not counted. */
-    freeze: (): void => void (isFrozen = true),
-    figures: (): Omit<RandomWalks, "difference" | "stopped"> => ({
-      ...counts,
-      edgesTaken: edges.reduce((sum, taken) => sum + taken, 0),
-      statesSeen: states.reduce((sum, seen) => sum + seen, 0),
-      labelsTaken: new Set(graph.label.filter((_, edge) => edges[edge] === 1)).size,
-      asked,
-    }),
-  };
-};
-
-/** Initial states and commands, to be generated in this order: a start, then the commands of a walk from there. */
-interface WalkArbitraries<World> {
-  readonly start: Arbitrary<number>;
-  readonly command: Arbitrary<WalkCommand<World>>;
+/** What all walks share. */
+interface Walker<World> extends Engine<World>, Pick<WalksOptions, "length"> {
+  readonly tally: ReturnType<typeof createTally>;
 }
+
+type WalkFigures = Omit<RandomWalks, "difference" | "stopped">;
+
+/** What walks have done. */
+const createTally = (graph: StateGraph) => ({
+  counts: { walks: 0, steps: 0, longest: 0, open: 0 },
+  asked: { refused: 0, excused: 0, exempt: 0, ignored: 0 },
+  /** 1 for each that a walk has met. */
+  edges: new Uint8Array(graph.edges),
+  states: new Uint8Array(graph.states),
+  /** The figures when a walk failed: what follows is a search for a shorter walk, which does not count. */
+  final: null as WalkFigures | null,
+});
+
+const figuresOf = <World>({
+  graph,
+  tally: { counts, asked, edges, states },
+}: Walker<World>): WalkFigures => ({
+  ...counts,
+  edgesTaken: edges.reduce((sum, taken) => sum + taken, 0),
+  statesSeen: states.reduce((sum, seen) => sum + seen, 0),
+  labelsTaken: new Set(graph.label.filter((_, edge) => edges[edge] === 1)).size,
+  asked: { ...asked },
+});
 
 /** One in this many commands is for any label, which the current state may not have. */
 const ANY_ONE_OF = 8;
@@ -168,18 +136,16 @@ const PICKS = 64;
 /**
  * Commands that mostly fit: a walk through the graph is followed while they are generated, so that hardly one in eight
  * has to be skipped; random labels would fit one time in twenty. Everything depends on fast-check's seed alone.
- * fast-check shortens a failing walk by dropping commands.
+ * fast-check shortens a failing walk by dropping commands. To be generated in this order: a start, then the commands of a
+ * walk from there.
  */
-const walkArbitraries = <World>(
-  fc: typeof import("fast-check"),
-  graph: StateGraph,
-  commandFor: (label: number, pick: number) => WalkCommand<World>,
-): WalkArbitraries<World> => {
+const walkArbitraries = <World>(fc: typeof import("fast-check"), walker: Walker<World>) => {
+  const { graph } = walker;
   const cursor = { state: 0 };
   const made = new Map<number, WalkCommand<World>>();
   const command = (label: number, pick: number): WalkCommand<World> => {
     const key = label * PICKS + pick;
-    const known = made.get(key) ?? commandFor(label, pick);
+    const known = made.get(key) ?? walkCommand(walker, label, pick);
     made.set(key, known);
     return known;
   };
@@ -190,11 +156,9 @@ const walkArbitraries = <World>(
       return cursor.state;
     }),
     command: chance.map((number) => {
-      const [pick, any, choice] = [
-        number % PICKS,
-        below(number / PICKS) % ANY_ONE_OF,
-        below(number / PICKS / ANY_ONE_OF),
-      ];
+      const pick = number % PICKS;
+      const any = Math.floor(number / PICKS) % ANY_ONE_OF;
+      const choice = Math.floor(number / PICKS / ANY_ONE_OF);
       const edges = edgesFrom(graph, cursor.state);
       const edge = edges[choice % edges.length];
       if (edge === undefined || any === 0) return command(choice % graph.labels.length, pick);
@@ -206,8 +170,6 @@ const walkArbitraries = <World>(
 
 /** For one choice among many, all practically equally likely. */
 const LARGEST = 2 ** 31 - 1;
-
-const below = Math.floor;
 
 /** Where a walk is: the model of fast-check's commands. */
 interface WalkModel<World> {
@@ -221,32 +183,24 @@ interface WalkModel<World> {
 
 type WalkCommand<World> = Command<WalkModel<World>, null>;
 
-interface WalkRules<World> {
-  readonly engine: Engine<World>;
-  /** Maximum steps of a walk. */
-  readonly length: number;
-  readonly counter: Counter;
-}
-
 /** Thrown for a difference, so that fast-check looks for a shorter walk that also has one. */
 class WalkDifference extends Error {
   readonly finding: Finding;
-  constructor(finding: Finding) {
+  constructor(finding: Omit<Finding, "path">, path: Path) {
     super("the implementation differs from the spec");
-    this.finding = finding;
+    this.finding = { ...finding, path: () => path };
   }
 }
 
 /** Begins a walk in an initial state. Throws a WalkDifference when the implementation does not. */
-const beginWalk = <World>({ graph, driver }: Engine<World>, start: number): WalkModel<World> => {
+const beginWalk = <World>({ graph, driver, tally }: Walker<World>, start: number): WalkModel<World> => {
+  tally.counts.walks += 1;
+  tally.states[start] = 1;
   const before = graph.stateOf(start);
   const world = driver.initial(before);
   const why = judgeInitial(driver, world, before);
   if (why.length > 0)
-    throw new WalkDifference({
-      ...{ state: start, edge: null, forbidden: null, why },
-      path: () => ({ start, edges: [] }),
-    });
+    throw new WalkDifference({ state: start, edge: null, forbidden: null, why }, { start, edges: [] });
   return { start, state: start, edges: [], place: { world, before }, open: false };
 };
 
@@ -255,9 +209,8 @@ const beginWalk = <World>({ graph, driver }: Engine<World>, start: number): Walk
  * next states, where the walk continues; `pick` says which is tried first. Where the spec has none, half of the
  * commands request it anyway, to be refused, and the others are skipped.
  */
-const walkCommand = <World>(rules: WalkRules<World>, label: number, pick: number): WalkCommand<World> => {
-  const { engine, length } = rules;
-  const { graph } = engine;
+const walkCommand = <World>(walker: Walker<World>, label: number, pick: number): WalkCommand<World> => {
+  const { graph, length } = walker;
   const asks = pick % 2 === 0;
   return {
     check: ({ state, edges, open }) =>
@@ -266,23 +219,24 @@ const walkCommand = <World>(rules: WalkRules<World>, label: number, pick: number
       (edgesOf(graph, state, label).length > 0 || (asks && isForbidden(graph, state, label))),
     run: (model) => {
       const choices = edgesOf(graph, model.state, label);
-      if (choices.length === 0) askForbidden(rules, model, label);
-      else takeStep(rules, model, rotated(choices, pick));
+      if (choices.length === 0) askForbidden(walker, model, label);
+      else takeStep(walker, model, rotated(choices, pick));
     },
     toString: () => labelOf(graph, label).text,
   };
 };
 
 const takeStep = <World>(
-  { engine, counter }: WalkRules<World>,
+  walker: Walker<World>,
   model: WalkModel<World>,
   choices: readonly number[],
 ): void => {
-  const { graph } = engine;
+  const { graph, tally } = walker;
+  const { start, state, edges } = model;
   let taken: { readonly edge: number; readonly next: () => ReplayPoint<World> | null } | undefined;
-  let different: { readonly edge: number; readonly why: readonly ReplayWhy[] } | undefined;
+  let different: { readonly edge: number; readonly why: Finding["why"] } | undefined;
   for (const edge of choices) {
-    const { outcome, next } = takeEdge(engine, model.place, edge);
+    const { outcome, next } = takeEdge(walker, model.place, edge);
     if (outcome.kind === "excused") taken ??= { edge, next };
     if (outcome.kind === "different") different ??= { edge, why: outcome.why };
     if (outcome.kind !== "same") continue;
@@ -292,34 +246,31 @@ const takeStep = <World>(
   const place = taken?.next();
   if (taken !== undefined && place != null) {
     model.state = endOf(graph.to, taken.edge);
-    model.edges.push(taken.edge);
     model.place = place;
-    counter.take(taken.edge);
+    edges.push(taken.edge);
+    tally.counts.steps += 1;
+    tally.counts.longest = Math.max(tally.counts.longest, edges.length);
+    tally.edges[taken.edge] = 1;
+    tally.states[model.state] = 1;
     return;
   }
-  if (different !== undefined) {
-    const { edge, why } = different;
-    const path = { start: model.start, edges: [...model.edges, edge] };
-    throw new WalkDifference({ state: model.state, edge, forbidden: null, why, path: () => path });
-  }
+  if (different !== undefined)
+    throw new WalkDifference(
+      { ...different, state, forbidden: null },
+      { start, edges: [...edges, different.edge] },
+    );
   model.open = true;
-  counter.leaveOpen();
+  tally.counts.open += 1;
 };
 
-const askForbidden = <World>(
-  { engine, counter }: WalkRules<World>,
-  model: WalkModel<World>,
-  label: number,
-): void => {
-  const { state } = model;
-  const outcomes = judgeForbidden(engine, { ...model.place, state, label });
-  if (outcomes.length === 0) counter.ask("refused");
+const askForbidden = <World>(walker: Walker<World>, model: WalkModel<World>, label: number): void => {
+  const { start, state, edges, place } = model;
+  const outcomes = judgeForbidden(walker, { ...place, state, label });
+  if (outcomes.length === 0) walker.tally.asked.refused += 1;
   for (const outcome of outcomes) {
-    if (outcome.kind === "forbidden") {
-      const path = { start: model.start, edges: [...model.edges] };
-      throw new WalkDifference({ state, edge: null, forbidden: label, why: [outcome.why], path: () => path });
-    }
-    counter.ask(outcome.kind);
+    if (outcome.kind === "forbidden")
+      throw new WalkDifference({ state, edge: null, forbidden: label, why: [outcome.why] }, { start, edges });
+    walker.tally.asked[outcome.kind] += 1;
   }
 };
 

@@ -13,11 +13,8 @@ import type { Followed } from "./behaviourReplay.ts";
  * The JSON document of `tla-conformance replay --simulate`. Keys that it shares with the replay of a graph mean the same
  * for the behaviours: states that differ, steps as edges, behaviours as tests.
  */
-export interface SimulatedReport extends Omit<ReplayReport, "actions" | "unobserved" | "performed"> {
-  /**
-   * By action: steps that the implementation never takes, because it chooses another outcome that the spec may allow.
-   */
-  readonly unobserved: Readonly<Record<string, number>>;
+export interface SimulatedReport
+  extends Omit<ReplayReport, "actions" | "unobserved" | "performed">, Pick<Followed, "unobserved"> {
   readonly simulated: SimulatedPart;
   readonly errors: readonly Problem[];
   readonly spec: { readonly file: string; readonly cfg: string };
@@ -50,33 +47,28 @@ export const simulatedReport = (
     ...shown,
     seed: request.seed,
     simulated: simulatedPart(simulated.figures, request),
-    warnings: [...warnings, ...violated(simulated), ...openChoices(open)],
+    warnings: [...warnings, ...warningsOf(simulated, open)],
     errors: [...errors, ...simulated.problems],
     ...rest,
   };
 };
 
-/** The question is whether the implementation follows the spec, even where the spec violates its own invariants. */
-const violated = ({ figures }: Simulated): readonly Problem[] =>
-  figures.laws.flatMap(({ name, broken, first }) =>
-    first === null
-      ? []
-      : [
-          {
-            code: "VAC090",
-            message: `the spec's ${name} did not hold in ${broken} states, first in behaviour ${first.behaviour} after ${first.step} steps`,
-            repair: "Let tla-conformance model find a shortest behaviour that breaks it.",
-          },
-        ],
-  );
-
-const openChoices = (actions: readonly string[]): readonly Problem[] =>
-  actions.length === 0
-    ? []
-    : [
-        {
-          code: "INC091",
-          message: `the implementation chose other outcomes than TLC of ${actions.join(", ")}; behaviours were not followed further from there`,
-          repair: "Name the actions whose choice is the implementation's own in `chooses`.",
-        },
-      ];
+/** `open`: actions of which the implementation chose other outcomes than TLC. */
+const warningsOf = ({ figures }: Simulated, open: readonly string[]): readonly Problem[] => {
+  const warnings: Problem[] = [];
+  // The question is whether the implementation follows the spec, even where the spec violates its own invariants.
+  for (const { name, broken, first } of figures.laws)
+    if (first !== null)
+      warnings.push({
+        code: "VAC090",
+        message: `the spec's ${name} did not hold in ${broken} states, first in behaviour ${first.behaviour} after ${first.step} steps`,
+        repair: "Let tla-conformance model find a shortest behaviour that breaks it.",
+      });
+  if (open.length > 0)
+    warnings.push({
+      code: "INC091",
+      message: `the implementation chose other outcomes than TLC of ${open.join(", ")}; behaviours were not followed further from there`,
+      repair: "Name the actions whose choice is the implementation's own in `chooses`.",
+    });
+  return warnings;
+};

@@ -1,9 +1,10 @@
 import { clockProblems, countOf } from "./clocks.ts";
 import { traceProblem } from "./codes.ts";
+import { groupBy } from "./groupBy.ts";
 import { excerpt } from "./jsonValue.ts";
 import type { Problem } from "./problem.ts";
 import type { TraceEvent } from "./schema.ts";
-import type { Lane } from "./lanes.ts";
+import type { Lane, LaneEvent } from "./lanes.ts";
 import { endedBefore, isOperation, isTimedLog, rangesOf, type Range } from "./times.ts";
 
 /** Something that came before an event. */
@@ -30,11 +31,16 @@ export interface Causes {
  */
 export const createCauses = (lanes: readonly Lane[], silent?: readonly string[]): Causes => {
   const mayLack = silent !== undefined;
+  const events = lanes.flatMap((lane) =>
+    lane.events.map(({ line, event }) => ({ lane, file: lane.file, line, event })),
+  );
+  // It may be in a gap: then what refers to it waits for ever.
+  const mayBeLost = mayLack || lanes.some(({ gap }) => gap);
   const kinds = [
-    idsOf(lanes, MESSAGES, { mayLack, isSilent: isSentBy(lanes, silent) }),
-    idsOf(lanes, EVENTS, { mayLack, isSilent: false }),
-    ordersOfSharedNodes(lanes),
-    clocksOf(lanes, mayLack),
+    idsOf(events, MESSAGES, { mayBeLost, isSilent: isSentBy(events, silent) }),
+    idsOf(events, EVENTS, { mayBeLost, isSilent: false }),
+    ordersOfSharedNodes(events, lanes),
+    clocksOf(events, mayLack),
     timesOf(lanes),
     ranksOf(lanes),
   ];
@@ -45,13 +51,11 @@ export const createCauses = (lanes: readonly Lane[], silent?: readonly string[])
 };
 
 /** Whether some messages are sent by an action of these names. */
-const isSentBy = (lanes: readonly Lane[], names: readonly string[] = []): boolean =>
+const isSentBy = (events: readonly LaneEvent[], names: readonly string[] = []): boolean =>
   names.length > 0 &&
-  lanes.some(({ events }) =>
-    events.some(
-      ({ event: { action = "", sent = [] } }) =>
-        sent.length > 0 && action.split("|").some((name) => names.includes(name.trim())),
-    ),
+  events.some(
+    ({ event: { action = "", sent = [] } }) =>
+      sent.length > 0 && action.split("|").some((name) => names.includes(name.trim())),
   );
 
 /** Ids by which events refer to earlier ones. */
@@ -65,38 +69,32 @@ const MESSAGES: Ids = { given: "sent", used: "received", what: (id) => `the send
 const EVENTS: Ids = { given: "id", used: "after", what: (id) => `the event ${excerpt(id)}` };
 
 const idsOf = (
-  lanes: readonly Lane[],
+  events: readonly LaneEvent[],
   { given, used, what }: Ids,
-  { mayLack, isSilent }: { readonly mayLack: boolean; readonly isSilent: boolean },
+  { mayBeLost, isSilent }: { readonly mayBeLost: boolean; readonly isSilent: boolean },
 ): Causes => {
   const listed = (ids: string | readonly string[] | undefined): readonly string[] =>
     typeof ids === "string" ? [ids] : (ids ?? []);
-  const places = new Map<string, { readonly event: TraceEvent; readonly place: string }>();
+  const places = new Map<string, Omit<LaneEvent, "lane">>();
   const problems: Problem[] = [];
   // Programs number the records of each log from 1: that matters only where somebody refers to them.
-  const referred =
-    given === "id"
-      ? new Set(lanes.flatMap(({ events }) => events.flatMap(({ event }) => listed(event[used]))))
-      : undefined;
-  for (const { file, events } of lanes)
-    for (const { line, event } of events)
-      for (const id of listed(event[given])) {
-        if (referred?.has(id) === false) continue;
-        const earlier = places.get(id)?.place;
-        if (earlier === undefined) places.set(id, { event, place: `${file}:${line}` });
-        else {
-          const text = `${given}: expected an id of its own, found ${excerpt(id)} as in ${earlier}`;
-          problems.push(traceProblem("TRC054", { file, line }, text));
-        }
+  const referred = given === "id" ? new Set(events.flatMap(({ event }) => listed(event[used]))) : undefined;
+  for (const { file, line, event } of events)
+    for (const id of listed(event[given])) {
+      if (referred?.has(id) === false) continue;
+      const earlier = places.get(id);
+      if (earlier === undefined) places.set(id, { file, line, event });
+      else {
+        const text = `${given}: expected an id of its own, found ${excerpt(id)} as in ${earlier.file}:${earlier.line}`;
+        problems.push(traceProblem("TRC054", { file, line }, text));
       }
-  // It may be in a gap: then what refers to it waits for ever.
-  for (const { file, events } of mayLack || lanes.some(({ gap }) => gap) ? [] : lanes)
-    for (const { line, event } of events)
-      for (const id of listed(event[used]))
-        if (!places.has(id)) {
-          const text = `${used}: expected ${what(id)} in some file, found none`;
-          problems.push(traceProblem("TRC061", { file, line }, text));
-        }
+    }
+  for (const { file, line, event } of mayBeLost ? [] : events)
+    for (const id of listed(event[used]))
+      if (!places.has(id)) {
+        const text = `${used}: expected ${what(id)} in some file, found none`;
+        problems.push(traceProblem("TRC061", { file, line }, text));
+      }
   return {
     problems,
     of: (event) =>
@@ -105,33 +103,27 @@ const idsOf = (
 };
 
 /** A node with events in one file has that file's order; one in several needs nodeSeq or clocks. */
-const ordersOfSharedNodes = (all: readonly Lane[]): Causes => {
+const ordersOfSharedNodes = (events: readonly LaneEvent[], lanes: readonly Lane[]): Causes => {
   // An export says in which order its lines are.
-  const lanes = all.filter(({ events }) => events.every(({ rank }) => rank === undefined));
-  const lanesOf = new Map<string, Set<Lane>>();
-  const isNumbered = (event: TraceEvent): boolean =>
-    event.node !== undefined && event.clock === undefined && !isOperation(event);
-  for (const lane of lanes)
-    for (const { event } of lane.events)
-      if (isNumbered(event)) {
-        const { node = "" } = event;
-        lanesOf.set(node, (lanesOf.get(node) ?? new Set()).add(lane));
-      }
+  const ranked = new Set(lanes.filter(hasRanks));
+  const numbered = events.filter(
+    ({ lane, event }) => !ranked.has(lane) && event.clock === undefined && !isOperation(event),
+  );
   const problems: Problem[] = [];
   const previous = new Map<TraceEvent, Cause>();
-  for (const [node, some] of lanesOf) {
-    if (some.size === 1 || [...some].every((lane) => isTimedLog(lane.events, node))) continue;
+  for (const [node, own] of groupBy(numbered, ({ event }) => event.node)) {
+    const some = [...new Set(own.map(({ lane }) => lane))];
+    if (node === undefined || some.length === 1 || some.every((lane) => isTimedLog(lane.events, node)))
+      continue;
     const byNumber = new Map<number, TraceEvent>();
-    for (const { file, events } of some)
-      for (const { line, event } of events) {
-        if (event.node !== node || !isNumbered(event)) continue;
-        const { nodeSeq } = event;
-        if (nodeSeq === undefined || byNumber.has(nodeSeq)) {
-          const found = nodeSeq === undefined ? "none" : `${nodeSeq} twice`;
-          const text = `nodeSeq: expected a number of its own, as ${excerpt(node)} stands in several files, found ${found}`;
-          problems.push(traceProblem("TRC063", { file, line }, text));
-        } else byNumber.set(nodeSeq, event);
-      }
+    for (const { file, line, event } of own) {
+      const { nodeSeq } = event;
+      if (nodeSeq === undefined || byNumber.has(nodeSeq)) {
+        const found = nodeSeq === undefined ? "none" : `${nodeSeq} twice`;
+        const text = `nodeSeq: expected a number of its own, as ${excerpt(node)} stands in several files, found ${found}`;
+        problems.push(traceProblem("TRC063", { file, line }, text));
+      } else byNumber.set(nodeSeq, event);
+    }
     const ordered = [...byNumber].sort(([left], [right]) => left - right);
     for (const [index, [, event]] of ordered.entries()) {
       const [number, before] = ordered[index - 1] ?? [];
@@ -143,33 +135,20 @@ const ordersOfSharedNodes = (all: readonly Lane[]): Causes => {
 };
 
 /** An event comes after all logged events that its clock knows of. Problems: TRC055, TRC064. */
-const clocksOf = (lanes: readonly Lane[], mayLack: boolean): Causes => {
-  const numbered = new Map<string, { readonly count: number; readonly event: TraceEvent }[]>();
-  for (const { events } of lanes)
-    for (const { event } of events) {
-      const { node = "", clock } = event;
-      const known = numbered.get(node) ?? [];
-      numbered.set(node, known);
-      if (clock !== undefined) known.push({ count: countOf(node, clock), event });
-    }
-  for (const known of numbered.values()) known.sort((left, right) => left.count - right.count);
+const clocksOf = (events: readonly LaneEvent[], mayLack: boolean): Causes => {
+  const nodes = new Set(events.map(({ event }) => event.node ?? ""));
+  const counted = events
+    .flatMap(({ event }) => (event.clock ? { count: countOf(event.node ?? "", event.clock), event } : []))
+    .sort((left, right) => left.count - right.count);
+  const numbered = groupBy(counted, ({ event }) => event.node ?? "");
   return {
-    problems: clockProblems(lanes, new Set(numbered.keys())).filter(
-      ({ code }) => !mayLack || code !== "TRC064",
-    ),
+    problems: clockProblems(events, nodes).filter(({ code }) => !mayLack || code !== "TRC064"),
     of: ({ node = "", clock = {} }) =>
       Object.entries(clock).flatMap(([other, count]): readonly Cause[] => {
-        if (mayLack && count > 0 && !numbered.has(other))
-          return [{ event: undefined, what: `any event of ${excerpt(other)}, which its clock knows of` }];
+        const what = (event: string): string => `${event} of ${excerpt(other)}, which its clock knows of`;
+        if (mayLack && count > 0 && !nodes.has(other)) return [{ event: undefined, what: what("any event") }];
         const last = lastUpTo(numbered.get(other) ?? [], other === node ? count - 1 : count);
-        return last === undefined
-          ? []
-          : [
-              {
-                event: last.event,
-                what: `event ${last.count} of ${excerpt(other)}, which its clock knows of`,
-              },
-            ];
+        return last === undefined ? [] : [{ event: last.event, what: what(`event ${last.count}`) }];
       }),
   };
 };
@@ -211,12 +190,14 @@ const fileOf = ({ file, events }: Lane): string | undefined => {
 
 /** Of the events of one log, those with a lower rank came before. */
 const ranksOf = (lanes: readonly Lane[]): Causes => {
-  const ranked = lanes.flatMap((lane) => {
-    const ranges = lane.events.map(({ rank }) => ({ earliest: rank ?? -Infinity, latest: rank ?? Infinity }));
-    return lane.events.every(({ rank }) => rank === undefined) ? [] : [{ lane, ranges }];
-  });
+  const ranked = lanes.filter(hasRanks).map((lane) => ({
+    lane,
+    ranges: lane.events.map(({ rank }) => ({ earliest: rank ?? -Infinity, latest: rank ?? Infinity })),
+  }));
   return lastBefore(ranked, (left, right) => left.lane.file === right.lane.file);
 };
+
+const hasRanks = ({ events }: Lane): boolean => events.some(({ rank }) => rank !== undefined);
 
 /** For each event the last one of each other lane that had ended when it began, where the two can be compared. */
 const lastBefore = <Ranged extends { readonly lane: Lane; readonly ranges: readonly Range[] }>(

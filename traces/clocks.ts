@@ -1,13 +1,12 @@
-import { traceProblem } from "./codes.ts";
+import { traceProblem, type ProblemList } from "./codes.ts";
 import { excerpt } from "./jsonValue.ts";
+import type { LaneEvent } from "./lanes.ts";
 import type { Problem } from "./problem.ts";
-import type { ProblemList } from "./codes.ts";
 import type { TraceEvent } from "./schema.ts";
-import type { LocatedEvent, Trace } from "./trace.ts";
+import type { LocatedEvent } from "./trace.ts";
 
 /** How many events of each node an event knows of, including itself: a vector clock. */
 type Clock = NonNullable<TraceEvent["clock"]>;
-type Lane = Pick<Trace, "file" | "events">;
 
 /** Checks, event by event, that the clocks in one file increase, and that no event comes after one that knows of it. */
 export const createClockCheck = (problems: ProblemList) => {
@@ -30,39 +29,36 @@ export const createClockCheck = (problems: ProblemList) => {
 };
 
 /** An event knows everything known to the events that it knows of, and to the senders of their messages. */
-export const clockProblems = (lanes: readonly Lane[], nodes: ReadonlySet<string>): readonly Problem[] => {
+export const clockProblems = (events: readonly LaneEvent[], nodes: ReadonlySet<string>): Problem[] => {
   const [byNumber, bySent] = [new Map<string, Clock>(), new Map<string, Clock>()];
   const problems: Problem[] = [];
-  const each = (use: (event: TraceEvent, clock: Clock, add: (code: Code, text: string) => void) => void) => {
-    for (const { file, events } of lanes)
-      for (const { line, event } of events)
-        if (event.clock !== undefined)
-          use(event, event.clock, (code, text) => problems.push(traceProblem(code, { file, line }, text)));
-  };
-  each(({ node = "", sent = [] }, clock, add) => {
+  const add = (code: "TRC055" | "TRC064", { file, line }: LaneEvent, text: string): void =>
+    void problems.push(traceProblem(code, { file, line }, text));
+  const clocked = events.filter(({ event }) => event.clock !== undefined);
+  for (const located of clocked) {
+    const { node = "", sent = [], clock = {} } = located.event;
     const key = numberKey(node, countOf(node, clock));
-    if (byNumber.has(key)) add("TRC055", `clock: expected a number of its own, found ${key} twice`);
+    if (byNumber.has(key)) add("TRC055", located, `clock: expected a number of its own, found ${key} twice`);
     byNumber.set(key, clock);
     for (const id of sent) bySent.set(id, clock);
-  });
+  }
   const missing = new Set<string>();
-  each(({ received }, clock, add) => {
+  for (const located of clocked) {
+    const { received, clock = {} } = located.event;
     const before = Object.entries(clock).map(([other, count]) => byNumber.get(numberKey(other, count)));
     const sender = received === undefined ? undefined : bySent.get(received);
     const lacking = [...before, sender]
       .flatMap((known = {}) => Object.entries(known))
       .find(([other, count]) => countOf(other, clock) < count);
-    if (lacking !== undefined) add("TRC055", `${lackText(lacking, clock)}: an event before it knows of more`);
+    if (lacking) add("TRC055", located, `${lackText(lacking, clock)}: an event before it knows of more`);
     for (const [other, count] of Object.entries(clock)) {
       if (count === 0 || nodes.has(other) || missing.has(other)) continue;
       missing.add(other);
-      add("TRC064", `clock: expected events of ${excerpt(other)} in some file, found none`);
+      add("TRC064", located, `clock: expected events of ${excerpt(other)} in some file, found none`);
     }
-  });
+  }
   return problems;
 };
-
-type Code = "TRC055" | "TRC064";
 
 const numberKey = (node: string, count: number): string => `event ${count} of ${excerpt(node)}`;
 

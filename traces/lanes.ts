@@ -1,7 +1,8 @@
 import type { LocatedEvent, LocatedGap, Trace } from "./trace.ts";
 import type { TraceEvent } from "./schema.ts";
+import { groupBy } from "./groupBy.ts";
 import { rotatedLogs } from "./rotatedLogs.ts";
-import { compare, hasClocks, isOperation, isTimedLog, rangeOf, type Range } from "./times.ts";
+import { compare, hasClocks, hasTime, isOperation, isTimedLog, rangeOf, type Range } from "./times.ts";
 
 /** Events whose order is known: those of one file, or operations in it that do not overlap. */
 export interface Lane {
@@ -10,6 +11,12 @@ export interface Lane {
   readonly gap?: LocatedGap | undefined;
   /** Others in the same file have other clocks. */
   readonly hasOwnClock?: boolean;
+}
+
+/** An event with its lane, and its line in the file of that. */
+export interface LaneEvent extends Pick<LocatedEvent, "line" | "event"> {
+  readonly lane: Lane;
+  readonly file: string;
 }
 
 /**
@@ -73,15 +80,10 @@ const byRank = (events: readonly LocatedEvent[]): readonly (readonly LocatedEven
 /** The events of each node, if the lines of several are in one file and have vector clocks, or times that order them. */
 const nodesIn = (lane: Lane, isTimed: boolean): readonly Lane[] => {
   const isClocked = hasClocks(lane.events.map(({ event }) => event));
-  if (!isClocked && !isTimed) return [lane];
-  const nodes = new Map<string | undefined, LocatedEvent[]>();
-  for (const located of lane.events) {
-    const { node, nodeSeq, at } = located.event;
-    if (node === undefined || (!isClocked && (nodeSeq !== undefined || at === undefined))) return [lane];
-    const own = nodes.get(node) ?? [];
-    nodes.set(node, own);
-    own.push(located);
-  }
+  const isOrdered = ({ event: { node, nodeSeq, at } }: LocatedEvent): boolean =>
+    node !== undefined && nodeSeq === undefined && at !== undefined;
+  if (!isClocked && !(isTimed && lane.events.every(isOrdered))) return [lane];
+  const nodes = groupBy(lane.events, ({ event }) => event.node);
   return nodes.size < 2 ? [lane] : splitLane({ ...lane, hasOwnClock: true }, [...nodes.values()]);
 };
 
@@ -127,15 +129,12 @@ const spanOf = (starts: Trace[]): Span | undefined => {
 
 /** Undefined if they do not all have times. */
 const timesOf = (events: readonly LocatedEvent[]): Range | undefined => {
-  if (events.length === 0 || !events.every(({ event }) => event.at !== undefined || isOperation(event)))
-    return undefined;
-  let [earliest, latest] = [Infinity, -Infinity];
-  for (const { event } of events) {
-    const range = rangeOf(event);
-    earliest = Math.min(earliest, range.earliest);
-    latest = Math.max(latest, range.latest);
-  }
-  return { earliest, latest };
+  if (events.length === 0 || !events.every(({ event }) => hasTime(event))) return undefined;
+  const ranges = events.map(({ event }) => rangeOf(event));
+  return {
+    earliest: ranges.reduce((least, { earliest }) => Math.min(least, earliest), Infinity),
+    latest: ranges.reduce((most, { latest }) => Math.max(most, latest), -Infinity),
+  };
 };
 
 /** All starts of a program as one lane. */
@@ -148,10 +147,7 @@ const joined = (starts: readonly Trace[], received: ReadonlySet<string | undefin
   const last = starts.findIndex(({ gap }) => gap !== undefined);
   const read = lost !== undefined ? [] : last < 0 ? starts : starts.slice(0, last + 1);
   const adapt = createAdapter(received);
-  const events = read.flatMap((trace, index) => {
-    const restart = adapt(index);
-    return trace.events.flatMap((located) => restart({ file: trace.file, ...located }));
-  });
+  const events = read.flatMap((trace, index) => adapt(trace, index > 0));
   const gap = lost ?? read.at(-1)?.gap;
   if (gap === undefined) return { file, events };
   const skipped = starts
@@ -179,9 +175,9 @@ export const startOf = ({ producer }: Trace["header"]): number => {
 const createAdapter = (received: ReadonlySet<string | undefined>) => {
   const last = new Map<string, number>();
   const sent = new Set<string>();
-  return (start: number) => {
+  return ({ file, events }: Trace, isRestart: boolean): readonly LocatedEvent[] => {
     const offsets = new Map<string, number>();
-    return (located: LocatedEvent): readonly LocatedEvent[] => {
+    return events.flatMap((located) => {
       const event: { -readonly [Key in keyof TraceEvent]: TraceEvent[Key] } = { ...located.event };
       const { node = "", nodeSeq } = event;
       if (nodeSeq !== undefined) {
@@ -194,11 +190,11 @@ const createAdapter = (received: ReadonlySet<string | undefined>) => {
       // One that is received must be clear: the merge refuses it.
       if (event.sent !== undefined) event.sent = event.sent.filter((id) => !sent.has(id) || received.has(id));
       for (const id of event.sent ?? []) sent.add(id);
-      if (start === 0 || located.event.seq !== 1 || !isInitial(event)) return [{ ...located, event }];
+      if (!isRestart || event.seq !== 1 || !isInitial(event)) return [{ file, ...located, event }];
       delete event.action;
       delete event.args;
-      return Object.keys(event.state ?? {}).length === 0 ? [] : [{ ...located, event }];
-    };
+      return Object.keys(event.state ?? {}).length === 0 ? [] : [{ file, ...located, event }];
+    });
   };
 };
 

@@ -25,9 +25,7 @@ export const mergeTraces = (
   skew?: number,
   silent?: readonly string[],
 ): Result<Trace> => {
-  const sorted = traces
-    .map(joinCalls)
-    .toSorted((left, right) => (left.file < right.file ? -1 : left.file > right.file ? 1 : 0));
+  const sorted = traces.map(joinCalls).toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const different = sorted.slice(1).flatMap((trace) => headerProblems(first, trace));

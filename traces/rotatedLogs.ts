@@ -1,4 +1,5 @@
 import path from "node:path";
+import { groupBy } from "./groupBy.ts";
 import { compare, type Range } from "./times.ts";
 
 /** The files of a run, by the logs that they belong to. */
@@ -17,9 +18,7 @@ export const rotatedLogs = (
   files: readonly string[],
   timesIn: (file: string) => Range | undefined = () => undefined,
 ): RotatedLogs => {
-  const byLog = new Map<string, Part[]>();
-  for (const part of partsOf([...new Set(files)]))
-    byLog.set(part.log, [...(byLog.get(part.log) ?? []), part]);
+  const byLog = groupBy(partsOf([...new Set(files)]), ({ log }) => log);
   const all = [...byLog.values()].map((some) => {
     const sorted = some.toSorted((left, right) => compareKeys(left.key, right.key));
     const named = sorted.map(({ file }) => file);
@@ -93,16 +92,17 @@ const nearest = (log: string, current: readonly string[]): string => {
     .filter((one) => path.basename(one) === path.basename(log))
     .map((one) => {
       const others = path.dirname(one).split(path.sep);
-      const same = (name: string | undefined, at: number): boolean => name === others.at(at);
-      const [start, end] = [
-        folders.findIndex((name, at) => !same(name, at)),
-        folders.toReversed().findIndex((name, at) => !same(name, -1 - at)),
-      ].map((different) => (different < 0 ? folders.length : different));
-      return { one, likeness: (start ?? 0) + (end ?? 0) };
+      return { one, likeness: shared(folders, others) + shared(folders.toReversed(), others.toReversed()) };
     })
     .toSorted((left, right) => right.likeness - left.likeness);
   const [first, second] = ranked;
   return first !== undefined && first.likeness !== second?.likeness ? first.one : log;
+};
+
+/** How many names two lists share from their beginning. */
+const shared = (names: readonly string[], others: readonly string[]): number => {
+  const different = names.findIndex((name, at) => name !== others[at]);
+  return different < 0 ? names.length : different;
 };
 
 type Place = Omit<Part, "file">;

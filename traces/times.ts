@@ -19,16 +19,15 @@ export const rangeOf = (event: TraceEvent): Range =>
     ? { earliest: event.began ?? -Infinity, latest: event.ended ?? Infinity }
     : { earliest: event.at ?? -Infinity, latest: event.at ?? Infinity };
 
+export const hasTime = (event: TraceEvent): boolean => event.at !== undefined || isOperation(event);
+
 export const hasTimes = (events: readonly LocatedEvent[]): boolean =>
-  events.length === 0 || events.some(({ event }) => event.at !== undefined || isOperation(event));
+  events.length === 0 || events.some(({ event }) => hasTime(event));
 
 /** Whether a log of one node has times instead of numbers: a node may write several at once, by one clock. */
 export const isTimedLog = (events: readonly LocatedEvent[], node: string | undefined): boolean =>
   node !== undefined &&
-  events.every(
-    ({ event }) =>
-      event.node === node && event.nodeSeq === undefined && (event.at !== undefined || isOperation(event)),
-  );
+  events.every(({ event }) => event.node === node && event.nodeSeq === undefined && hasTime(event));
 
 /** Whether vector clocks say all that is known about the order of several nodes. */
 export const hasClocks = (events: readonly Pick<TraceEvent, "node" | "clock">[]): boolean =>
@@ -77,4 +76,5 @@ const rising = (numbers: readonly number[]): readonly number[] => {
 };
 
 /** Infinite numbers have no difference. */
-export const compare = (left: number, right: number): number => (left < right ? -1 : left > right ? 1 : 0);
+export const compare = <T extends number | bigint | string>(left: T, right: T): number =>
+  left < right ? -1 : left > right ? 1 : 0;

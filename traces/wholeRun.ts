@@ -1,4 +1,5 @@
 import { fieldFault } from "./fromLog.ts";
+import { groupBy } from "./groupBy.ts";
 import type { FromLog, FromRun, LogLine, RunEvent, StoryLine } from "./logEvent.ts";
 import { logRecords } from "./logRecords.ts";
 import { constantsIn, createRefusal, tracesOf, type LogEntry } from "./logRuns.ts";
@@ -82,15 +83,10 @@ const tracesOfNodes = async (
   spec: string,
 ): Promise<Result<readonly Trace[]>> => {
   const entries: LogEntry[] = [];
-  const nodes = new Map<string | undefined, LogEntry[]>();
   for (const { file, line, also, ...event } of events) {
     const fault = fieldFault(event);
     if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });
-    const entry = { place: { file, line, also }, event };
-    entries.push(entry);
-    const own = nodes.get(event.node) ?? [];
-    nodes.set(event.node, own);
-    own.push(entry);
+    entries.push({ place: { file, line, also }, event });
   }
   const problems: Problem[] = [];
   const hasRuns = events.some(({ run }) => run !== undefined);
@@ -98,7 +94,7 @@ const tracesOfNodes = async (
   if (problems.length > 0) return failure(...problems);
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
-  for (const [node, own] of nodes) {
+  for (const [node, own] of groupBy(entries, ({ event }) => event?.node)) {
     const read = await tracesOf(own, { file: node ?? own[0]?.place.file ?? "", spec, ids, constants });
     if (!read.ok) return read;
     traces.push(...read.value);

@@ -1,5 +1,5 @@
 /* eslint max-params: ['error', 4] -- most callers of `step` need three */
-import { openOutput, reasonOf, warn, WRITER, type Output } from "./recordFile.ts";
+import { attempt, openOutput, reasonOf, warn, WRITER, type Output } from "./recordFile.ts";
 import { callFields, eventLine, fieldsOf, gapLine } from "./recordLine.ts";
 import type { ActionOf, Loggable, Part, SpecTypes } from "./specTypes.ts";
 
@@ -172,9 +172,9 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
     recorder.close();
     last = test;
     const system = systemOf(options);
-    const shared = system === null ? undefined : test.systems.get(system);
+    const shared = system === undefined ? undefined : test.systems.get(system);
     recorder = shared ?? recordTo(runner.file(), { ...options, purpose: test.purpose });
-    if (system !== null) test.systems.set(system, recorder);
+    if (system !== undefined) test.systems.set(system, recorder);
     return shared !== undefined;
   };
   return {
@@ -193,15 +193,10 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
   };
 };
 
-/** The same for all nodes of a system; null for a recorder that names no node. */
-const systemOf = ({ node, spec, constants = {} }: TraceOptions): string | null => {
-  try {
-    return node === undefined ? null : JSON.stringify([spec, fieldsOf(constants)]);
-  } catch {
-    // The recorder itself warns about such constants.
-    return null;
-  }
-};
+/** The same for all nodes of a system; none for a recorder that names no node. */
+const systemOf = ({ node, spec, constants = {} }: TraceOptions): string | undefined =>
+  // The recorder itself warns about constants that TLA+ does not have.
+  node === undefined ? undefined : attempt(() => JSON.stringify([spec, fieldsOf(constants)]));
 
 /** No step has such a number. */
 const SEQ_OF_OTHERS = 1e9;

@@ -75,8 +75,7 @@ const writeWhole = ({ descriptor }: RecordTarget, bytes: Buffer): void => {
     try {
       done += writeSync(descriptor, bytes, done);
     } catch (error) {
-      const isFull = error instanceof Error && "code" in error && error.code === "EAGAIN";
-      if (!isFull || waited >= MOST_WAITED_MS) throw error;
+      if (codeOf(error) !== "EAGAIN" || waited >= MOST_WAITED_MS) throw error;
       waited += 10;
       waitMs(10);
     }
@@ -112,11 +111,12 @@ const markEnd = ({ descriptor, isFile }: RecordTarget, reason: string): void => 
   }
 };
 
-const attempt = (action: () => void): void => {
+/** Undefined if it fails: the application goes on. */
+export const attempt = <T>(action: () => T): T | undefined => {
   try {
-    action();
+    return action();
   } catch {
-    // The application goes on.
+    return undefined;
   }
 };
 
@@ -145,9 +145,10 @@ interface RecordTarget {
 
 /** Makes room for a new file, and opens it. Throws what the system says. */
 const openPlace = (path: string, options: FileOptions): RecordTarget => {
-  const found = statSync(path, { bigint: true, throwIfNoEntry: false });
+  const found = statsOf(path);
   // /dev/stdout may be a file of whoever started the program: that one is not ours to move.
-  const stream = STREAMS.find((one) => found !== undefined && isSame(one, found));
+  // The program may have been started without a stream.
+  const stream = STREAMS.find((one) => attempt(() => isSame(found, fstatSync(one, { bigint: true }))));
   if (stream !== undefined) return { descriptor: stream, isFile: false, start: 1 };
   if (found !== undefined && !found.isFile())
     return { descriptor: openSync(path, AS_IT_IS), isFile: false, start: 1 };
@@ -161,34 +162,23 @@ export const WRITER = `process ${process.pid}${isMainThread ? "" : `.${threadId}
 
 /** Whether the process that began a trace still has it open. Only Linux tells. */
 const isInUse = (file: string): boolean => {
-  const found = statSync(file, { bigint: true, throwIfNoEntry: false });
+  const found = statsOf(file);
   const [, writer, pid] = (found && /"driver":"(process (\d+)[.\d]*)"/.exec(headerOf(file))) ?? [];
-  if (found === undefined || writer === undefined || writer === WRITER) return false;
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some((descriptor) => {
-      const open = statSync(`/proc/${pid}/fd/${descriptor}`, { bigint: true, throwIfNoEntry: false });
-      return open?.ino === found.ino && open.dev === found.dev;
-    });
-  } catch {
-    return false;
-  }
+  if (writer === undefined || writer === WRITER) return false;
+  const folder = `/proc/${pid}/fd`;
+  const isTrace = (descriptor: string): boolean => isSame(found, statsOf(`${folder}/${descriptor}`));
+  return attempt(() => readdirSync(folder).some(isTrace)) ?? false;
 };
 
 /** The standard output and error output of this process. */
 const STREAMS = [1, 2];
 
-const isSame = (
-  descriptor: number,
-  { dev, ino }: { readonly dev: bigint; readonly ino: bigint },
-): boolean => {
-  try {
-    const open = fstatSync(descriptor, { bigint: true });
-    return open.ino === ino && open.dev === dev;
-  } catch {
-    // The program has been started without it.
-    return false;
-  }
-};
+const statsOf = (path: string) => statSync(path, { bigint: true, throwIfNoEntry: false });
+
+type Found = ReturnType<typeof statsOf>;
+
+const isSame = (one: Found, other: Found): boolean =>
+  one !== undefined && one.ino === other?.ino && one.dev === other.dev;
 
 /** Without O_NONBLOCK, a FIFO that nobody reads would stop the program here. */
 const AS_IT_IS = constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK;

@@ -1,18 +1,11 @@
+import type { TraceEvent } from "./schema.ts";
+
 // The lines that the recorder writes.
 
-interface Step {
-  readonly seq: number;
-  readonly node?: string | undefined;
-  readonly nodeSeq?: number | undefined;
-  readonly action?: string | undefined;
+/** An event whose values are still JavaScript's own. */
+interface Step extends Omit<TraceEvent, "args" | "state" | "before" | "clock" | "after"> {
   readonly args?: object | undefined;
   readonly state?: object | undefined;
-  readonly received?: string | undefined;
-  readonly sent?: readonly string[] | undefined;
-  readonly at?: number | undefined;
-  readonly id?: string | undefined;
-  readonly began?: number | undefined;
-  readonly ended?: number | undefined;
 }
 
 /** One event as a line of a trace. Throws for values that TLA+ does not have. */

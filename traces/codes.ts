@@ -217,11 +217,7 @@ export const TRACE_CODES = {
 
 export type TraceCodeName = keyof typeof TRACE_CODES;
 
-/** Location of a problem; `line` is 1-based. */
-export interface ProblemPlace {
-  readonly file?: string;
-  readonly line?: number;
-}
+type ProblemPlace = Pick<Problem, "file" | "line">;
 
 /** A problem from this table: the message says what was expected and found, the repair comes from the table. */
 export const traceProblem = (name: TraceCodeName, place: ProblemPlace, message: string): Problem => ({

@@ -1,7 +1,7 @@
 import { encodingFault, isBlank, linesIn, savedText, type RawLine } from "./savedText.ts";
 import { createProblemList, type ProblemList, type TraceCodeName } from "./codes.ts";
 import { failure, success, type Result } from "./problem.ts";
-import { readRegularFile, type FileReading } from "./regularFile.ts";
+import { readRegularFile, unchanged } from "./regularFile.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "./itf.ts";
 import type { TraceHeader } from "./schema.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "./trace.ts";
@@ -53,7 +53,7 @@ export const decodeTrace = async (
 };
 
 /** The header of a trace, and the number of events after it. */
-interface DecodedEvents {
+export interface DecodedEvents {
   readonly header: TraceHeader;
   readonly events: number;
   readonly gap?: LocatedGap;
@@ -61,48 +61,41 @@ interface DecodedEvents {
   readonly next?: LocatedGap;
 }
 
-interface EventOptions extends DecodeOptions {
+export interface EventOptions extends DecodeOptions {
   /** Called with every event before the first gap, even if the trace is refused. */
-  readonly onEvent: (located: LocatedEvent) => void;
+  readonly onEvent?: (located: LocatedEvent) => void;
   /** Called with every event between a gap at the very beginning and the next one. */
   readonly onLate?: (located: LocatedEvent) => void;
   /** Called with a valid header, before any event. */
-  readonly onHeader?: ((header: TraceHeader) => void) | undefined;
+  readonly onHeader?: (header: TraceHeader) => void;
 }
 
 /** `decodeTrace` for traces of any length: passes the events on and keeps none. */
 export const decodeEvents = async (
   file: string,
   source: string | AsyncIterable<Buffer> | Iterable<Buffer>,
-  options: EventOptions,
+  options: EventOptions = {},
 ): Promise<Result<DecodedEvents>> => {
-  const problems = createProblemList(file);
-  const trace = new TraceReader(problems, options);
+  const trace = new TraceReader(createProblemList(file), options);
   const text = typeof source === "string" ? [savedText(Buffer.from(source))] : source;
   for await (const lines of linesIn(text, MOST_LINE_BYTES))
     if (!lines.every((line) => trace.readLine(line))) break;
-  const { header, ...parts } = trace.end();
-  const found = problems.problems();
-  return header === undefined || found.length > 0 ? failure(...found) : success({ header, ...parts });
+  return trace.end();
 };
 
 /**
  * Reads and decodes a trace file without changing it. In addition to the problems of `decodeTrace`: TRC001 to TRC004.
  */
-export const readTrace = async (path: string, options: DecodeOptions = {}): Promise<Result<Trace>> => {
-  const read = await readRegularFile(path, (source) => decodeTrace(path, source, options));
-  return read.ok ? unchanged(read.value) : read;
-};
-
-/** The result for a file that did not change; otherwise TRC004 and any other problems. */
-export const unchanged = <T>({ value: decoded, changed }: FileReading<Result<T>>): Result<T> =>
-  changed === undefined ? decoded : failure(changed, ...(decoded.ok ? [] : decoded.problems));
+export const readTrace = async (path: string): Promise<Result<Trace>> =>
+  unchanged(await readRegularFile(path, (source) => decodeTrace(path, source)));
 
 /** Takes the lines of a trace one by one, and reports what is wrong with them and with the whole. Keeps no events. */
 class TraceReader {
   readonly #problems: ProblemList;
   readonly #options: EventOptions;
-  readonly #order: OrderCheck;
+  readonly #sequence: ReturnType<typeof createSequenceCheck>;
+  /** Event by event: one file's numbers and messages are in causal order. `nodes`: those that the header names. */
+  readonly #checks: readonly ((located: LocatedEvent, nodes?: readonly string[]) => void)[];
   #lines = 0;
   #header: TraceHeader | undefined;
   #headerLine = 1;
@@ -120,7 +113,8 @@ class TraceReader {
   constructor(problems: ProblemList, options: EventOptions) {
     this.#problems = problems;
     this.#options = options;
-    this.#order = createOrderCheck(problems);
+    this.#sequence = createSequenceCheck(problems);
+    this.#checks = [createNodeCheck, createMessageCheck, createClockCheck].map((create) => create(problems));
   }
 
   /** Returns false if nothing that follows can be understood. */
@@ -132,7 +126,7 @@ class TraceReader {
     if (!parsed.ok) {
       this.#problems.add(parsed.code, parsed.text, line.number);
       // An unreadable first line counts as the header: it has no number.
-      if (!isFirst) this.#order.unreadable();
+      if (!isFirst) this.#sequence.unreadable();
       return true;
     }
     const { value } = parsed;
@@ -176,7 +170,7 @@ class TraceReader {
       // If problems are only counted, nobody reads the reasons.
       const findings = this.#problems.isFull() ? [ANY_REASON] : eventFindings(value);
       this.#refuse(line, findings);
-      this.#order.unreadable();
+      this.#sequence.unreadable();
     }
     return true;
   }
@@ -193,8 +187,9 @@ class TraceReader {
     }
     this.#events += 1;
     if (located.line === this.#header?.expect?.line) this.#expected = located;
-    this.#order.event(located, this.#header?.nodes);
-    this.#options.onEvent(located);
+    this.#sequence.event(located);
+    for (const check of this.#checks) check(located, this.#header?.nodes);
+    this.#options.onEvent?.(located);
   }
 
   /** An event after a gap at the very beginning: a missing number is the next gap. */
@@ -214,16 +209,13 @@ class TraceReader {
     if (this.#lastLate !== undefined) this.#next ??= gap;
   }
 
-  end(): Omit<DecodedEvents, "header"> & { readonly header: TraceHeader | undefined } {
-    if (this.#lines === 0 && this.#problems.problems().length === 0)
-      this.#problems.add("TRC010", "expected a header, found no line");
-    if (this.#header !== undefined) this.#checkWhole(this.#header);
-    return {
-      header: this.#header,
-      events: this.#events,
-      ...(this.#gap && { gap: this.#gap }),
-      ...(this.#next && { next: this.#next }),
-    };
+  end(): Result<DecodedEvents> {
+    const header = this.#header;
+    if (this.#lines === 0) this.#problems.add("TRC010", "expected a header, found no line");
+    if (header !== undefined) this.#checkWhole(header);
+    const problems = this.#problems.problems();
+    if (header === undefined || problems.length > 0) return failure(...problems);
+    return success({ header, events: this.#events, gap: this.#gap, next: this.#next });
   }
 
   #checkWhole({ expect }: TraceHeader): void {
@@ -255,12 +247,18 @@ const parseLine = (line: RawLine): JsonLine => {
   if (fault !== undefined) return line.terminated ? refused("TRC013", fault.message) : torn(line);
   const text = line.bytes.toString("utf8");
   if (text.includes("\0")) return refused("TRC013", "expected text, found bytes that are zero");
-  const parsed = parseJson(text);
-  if (!parsed.ok) return line.terminated ? parsed : torn(line);
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    if (!line.terminated) return torn(line);
+    const detail = error instanceof Error ? excerpt(error.message) : "";
+    return refused("TRC018", `expected one JSON value, found other text: ${detail}`);
+  }
   const { depth, duplicateKeys } = scanJson(text);
   if (depth > MOST_LEVELS)
     return refused("TRC015", `expected at most ${MOST_LEVELS} levels of nesting, found ${depth}`);
-  if (duplicateKeys.length === 0) return parsed;
+  if (duplicateKeys.length === 0) return { ok: true, value };
   const key = excerpt(duplicateKeys[0]);
   return refused("TRC027", `expected every key once, found ${key} twice in one object`);
 };
@@ -272,15 +270,6 @@ const torn = ({ bytes }: RawLine): JsonLine =>
     "TRC019",
     `expected JSON and a newline, found the file's end after ${bytes.length} bytes of the line`,
   );
-
-const parseJson = (text: string): JsonLine => {
-  try {
-    return { ok: true, value: JSON.parse(text) as unknown };
-  } catch (error) {
-    const detail = error instanceof Error ? excerpt(error.message) : "";
-    return refused("TRC018", `expected one JSON value, found other text: ${detail}`);
-  }
-};
 
 /** A JSON object that is meant to be a header, valid or not. */
 type HeaderLike = Readonly<Record<string, unknown>>;
@@ -295,30 +284,6 @@ const formatMismatch = ({ format, version }: HeaderLike): Finding | undefined =>
   if (version !== TRACE_VERSION)
     return { code: "TRC022", text: `version: expected ${TRACE_VERSION}, found ${excerpt(version)}` };
   return undefined;
-};
-
-/** Checks, event by event, that one file's numbers and messages are in causal order. */
-interface OrderCheck {
-  /** `nodes`: those that the header names. */
-  readonly event: (located: LocatedEvent, nodes: readonly string[] | undefined) => void;
-  /** Called for an unreadable event, whose number is unknown. */
-  readonly unreadable: () => void;
-}
-
-const createOrderCheck = (problems: ProblemList): OrderCheck => {
-  const sequence = createSequenceCheck(problems);
-  const checkNode = createNodeCheck(problems);
-  const checkMessages = createMessageCheck(problems);
-  const checkClock = createClockCheck(problems);
-  return {
-    event: (located, nodes) => {
-      sequence.event(located);
-      checkNode(located, nodes);
-      checkMessages(located);
-      checkClock(located);
-    },
-    unreadable: sequence.unreadable,
-  };
 };
 
 /**
@@ -341,6 +306,7 @@ const createSequenceCheck = (problems: ProblemList) => {
       expected = seq + 1;
       seen.add(seq, line);
     },
+    /** Called for an unreadable event, whose number is unknown. */
     unreadable: (): void => {
       expected = undefined;
     },

@@ -2,6 +2,7 @@ import { jsonText } from "./jsonValue.ts";
 import { gapLine } from "./recordLine.ts";
 import type { TraceEvent, TraceHeader } from "./schema.ts";
 import { eventFindings, headerFindings, isTraceEvent, type Finding } from "./shape.ts";
+import definition from "./trace.schema.json" with { type: "json" };
 import type { Trace } from "./trace.ts";
 
 /**
@@ -32,17 +33,9 @@ export const encodeTrace = ({ header, events, gap }: Pick<Trace, "header" | "eve
     "",
   ].join("\n");
 
-const HEADER_KEYS = [
-  "format",
-  "version",
-  "spec",
-  "constants",
-  "nodes",
-  "producer",
-  "purpose",
-  "expect",
-] as const satisfies readonly (keyof TraceHeader)[];
+const HEADER_KEYS = Object.keys(definition.$defs.TraceHeader.properties);
 
+/** Not in the order of the schema, which has `before` behind `state`. */
 const EVENT_KEYS = [
   "seq",
   "node",

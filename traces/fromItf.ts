@@ -115,17 +115,15 @@ const readState = (state: unknown, index: number, spec: ItfSpec) => {
 const fieldsOf = (state: unknown, index: number): readonly (readonly [string, unknown])[] => {
   if (!isObject(state)) throw new Error(`state ${index}: expected an object, found ${excerpt(state)}`);
   const { "#map": map, ...fields } = state;
-  const pairs = Array.isArray(map) ? (map as readonly unknown[]) : [];
-  return [
-    ...Object.entries(fields),
-    ...pairs.map((pair) => {
-      const [name, value] = Array.isArray(pair) ? (pair as readonly unknown[]) : [];
-      if (typeof name !== "string")
-        throw new Error(`state ${index}: expected the name of a variable, found ${excerpt(pair)}`);
-      return [name, value] as const;
-    }),
-  ];
+  const pairs = listIn(map).map((pair) => {
+    const [name, value] = listIn(pair);
+    if (typeof name === "string") return [name, value] as const;
+    throw new Error(`state ${index}: expected the name of a variable, found ${excerpt(pair)}`);
+  });
+  return [...Object.entries(fields), ...pairs];
 };
+
+const listIn = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** What Quint says of a step if it is asked to (--mbt), and what older versions called it. */
 const ACTION = ["mbt::actionTaken", "action_taken"];
@@ -176,28 +174,23 @@ const namesOf = (name: string): readonly string[] => {
 const first = (fields: ReadonlyMap<string, unknown>, names: readonly string[]): unknown =>
   names.map((name) => fields.get(name)).find((value) => value !== undefined);
 
-interface Step extends Pick<LogEvent, "action" | "args"> {
-  readonly unused: readonly string[];
-}
-
 /** An action that the spec does not have stays: the check names it. Quint's own name of all steps says nothing. */
-const stepOf = (fields: ReadonlyMap<string, unknown>, spec: ItfSpec): Step => {
+const stepOf = (fields: ReadonlyMap<string, unknown>, spec: ItfSpec) => {
   const taken = first(fields, ACTION);
   const picks = picksIn(first(fields, PICKS));
   const name = typeof taken === "string" ? taken : "";
   const last = namesOf(name).at(-1) ?? name;
   const { actions } = spec;
-  const action =
-    name === ""
-      ? undefined
-      : (knownAs(name, [...actions.keys()], spec) ??
-        [...actions.keys()].find((one) => one.toLowerCase() === last.toLowerCase()));
-  const { args, used } = argumentsFrom(picks, actions.get(action ?? "") ?? [], spec);
+  const names = name === "" ? [] : [...actions.keys()];
+  const action = knownAs(name, names, spec) ?? names.find((one) => one.toLowerCase() === last.toLowerCase());
+  const passed = picksFor(actions.get(action ?? "") ?? [], [...picks.keys()], spec);
+  const used = new Set(passed.map(([, pick]) => pick));
+  const args = Object.fromEntries(passed.map(([parameter, pick]) => [parameter, picks.get(pick)]));
   const idle = spec.idle?.get(action ?? "") ?? [];
   const unused = [...picks.keys()].filter((one) => !used.has(one) && knownAs(one, idle, spec) === undefined);
   return {
     ...(action === undefined ? !["", "step", "q_step"].includes(last) && { action: last } : { action }),
-    ...(args.size > 0 && { args: Object.fromEntries(args) }),
+    ...(passed.length > 0 && { args }),
     unused: unused.map((one) => (last === "" ? one : `${last}.${one}`)),
   };
 };
@@ -214,29 +207,15 @@ const picksIn = (picks: unknown): ReadonlyMap<string, unknown> =>
  * A choice is an argument if Next passes the symbol with its name. Where the spec has other names for what it passes,
  * choices are arguments if each parameter has the name of one.
  */
-const argumentsFrom = (
-  picks: ReadonlyMap<string, unknown>,
-  parameters: readonly ItfParameter[],
-  spec: ItfSpec,
-): { readonly args: ReadonlyMap<string, unknown>; readonly used: ReadonlySet<string> } => {
+const picksFor = (parameters: readonly ItfParameter[], picks: readonly string[], spec: ItfSpec) => {
   const names = parameters.map(({ name }) => name);
-  const byParameter = new Map(
-    [...picks.keys()].flatMap((pick) => {
-      const name = knownAs(pick, names, spec);
-      return name === undefined ? [] : [[name, pick] as const];
-    }),
-  );
+  const byParameter = new Map(picks.map((pick) => [knownAs(pick, names, spec), pick]));
   const isWhole = parameters.every(
-    ({ name, passed }) => picks.has(name) || (passed !== null && byParameter.has(name)),
+    ({ name, passed }) => picks.includes(name) || (passed !== null && byParameter.has(name)),
   );
-  const args = new Map<string, unknown>();
-  const used = new Set<string>();
-  for (const { name, passed } of parameters) {
-    const chosen = [...picks.keys()].filter((pick) => knownAs(pick, passed ?? [], spec) !== undefined);
+  return parameters.flatMap(({ name, passed }) => {
+    const chosen = picks.filter((pick) => knownAs(pick, passed ?? [], spec) !== undefined);
     const pick = chosen.length === 1 ? chosen[0] : isWhole ? byParameter.get(name) : undefined;
-    if (pick === undefined) continue;
-    args.set(name, picks.get(pick));
-    used.add(pick);
-  }
-  return { args, used };
+    return pick === undefined ? [] : [[name, pick] as const];
+  });
 };

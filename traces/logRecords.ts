@@ -35,7 +35,7 @@ export function* logRecords(printed: string, first = 1): Generator<LogRecord> {
     const content = text.slice(at, end).replace(/^\ufeff|[\r\n]+$/g, "");
     let next = end;
     if (!NO_RECORD.test(content)) {
-      const found = recordsAt(isOpen ? text.slice(0, end) : text, { at, line, content });
+      const found = recordsAt(isOpen ? text.slice(0, end) : text, at, line, content);
       yield* found.records;
       next = Math.max(end, found.end);
       isOpen ||= found.isOpen === true;
@@ -67,13 +67,6 @@ const plainList = (text: string): readonly unknown[] | undefined => {
   return Array.isArray(value) ? (value as readonly unknown[]) : undefined;
 };
 
-interface Start {
-  readonly at: number;
-  readonly line: number;
-  /** The first line. */
-  readonly content: string;
-}
-
 interface FoundRecords {
   readonly records: readonly LogRecord[];
   readonly end: number;
@@ -86,7 +79,8 @@ const START = /\s*[[,]?\s*(?=\{\s*["}])/y;
 /** What may stand after an object: the next one, or the end of the line. */
 const END = /[ \t]*[\],]*[ \t]*(?:(?=\{)|[\r\n]+|$)/y;
 
-const recordsAt = (text: string, { at, line, content }: Start): FoundRecords => {
+/** The records that begin at an index, in the line with this number and content. */
+const recordsAt = (text: string, at: number, line: number, content: string): FoundRecords => {
   const asText = (more: Pick<LogRecord, "broken" | "parts"> = {}): FoundRecords => ({
     records: [{ line, value: content, text: content, ...more }],
     end: at,

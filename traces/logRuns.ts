@@ -307,18 +307,12 @@ const together = (entry: LogEntry, other: LogEntry, refuse: Refuse): LogEvent =>
   const isAnswer = first.ended === undefined && last.ended !== undefined;
   // A log may have its newest line first.
   const isAnswered = first.ended !== undefined && last.ended === undefined && last.began !== undefined;
-  const agreed = (what: string, [left, right]: Two, answers: boolean): unknown => {
+  const agreed = (what: string, left: unknown, right: unknown, answers: boolean): unknown => {
     if (left === undefined || right === undefined || isSame(left, right)) return left ?? right;
     if (answers && isAnswer) return right;
-    if (!answers || !isAnswered) {
-      const both = `${what} is ${shown(right)} here, and ${shown(left)}`;
-      refuse(
-        other,
-        entry,
-        `step ${excerpt(first.step)} has two records: ${both}`,
-        answers ? ANSWER : OWN_STEP,
-      );
-    }
+    if (answers && isAnswered) return left;
+    const both = `${what} is ${shown(right)} here, and ${shown(left)}`;
+    refuse(other, entry, `step ${excerpt(first.step)} has two records: ${both}`, answers ? ANSWER : OWN_STEP);
     return left;
   };
   const values = (key: "args" | "state" | "before") => {
@@ -327,39 +321,29 @@ const together = (entry: LogEntry, other: LogEntry, refuse: Refuse): LogEvent =>
     const names = Object.keys({ ...left, ...right });
     return {
       [key]: Object.fromEntries(
-        names.map((name) => [name, agreed(`${key}.${name}`, [left[name], right[name]], key !== "before")]),
+        names.map((name) => [name, agreed(`${key}.${name}`, left[name], right[name], key !== "before")]),
       ),
     };
   };
   const list = (key: "sent" | "after") =>
     first[key] && last[key] && { [key]: [...new Set<string | number>([...first[key], ...last[key]])] };
-  const known = (event: LogEvent) =>
+  // The later record may choose from what the first one leaves open.
+  const isChosen = first.action?.split("|").some((name) => name.trim() === last.action);
+  const known = (event: object) =>
     Object.fromEntries(Object.entries(event).filter(([, value]) => value !== undefined));
   return {
     ...{ ...last, ...known(first) },
-    ...known(Object.fromEntries(EQUAL.map((key) => [key, agreed(key, [first[key], last[key]], false)]))),
-    ...known({ action: actionOf([first.action, last.action], agreed) }),
+    ...known(Object.fromEntries(EQUAL.map((key) => [key, agreed(key, first[key], last[key], false)]))),
+    ...known({ action: isChosen ? last.action : agreed("action", first.action, last.action, true) }),
     ...{ ...values("args"), ...values("state"), ...values("before"), ...list("sent"), ...list("after") },
   };
 };
-
-type Two = readonly [unknown, unknown];
 
 const EQUAL = ["node", "received", "began", "ended"] as const;
 
 const OWN_STEP = "Give each step a name of its own, or return this with one of the records only.";
 const ANSWER =
   "If one of them is the answer to a call, return `ended` with it. Else return this with one of them only, or give each step a name of its own.";
-
-/** The later record may choose from what the first one leaves open. */
-const actionOf = (
-  [first, last]: readonly [string | undefined, string | undefined],
-  agreed: (what: string, both: Two, answers: boolean) => unknown,
-): string | undefined => {
-  const names = first?.split("|").map((name) => name.trim());
-  if (last !== undefined && names?.includes(last) === true) return last;
-  return agreed("action", [first, last], true) as string | undefined;
-};
 
 /** Whether two values are equal in TLA+. */
 const isSame = (one: unknown, other: unknown): boolean => textOf(one) === textOf(other);

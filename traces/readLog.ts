@@ -1,12 +1,11 @@
 import { traceProblem } from "./codes.ts";
-import { unchanged } from "./decode.ts";
 import { eventsFrom, fieldFault, isHollow, isStep } from "./fromLog.ts";
 import { isObject } from "./jsonValue.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import { hasObject, isEndOfObject, logRecords, tornInside, type LogRecord } from "./logRecords.ts";
 import { tracesOf, type LogEntry } from "./logRuns.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
-import { readRegularFile } from "./regularFile.ts";
+import { readRegularFile, unchanged } from "./regularFile.ts";
 import { encodingFault } from "./savedText.ts";
 import { wholeLines, type OpenLines } from "./splitLines.ts";
 import type { Trace } from "./trace.ts";
@@ -55,27 +54,19 @@ export const createLogReader = (options: LogOptions) => {
   };
 };
 
-/** A log that is read, and what is known of the records so far. */
-interface OpenLog extends LogOptions {
-  /** There will be more. */
-  readonly goesOn: boolean;
-  readonly earlier: unknown[];
-  /** Those of its events. */
-  readonly ids: Set<string>;
-  readonly forms: Set<Form>;
-  readonly openLines: OpenLines;
-  lines: number;
-}
-
-const openLog = (options: LogOptions, goesOn: boolean): OpenLog => ({
+/** A log that is read, and what is known of the records so far. `goesOn`: there will be more. */
+const openLog = (options: LogOptions, goesOn: boolean) => ({
   ...options,
   goesOn,
-  earlier: [],
-  ids: new Set(),
-  forms: new Set(),
-  openLines: new Map(),
+  earlier: [] as unknown[],
+  /** Those of its events. */
+  ids: new Set<string>(),
+  forms: new Set<Form>(),
+  openLines: new Map() as OpenLines,
   lines: 0,
 });
+
+type OpenLog = ReturnType<typeof openLog>;
 
 /** Records and ids that are remembered of a log that grows. */
 const MOST_RECORDS = 10_000;
@@ -93,10 +84,8 @@ const forgetOld = ({ earlier, ids }: OpenLog): void => {
 const MOST_BYTES = 256 * 1024 * 1024;
 
 /** The text of a log. Problems: CFG073 it is too large, and those of a file that is no text. */
-export const readLogText = async (file: string): Promise<Result<string>> => {
-  const read = await readRegularFile(file, (source) => textOf(file, source));
-  return read.ok ? unchanged(read.value) : read;
-};
+export const readLogText = async (file: string): Promise<Result<string>> =>
+  unchanged(await readRegularFile(file, (source) => textOf(file, source)));
 
 const textOf = async (file: string, source: AsyncIterable<Buffer>): Promise<Result<string>> => {
   const chunks: Buffer[] = [];

@@ -12,10 +12,10 @@ import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { traceProblem } from "./codes.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
-import { createSavedText } from "./savedText.ts";
+import { savedChunks } from "./savedText.ts";
 
 /** The consumer's result for a file, and TRC004 if the file has changed in the meantime. */
-export interface FileReading<T> {
+interface FileReading<T> {
   readonly value: T;
   readonly changed: Problem | undefined;
   /** Identifies this version of the file (`fileStamp`). */
@@ -44,24 +44,29 @@ export const readRegularFile = async <T>(
     handle = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const before = fstatSync(handle, { bigint: true });
     if (!before.isFile()) return failure(notRegular(path));
-    const value = await consume(decoded(chunks(handle, Number(before.size)), onBytes));
+    const value = await consume(savedChunks(unpacked(chunks(handle, Number(before.size)), onBytes)));
     const after = fstatSync(handle, { bigint: true });
     const isSame = before.size === after.size && before.mtimeNs === after.mtimeNs;
     const message = `expected the same file before and after reading, found ${before.size} and ${after.size} bytes`;
     const changed = isSame ? undefined : traceProblem("TRC004", { file: path }, message);
     return success({ value, changed, stamp: fileStamp(before) });
   } catch (error) {
-    const problem = error instanceof PackedError ? packedProblem(path, error) : systemProblem(path, error);
-    if (problem === undefined) throw error;
-    return failure(problem);
+    return failure(error instanceof PackedError ? packedProblem(path, error) : systemProblem(path, error));
   } finally {
     if (handle !== undefined) closeSync(handle);
   }
 };
 
-/** The problem for an error of the file system; undefined for any other error, which is a bug. */
-export const systemProblem = (path: string, error: unknown): Problem | undefined => {
-  if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) return undefined;
+/** The consumer's result for a file that did not change; otherwise TRC004 and any other problems. */
+export const unchanged = <T>(read: Result<FileReading<Result<T>>>): Result<T> => {
+  if (!read.ok) return read;
+  const { value, changed } = read.value;
+  return changed === undefined ? value : failure(changed, ...(value.ok ? [] : value.problems));
+};
+
+/** The problem for an error of the file system. Any other error is a bug, and is thrown again. */
+export const systemProblem = (path: string, error: unknown): Problem => {
+  if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) throw error;
   return error.code === "ENOENT" || error.code === "ENOTDIR"
     ? traceProblem("TRC001", { file: path }, "expected a file or folder, found nothing")
     : traceProblem("TRC002", { file: path }, `the system refused: ${error.message}`);
@@ -69,15 +74,6 @@ export const systemProblem = (path: string, error: unknown): Problem | undefined
 
 const notRegular = (path: string): Problem =>
   traceProblem("TRC003", { file: path }, "expected a regular file, found another kind");
-
-async function* decoded(
-  bytes: AsyncIterable<Buffer>,
-  onBytes: (chunk: Buffer) => void,
-): AsyncGenerator<Buffer> {
-  const text = createSavedText();
-  for await (const chunk of unpacked(bytes, onBytes)) yield text.push(chunk);
-  yield text.end();
-}
 
 /** Files that loggers compress when they rotate them start with these bytes. */
 const PACKED: readonly (readonly [start: RegExp, name: string])[] = [

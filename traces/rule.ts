@@ -99,7 +99,8 @@ export const inFields = (
 const formOf = (rule: Rule): Check => {
   const { type, anyOf, enum: literals, prefixItems, properties } = rule;
   if (anyOf !== undefined) return unionOf(anyOf);
-  if (literals !== undefined) return literalOf(literals);
+  if (literals !== undefined)
+    return (value) => (literals.includes(value) ? ACCEPTED : refused(literalText(literals), value));
   if (prefixItems !== undefined) return fieldsOf("array", Object.entries(prefixItems.map(checkOf)));
   if (type === "array") return listOf(rule);
   if (properties !== undefined) {
@@ -127,11 +128,6 @@ const unionOf = (rules: readonly Rule[]): Check => {
 
 const typeOf = (value: unknown): string =>
   Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
-
-const literalOf =
-  (literals: readonly unknown[]): Check =>
-  (value) =>
-    literals.includes(value) ? ACCEPTED : refused(literalText(literals), value);
 
 const literalText = (literals: readonly unknown[]): string =>
   literals.map((literal) => JSON.stringify(literal)).join(" | ");
@@ -187,12 +183,10 @@ export const recordOf =
 /** Keys with # belong to the encoding of TLA+ values. */
 export const isTag = (key: string): boolean => key.startsWith("#");
 
-const plainOf =
-  (type: string | undefined): Check =>
-  (value) => {
-    const kind = type === "integer" ? "number" : type;
-    return kind === undefined || typeof value === kind ? ACCEPTED : refused(kind, value);
-  };
+const plainOf = (type: string | undefined): Check => {
+  const kind = type === "integer" ? "number" : type;
+  return (value) => (kind === undefined || typeof value === kind ? ACCEPTED : refused(kind, value));
+};
 
 /** Those of the keywords. */
 const usualTests = ({ type, minimum, minLength = 0 }: Rule): readonly Test[] => {

@@ -15,15 +15,31 @@ export interface SavedText {
 
 /** A decoder at the start of a file. It decides by the first chunk, which has to hold `SAMPLE` bytes if the file does. */
 export const createSavedText = (): SavedText => {
-  let decode: SavedText | undefined;
+  let encoded: SavedText | undefined;
+  let ofOldMac = false;
+  const start = (chunk: Buffer): Buffer => {
+    const order = utf16Order(chunk);
+    encoded = order === undefined ? PLAIN : createUtf16(order);
+    const marked = encoded.push(chunk);
+    const text = marked.subarray(0, MARK.length).equals(MARK) ? marked.subarray(MARK.length) : marked;
+    ofOldMac = hasReturnsOnly(text.subarray(0, SAMPLE / 2));
+    return text;
+  };
   return {
     push: (chunk) => {
-      decode ??= decoderFor(chunk);
-      return decode.push(chunk);
+      const text = encoded?.push(chunk) ?? start(chunk);
+      return ofOldMac ? withNewlines(text) : text;
     },
-    end: () => decode?.end() ?? NOTHING,
+    end: () => encoded?.end() ?? NOTHING,
   };
 };
+
+/** The text of a file that comes in chunks. */
+export async function* savedChunks(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const text = createSavedText();
+  for await (const chunk of bytes) yield text.push(chunk);
+  yield text.end();
+}
 
 /** The text of a whole file. */
 export const savedText = (bytes: Buffer): Buffer => {
@@ -34,27 +50,7 @@ export const savedText = (bytes: Buffer): Buffer => {
 
 const NOTHING = Buffer.alloc(0);
 const SAMPLE = 64 * 1024;
-
-const decoderFor = (start: Buffer): SavedText => {
-  const order = utf16Order(start);
-  const encoded = order === undefined ? PLAIN : createUtf16(order);
-  const mark = Buffer.from("\ufeff");
-  // Only the first chunk can start with the mark.
-  let isFirst = true;
-  let ofOldMac = false;
-  return {
-    push: (chunk) => {
-      let text = encoded.push(chunk);
-      if (isFirst) {
-        if (text.subarray(0, mark.length).equals(mark)) text = text.subarray(mark.length);
-        ofOldMac = hasReturnsOnly(text.subarray(0, SAMPLE / 2));
-        isFirst = false;
-      }
-      return ofOldMac ? withNewlines(text) : text;
-    },
-    end: encoded.end,
-  };
-};
+const MARK = Buffer.from("\ufeff");
 
 const PLAIN: SavedText = { push: (chunk) => chunk, end: () => NOTHING };
 
@@ -85,24 +81,21 @@ export const utf16Order = ([first, second, third, fourth]: Buffer): ByteOrder | 
 };
 
 const createUtf16 = (order: ByteOrder): SavedText => {
-  let left: Buffer = NOTHING;
+  // The rest of a character may be in the next chunk: its second byte, or its second half.
+  let odd: Buffer = NOTHING;
+  let half = "";
   return {
     push: (chunk) => {
-      const bytes = Buffer.concat([left, chunk]);
-      const even = bytes.length - (bytes.length % 2);
-      const units = order === "big" ? bytes.subarray(0, even).swap16() : bytes.subarray(0, even);
-      // The second half of a character may be in the next chunk.
-      const end = isHighSurrogate(units) ? even - 2 : even;
-      left = Buffer.concat([units.subarray(end), bytes.subarray(even)]);
-      if (order === "big") left.subarray(0, even - end).swap16();
-      return utf8Of(units.toString("utf16le", 0, end));
+      const bytes = Buffer.concat([odd, chunk]);
+      const units = bytes.subarray(0, bytes.length - (bytes.length % 2));
+      odd = bytes.subarray(units.length);
+      const text = half + (order === "big" ? units.swap16() : units).toString("utf16le");
+      half = /[\ud800-\udbff]/.exec(text.slice(-1))?.[0] ?? "";
+      return utf8Of(text.slice(0, text.length - half.length));
     },
-    end: () => (left.length === 0 ? NOTHING : NO_CHARACTER),
+    end: () => (odd.length + half.length === 0 ? NOTHING : NO_CHARACTER),
   };
 };
-
-const isHighSurrogate = (units: Buffer): boolean =>
-  units.length > 0 && ((units[units.length - 1] ?? 0) & 0xfc) === 0xd8;
 
 /** No text in UTF-8 has this byte. */
 const NO_CHARACTER = Buffer.from([0xff]);
@@ -168,19 +161,10 @@ export interface RawLine {
 }
 
 /**
- * Splits a stream of bytes at newlines and holds at most one line of the permitted length. A line that is whole in one
- * chunk shares its memory.
+ * Splits a stream of bytes at newlines and holds at most one line: one longer than `maxLineBytes` is skipped, not kept. A
+ * line that is whole in one chunk shares its memory.
  */
-interface LineSplitter {
-  readonly push: (chunk: Buffer) => readonly RawLine[];
-  /** The last line, if it had no newline. */
-  readonly end: () => readonly RawLine[];
-}
-
-const NEWLINE_BYTE = 0x0a;
-
-/** A splitter at the start of a file; a line longer than `maxLineBytes` is skipped, not kept. */
-export const createLineSplitter = (maxLineBytes: number): LineSplitter => {
+export const createLineSplitter = (maxLineBytes: number) => {
   let number = 0;
   let parts: Buffer[] = [];
   let length = 0;
@@ -199,10 +183,10 @@ export const createLineSplitter = (maxLineBytes: number): LineSplitter => {
   };
 
   return {
-    push: (chunk) => {
+    push: (chunk: Buffer): readonly RawLine[] => {
       const lines: RawLine[] = [];
       let start = 0;
-      for (let end = chunk.indexOf(NEWLINE_BYTE); end !== -1; end = chunk.indexOf(NEWLINE_BYTE, start)) {
+      for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
         append(chunk.subarray(start, end));
         lines.push(take(true));
         start = end + 1;
@@ -212,7 +196,8 @@ export const createLineSplitter = (maxLineBytes: number): LineSplitter => {
       else append(chunk.subarray(start));
       return lines;
     },
-    end: () => (length > 0 ? [take(false)] : []),
+    /** The last line, if it had no newline. */
+    end: (): readonly RawLine[] => (length > 0 ? [take(false)] : []),
   };
 };
 

@@ -1,5 +1,5 @@
 import type { TraceCodeName } from "./codes.ts";
-import { CHANGES, DECIMAL, isInt32, saysSomething, type ItfValue, type StepParts } from "./itf.ts";
+import { CHANGES, DECIMAL, isInt32, saysSomething, type ItfValue } from "./itf.ts";
 import { excerpt, hasDuplicateKey, isObject, jsonText } from "./jsonValue.ts";
 import {
   ACCEPTED,
@@ -27,12 +27,10 @@ export const isTraceEvent = (value: unknown): value is TraceEvent =>
   checkEvent(value).length === 0 && isComplete(value);
 
 /** An event constrains the spec, or it says that a call had no effect (calls.ts). */
-const isComplete = (value: unknown): boolean =>
-  saysSomething(value as StepParts) ||
-  (isObject(value) &&
-    value["id"] !== undefined &&
-    value["ended"] !== undefined &&
-    value["args"] === undefined);
+const isComplete = (value: unknown): boolean => {
+  const event = value as TraceEvent;
+  return saysSomething(event) || (event.id !== undefined && event.ended !== undefined && !event.args);
+};
 
 /** Events are missing here. */
 export const isTraceGap = (value: unknown): value is TraceGap => checkGap(value).length === 0;
@@ -63,16 +61,12 @@ export const headerFindings = (value: unknown): readonly Finding[] => checkHeade
 const findingOf = ({ code, expected, found, place }: Refusal): Finding => {
   const path = place.toReversed();
   const where = path.map((key, index) => segment(key, index === 0)).join("");
-  const finding = (as: TraceCodeName, text: string): Finding => ({
-    code: as,
-    text: where === "" ? text : `${where}: ${text}`,
-  });
-  if (code === MISSING_FIELD && path[0] === "seq")
-    return finding("TRC051", "expected the field, found nothing");
-  if (code !== UNKNOWN_FIELD) return finding(code, `expected ${expected}, found ${excerpt(found)}`);
-  return path.length === 2 && NAMES.has(path[0])
-    ? finding("TRC032", `expected a name, found ${excerpt(path[1])}`)
-    : finding(code, `unknown field, found ${excerpt(found)}`);
+  const at = where === "" ? "" : `${where}: `;
+  if (code === UNKNOWN_FIELD && path.length === 2 && NAMES.has(path[0]))
+    return { code: "TRC032", text: `${at}expected a name, found ${excerpt(path[1])}` };
+  const what = code === UNKNOWN_FIELD ? "unknown field" : `expected ${expected}`;
+  const isSeq = code === MISSING_FIELD && path[0] === "seq";
+  return { code: isSeq ? "TRC051" : code, text: `${at}${what}, found ${excerpt(found)}` };
 };
 
 /** Fields whose own fields have names of the spec. */
@@ -91,25 +85,13 @@ const lineOf = ({ properties = {}, required = [] }: Rule): Check =>
     "object",
     Object.entries(properties).map(([name, field]) => {
       const [named]: readonly Rule[] = Object.values(field.patternProperties ?? {});
-      return [name, named?.$ref === undefined ? checkOf(field) : recordOf(valueNamed(named.$ref))];
+      return [name, named?.$ref === undefined ? checkOf(field) : recordOf(valueOf(named))];
     }),
     required,
   );
 
 const VALUES: Readonly<Record<string, Rule>> = definition.$defs as Readonly<Record<string, Rule>>;
 const prepared = new Map<string, Check>();
-
-/** Values contain values, so each kind is prepared when the first one comes. */
-const valueNamed = (reference: string): Check => {
-  let check: Check | undefined;
-  return (value) => {
-    if (check === undefined) {
-      check = prepared.get(reference) ?? valueOf(formsOf(reference));
-      prepared.set(reference, check);
-    }
-    return check(value);
-  };
-};
 
 /** Some forms of a value are those of another kind. */
 const formsOf = (reference: string): readonly Rule[] =>
@@ -118,24 +100,27 @@ const formsOf = (reference: string): readonly Rule[] =>
   );
 
 /** A TLA+ value. Its type, or its key with #, says which form it must have: the first one of that kind. */
-const valueOf = (forms: readonly Rule[]): Check => {
-  const item = partOf(forms.find(({ type }) => type === "array")?.items);
-  const field = partOf(forms.flatMap(({ patternProperties = {} }) => Object.values(patternProperties))[0]);
-  const tagged = forms.flatMap(({ properties = {} }) => Object.entries(properties)).toReversed();
-  const contents = new Map(tagged.map(([tag, rule]) => [tag, contentOf(rule)]));
-  return (value) => {
+const valueOf = ({ $ref = "" }: Rule = {}): Check => {
+  const known = prepared.get($ref);
+  if (known !== undefined) return known;
+  const check: Check = (value) => {
     if (typeof value === "string" || typeof value === "boolean") return ACCEPTED;
     if (typeof value === "number") return isInt32(value) ? ACCEPTED : otherNumber(value);
     if (Array.isArray(value)) return inList(value, item);
     if (!isObject(value)) return refused("a TLA+ value", value);
     const keys = Object.keys(value);
     const tag = keys.find(isTag);
-    if (tag !== undefined) return inTagged(value, tag, contents);
-    return inFields(value, keys, field);
+    return tag === undefined ? inFields(value, keys, field) : inTagged(value, tag, contents);
   };
+  // Values contain values: the checks of its parts need this one.
+  prepared.set($ref, check);
+  const forms = formsOf($ref);
+  const item = valueOf(forms.find(({ type }) => type === "array")?.items);
+  const field = valueOf(forms.flatMap(({ patternProperties = {} }) => Object.values(patternProperties))[0]);
+  const tagged = forms.flatMap(({ properties = {} }) => Object.entries(properties)).toReversed();
+  const contents = new Map(tagged.map(([tag, rule]) => [tag, contentOf(rule)]));
+  return check;
 };
-
-const partOf = ({ $ref = "" }: Rule = {}): Check => valueNamed($ref);
 
 const otherNumber = (value: number): readonly Refusal[] =>
   Number.isFinite(value) && !Number.isInteger(value)
@@ -189,7 +174,7 @@ const contentOf = ({ type, items = {}, minItems = 0 }: Rule): Check => {
   if (type === "string") return checkDigits;
   if (type === "integer") return checkSize;
   const { prefixItems } = items;
-  const item = prefixItems === undefined ? partOf(items) : pairOf(prefixItems);
+  const item = prefixItems === undefined ? valueOf(items) : pairOf(prefixItems);
   return (value) => {
     if (!Array.isArray(value))
       return malformed(prefixItems ? "an array of [key, value] pairs" : "an array", value);
@@ -214,7 +199,7 @@ const checkSize: Check = (value) =>
     : malformed("a number of elements", value);
 
 const pairOf = ([key, image]: readonly Rule[]): Check => {
-  const [checkKey, checkImage] = [partOf(key), partOf(image)];
+  const [checkKey, checkImage] = [valueOf(key), valueOf(image)];
   return (value) => {
     if (!Array.isArray(value) || value.length !== 2) return malformed("a [key, value] pair", value);
     const [inKey, inImage] = [within(0, checkKey(value[0])), within(1, checkImage(value[1]))];
@@ -236,7 +221,8 @@ const usualName = (key: ItfValue): string | undefined => {
   return Array.isArray(items) && items.every((item) => typeof item === "string") ? items.join() : undefined;
 };
 
-const { TraceHeader: header, TraceGap: gap } = definition.$defs;
-const [checkHeader, checkGap, checkValue] = [lineOf(header), lineOf(gap), valueNamed("#/$defs/ItfValue")];
+const checkHeader = lineOf(definition.$defs.TraceHeader);
+const checkGap = lineOf(definition.$defs.TraceGap);
 // The other two kinds of lines are named.
 const checkEvent = lineOf(definition.anyOf.find(({ properties }) => properties !== undefined) ?? {});
+const checkValue = valueOf({ $ref: "#/$defs/ItfValue" });

@@ -3,22 +3,19 @@ import { constants } from "node:fs";
 import { open, stat, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { traceProblem } from "./codes.ts";
-import { decodeEvents, unchanged } from "./decode.ts";
-import { createSavedText, isBlank, linesIn } from "./savedText.ts";
+import { decodeEvents, type DecodedEvents, type EventOptions } from "./decode.ts";
+import { isBlank, linesIn, savedChunks } from "./savedText.ts";
 import { success, type Problem, type Result, failure } from "./problem.ts";
-import { fileStamp, isGzip, readRegularFile, systemProblem } from "./regularFile.ts";
-import type { TraceEvent, TraceHeader } from "./schema.ts";
+import { fileStamp, isGzip, readRegularFile, systemProblem, unchanged } from "./regularFile.ts";
+import type { TraceEvent } from "./schema.ts";
 import { isTraceEvent } from "./shape.ts";
-import type { LocatedEvent, LocatedGap } from "./trace.ts";
+import type { LocatedEvent } from "./trace.ts";
 
 /**
  * A trace file that was read once and found valid. Its events are not kept in memory: they are read again when needed.
  */
-interface TraceFile {
+interface TraceFile extends DecodedEvents {
   readonly file: string;
-  readonly header: TraceHeader;
-  readonly events: number;
-  readonly gap?: LocatedGap;
   readonly bytes: number;
   /** SHA-256 of its bytes, in hexadecimal. */
   readonly digest: string;
@@ -41,21 +38,13 @@ export class FileChangedError extends Error {
   }
 }
 
-interface ScanOptions {
-  readonly onHeader?: (header: TraceHeader) => void;
-  readonly onEvent?: (located: LocatedEvent) => void;
-}
-
 /** The text of files up to this size stays in memory, so that they need not be read twice. */
 const SMALL_FILE = 256 * 1024;
 /** Events of files up to this size are decoded once: doing so on each access would cost more than their memory. */
 export const SHORT_FILE = 16 * 1024;
 
 /** Reads a trace file to its end and checks every event; the problems are those of `readTrace`. */
-export const scanTraceFile = async (
-  file: string,
-  { onEvent = () => undefined, onHeader }: ScanOptions = {},
-): Promise<Result<TraceFile>> => {
+export const scanTraceFile = async (file: string, options?: EventOptions): Promise<Result<TraceFile>> => {
   const hash = createHash("sha256");
   const text: Buffer[] = [];
   let bytes = 0;
@@ -71,7 +60,7 @@ export const scanTraceFile = async (
   }
   const read = await readRegularFile(
     file,
-    (source) => decodeEvents(file, keep(source), { onHeader, onEvent }),
+    (source) => decodeEvents(file, keep(source), options),
     (chunk) => {
       isPacked ||= bytes === 0 && isGzip(chunk);
       hash.update(chunk);
@@ -79,7 +68,7 @@ export const scanTraceFile = async (
     },
   );
   if (!read.ok) return read;
-  const decoded = unchanged(read.value);
+  const decoded = unchanged(read);
   if (!decoded.ok) return decoded;
   const { stamp } = read.value;
   return success({
@@ -89,10 +78,7 @@ export const scanTraceFile = async (
     digest: hash.digest("hex"),
     read: () => {
       const end = decoded.value.gap?.line ?? Infinity;
-      const events = eventsIn(isKept() ? text : textAgain(file, stamp), {
-        end,
-        isShort: bytes <= SHORT_FILE,
-      });
+      const events = eventsIn(isKept() ? text : savedChunks(piecesOf(file, stamp)), end, bytes <= SHORT_FILE);
       return { next: async () => (await events.next()).value };
     },
   });
@@ -107,7 +93,8 @@ export const listCursor = (events: readonly LocatedEvent[]): EventCursor => {
 /** `end`: the first line that does not count. */
 async function* eventsIn(
   text: Iterable<Buffer> | AsyncIterable<Buffer>,
-  { end, isShort }: { readonly end: number; readonly isShort: boolean },
+  end: number,
+  isShort: boolean,
 ): AsyncGenerator<LocatedEvent, undefined> {
   let hasHeader = false;
   for await (const lines of linesIn(text, Infinity))
@@ -146,16 +133,13 @@ class RawEvent implements LocatedEvent {
 const PIECE_BYTES = 1024 * 1024;
 
 /** Reads one piece at a time and closes the file in between: TLC may run for hours before the next one. */
-async function* textAgain(file: string, stamp: string): AsyncGenerator<Buffer> {
-  const text = createSavedText();
-  let position = 0;
-  for (;;) {
+async function* piecesOf(file: string, stamp: string): AsyncGenerator<Buffer> {
+  for (let position = 0; ;) {
     const piece = await readPiece(file, position, stamp);
-    if (piece.length === 0) break;
+    if (piece.length === 0) return;
     position += piece.length;
-    yield text.push(piece);
+    yield piece;
   }
-  yield text.end();
 }
 
 const readPiece = async (file: string, position: number, stamp: string): Promise<Buffer> => {
@@ -163,10 +147,7 @@ const readPiece = async (file: string, position: number, stamp: string): Promise
   if (found !== stamp) throw new FileChangedError(file);
   const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const { bytesRead, buffer } = await handle.read(
-      Buffer.allocUnsafe(PIECE_BYTES),
-      ...([0, PIECE_BYTES, position] as const),
-    );
+    const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(PIECE_BYTES), { position });
     return buffer.subarray(0, bytesRead);
   } finally {
     await handle.close();
@@ -201,9 +182,7 @@ const tracesOf = async (path: string): Promise<Result<readonly string[]>> => {
       traceProblem("TRC005", { file: path }, "expected *.ndjson or *.log files in the folder, found none"),
     );
   } catch (error) {
-    const problem = systemProblem(path, error);
-    if (problem === undefined) throw error;
-    return failure(problem);
+    return failure(systemProblem(path, error));
   }
 };
 

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../traces/groupBy.ts";
 import type { LocatedEvent } from "../../../traces/trace.ts";
 import { compare, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
 
@@ -39,16 +40,16 @@ export const callsAround = (events: readonly LocatedEvent[], failed: number): Ca
   const taken = spans.slice(0, failed);
   const others = spans.slice(failed + 1).filter((span) => overlap(span, own));
   const shown = [...taken.slice(-MOST_TAKEN), own, ...others.slice(0, MOST_OTHERS)];
-  if (!shown.some(({ index }) => isOperation(events[index]?.event ?? { seq: 0 }))) return null;
+  if (!shown.some(({ event }) => isOperation(event))) return null;
   const edges = edgesOf(shown);
-  const { lines, lineOf } = linesOf(shown, events);
+  const { lines, lineOf } = linesOf(shown);
   return {
     bars: shown.map((span) => ({
       index: span.index,
       line: lineOf.get(span) ?? 0,
       from: edges.findIndex((edge) => compareEdges(edge, span.from) === 0),
       to: edges.findIndex((edge) => compareEdges(edge, span.to) === 0),
-      isOpen: isOpen(events[span.index]?.event ?? { seq: 0 }),
+      isOpen: isOpen(span.event),
       kind: span === own ? "failed" : span.index < failed ? "taken" : "other",
       overlaps: span !== own && overlap(span, own),
     })),
@@ -65,7 +66,7 @@ interface Edge {
   readonly rank: number;
 }
 
-interface Span {
+interface Span extends Pick<LocatedEvent, "event" | "file"> {
   readonly index: number;
   readonly from: Edge;
   readonly to: Edge;
@@ -80,13 +81,13 @@ const overlap = (one: Span, other: Span): boolean =>
 /** A step without times happened after what was taken before it. */
 const spansOf = (events: readonly LocatedEvent[]): readonly Span[] => {
   let now = -Infinity;
-  return events.map(({ event }, index) => {
+  return events.map(({ event, file }, index) => {
     const { earliest, latest } = rangeOf(event);
     now = Math.max(now, earliest);
     if (isOperation(event))
-      return { index, from: { time: earliest, rank: -1 }, to: { time: latest, rank: Infinity } };
+      return { event, file, index, from: { time: earliest, rank: -1 }, to: { time: latest, rank: Infinity } };
     const time = event.at ?? now;
-    return { index, from: { time, rank: index }, to: { time, rank: index + 0.5 } };
+    return { event, file, index, from: { time, rank: index }, to: { time, rank: index + 0.5 } };
   });
 };
 
@@ -98,21 +99,17 @@ const edgesOf = (spans: readonly Span[]): readonly Edge[] =>
     .filter((edge, index, all) => index === 0 || compareEdges(edge, all[index - 1] ?? edge) !== 0);
 
 /** A line for each client, and more where its calls overlap. Without clients, as few as the calls need. */
-const linesOf = (spans: readonly Span[], events: readonly LocatedEvent[]) => {
-  const files = new Set(spans.map(({ index }) => events[index]?.file));
-  const clientOf = ({ index }: Span): string => {
-    const { event, file = "" } = events[index] ?? {};
-    return event?.node ?? (files.size > 1 ? (file.split(/[\\/]/).at(-1) ?? "") : "");
-  };
-  const clients = [...new Set(spans.map(clientOf))].sort((left, right) =>
-    left.localeCompare(right, "en", { numeric: true }),
-  );
+const linesOf = (spans: readonly Span[]) => {
+  const files = new Set(spans.map(({ file }) => file));
+  const clientOf = ({ event, file = "" }: Span): string =>
+    event.node ?? (files.size > 1 ? (file.split(/[\\/]/).at(-1) ?? "") : "");
+  const clients = [...groupBy(spans, clientOf)];
+  clients.sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }));
   const lines: string[] = [];
   const lineOf = new Map<Span, number>();
-  for (const client of clients) {
+  for (const [client, own] of clients) {
     const first = lines.length;
     const ends: Edge[] = [];
-    const own = spans.filter((span) => clientOf(span) === client);
     for (const span of own.toSorted((left, right) => compareEdges(left.from, right.from))) {
       const free = ends.findIndex((end) => compareEdges(end, span.from) <= 0);
       const line = free < 0 ? ends.length : free;

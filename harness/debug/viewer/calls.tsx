@@ -1,5 +1,4 @@
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import type { PageRun } from "../../report/html/pageData.ts";
 import { whyText } from "../../report/divergenceText.ts";
 import { counted, cut } from "../../text.ts";
 import { callsAround, type CallBar } from "./callPicture.ts";
@@ -7,7 +6,6 @@ import { Values } from "./failure.tsx";
 import type { RunParts } from "./picture.ts";
 
 interface CallsProps {
-  readonly run: PageRun;
   readonly parts: RunParts;
   /** The event that failed. */
   readonly failed: number;
@@ -16,10 +14,10 @@ interface CallsProps {
 }
 
 /** Calls that overlap: a line for each client, and each call from its beginning to its end. */
-export const Calls = ({ run, parts, failed, selected, linkTo }: CallsProps) => {
+export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
   // What is inconclusive may have an order that nobody has tried.
-  const isWrong = run.subject?.kind === "trace" && run.subject.trace.verdict === "diverges";
-  const picture = useMemo(() => (isWrong ? callsAround(run.events, failed) : null), [run, failed]);
+  const isWrong = parts.trace?.verdict === "diverges";
+  const picture = useMemo(() => (isWrong ? callsAround(parts.run.events, failed) : null), [parts, failed]);
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const { current } = box;
@@ -35,7 +33,7 @@ export const Calls = ({ run, parts, failed, selected, linkTo }: CallsProps) => {
   ];
   return (
     <section class="calls" aria-label="Calls">
-      <Explanation run={run} text={cut(parts.textOf(failed))} />
+      <Explanation parts={parts} failed={failed} />
       <div
         class="clients"
         ref={box}
@@ -90,14 +88,14 @@ const meaningOf = ({ kind, overlaps, isOpen }: CallBar, seq: number): string =>
   ].join(", ");
 
 /** What is wrong, and the state in which it is. */
-const Explanation = ({ run: { subject }, text }: { readonly run: PageRun; readonly text: string }) => {
-  const divergence = subject?.kind === "trace" ? subject.trace.divergence : undefined;
+const Explanation = ({ parts, failed }: Pick<CallsProps, "parts" | "failed">) => {
+  const divergence = parts.trace?.divergence;
   const [state] = divergence?.frontier ?? [];
   const [why] = divergence?.why ?? [];
   const others = (divergence?.frontierStates ?? 1) > 1 ? `, one of ${divergence?.frontierStates}` : "";
   return (
     <>
-      <h2>No order of the calls explains {text}</h2>
+      <h2>No order of the calls explains {cut(parts.textOf(failed))}</h2>
       {why && <p>{whyText(why)}</p>}
       {state && (
         <div class="before">

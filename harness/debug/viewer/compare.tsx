@@ -21,40 +21,17 @@ export const CompareView = ({ data, entry, other, event }: CompareViewProps) => 
   const [left, right] = [data.entries[entry], data.entries[other]];
   const leftRun = usePart<PageRun>(left?.part ?? null);
   const rightRun = usePart<PageRun>(right?.part ?? null);
+  const both = useMemo(() => leftRun && rightRun && compared(leftRun, rightRun), [leftRun, rightRun]);
   if (left?.part == null || right?.part == null)
     return <p class="note">This report does not have the events of both runs.</p>;
-  if (leftRun === null || rightRun === null) return <p class="note">Reading…</p>;
-  return (
-    <Both
-      runs={[leftRun, rightRun]}
-      names={[left.name, right.name]}
-      event={event}
-      onSelect={(index) => moveTo(linkTo("compare", entry, other, index + 1))}
-    />
-  );
-};
-
-interface BothProps extends Pick<CompareViewProps, "event"> {
-  readonly runs: readonly [PageRun, PageRun];
-  readonly names: readonly string[];
-  readonly onSelect: (index: number) => void;
-}
-
-const Both = ({ runs, names, event, onSelect }: BothProps) => {
-  const first = useMemo(() => firstDifference(runs[0].events, runs[1].events), runs);
-  // Folds would hide where the runs differ.
-  const pictures = useMemo(() => runs.map((run) => pictureOf(partsOfRun(run), { focus: null })), runs);
-  const last = Math.max(...runs.map((run) => run.events.length)) - 1;
-  const chosen = Math.max(0, Math.min(last, (event ?? (first ?? 0) + 1) - 1));
+  if (both === null) return <p class="note">Reading…</p>;
+  const { first, pictures } = both;
+  const names = [left.name, right.name];
+  const last = Math.max(...pictures.map(({ events }) => events.length)) - 1;
+  const chosen = Math.max(0, Math.min(last, event === null ? first : event - 1));
   return (
     <>
-      <h1>
-        {first === null
-          ? "These runs are the same"
-          : first === 0
-            ? "They differ from the first event on"
-            : `The same up to event ${first}, then different`}
-      </h1>
+      <h1>{headline(first)}</h1>
       <div class="split even">
         {pictures.map((picture, side) => (
           <div key={side}>
@@ -63,8 +40,7 @@ const Both = ({ runs, names, event, onSelect }: BothProps) => {
               label={`Events of ${names[side] ?? ""}`}
               picture={picture}
               selected={Math.min(chosen, picture.events.length - 1)}
-              onSelect={onSelect}
-              onOpen={() => undefined}
+              onSelect={(index) => moveTo(linkTo("compare", entry, other, index + 1))}
             />
           </div>
         ))}
@@ -74,16 +50,27 @@ const Both = ({ runs, names, event, onSelect }: BothProps) => {
   );
 };
 
-/** Numbers and names of messages may differ, for they say nothing about the spec. */
-const firstDifference = (left: readonly LocatedEvent[], right: readonly LocatedEvent[]): number | null => {
+const compared = (left: PageRun, right: PageRun) => ({
+  first: firstDifference(left.events, right.events),
+  // Folds would hide where the runs differ.
+  pictures: [left, right].map((run) => pictureOf(partsOfRun(run), { focus: null })),
+});
+
+const headline = (first: number): string => {
+  if (first < 0) return "These runs are the same";
+  return first === 0
+    ? "They differ from the first event on"
+    : `The same up to event ${first}, then different`;
+};
+
+/** -1 if there is none. Numbers and names of messages may differ, for they say nothing about the spec. */
+const firstDifference = (left: readonly LocatedEvent[], right: readonly LocatedEvent[]): number => {
   const textOf = (located?: LocatedEvent): string => {
     const { node, action, args, state } = located?.event ?? {};
     return JSON.stringify([located === undefined, node, action, args, state]);
   };
-  const length = Math.max(left.length, right.length);
-  for (let index = 0; index < length; index += 1)
-    if (textOf(left[index]) !== textOf(right[index])) return index;
-  return null;
+  const longer = left.length > right.length ? left : right;
+  return longer.findIndex((_, index) => textOf(left[index]) !== textOf(right[index]));
 };
 
 const StateDifference = ({ runs, index }: { readonly runs: readonly RunParts[]; readonly index: number }) => {

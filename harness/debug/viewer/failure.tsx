@@ -11,6 +11,7 @@ import { stepText } from "../../check/explain/repairs/looksLikeText.ts";
 import { boundLines, evidenceText, partText, type FalseCondition } from "../../report/divergenceText.ts";
 import { cut } from "../../text.ts";
 import { fromItf, canonicalText, type LeafDifference } from "../../spec/value.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/itf.ts";
 
 /** The text of the spec. */
@@ -55,9 +56,7 @@ const Reasons = ({ run: { subject, details } }: { readonly run: PageRun }) => {
     <>
       <h2>The implementation does something else</h2>
       <Beside headings={["the implementation has", "the spec gives"]} rows={leaves} />
-      {subject.failure.count > 1 ? (
-        <p class="note">{subject.failure.count - 1} more steps like this one.</p>
-      ) : null}
+      {subject.failure.count > 1 && <p class="note">{subject.failure.count - 1} more steps like this one.</p>}
     </>
   );
 };
@@ -78,9 +77,7 @@ const Violated = ({ model, violated }: { readonly model: ModelFigures; readonly 
             : `After this, it goes on from state ${lassoTo}, for ever.`}
         </p>
       )}
-      {verdict !== "conforms" && expectation !== undefined ? (
-        <p class="note">Expected: {expectation}</p>
-      ) : null}
+      {verdict !== "conforms" && expectation !== undefined && <p class="note">Expected: {expectation}</p>}
     </>
   );
 };
@@ -95,38 +92,35 @@ const Definition = ({ name }: { readonly name: string }) => {
   return <SpecText at={place}>{[first, ...others.slice(0, end < 0 ? undefined : end)].join("\n")}</SpecText>;
 };
 
-interface DivergentProps {
+const Divergent = ({
+  trace,
+  divergence,
+}: {
   readonly trace: TraceReport;
   readonly divergence: Divergence;
-}
+}) => (
+  <>
+    <h2>{headline(divergence)}</h2>
+    {divergence.part === undefined ? null : <p>It is {partText(divergence).replace(/,? $/, "")}.</p>}
+    {boundLines(divergence).map((line) => (
+      <p key={line}>Tried {line.trim()}.</p>
+    ))}
+    <Beside headings={["the trace says", "the nearest step of the spec"]} rows={nearestStep(divergence)} />
+    {divergence.why.map((reason, index) => (
+      <Reason key={index} why={reason} />
+    ))}
+    <Hints divergence={divergence} />
+    <Possible divergence={divergence} />
+    <Before divergence={divergence} />
+    {trace.expected === undefined ? null : <p class="note">Its header says: {trace.expected.mistake}</p>}
+  </>
+);
 
-const Divergent = ({ trace, divergence }: DivergentProps) => {
-  const { why, initial, before } = divergence;
-  return (
-    <>
-      <h2>
-        {initial || divergence.event === 0
-          ? "The spec does not start in this state"
-          : before
-            ? `Event ${divergence.event}: the spec has another state before it`
-            : why.length > 0 && why.every(({ kind }) => kind === "law")
-              ? `Event ${divergence.event}: a property forbids this step`
-              : `Event ${divergence.event}: the spec does not allow this step`}
-      </h2>
-      {divergence.part === undefined ? null : <p>It is {partText(divergence).replace(/,? $/, "")}.</p>}
-      {boundLines(divergence).map((line) => (
-        <p key={line}>Tried {line.trim()}.</p>
-      ))}
-      <Beside headings={["the trace says", "the nearest step of the spec"]} rows={nearestStep(divergence)} />
-      {why.map((reason, index) => (
-        <Reason key={index} why={reason} />
-      ))}
-      <Hints divergence={divergence} />
-      <Possible divergence={divergence} />
-      <Before divergence={divergence} />
-      {trace.expected === undefined ? null : <p class="note">Its header says: {trace.expected.mistake}</p>}
-    </>
-  );
+const headline = ({ event, initial, before, why }: Divergence): string => {
+  if (initial || event === 0) return "The spec does not start in this state";
+  if (before) return `Event ${event}: the spec has another state before it`;
+  const isLaw = why.length > 0 && why.every(({ kind }) => kind === "law");
+  return `Event ${event}: ${isLaw ? "a property forbids this step" : "the spec does not allow this step"}`;
 };
 
 const Reason = ({ why }: { readonly why: Why }) => {
@@ -185,9 +179,8 @@ const Hints = ({ divergence: { looksLike = [] } }: { readonly divergence: Diverg
   );
 
 const Possible = ({ divergence }: { readonly divergence: Divergence }) => {
-  const { enabled, forbidden = [], initial } = divergence;
+  const { enabled, forbidden = [], initial, action, args, why } = divergence;
   const models = new Set(divergence.modelValues);
-  const { action, args, why } = divergence;
   const isOther = action !== null && why.some(({ kind }) => kind === "state");
   const own = isOther ? stepText({ action, args }, models) : null;
   const steps = [
@@ -200,19 +193,14 @@ const Possible = ({ divergence }: { readonly divergence: Divergence }) => {
       text: `${stepText(step, models)} would violate ${step.violates.join(" and ")}`,
     })),
   ];
-  const names = [...new Set(steps.map(({ action }) => action))];
   if (initial || divergence.before) return null;
   if (steps.length === 0) return <p>No other step was possible there.</p>;
   return (
     <>
       <h3>Possible there</h3>
       <ul class="steps">
-        {names.map((name) => (
-          <Ways
-            key={name}
-            name={name}
-            texts={steps.flatMap(({ action, text }) => (action === name ? [text] : []))}
-          />
+        {[...groupBy(steps, (step) => step.action)].map(([name, own]) => (
+          <Ways key={name} name={name} texts={own.map(({ text }) => text)} />
         ))}
       </ul>
     </>
@@ -375,21 +363,17 @@ const comparedSteps = (
   { modelValues = [] }: Divergence,
 ): readonly LeafDifference[] => {
   const models = new Set(modelValues);
-  const text = (value: ItfValue | undefined): string => (value === undefined ? "" : valueText(value, models));
+  const text = (value: ItfValue | undefined): string => {
+    if (value === undefined) return "";
+    // An argument of which only parts are logged has no value of its own.
+    return JSON.stringify(value).includes('"#at"') ? "in parts" : canonicalText(fromItf(value, models));
+  };
   const names = new Set([...Object.keys(logged.args), ...Object.keys(spec.args)]);
   return [
     { path: "action", logged: logged.action, expected: spec.action },
-    ...[...names].map((name) => ({
-      path: name,
-      logged: text(logged.args[name]),
-      expected: text(spec.args[name]),
-    })),
+    ...[...names].map((path) => ({ path, logged: text(logged.args[path]), expected: text(spec.args[path]) })),
   ];
 };
-
-/** An argument of which only parts are logged has no value of its own. */
-const valueText = (value: ItfValue, models: ReadonlySet<string>): string =>
-  JSON.stringify(value).includes('"#at"') ? "in parts" : canonicalText(fromItf(value, models));
 
 const likeness = (step: EnabledAction, logged: EnabledAction): number =>
   (step.action === logged.action ? 100 : 0) +

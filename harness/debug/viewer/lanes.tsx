@@ -1,3 +1,4 @@
+import type { Point } from "@dagrejs/dagre";
 import type { ComponentProps } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { stepText } from "../../check/explain/repairs/looksLikeText.ts";
@@ -11,7 +12,8 @@ export interface LanesProps {
   readonly picture: Picture;
   readonly selected: number;
   readonly onSelect: (index: number) => void;
-  readonly onOpen: (fold: number) => void;
+  /** Not needed for a picture without folds. */
+  readonly onOpen?: (fold: number) => void;
 }
 
 /** Rows drawn above and below what can be seen. */
@@ -97,7 +99,7 @@ const RowLine = ({ row, place, picture, selected, onSelect, onOpen }: RowProps) 
   if (row.kind === "fold")
     return (
       <div class="row fold" style={place}>
-        <button type="button" tabIndex={-1} onClick={() => onOpen(row.from)}>
+        <button type="button" tabIndex={-1} onClick={() => onOpen?.(row.from)}>
           {row.to - row.from} more events
         </button>
       </div>
@@ -164,9 +166,9 @@ const onKey = (key: KeyboardEvent, { selected, onSelect, picture }: LanesProps):
 const ROW = 24;
 const LANE = 44;
 
-interface ArrowsProps {
-  readonly picture: Picture;
-  readonly selected: number;
+const middleOf = (lane: number): number => (lane + 0.5) * LANE;
+
+interface ArrowsProps extends Pick<LanesProps, "picture" | "selected"> {
   /** The rows to draw. */
   readonly first: number;
   readonly last: number;
@@ -176,7 +178,7 @@ interface ArrowsProps {
 const Arrows = ({ picture, selected, first, last }: ArrowsProps) => {
   const { events, rows, rowOf, lanes, messages, failed } = picture;
   const at = (index: number): Point => ({
-    x: ((lanes.of[index] ?? 0) + 0.5) * LANE,
+    x: middleOf(lanes.of[index] ?? 0),
     y: ((rowOf[index] ?? 0) - first + 0.5) * ROW,
   });
   const seen = messages.filter(
@@ -188,14 +190,8 @@ const Arrows = ({ picture, selected, first, last }: ArrowsProps) => {
       <defs>
         <ArrowHead id="head" refX="10" markerWidth="9" markerHeight="9" markerUnits="userSpaceOnUse" />
       </defs>
-      {lanes.nodes.map((node, index) => (
-        <line
-          key={node}
-          class={`lane lane${index % 8}`}
-          x1={(index + 0.5) * LANE}
-          x2={(index + 0.5) * LANE}
-          y2={height}
-        />
+      {lanes.nodes.map((node, lane) => (
+        <line key={node} class={`lane lane${lane % 8}`} x1={middleOf(lane)} x2={middleOf(lane)} y2={height} />
       ))}
       {seen.map((message) => (
         <Arrow key={`${message.id} ${message.to ?? ""}`} message={message} at={at} selected={selected} />
@@ -204,15 +200,9 @@ const Arrows = ({ picture, selected, first, last }: ArrowsProps) => {
         if (row.kind !== "event" || (lanes.of[row.index] ?? -1) < 0) return null;
         const { x, y } = at(row.index);
         const name = `dot lane${(lanes.of[row.index] ?? 0) % 8}${isFault(events[row.index]) ? " fault" : ""}`;
-        return row.index === failed ? (
-          <path
-            key={row.index}
-            class="cross"
-            d={`M${x - 6} ${y - 6}L${x + 6} ${y + 6}M${x + 6} ${y - 6}L${x - 6} ${y + 6}`}
-          />
-        ) : (
-          <circle key={row.index} class={name} cx={x} cy={y} r={row.index === selected ? 7 : 5} />
-        );
+        const cross = `M${x - 6} ${y - 6}L${x + 6} ${y + 6}M${x + 6} ${y - 6}L${x - 6} ${y + 6}`;
+        if (row.index === failed) return <path key={row.index} class="cross" d={cross} />;
+        return <circle key={row.index} class={name} cx={x} cy={y} r={row.index === selected ? 7 : 5} />;
       })}
     </svg>
   );
@@ -224,11 +214,6 @@ export const ArrowHead = (props: ComponentProps<"marker">) => (
     <path d="M0 0L8 4L0 8z" />
   </marker>
 );
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
 
 interface ArrowProps {
   readonly message: Message;

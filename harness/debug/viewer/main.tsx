@@ -212,9 +212,7 @@ const Events = ({ data, number, entry, run, event, explorer }: EventsProps) => {
   const isShown = failed === null ? entry.verdict !== "conforms" : selected === failed;
   return (
     <>
-      {failed === null ? null : (
-        <Calls run={run} parts={parts} failed={failed} selected={selected} linkTo={linkOf} />
-      )}
+      {failed !== null && <Calls parts={parts} failed={failed} selected={selected} linkTo={linkOf} />}
       <div class="split">
         <Lanes
           label={`Events of ${entry.name}`}
@@ -230,7 +228,7 @@ const Events = ({ data, number, entry, run, event, explorer }: EventsProps) => {
             </p>
           )}
           {isShown ? <Failure run={run} modules={spec?.part ?? null} /> : null}
-          <EventView run={run} parts={parts} index={selected} linkTo={linkOf} />
+          <EventView parts={parts} index={selected} linkTo={linkOf} />
           {explorer?.(selected)}
           <Left run={run} />
         </div>
@@ -251,19 +249,18 @@ const Left = ({ run: { skipped, left, gap } }: { readonly run: PageRun }) => (
 );
 
 interface EventProps {
-  readonly run: PageRun;
   readonly parts: RunParts;
   readonly index: number;
   readonly linkTo: (index: number) => string;
 }
 
-const EventView = ({ run, parts, index, linkTo }: EventProps) => {
-  const located = run.events[index];
+const EventView = ({ parts, index, linkTo }: EventProps) => {
+  const located = parts.run.events[index];
   if (located === undefined) return null;
   const { event, line, file } = located;
-  const logged = run.logged?.[index] ?? null;
+  const logged = parts.run.logged?.[index] ?? null;
   const node = parts.nodeOf(index);
-  const isTrace = run.subject?.kind === "trace";
+  const isTrace = parts.trace !== undefined;
   return (
     <section aria-label="Event">
       <h2>{parts.textOf(index)}</h2>
@@ -276,7 +273,7 @@ const EventView = ({ run, parts, index, linkTo }: EventProps) => {
       {logged === null ? null : <pre class="logged">{logged}</pre>}
       <Messages index={index} parts={parts} linkTo={linkTo} />
       {event.state === undefined || Object.keys(event.state).length > 0 || isTrace ? (
-        <StateView run={run} parts={parts} index={index} />
+        <StateView parts={parts} index={index} />
       ) : (
         <p class="note">The spec does not have this step here, so it has no state after it.</p>
       )}
@@ -284,7 +281,7 @@ const EventView = ({ run, parts, index, linkTo }: EventProps) => {
   );
 };
 
-const Messages = ({ index, parts, linkTo }: Pick<EventProps, "index" | "parts" | "linkTo">) => {
+const Messages = ({ index, parts, linkTo }: EventProps) => {
   const near = parts.messages.filter(({ from, to }) => from === index || to === index);
   if (near.length === 0) return null;
   const place = (event: number): ComponentChildren => (
@@ -306,7 +303,7 @@ const Messages = ({ index, parts, linkTo }: Pick<EventProps, "index" | "parts" |
 };
 
 /** What an event has changed, and the state after it. */
-const StateView = ({ run, parts, index }: Omit<EventProps, "linkTo">) => {
+const StateView = ({ parts, index }: Omit<EventProps, "linkTo">) => {
   const [before, after] = [parts.stateAt(index - 1), parts.stateAt(index)];
   const changes = [...after].flatMap(([name, { value }]): readonly Changed[] => {
     const known = before.get(name)?.value;
@@ -314,7 +311,7 @@ const StateView = ({ run, parts, index }: Omit<EventProps, "linkTo">) => {
       ? [{ path: name, expected: "", logged: "", value }]
       : differences(name, known, value);
   });
-  const isSpec = run.subject?.kind === "replay";
+  const isSpec = parts.run.subject?.kind === "replay";
   return (
     <>
       {index > 0 && (

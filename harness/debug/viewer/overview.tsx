@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { PageData, PageEntry } from "../../report/html/pageData.ts";
 import { counted, seconds } from "../../text.ts";
@@ -12,7 +13,8 @@ type Numbered = PageEntry & { readonly number: number };
 export const Overview = ({ data }: { readonly data: PageData }) => {
   const entries = data.entries.map((entry, number) => ({ ...entry, number }));
   const wrong = entries.filter(({ verdict }) => verdict !== "conforms");
-  const causes = wrong.filter(({ explainedBy }) => explainedBy === null);
+  const byCause = groupBy(wrong, ({ explainedBy }) => explainedBy);
+  const causes = byCause.get(null) ?? [];
   // Several specs may have judged the same run.
   const stories = entries.filter(
     (entry) => entry.story && entries.find(({ name }) => name === entry.name) === entry,
@@ -30,11 +32,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
       ))}
       <ul class="causes">
         {causes.map((entry) => (
-          <Cause
-            key={entry.number}
-            entry={entry}
-            others={wrong.filter(({ explainedBy }) => explainedBy === entry.number)}
-          />
+          <Cause key={entry.number} entry={entry} others={byCause.get(entry.number) ?? []} />
         ))}
       </ul>
       <Problems label="Errors" problems={data.errors} />

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../traces/groupBy.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
 import type { SilentReport } from "../../check/checkReport.ts";
 import {
@@ -14,7 +15,11 @@ import type { LocatedEvent } from "../../../traces/trace.ts";
 export const partsOfRun = (run: PageRun) => {
   const events = run.events.map(({ event }) => event);
   const lanes = lanesOf(events, run.header.nodes);
+  const trace = run.subject?.kind === "trace" ? run.subject.trace : undefined;
   return {
+    run,
+    /** The report on it, if the run is a trace. */
+    trace,
     events,
     models: new Set(run.modelValues),
     lanes,
@@ -23,10 +28,10 @@ export const partsOfRun = (run: PageRun) => {
     /** The position of the event that the spec does not allow. */
     failed: failedIn(run, events),
     // The first event of a log may be a step that does not say which.
-    textOf: createEventTexts({ ...run, isFromStart: run.subject?.kind === "trace" ? undefined : true }),
+    textOf: createEventTexts({ ...run, isFromStart: trace ? undefined : true }),
     stateAt: statesOf(run.events, run.modelValues),
     /** Steps that the log leaves out. */
-    silent: run.subject?.kind === "trace" ? (run.subject.trace.silent?.taken ?? []) : [],
+    silent: trace?.silent?.taken ?? [],
   };
 };
 
@@ -101,8 +106,7 @@ export const rowsOf = (
   { events, silent }: Pick<RunParts, "events" | "silent">,
   { focus, open = new Set(), story = [] }: Folding,
 ): readonly Row[] => {
-  const before = new Map<number, SilentReport["taken"][number][]>();
-  for (const step of silent) before.set(step.before, [...(before.get(step.before) ?? []), step]);
+  const before = groupBy(silent, (step) => step.before);
   const rows: Row[] = [];
   const show = (from: number, to: number): void => {
     for (const [index, { seq }] of events.slice(from, to).entries()) {

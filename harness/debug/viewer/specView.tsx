@@ -117,12 +117,7 @@ const Source = ({ source, pieces, chosen }: SourceProps) => (
   </pre>
 );
 
-interface FlowProps {
-  readonly spec: PageSpec;
-  readonly linkOf: (action: string) => string;
-}
-
-const Flow = ({ spec, linkOf }: FlowProps) => {
+const Flow = ({ spec, linkOf }: { readonly spec: PageSpec; readonly linkOf: (action: string) => string }) => {
   const picture = useMemo(() => arranged(spec), [spec]);
   if (picture === null) return null;
   const { width, height, nodes, edges } = picture;
@@ -139,14 +134,8 @@ const Flow = ({ spec, linkOf }: FlowProps) => {
         <defs>
           <ArrowHead id="flow" refX="7" markerWidth="7" markerHeight="7" />
         </defs>
-        {edges.map(({ path, count, title }) => (
-          <path
-            key={title}
-            class="edge"
-            d={path}
-            stroke-width={1 + Math.log10(count)}
-            marker-end="url(#flow)"
-          >
+        {edges.map(({ path, weight, title }) => (
+          <path key={title} class="edge" d={path} stroke-width={weight} marker-end="url(#flow)">
             <title>{title}</title>
           </path>
         ))}
@@ -184,7 +173,7 @@ const arranged = ({ flow }: Pick<PageSpec, "flow">) => {
     nodes: names.map((name) => ({ name, x: 0, y: 0, ...graph.node(name) })),
     edges: drawn.map(([from, to, count]) => ({
       path: pathOf(graph.edge(from, to).points ?? []),
-      count,
+      weight: 1 + Math.log10(count),
       title: `${from}, then ${to}: ${count} times`,
     })),
   };

@@ -103,18 +103,18 @@ export const ChangeTable = ({ changes }: { readonly changes: readonly Changed[] 
 const Change = ({ leaf: { expected, logged, sets } }: { readonly leaf: LeafDifference }) =>
   sets === undefined ? (
     <>
-      <Gone text={orNothing(expected)} /> → <New text={orNothing(logged)} />
+      <Marked as="del" text={orNothing(expected)} /> → <Marked as="ins" text={orNothing(logged)} />
     </>
   ) : (
     <>
       {sets.missing.map((element) => (
         <div key={element}>
-          − <Gone text={element} />
+          − <Marked as="del" text={element} />
         </div>
       ))}
       {sets.surplus.map((element) => (
         <div key={element}>
-          + <New text={element} />
+          + <Marked as="ins" text={element} />
         </div>
       ))}
     </>
@@ -123,16 +123,10 @@ const Change = ({ leaf: { expected, logged, sets } }: { readonly leaf: LeafDiffe
 /** A part that only one of two values has. */
 const orNothing = (text: string): string => (text === "absent" ? "–" : text);
 
-const Gone = ({ text }: { readonly text: string }) => (
-  <del>
+const Marked = ({ as: Mark, text }: { readonly as: "del" | "ins"; readonly text: string }) => (
+  <Mark>
     <Text text={text} />
-  </del>
-);
-
-const New = ({ text }: { readonly text: string }) => (
-  <ins>
-    <Text text={text} />
-  </ins>
+  </Mark>
 );
 
 export const Badge = ({ verdict }: { readonly verdict: Verdict | null }) => (

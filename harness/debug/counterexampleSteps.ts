@@ -35,9 +35,7 @@ export const withArguments = async (
     line,
     event: names.has(action) ? { ...event, action } : event,
   }));
-  const route = createRoute({ file: specFile, header, events: known }, spec, (segment, first) =>
-    walk(segment, spec, { ...session, runDir, first }),
-  );
+  const route = routeOf({ file: specFile, header, events: known }, spec, { ...session, runDir });
   const way = await route.wayTo(events.length);
   if (way === null) return model;
   // No step leads to the first state, although an action could: it is an initial one.
@@ -54,21 +52,22 @@ export const specStates = async (
 ): Promise<Behaviour | null> => {
   if (matched < 1 || matched > LONGEST) return null;
   const runDir = path.join(session.runDir, "states");
-  const route = createRoute(trace, spec, (segment, first) =>
-    walk(segment, spec, { ...session, runDir, first }),
-  );
-  const way = await route.wayTo(matched);
+  const way = await routeOf(trace, spec, { ...session, runDir }).wayTo(matched);
+  if (way === null) return null;
   // An event may only say what the state is, as the first one often does.
-  const moves = way?.filter(
+  const moves = way.filter(
     ({ state, steps }, index) =>
       steps.length > 0 || stateText(state) !== stateText(way[index - 1]?.state ?? []),
   );
-  const steps = moves?.map((arrival, index) => ({
+  const steps = moves.map((arrival, index) => ({
     ...(index === 0 ? { action: "initial state" } : (stepOf(arrival, spec) ?? { action: "a step" })),
     state: stateOf(arrival.state, spec),
   }));
-  return steps === undefined ? null : behaviourOf(steps, spec.model.rootModule, trace.header.purpose ?? "");
+  return behaviourOf(steps, spec.model.rootModule, trace.header.purpose ?? "");
 };
+
+const routeOf = (trace: Trace, spec: LoadedSpec, session: TlcSession) =>
+  createRoute(trace, spec, (segment, first) => walk(segment, spec, { ...session, first }));
 
 /** Each 25 events need a run of TLC. */
 const LONGEST = 1000;

@@ -221,17 +221,13 @@ export class Debugger {
   }
 
   /** Runs TLC in a folder of its own. */
-  async #run<T>(ask: (asked: Asked) => Promise<T>): Promise<T> {
+  #run<T>(ask: (asked: Asked) => Promise<T>): Promise<T> {
     this.#runs += 1;
     const runDir = path.join(this.#session.runDir, `question-${this.#runs}`);
     const session = { ...this.#session, runDir };
     const answer = ask({ header: this.#original.header, spec: this.#loaded, session });
     this.#running.add(answer);
-    try {
-      return await answer;
-    } finally {
-      this.#running.delete(answer);
-    }
+    return answer.finally(() => this.#running.delete(answer));
   }
 }
 

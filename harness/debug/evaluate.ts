@@ -34,11 +34,8 @@ export const evaluate = async (
   const [value] = values;
   if (value !== undefined) return success(shown(value));
   const outcome = classify(run);
-  return failure(
-    outcome.kind === "input"
-      ? complaint(outcome.problems, spec)
-      : refused(whyStopped(outcomeOf(run, spec), spec)),
-  );
+  if (outcome.kind === "input") return complaint(outcome.problems, spec);
+  return refused(whyStopped(outcomeOf(run, spec), spec));
 };
 
 const writeQuestion = (
@@ -73,7 +70,7 @@ const shown = (text: string): string => {
 };
 
 /** SANY's words without its places, which are those of a generated module. */
-const complaint = (problems: readonly Problem[], spec: LoadedSpec): Problem => {
+const complaint = (problems: readonly Problem[], spec: LoadedSpec): Result<never> => {
   const [{ message } = { message: "" }] = problems;
   const [, unknown] = /Unknown operator: `([^']+)'/.exec(message) ?? [];
   if (unknown !== undefined) return refused(`the spec has no ${unknown}`, suggestion(unknown, namesOf(spec)));
@@ -113,33 +110,29 @@ interface SafeExpression {
   readonly modelValues: readonly string[];
 }
 
+type Spec = Pick<LoadedSpec, "model" | "modelValues" | "modules">;
+
 const MOST_CHARACTERS = 4000;
 
 /**
  * Checks an expression that comes from outside. Comments are refused and every string is closed, so that brackets count
  * as SANY counts them: what is balanced between parentheses can define nothing, and cannot end the module. USE060.
  */
-export const readExpression = (
-  written: string,
-  spec: Pick<LoadedSpec, "model" | "modelValues" | "modules">,
-): Result<SafeExpression> => {
+export const readExpression = (written: string, spec: Spec): Result<SafeExpression> => {
   const text = written.replaceAll("\r\n", "\n");
-  if (text.trim() === "") return failure(refused("there is no expression"));
+  if (text.trim() === "") return refused("there is no expression");
   if (text.length > MOST_CHARACTERS)
-    return failure(refused(`it has ${text.length} characters, and may have ${MOST_CHARACTERS}`));
+    return refused(`it has ${text.length} characters, and may have ${MOST_CHARACTERS}`);
   const tokens = text.match(TOKEN) ?? [];
   const objection =
     bracketObjection(tokens) ?? tokens.map(tokenObjection(spec)).find((text) => text !== null);
-  if (objection != null) return failure(refused(objection));
+  if (objection != null) return refused(objection);
   const named = tokens.filter((token) => spec.modelValues.has(token) && !isDeclared(token, spec));
   return success({ text: tokens.map(reencoded).join(""), modelValues: [...new Set(named)] });
 };
 
-const refused = (reason: string, repair?: string): Problem => ({
-  code: "USE060",
-  message: `this cannot be evaluated: ${reason}`,
-  repair,
-});
+const refused = (reason: string, repair?: string): Result<never> =>
+  failure({ code: "USE060", message: `this cannot be evaluated: ${reason}`, repair });
 
 /** What a module's text consists of: every character is part of a token. */
 const TOKEN = /"(?:[^"\\\p{Cc}]|\\["\\tnfr])*"|\(\*|\*\)|\\\*|-{4,}|={4,}|\w+|<<|>>|[ \t\n]+|[^]/gu;
@@ -164,7 +157,7 @@ const bracketObjection = (tokens: readonly string[]): string | null => {
 
 const COMMENTS = new Set(["(*", "*)", "\\*"]);
 
-const tokenObjection = (spec: Pick<LoadedSpec, "model" | "modules">) => {
+const tokenObjection = (spec: Spec) => {
   const modules = modulesWithEffects(spec);
   return (token: string): string | null => {
     if (token === '"') return "a string is not closed, or has an escape that TLA+ does not know";
@@ -181,24 +174,17 @@ const tokenObjection = (spec: Pick<LoadedSpec, "model" | "modules">) => {
 };
 
 /** Operators of modules whose Java code may write files or start programs, with their modules. */
-const modulesWithEffects = ({
-  model,
-  modules,
-}: Pick<LoadedSpec, "model" | "modules">): ReadonlyMap<string, string> => {
+const modulesWithEffects = ({ model, modules }: Spec): ReadonlyMap<string, string> => {
   const isHarmless = (module: string): boolean => {
     const file = modules.byName.get(module)?.file;
     const hasClasses = modules.classPath.some((folder) => path.resolve(file ?? "").startsWith(folder));
     return PURE_MODULES.has(module) || (file !== undefined && !hasClasses);
   };
-  return new Map(
-    [...model.named.values()].flatMap((definition) => {
-      const module = originOf(definition);
-      return isHarmless(module) ? [] : [[definition.name.split("!").at(-1) ?? "", module] as const];
-    }),
-  );
+  const unsafe = [...model.named.values()].filter((definition) => !isHarmless(originOf(definition)));
+  return new Map(unsafe.map((definition) => [definition.name.split("!").at(-1) ?? "", originOf(definition)]));
 };
 
-const isDeclared = (name: string, { model }: Pick<LoadedSpec, "model">): boolean =>
+const isDeclared = (name: string, { model }: Spec): boolean =>
   model.named.has(name) || [...model.constants, ...model.variables].some((symbol) => symbol.name === name);
 
 /** Generated modules contain the strings of a trace in a form that SANY can read. */

@@ -1,7 +1,6 @@
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import type { PossibleSteps, PossibleStep } from "./answers.ts";
-import { changesBetween, stateOf, type Asked, type StateValues } from "./state.ts";
-import { toItf } from "../spec/value.ts";
+import { changesBetween, itfFields, stateOf, type Asked, type StateValues } from "./state.ts";
 import { createTypeClashes } from "../check/module/typeClashes.ts";
 import { NOTHING_DECLARED } from "../spec/actionContext.ts";
 import { runProbe, type Findings, type Successor } from "../check/explain/probeRun.ts";
@@ -38,11 +37,8 @@ export const FORBIDDEN = "a property of the configuration forbids this state: no
 const MOST_STEPS = 1000;
 
 const stepsOf = (findings: Findings, spec: LoadedSpec, stopped: string | undefined): PossibleSteps => {
-  const steps = new Map<string, PossibleStep>();
-  for (const successor of findings.successors) {
-    const step = stepOf(successor, findings, spec);
-    if (step !== null) steps.set(`${step.text} ${JSON.stringify(step.after)}`, step);
-  }
+  const found = findings.successors.flatMap((successor) => stepOf(successor, findings, spec) ?? []);
+  const steps = new Map(found.map((step) => [`${step.text} ${JSON.stringify(step.after)}`, step]));
   const shown = [...steps.values()].slice(0, MOST_STEPS);
   const isCut = findings.more.size > 0 || steps.size > MOST_STEPS;
   const missing = isCut ? `there are more than ${shown.length} steps` : undefined;
@@ -57,16 +53,14 @@ const stepOf = (
   const probe = probes[number - 1];
   if (probe === undefined) return null;
   const { name: action } = probe;
-  const values = Object.fromEntries(
-    probe.args.flatMap(({ parameter }, index) => {
-      const value = args[index];
-      return value === undefined ? [] : [[parameter, value] as const];
-    }),
-  );
+  const values = probe.args.flatMap(({ parameter }, index) => {
+    const value = args[index];
+    return value === undefined ? [] : [[parameter, value] as const];
+  });
   return {
     action,
-    args: Object.fromEntries(Object.entries(values).map(([name, value]) => [name, toItf(value)])),
-    text: actionText({ action, args: values }),
+    args: itfFields(values),
+    text: actionText({ action, args: Object.fromEntries(values) }),
     after: stateOf(after, spec),
     changes: changesBetween(before, after, spec),
     violates: broken.map(({ name }) => name).toSorted(),

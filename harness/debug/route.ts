@@ -94,13 +94,10 @@ export type Route = ReturnType<typeof createRoute>;
 const TOO_MANY = "the log leaves much open, and more states match it";
 
 /** The nearest place, at or before another, from which everything that follows can be found. */
-const startBefore = (place: number, known: ReadonlyMap<number, RoutePoint>): number =>
-  Math.max(
-    0,
-    ...[...known].flatMap(([at, { states, reason }]) =>
-      at <= place && reason === undefined && states.length > 0 ? [at] : [],
-    ),
-  );
+const startBefore = (place: number, known: ReadonlyMap<number, RoutePoint>): number => {
+  const whole = [...known].filter(([, { states, reason }]) => reason === undefined && states.length > 0);
+  return Math.max(0, ...whole.map(([at]) => at).filter((at) => at <= place));
+};
 
 const statesOf = ({ outcome, isCut, statesAt }: Walk, place: number): StatesThere => {
   const reason =

@@ -23,11 +23,8 @@ interface SaveRequest {
 }
 
 /** Writes a trace, and a test if the name is that of one; returns the new files. Nothing is replaced: USE023. */
-export const saveTrace = async ({
-  file,
-  trace,
-  ...expected
-}: SaveRequest): Promise<Result<readonly string[]>> => {
+export const saveTrace = async (request: SaveRequest): Promise<Result<readonly string[]>> => {
+  const { file, trace, report } = request;
   const isTest = TEST.test(file);
   if (!isTest && !TRACE.test(file))
     return failure({
@@ -35,7 +32,7 @@ export const saveTrace = async ({
       message: `${JSON.stringify(file)} is no name for a trace or a test`,
       repair: "Write NAME.ndjson for a trace, or NAME.test.ts for a test with its trace.",
     });
-  const { verdict, reason = "TLC gave no answer" } = expected.report;
+  const { verdict, reason = "TLC gave no answer" } = report;
   if (isTest && verdict === "inconclusive")
     return failure({
       code: "USE063",
@@ -44,7 +41,7 @@ export const saveTrace = async ({
     });
   const traceFile = file.replace(TEST, ".ndjson");
   const contents = new Map([[traceFile, encodeTrace(trace)]]);
-  if (isTest) contents.set(file, testText(file, traceFile, expected));
+  if (isTest) contents.set(file, testText(request, traceFile));
   const files = [...contents.keys()];
   const taken = files.find((name) => existsSync(name));
   if (taken !== undefined)
@@ -77,11 +74,8 @@ interface TestOptions {
 }
 
 /** A vitest file that expects the verdict on a trace, and that the implementation goes the same way. */
-const testText = (
-  file: string,
-  trace: string,
-  { report, options: { files, values }, path: way }: Pick<SaveRequest, "report" | "options" | "path">,
-): string => {
+const testText = ({ file, report, options, path: way }: SaveRequest, trace: string): string => {
+  const { files, values } = options;
   const folder = path.dirname(file);
   const placed = (name: string): string =>
     `path.join(import.meta.dirname, ${JSON.stringify(relativeImport(folder, name))})`;
@@ -128,10 +122,9 @@ export const replayPath = (
   spec: LoadedSpec,
 ): string | null => {
   const asked = wrong === undefined ? steps : [...steps, eventStep(wrong, spec)];
-  const labels = asked.flatMap((step) => (step !== null && isLabel(step, spec) ? [step] : []));
-  return labels.length === 0 || labels.length < asked.length
-    ? null
-    : labels.map((step) => stepText(step, spec.modelValues)).join(" > ");
+  const labels = asked.filter((step) => step !== null).filter((step) => isLabel(step, spec));
+  if (labels.length === 0 || labels.length < asked.length) return null;
+  return labels.map((step) => stepText(step, spec.modelValues)).join(" > ");
 };
 
 const eventStep = ({ action, args = {} }: TraceEvent, spec: LoadedSpec): EnabledAction | null => {

@@ -2,13 +2,7 @@ import type { Change, State } from "./answers.ts";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { TraceHeader } from "../../traces/schema.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
-import {
-  differencesWith,
-  type LeafDifference,
-  canonicalText,
-  sameValue,
-  type TlaValue,
-} from "../spec/value.ts";
+import { canonicalText, differencesWith, sameValue, toItf, type TlaValue } from "../spec/value.ts";
 import { readTlaValue } from "../spec/valueParser.ts";
 import type { TlcSession } from "../tlc/job.ts";
 
@@ -22,14 +16,17 @@ export interface Asked {
 /** Values in the order of the spec's variables. */
 export type StateValues = readonly TlaValue[];
 
+type NamedValues = readonly (readonly [name: string, value: TlaValue])[];
+
 /** The variables of the spec with their values. */
-export const namedValues = (
-  values: StateValues,
-  { model }: Pick<LoadedSpec, "model">,
-): readonly (readonly [name: string, value: TlaValue])[] =>
+export const namedValues = (values: StateValues, { model }: LoadedSpec): NamedValues =>
   values.map((value, index) => [model.variables[index]?.name ?? "", value]);
 
-export const stateOf = (values: StateValues, spec: Pick<LoadedSpec, "model">): State =>
+/** Arguments as an event has them. */
+export const itfFields = (values: NamedValues) =>
+  Object.fromEntries(values.map(([name, value]) => [name, toItf(value)]));
+
+export const stateOf = (values: StateValues, spec: LoadedSpec): State =>
   Object.fromEntries(namedValues(values, spec).map(([name, value]) => [name, canonicalText(value)]));
 
 /** Reads a state that may come from outside; USE061. */
@@ -55,30 +52,26 @@ const notAState = (reason: string): Problem => ({
 export const changesBetween = (
   before: StateValues,
   after: StateValues,
-  spec: Pick<LoadedSpec, "model">,
+  spec: LoadedSpec,
 ): readonly Change[] =>
-  namedValues(after, spec).flatMap(([name, value], index) =>
-    differing(name, before[index] ?? value, value).map(changeOf),
-  );
+  namedValues(after, spec)
+    .flatMap(([name, value], index) => differing(name, before[index] ?? value, value))
+    .map(({ path, expected, logged, sets }) => ({
+      path,
+      before: expected,
+      after: logged,
+      ...(sets && { added: sets.surplus, removed: sets.missing }),
+    }));
 
 /** Short texts are easier to read as a whole; part by part, every element changes when the first one is taken away. */
 const isSequence = (before: TlaValue, after: TlaValue): boolean => {
   if (before.kind !== "seq" || after.kind !== "seq") return false;
   const isShort = canonicalText(before).length + canonicalText(after).length <= SHORT;
-  const kept = before.elements.flatMap((element, index) => {
-    const other = after.elements[index];
-    return other === undefined ? [] : [sameValue(element, other)];
-  });
-  return isShort || (before.elements.length !== after.elements.length && kept.includes(false));
+  const hasMoved = (element: TlaValue, index: number): boolean =>
+    !sameValue(element, after.elements[index] ?? element);
+  return isShort || (before.elements.length !== after.elements.length && before.elements.some(hasMoved));
 };
 
 const SHORT = 80;
 
 const differing = differencesWith(isSequence);
-
-const changeOf = ({ path, expected, logged, sets }: LeafDifference): Change => ({
-  path,
-  before: expected,
-  after: logged,
-  ...(sets && { added: sets.surplus, removed: sets.missing }),
-});

@@ -9,7 +9,7 @@ import type { Segment } from "../check/input/composition.ts";
 import { ALL_CLASH, NO_CLASHES, type TypeClashes } from "../check/module/typeClashes.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { outcomeOf, runGenerated } from "../spec/runModule.ts";
-import { createRegisters, stateTuple, type GeneratedFiles } from "../spec/writeModule.ts";
+import { createRegisters, stateTuple } from "../spec/writeModule.ts";
 import { stateText, type TlaValue } from "../spec/value.ts";
 import type { TlcOutcome } from "../tlc/outcome.ts";
 import type { TlcSession } from "../tlc/job.ts";
@@ -69,16 +69,13 @@ interface Node {
   readonly state: StateValues;
   /** The steps from here. */
   readonly next: { readonly node: Node; readonly steps: readonly EnabledAction[] }[];
+  /** Set by `furthest`. */
+  reach?: number;
 }
 
 /** The last position that can be reached from a node. Every step leads to a later one, or to one more silent step. */
-const furthest = (node: Node): number => {
-  const reach = REACH.get(node) ?? Math.max(node.position, ...node.next.map((step) => furthest(step.node)));
-  REACH.set(node, reach);
-  return reach;
-};
-
-const REACH = new WeakMap<Node, number>();
+const furthest = (node: Node): number =>
+  (node.reach ??= Math.max(node.position, ...node.next.map((step) => furthest(step.node))));
 
 const createNodes = (spec: LoadedSpec) => {
   const nodes = new Map<string, Node>();
@@ -138,11 +135,7 @@ const MOST_LINES = 100;
  * the last event, <<the same two and the state before>>, <<number of the action, arguments>>, state>>`. Positions count
  * from 1, as in `Conf_l`; those of fewer than `first` events are left out. `full` instead of `walk` says that there are more.
  */
-const writeWalkFiles = async (
-  segment: Segment,
-  spec: LoadedSpec,
-  { runDir, clashes, first }: WalkSession,
-): Promise<GeneratedFiles> => {
+const writeWalkFiles = (segment: Segment, spec: LoadedSpec, { runDir, clashes, first }: WalkSession) => {
   const names = createModelValueNames();
   const registers = createRegisters();
   const plan = silentSteps(spec);
@@ -155,7 +148,7 @@ const writeWalkFiles = async (
     name: "Conf_Walk",
     recorders: [stepRecorder(spec, quiet)],
     silent: plan && { plan, path: false },
-    lines: printLines(spec, { first, quiet }),
+    lines: printLines(spec, first, quiet),
     constraint: "Conf_WalkPrint",
   });
 };
@@ -185,10 +178,7 @@ const stepRecorder = (spec: LoadedSpec, quiet: string): Recorder => {
 const NO_STEP = "<<0, <<>>>>";
 
 /** A register for each position counts its lines, and another one those after silent steps. */
-const printLines = (
-  spec: LoadedSpec,
-  { first, quiet }: { readonly first: number; readonly quiet: string },
-): readonly string[] => [
+const printLines = (spec: LoadedSpec, first: number, quiet: string): readonly string[] => [
   `Conf_WalkLines == Conf_Lines[IF ${quiet} = 0 THEN 1 ELSE 2][Conf_l]`,
   "Conf_WalkPrint == /\\ Conf_StateHolds",
   `  /\\ (IF Conf_Less(Conf_l, ${first + 1}) THEN TRUE ELSE`,

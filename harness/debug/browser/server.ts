@@ -1,5 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import * as Schema from "@effect/schema/Schema";
 import path from "node:path";
 import type { Debugger } from "../debugger.ts";
@@ -23,40 +25,30 @@ export const serveDebugger = async (debugging: Debugger, page: string): Promise<
   const server = createServer((request, response) => {
     // Another site may lead a browser here by a name of its own, but not with this host.
     const { host: asked, origin = `http://${host}` } = request.headers;
-    if (asked !== host || origin !== `http://${host}`) send(response, 403, TEXT, "not for you");
-    else if (request.url !== place) send(response, 404, TEXT, "nothing here");
-    else if (request.method === "GET") send(response, 200, "text/html; charset=utf-8", page);
+    if (asked !== host || origin !== `http://${host}`) send(response, 403, "not for you");
+    else if (request.url !== place) send(response, 404, "nothing here");
+    else if (request.method === "GET") send(response, 200, page, "text/html; charset=utf-8");
     else if (request.method === "POST") void answer(request, response, debugging);
-    else send(response, 405, TEXT, "only GET and POST");
+    else send(response, 405, "only GET and POST");
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(0, "127.0.0.1", resolve);
-  });
-  const address = server.address();
-  host = `127.0.0.1:${typeof address === "object" && address !== null ? address.port : ""}`;
-  return {
-    address: `http://${host}${place}`,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const close = async (): Promise<void> => {
+    const closed = once(server.close(), "close");
+    server.closeAllConnections();
+    await closed;
   };
+  return { address: `http://${host}${place}`, close };
 };
 
-const answer = async (
-  request: IncomingMessage,
-  response: ServerResponse,
-  debugging: Debugger,
-): Promise<void> => {
+const answer = async (request: IncomingMessage, response: ServerResponse, debugging: Debugger) => {
   try {
     const question = await textOf(request);
-    if (question === null) send(response, 413, TEXT, "too long");
-    else send(response, 200, "application/json", JSON.stringify(await answerTo(question, debugging)));
+    if (question === null) send(response, 413, "too long");
+    else send(response, 200, JSON.stringify(await answerTo(question, debugging)), "application/json");
   } catch (error) {
     // A bug of ours: the page shows it, and the debugger goes on.
-    send(response, 500, TEXT, thrownText(error));
+    send(response, 500, thrownText(error));
   }
 };
 
@@ -71,9 +63,7 @@ const textOf = async (request: IncomingMessage): Promise<string | null> => {
   return Buffer.concat(chunks).toString("utf8");
 };
 
-const TEXT = "text/plain; charset=utf-8";
-
-const send = (response: ServerResponse, status: number, ...[type, text]: readonly [string, string]): void => {
+const send = (response: ServerResponse, status: number, text: string, type = "text/plain; charset=utf-8") => {
   response.writeHead(status, {
     "content-type": type,
     "cache-control": "no-store",
@@ -83,13 +73,16 @@ const send = (response: ServerResponse, status: number, ...[type, text]: readonl
   response.end(text);
 };
 
-const decode = Schema.decodeUnknownSync(DebugQuestion, { onExcessProperty: "error" });
+const decode = Schema.decodeUnknownOption(Schema.fromJsonString(DebugQuestion), {
+  onExcessProperty: "error",
+});
 
 /** Reads a question of the page, and answers it. Problems: USE064, and those of the debugger. */
 const answerTo = async (text: string, debugging: Debugger): Promise<Result<unknown>> => {
-  const question = read(text);
-  if (question === null)
+  const decoded = decode(text);
+  if (decoded._tag === "None")
     return failure({ code: "USE064", message: "the page asked something that the debugger does not know" });
+  const question = decoded.value;
   switch (question.ask) {
     case "states":
       return debugging.states(question.at);
@@ -107,14 +100,6 @@ const answerTo = async (text: string, debugging: Debugger): Promise<Result<unkno
             message: `${JSON.stringify(question.file)} is not in the folder of this command`,
             repair: "Give a path below it, such as traces/mine.ndjson.",
           });
-  }
-};
-
-const read = (text: string): DebugQuestion | null => {
-  try {
-    return decode(JSON.parse(text));
-  } catch {
-    return null;
   }
 };
 

@@ -1,13 +1,13 @@
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { ItfValue } from "../../../traces/itf.ts";
-import type { Problem, Result } from "../../../traces/problem.ts";
+import { success, type Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
 import { stepText } from "../../check/explain/repairs/looksLikeText.ts";
 import { whyLines } from "../../report/divergenceText.ts";
 import { toItf } from "../../spec/value.ts";
 import { readTlaValue } from "../../spec/valueParser.ts";
-import { counted, cut, cutApart, suggestion } from "../../text.ts";
+import { counted, cut, cutApart, suggestion, table } from "../../text.ts";
 import type {
   Change,
   DebuggedTrace,
@@ -21,6 +21,7 @@ import type {
   State,
 } from "../answers.ts";
 import type { Debugger } from "../debugger.ts";
+import { itfFields } from "../state.ts";
 
 interface Terminal {
   readonly input: Readable;
@@ -206,11 +207,8 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
 const usageOf = (name: string, { takes }: Command): string =>
   takes === undefined ? name : `${name} ${takes[0]}`;
 
-export const helpLines = (): readonly string[] => {
-  const usages = [...COMMANDS].map(([name, command]) => usageOf(name, command));
-  const width = Math.max(...usages.map((usage) => usage.length));
-  return [...COMMANDS.values()].map(({ does }, index) => `  ${(usages[index] ?? "").padEnd(width)}  ${does}`);
-};
+export const helpLines = (): readonly string[] =>
+  table([...COMMANDS].map(([name, command]) => ["", usageOf(name, command), command.does]));
 
 /**
  * The command on a line, with its arguments. Whatever is not a command is an expression; `names` are those that an
@@ -268,17 +266,12 @@ const took = (place: Standpoint, step: PossibleStep): Move => {
   const { action, args, after, text, changes, violates } = step;
   const own = [...wayTo(place), { action, args, after }];
   const coming = place.trace.events[place.position]?.event.seq;
-  return {
-    place: { ...place, own, states: [after], chosen: 0, before: place },
-    lines: [
-      text,
-      ...changeLines(changes),
-      ...(violates.length === 0
-        ? []
-        : [`  this violates ${violates.join(", ")}: no trace goes on from here`]),
-      coming === undefined ? "the log has ended" : `next takes event ${coming} of the log, if it fits here`,
-    ],
-  };
+  const lines = [text, ...changeLines(changes)];
+  if (violates.length > 0) lines.push(`  this violates ${violates.join(", ")}: no trace goes on from here`);
+  lines.push(
+    coming === undefined ? "the log has ended" : `next takes event ${coming} of the log, if it fits here`,
+  );
+  return { place: { ...place, own, states: [after], chosen: 0, before: place }, lines };
 };
 
 /** Another trace with these events: it is the log from now on. */
@@ -294,8 +287,7 @@ const judge = async (place: Standpoint, events: readonly DraftEvent[], debug: De
 };
 
 const save = async (place: Standpoint, debug: Debugger, file = ""): Promise<readonly string[]> => {
-  const judged: Result<DebuggedTrace> =
-    place.own === null ? { ok: true, value: place.trace } : await debug.judge(place.own);
+  const judged = place.own === null ? success(place.trace) : await debug.judge(place.own);
   const saved = judged.ok ? await debug.save(judged.value.number, file) : judged;
   return saved.ok ? saved.value.map((name) => `wrote ${name}`) : problemLines(saved.problems);
 };
@@ -310,8 +302,7 @@ export const readStep = (text: string): Step | null => {
   // Values have a "=" in strings only, so that these are the fields of a record.
   const fields = inside.replace(/"(?:[^"\\]|\\.)*"|=/g, (token) => (token === "=" ? "|->" : token));
   const record = readTlaValue(`[${fields}]`);
-  if (record?.kind !== "record") return null;
-  return { action, args: Object.fromEntries(record.fields.map(([name, value]) => [name, toItf(value)])) };
+  return record?.kind === "record" ? { action, args: itfFields(record.fields) } : null;
 };
 
 /** Whether a step is the one that somebody wrote, who may have left out arguments. */
@@ -397,12 +388,11 @@ const whereLines = async (place: Standpoint, debug: Debugger): Promise<readonly 
   if (first === undefined) return [`${head}: ${step} does not fit`, ...whyNotLines(next.value)];
   const taken = first.steps.map(({ text }) => text);
   if (seq === 1 && taken.length === 0 && first.changes.length === 0) return [`${head}: initial state`];
+  const by = taken.length === 0 ? "no step" : taken.map((text) => cut(text)).join(", ");
   return [
     `${head}: ${step}`,
     // Silent steps, arguments that the log leaves open, and the steps of a composed event.
-    ...(taken.join() === step
-      ? []
-      : [`  by ${taken.length === 0 ? "no step" : taken.map((text) => cut(text)).join(", ")}`]),
+    ...(taken.join() === step ? [] : [`  by ${by}`]),
     ...changeLines(first.changes),
     ...(others.length > 0 ? [`  or ${counted(others.length, "other state")}`] : []),
   ];
@@ -425,11 +415,8 @@ const changeLines = (changes: readonly Change[]): readonly string[] =>
 
 const changeText = ({ path, before, after, added, removed }: Change): string => {
   if (added === undefined || removed === undefined) return `${path}: ${cutApart(before, after).join(" -> ")}`;
-  const parts = [
-    ...added.map((element) => `+ ${cut(element)}`),
-    ...removed.map((element) => `- ${cut(element)}`),
-  ];
-  return `${path}: ${parts.join(", ")}`;
+  const signed = (sign: string, elements: readonly string[]) => elements.map((one) => `${sign} ${cut(one)}`);
+  return `${path}: ${[...signed("+", added), ...signed("-", removed)].join(", ")}`;
 };
 
 /** Steps of one action in a list of all: a fault that can happen anywhere must not hide the others. */

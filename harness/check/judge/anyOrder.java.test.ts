@@ -359,6 +359,14 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
     expect(new Set(verdicts).size).toBeGreaterThan(1);
   }, 600_000);
 
+  test("every order can be tried where coverage is asked for, too", async () => {
+    const runs = Array.from({ length: 5 }, (_, seed) => randomRun(seed));
+    const plain = await judgedWith(runs, { reasons: "none", everyOrder: true });
+    const covered = await judgedWith(runs, { reasons: "none", everyOrder: true, coverage: true });
+    expect(covered.traces).toEqual(plain.traces);
+    expect(covered.coverage?.actionsTaken).toBeGreaterThan(0);
+  }, 600_000);
+
   test(
     "calls may have happened at any time between their beginning and their end",
     { tags: "nightly", timeout: 600_000 },

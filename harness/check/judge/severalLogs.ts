@@ -157,12 +157,12 @@ const blaming = (report: TraceOutcome["report"], broken: readonly BrokenLaw[]): 
 const judgeEveryOrder = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  session: MeteredSession,
+  { coverage, ...session }: MeteredSession,
 ): Promise<JudgedRuns> => {
   const runDir = path.join(session.runDir, "every-order");
   const misfits = await findMisfits(traces, spec, { ...session, runDir });
   const worst = traces.map((trace) => misfits.get(trace) ?? trace);
-  const { report, ...judged } = await judgeInOrder(worst, spec, session);
+  const { report, ...judged } = await judgeInOrder(worst, spec, { ...session, coverage });
   const reordered = new Map([...misfits.values()].map((trace) => [trace.file, trace]));
   const wrong = judged.traces
     .filter((trace) => isWrong(trace) && reordered.has(trace.file))

@@ -7,7 +7,7 @@ import type { Reader } from "../driverFile/readAnswer.ts";
 import { createOutcomes, type Race, type RaceOutcome, type Racer } from "./race.ts";
 
 /** How the program is asked, and its answers are read. */
-export interface CommandAsking {
+interface CommandAsking {
   readonly requestOf: (step: SpecStep) => Request;
   readonly read: Reader;
   readonly fail: (end: CommandEnd) => never;
@@ -30,6 +30,18 @@ export const createCommandRacer = (host: Connection, { requestOf, read, fail }: 
     const [wayAnswers, own] = [answers.slice(0, way.length), answers.slice(way.length)];
     return { kind: "done", wayAnswers, before, answers: own, shown };
   };
+  /** The answers of one run, or why it is broken. */
+  const answersOf = ({ way }: Race, count: number): readonly string[] | Broken => {
+    const texts: string[] = [];
+    for (let index = 0; index < count; index += 1) {
+      const text = answerOf(host, fail);
+      if (typeof text !== "string") return text;
+      const reason = index > way.length ? errorIn(text) : null;
+      if (reason !== null) return { kind: "broken", reason };
+      texts.push(text);
+    }
+    return texts;
+  };
   return (race, milliseconds) => {
     const requests = requestsOf(race, requestOf);
     const runs = Math.max(1, Math.floor(milliseconds / pace));
@@ -37,51 +49,36 @@ export const createCommandRacer = (host: Connection, { requestOf, read, fail }: 
     const began = performance.now();
     host.tell(Array.from({ length: runs }, () => requests).flat());
     for (let run = 0; run < runs; run += 1) {
-      const texts: string[] = [];
-      let broken: string | null = null;
-      for (let index = 0; index < requests.length && broken === null; index += 1) {
-        const text = answerOf(host, fail);
-        if ("answer" in text) texts.push(text.answer);
-        else broken = text.broken;
-        const isOwn = index > race.way.length;
-        if (isOwn && broken === null) broken = errorIn(texts.at(-1) ?? "");
+      const answers = answersOf(race, requests.length);
+      if ("reason" in answers) {
+        outcomes.add(`broken ${answers.reason}`, () => answers);
+        host.forget(true);
+        break;
       }
-      if (broken === null) {
-        outcomes.add(texts.join("\n"), () => outcomeOf(race, texts));
-        continue;
-      }
-      const reason = broken;
-      outcomes.add(`broken ${reason}`, () => ({ kind: "broken", reason }));
-      host.forget(true);
-      break;
+      outcomes.add(answers.join("\n"), () => outcomeOf(race, answers));
     }
     pace = (performance.now() - began) / runs;
-    return {
-      seen: outcomes.all().map(({ raw, runs: count }) => ({ outcome: raw, runs: count })),
-      canOverlap: true,
-    };
+    return { seen: outcomes.all(), canOverlap: true };
   };
 };
 
+type Broken = Extract<RaceOutcome, { kind: "broken" }>;
+
 /** An answer; or how the program ended at steps that it took at the same time. Any other end is thrown. */
-const answerOf = (
-  host: Connection,
-  fail: CommandAsking["fail"],
-): { readonly answer: string } | { readonly broken: string } => {
+const answerOf = (host: Connection, fail: CommandAsking["fail"]): string | Broken => {
   let end: CommandEnd | undefined;
   try {
-    return {
-      answer: host.next((reason) => {
-        end = reason;
-        throw new Error("no answer");
-      }),
-    };
+    return host.next((reason) => {
+      end = reason;
+      throw new Error("no answer");
+    });
   } catch (error) {
     if (end === undefined) throw error;
     const isRace = end.at?.kind === "together" || end.at?.kind === "beside";
     if (!isRace || end.kind === "wrong") return fail(end);
     const [last] = end.printed.slice(-1);
-    return { broken: last === undefined ? end.reason : `${end.reason}; it printed last: ${last.trim()}` };
+    const reason = last === undefined ? end.reason : `${end.reason}; it printed last: ${last.trim()}`;
+    return { kind: "broken", reason };
   }
 };
 

@@ -6,7 +6,8 @@ import { counterGraph } from "../fixtures/counter.ts";
 import { openDriver } from "../driverFile/commandDriver.ts";
 import { driverProblem } from "../driverFile/driverContext.ts";
 import { searchGraph } from "../graph/stateGraph.ts";
-import { findRaces, placed, type RaceOptions } from "./findRaces.ts";
+import { findRaces, type RaceOptions } from "./findRaces.ts";
+import { placeGroup } from "./groupText.ts";
 import type { Racer } from "./race.ts";
 import { parallelReport, type ParallelReport } from "./parallelReport.ts";
 
@@ -124,7 +125,7 @@ describe("an asynchronous driver", () => {
       else return state.n > 0 ? ((state = { n: 0, last: "reset" }), true) : "at 0";`;
     // In the state after the first Inc.
     const group = { state: 1, steps: [0, 2] };
-    const only = placed({ graph }, searchGraph(graph), group) ?? undefined;
+    const only = placeGroup(graph, searchGraph(graph), group);
     const { failures } = await report(promises(odd), { only, seconds: 20 });
     expect(failures[0]?.together.map(({ step }) => step)).toEqual(["Inc(by = 1)", "Reset"]);
   });

@@ -2,12 +2,10 @@ import { setImmediate } from "node:timers/promises";
 import { createRandom } from "../../check/mutate/makeMutants.ts";
 import { nowAndThen } from "../../nowAndThen.ts";
 import { counted } from "../../text.ts";
-import { searchGraph, shortestPath, type Reached } from "../graph/stateGraph.ts";
-import { pathAlong } from "../walk.ts";
+import { searchGraph } from "../graph/stateGraph.ts";
 import { createDraw } from "./drawGroups.ts";
-import type { PlacedGroup } from "./groupText.ts";
-import { createKinds, type RaceKind } from "./kinds.ts";
-import { settleKinds } from "./settle.ts";
+import { placeGroup, type PlacedGroup } from "./groupText.ts";
+import { addKind, settleKinds, type RaceKind } from "./kinds.ts";
 import { createTrial, type RaceEngine } from "./trials.ts";
 
 export interface RaceOptions {
@@ -49,7 +47,7 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const reached = searchGraph(graph);
   const draw = createDraw(graph, reached, createRandom(`parallel/${seed}`));
   const trial = createTrial(engine);
-  const kinds = createKinds(engine);
+  const kinds = new Map<string, RaceKind>();
   const groups = new Set<string>();
   const counts = { runs: 0, open: 0, astray: 0 };
   let [canOverlap, turn] = [false, LEAST_MS];
@@ -59,11 +57,12 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const isOver = (): boolean =>
     signal?.aborted === true ||
     performance.now() >= ends ||
-    (only !== undefined && kinds.all().length > 0) ||
+    (only !== undefined && kinds.size > 0) ||
     (!canOverlap && counts.runs > 0 && groups.size >= ENOUGH_GROUPS);
   while (!isOver()) {
-    const group = only ?? placed(engine, reached, draw());
-    if (group === null) break;
+    const drawn = only ?? draw();
+    if (drawn === null) break;
+    const group = "state" in drawn ? placeGroup(graph, reached, drawn) : drawn;
     const began = performance.now();
     const { wrong, ...found } = trial(group, turn);
     const each = (performance.now() - began) / found.runs;
@@ -74,26 +73,15 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
     counts[engine.deviations.length > 0 ? "open" : "astray"] += found.astray;
     canOverlap ||= found.canOverlap;
     if (found.compared.length > 0) ({ compared } = found);
-    for (const one of wrong) kinds.add(one, one.runs);
+    for (const one of wrong) addKind(kinds, graph, one);
     report(
       () =>
-        `parallel: ${counted(groups.size, "group")} of steps, ${counted(counts.runs, "run")}, ${counted(kinds.all().length, "kind")} of difference so far`,
+        `parallel: ${counted(groups.size, "group")} of steps, ${counted(counts.runs, "run")}, ${counted(kinds.size, "kind")} of difference so far`,
     );
     await setImmediate();
   }
   const isAborted = signal?.aborted === true;
   const onlyRuns = only === undefined ? null : counts.runs;
-  const settled = await settleKinds(engine, kinds.all(), { trial, reached, signal, onlyRuns });
+  const settled = await settleKinds(engine, [...kinds.values()], { trial, reached, signal, onlyRuns });
   return { ...counts, groups: groups.size, canOverlap, compared, kinds: settled, isAborted };
 };
-
-/** A group at the end of a shortest way to its state. */
-export const placed = (
-  { graph }: Pick<RaceEngine, "graph">,
-  reached: Reached,
-  group: { readonly state: number; readonly steps: readonly number[] } | null,
-): PlacedGroup | null =>
-  group && {
-    ...pathAlong(graph, shortestPath(graph, reached, group.state), group.state),
-    steps: group.steps,
-  };

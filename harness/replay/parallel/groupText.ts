@@ -1,7 +1,15 @@
 import { success, type Result } from "../../../traces/problem.ts";
-import { allSteps, endOf, labelOf, type StateGraph } from "../graph/stateGraph.ts";
+import {
+  allSteps,
+  endOf,
+  labelOf,
+  shortestPath,
+  type Reached,
+  type StateGraph,
+} from "../graph/stateGraph.ts";
 import { BETWEEN, pathText, plainLabel, readPath, writtenSteps, wrongPath } from "../pathText.ts";
-import type { Path } from "../walk.ts";
+import { pathAlong, type Path } from "../walk.ts";
+import type { Group } from "./orders.ts";
 
 /** Steps to be taken at the same time, and the way to the state where they begin. */
 export interface PlacedGroup extends Path {
@@ -10,13 +18,19 @@ export interface PlacedGroup extends Path {
 }
 
 /** More have too many orders, and find nothing that three do not. */
-export const MOST_TOGETHER = 3;
+const MOST_TOGETHER = 3;
 
 const BESIDE = " | ";
 
 /** `Put(item = a) | Take` */
 export const groupText = (graph: StateGraph, steps: readonly number[]): string =>
   steps.map((step) => labelOf(graph, step).text).join(BESIDE);
+
+/** A group at the end of a shortest way to its state. */
+export const placeGroup = (graph: StateGraph, reached: Reached, { state, steps }: Group): PlacedGroup => ({
+  ...pathAlong(graph, shortestPath(graph, reached, state), state),
+  steps,
+});
 
 /** The state at the end of a way. */
 export const stateAfter = (graph: StateGraph, { start, edges }: Path): number => {

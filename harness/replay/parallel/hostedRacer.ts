@@ -24,6 +24,6 @@ export const createHostedRacer = ({ race: run }: HostedDriver, context: DriverCo
       together: race.together.map(plainStep),
     };
     const { seen, canOverlap } = context.call("perform", () => run({ ...plain, milliseconds }));
-    return { seen: seen.map(({ raw, runs }) => ({ outcome: outcomeOf(race, raw), runs })), canOverlap };
+    return { seen: seen.map((one) => ({ ...one, outcome: outcomeOf(race, one.outcome) })), canOverlap };
   };
 };

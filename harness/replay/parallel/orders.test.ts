@@ -3,7 +3,7 @@ import { int, string } from "../../spec/value.ts";
 import { counterGraph, project, START } from "../fixtures/counter.ts";
 import { graphFrom } from "../graph/fixtures/smallGraphs.ts";
 import { graphLabel } from "../graph/stateGraph.ts";
-import { createOrders, nearestOrders, ordersOf, type Rules } from "./orders.ts";
+import { createOrders, nearestOrders, ordersOf, possibleOrders, type Rules } from "./orders.ts";
 import type { SystemAnswer } from "../driver.ts";
 
 const [ONE, TWO, RESET] = [0, 1, 2];
@@ -80,7 +80,7 @@ describe("steps at the same time", () => {
   it("have the nearest order first in a report", () => {
     const graph = counterGraph();
     const group = { state: 0, steps: [RESET, ONE] };
-    const orders = createOrders(graph, {}).possible(group);
+    const orders = possibleOrders(graph, group);
     expect(orders).toHaveLength(2);
     const taken = { kind: "taken", action: "", args: {} } as const;
     const shown = new Map([

@@ -1,5 +1,6 @@
+import { remembered } from "../../check/module/distinct.ts";
 import { isSameAction, isShown, projectionDifferences } from "../compare.ts";
-import type { ReplayDriver, SpecState, SystemAnswer } from "../driver.ts";
+import type { ReplayDriver, SystemAnswer } from "../driver.ts";
 import { isPerformed } from "../forbidden.ts";
 import {
   edgesFrom,
@@ -22,7 +23,7 @@ export interface Group {
 export type Rules = Pick<ReplayDriver<never>, "ignores" | "exempt">;
 
 /** Whether some order of the steps explains an outcome; `open`: the graph does not say where one of them leads. */
-export type Explained = "explained" | "open" | "unexplained";
+type Explained = "explained" | "open" | "unexplained";
 
 /** One order of the steps as the spec takes them: what it does not have at its place is refused. */
 export interface SpecOrder {
@@ -36,11 +37,7 @@ export interface SpecOrder {
 export const createOrders = (graph: StateGraph, rules: Rules) => {
   const next = createNext(graph, rules);
   /** Where steps may have led, one after the other, that were answered so. */
-  const follow = (
-    from: readonly number[],
-    steps: readonly number[],
-    answers: readonly SystemAnswer[],
-  ): { readonly states: readonly number[]; readonly isOpen: boolean } => {
+  const follow = (from: readonly number[], steps: readonly number[], answers: readonly SystemAnswer[]) => {
     let [states, isOpen] = [from, false];
     for (const [place, step] of steps.entries()) {
       const answer = answers[place];
@@ -67,7 +64,7 @@ export const createOrders = (graph: StateGraph, rules: Rules) => {
     }
     return isOpen ? "open" : "unexplained";
   };
-  return { follow, explain, possible: (group: Group) => possibleOrders(graph, group) };
+  return { follow, explain };
 };
 
 /** Where a step may lead that was answered so; null: nobody knows. */
@@ -93,12 +90,13 @@ const createNext =
     return (rules.exempt?.(done.action, done.args, graph.stateOf(state)) ?? null) === null ? [] : null;
   };
 
-const possibleOrders = (graph: StateGraph, { state, steps }: Group): readonly SpecOrder[] =>
+/** Where each order of the steps leads. */
+export const possibleOrders = (graph: StateGraph, { state, steps }: Group): readonly SpecOrder[] =>
   ordersOf(steps.length).flatMap((order) => {
     let ways: readonly Omit<SpecOrder, "order">[] = [{ state, refused: [] }];
     for (const place of order)
       ways = ways.flatMap(({ state: from, refused }) => {
-        const edges = [...edgesFrom(graph, from)].filter((edge) => stepNumber(graph, edge) === steps[place]);
+        const edges = edgesOfStep(graph, from, steps[place] ?? -1);
         return edges.length === 0
           ? [{ state: from, refused: [...refused, place] }]
           : edges.map((edge) => ({ state: endOf(graph.to, edge), refused }));
@@ -110,7 +108,7 @@ const possibleOrders = (graph: StateGraph, { state, steps }: Group): readonly Sp
 export const nearestOrders = (
   graph: StateGraph,
   orders: readonly SpecOrder[],
-  { answers, shown }: { readonly answers: readonly SystemAnswer[]; readonly shown: SpecState },
+  { answers, shown }: Pick<DoneOutcome, "answers" | "shown">,
 ): readonly SpecOrder[] => {
   const distanceOf = ({ refused, state }: SpecOrder): number =>
     answers.filter(({ kind }, place) => (kind === "refused") !== refused.includes(place)).length +
@@ -121,21 +119,16 @@ export const nearestOrders = (
     .map(({ order }) => order);
 };
 
-const known = new Map<number, readonly (readonly number[])[]>();
-
 /** All orders of the numbers from 0 up to, but excluding, `count`. */
-export const ordersOf = (count: number): readonly (readonly number[])[] => {
-  const before = known.get(count);
-  if (before !== undefined) return before;
-  const orders =
-    count === 0
-      ? [[]]
-      : ordersOf(count - 1).flatMap((order) =>
-          [...Array(count).keys()].map((place) => order.toSpliced(place, 0, count - 1)),
-        );
-  known.set(count, orders);
-  return orders;
-};
+export const ordersOf = remembered((count: number): readonly (readonly number[])[] => {
+  if (count === 0) return [[]];
+  const places = [...Array(count).keys()];
+  return ordersOf(count - 1).flatMap((order) => places.map((place) => order.toSpliced(place, 0, count - 1)));
+});
+
+/** The edges out of a state that take a step. */
+export const edgesOfStep = (graph: StateGraph, state: number, step: number): readonly number[] =>
+  [...edgesFrom(graph, state)].filter((edge) => stepNumber(graph, edge) === step);
 
 /** The steps that the spec has in a state. */
 export const stepsIn = (graph: StateGraph, state: number): readonly number[] => [

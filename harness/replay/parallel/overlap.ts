@@ -2,7 +2,7 @@ import { setImmediate, setTimeout as pause } from "node:timers/promises";
 import { serialize } from "node:v8";
 import { thrownText } from "../../text.ts";
 import type { PlainState, PlainStep } from "../driverFile/userDriver.ts";
-import { createOutcomes } from "./race.ts";
+import { createOutcomes, type RaceRuns } from "./race.ts";
 
 // Runs in the thread of an asynchronous driver: steps at the same time are promises that overlap.
 
@@ -26,10 +26,7 @@ export type PlainOutcome =
     }
   | { readonly broken: string };
 
-export interface PlainRuns {
-  readonly seen: readonly { readonly raw: PlainOutcome; readonly runs: number }[];
-  readonly canOverlap: boolean;
-}
+export type PlainRuns = RaceRuns<PlainOutcome>;
 
 type Called = Readonly<Record<"start" | "perform" | "project", (given?: unknown) => unknown>>;
 
@@ -46,7 +43,7 @@ export const runOverlapping = async (driver: Called, race: PlainRace): Promise<P
     for (const step of race.way) wayAnswers.push(await driver.perform(step));
     // It may be the system's own object, which the next steps change.
     const before = structuredClone(await driver.project());
-    const { answers, isPending: hasWaited } = await beginAll(driver, race);
+    const { answers, hasWaited } = await beginAll(driver, race);
     canOverlap ||= hasWaited;
     const outcome =
       typeof answers === "string"
@@ -63,10 +60,7 @@ export const runOverlapping = async (driver: Called, race: PlainRace): Promise<P
  * The steps begin in another order each time, and some a few turns later: otherwise promises would always be interleaved in
  * the same way.
  */
-const beginAll = async (
-  driver: Called,
-  { together, timeout }: PlainRace,
-): Promise<{ readonly answers: readonly unknown[] | string; readonly isPending: boolean }> => {
+const beginAll = async (driver: Called, { together, timeout }: PlainRace) => {
   const count = together.length;
   const round = Math.floor(runs / count);
   const began = performance.now();
@@ -82,7 +76,7 @@ const beginAll = async (
   }
   const answers = await settled(begun, timeout);
   if (round % 2 === 0) took = performance.now() - began;
-  return { answers, isPending: (await Promise.all(pending)).includes(true) };
+  return { answers, hasWaited: (await Promise.all(pending)).includes(true) };
 };
 
 /**

@@ -1,30 +1,26 @@
 import type { Problem } from "../../../traces/problem.ts";
+import { grouped } from "../../check/module/distinct.ts";
 import { canonicalText, type LeafDifference } from "../../spec/value.ts";
 import { counted } from "../../text.ts";
-import type { Verdict } from "../../verdict.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
 import { comparedPart, projectionDifferences } from "../compare.ts";
 import { labelOf, type StateGraph } from "../graph/stateGraph.ts";
 import type { SpecState } from "../driver.ts";
 import { labelsAlong, pathText, statesAlong } from "../pathText.ts";
-import type { ReplayFailure, ReplayWhy } from "../replayReport.ts";
+import type { ReplayFailure, ReplayReport } from "../replayReport.ts";
 import type { AskedPath } from "../walk.ts";
 import type { Races } from "./findRaces.ts";
 import { groupText, placedText } from "./groupText.ts";
-import { ordersFor, type RaceKind } from "./kinds.ts";
-import type { SpecOrder } from "./orders.ts";
-import { stepsInTurn, type Wrong } from "./trials.ts";
+import type { RaceKind } from "./kinds.ts";
+import { nearestOrders, possibleOrders } from "./orders.ts";
+import { refusalAt, stepsInTurn, type Wrong } from "./trials.ts";
 
 /**
  * The JSON document of `tla-conformance replay --parallel`. Keys that it shares with a whole replay mean the same for steps at
  * the same time.
  */
-export interface ParallelReport {
-  readonly command: "replay";
+export interface ParallelReport extends Pick<ReplayReport, "command" | "verdict" | "states" | "edges"> {
   readonly spec: SpecFiles;
-  readonly verdict: Verdict;
-  readonly states: number;
-  readonly edges: number;
   readonly parallel: Pick<Races, "groups" | "runs" | "open" | "astray"> & {
     readonly seed: number;
     /** Whether Ctrl-C ended it. */
@@ -40,7 +36,7 @@ export interface ParallelReport {
 }
 
 /** `path` ends with the steps that were taken at the same time, joined by `|`. */
-export interface ParallelFailure extends ReplayFailure {
+interface ParallelFailure extends ReplayFailure {
   readonly together: readonly {
     readonly step: string;
     /** The reason; null where the step was taken, or nobody knows. */
@@ -62,7 +58,7 @@ export interface ParallelFailure extends ReplayFailure {
 }
 
 /** The commands that show a failure again. */
-export interface ParallelCommands {
+interface ParallelCommands {
   /** Takes these steps at the same time until they fail. */
   readonly again: (path: string) => string;
   /** Takes them one after the other. */
@@ -88,7 +84,7 @@ export const parallelReport = (
     states: graph.states,
     edges: graph.edges,
     parallel: { groups, runs, open, astray, seed, isAborted },
-    failures: kinds.map((kind) => failureOf(graph, kind, { seed, commands })),
+    failures: kinds.map((kind) => failureOf(graph, kind, seed, commands)),
     failuresTotal: kinds.reduce((sum, { failed }) => sum + failed, 0),
     compared,
     warnings: [...problems, ...warnings],
@@ -97,41 +93,36 @@ export const parallelReport = (
 };
 
 /** Why the verdict cannot be "conforms". */
-const problemsOf = ({ runs, open, astray, isAborted }: Races): readonly Problem[] => [
-  ...(runs - open - astray === 0
-    ? [
-        {
-          code: "INC093",
-          message: "no steps were taken at the same time of which the graph says where they lead",
-          repair: "Raise the bounds of the configuration, so that its states have steps.",
-        },
-      ]
-    : []),
-  ...(astray > 0
-    ? [
-        {
-          code: "INC094",
-          message: `${counted(astray, "run")} did not come to the state where the steps were to begin: the implementation does something else on the way`,
-          repair: "Replay without --parallel first: it says what differs one step after the other.",
-        },
-      ]
-    : []),
-  ...(isAborted
-    ? [
-        {
-          code: "INC092",
-          message: `stopped on request after ${counted(runs, "run")}`,
-          repair: "Let it run until the time is up; --timeout sets it.",
-        },
-      ]
-    : []),
-];
+const problemsOf = ({ runs, open, astray, isAborted }: Races): readonly Problem[] => {
+  const problems: Problem[] = [];
+  if (runs - open - astray === 0)
+    problems.push({
+      code: "INC093",
+      message: "no steps were taken at the same time of which the graph says where they lead",
+      repair: "Raise the bounds of the configuration, so that its states have steps.",
+    });
+  if (astray > 0)
+    problems.push({
+      code: "INC094",
+      message: `${counted(astray, "run")} did not come to the state where the steps were to begin: the implementation does something else on the way`,
+      repair: "Replay without --parallel first: it says what differs one step after the other.",
+    });
+  if (isAborted)
+    problems.push({
+      code: "INC092",
+      message: `stopped on request after ${counted(runs, "run")}`,
+      repair: "Let it run until the time is up; --timeout sets it.",
+    });
+  return problems;
+};
 
 const failureOf = (
   graph: StateGraph,
-  { example, repeated, failed, inTurn }: RaceKind,
-  { seed, commands }: Pick<Reporting, "seed" | "commands">,
+  kind: RaceKind,
+  seed: number,
+  commands: ParallelCommands,
 ): ParallelFailure => {
+  const { example, repeated, failed, inTurn } = kind;
   const { group, outcome } = example;
   const way: AskedPath = { ...group, forbidden: null };
   const together = groupText(graph, group.steps);
@@ -140,12 +131,12 @@ const failureOf = (
     step: labelOf(graph, step).text,
     refused: refusalAt(example, place),
   }));
-  const orders = ordersFor(graph, example).map((order) => orderOf(graph, example, order));
+  const orders = comparedOrders(graph, example);
   const isInTurn = inTurn !== null;
   return {
     path,
     step: path.length,
-    why: whyWrong({ steps, orders: distinct(orders), outcome, repeated, isInTurn }),
+    why: whyWrong(kind, steps, orders).map((reason) => ({ kind: "outcome", reason })),
     shortest: path,
     counterexample: [...statesAlong(graph, way), { action: together, state: {} }],
     count: failed,
@@ -156,15 +147,10 @@ const failureOf = (
       : commands.again(placedText(graph, group)),
     together: steps,
     shown: outcome.kind === "broken" ? null : stateTexts(outcome.shown),
-    orders: distinct(orders).map(({ steps: names, refused, state }) => ({ steps: names, refused, state })),
+    orders: orders.map(({ steps: names, refused, state }) => ({ steps: names, refused, state })),
     repeated,
     isInTurn,
   };
-};
-
-const refusalAt = ({ outcome }: Wrong, place: number): string | null => {
-  const answer = outcome.kind === "broken" ? undefined : outcome.answers[place];
-  return answer?.kind === "refused" ? answer.reason : null;
 };
 
 type Order = ParallelFailure["orders"][number];
@@ -174,43 +160,40 @@ interface ComparedOrder extends Order {
   readonly leaves: readonly LeafDifference[];
 }
 
-const orderOf = (
+/** Where the orders of a group lead, the nearest to what was shown first. */
+const comparedOrders = (
   graph: StateGraph,
-  { group, outcome }: Wrong,
-  { order, refused, state }: SpecOrder,
-): ComparedOrder => {
+  { group, state: from, outcome }: Wrong,
+): readonly ComparedOrder[] => {
   const names = (places: readonly number[]): readonly string[] =>
     places.map((place) => labelOf(graph, group.steps[place] ?? -1).text);
-  const end = graph.stateOf(state);
-  const shown = outcome.kind === "broken" ? end : outcome.shown;
-  return {
-    steps: names(order),
-    refused: names(refused),
-    state: stateTexts(comparedPart(end, shown)),
-    leaves: projectionDifferences(end, shown),
-  };
-};
-
-/** Those that lead to the same say the same. */
-const distinct = (orders: readonly ComparedOrder[]): readonly ComparedOrder[] => {
-  const seen = new Set<string>();
-  return orders.filter(({ refused, state }) => {
-    const key = JSON.stringify([refused.toSorted(), state]);
-    return !seen.has(key) && seen.add(key);
+  const possible = possibleOrders(graph, { state: from, steps: group.steps });
+  const sorted = outcome.kind === "broken" ? possible : nearestOrders(graph, possible, outcome);
+  const orders = sorted.map(({ order, refused, state }): ComparedOrder => {
+    const end = graph.stateOf(state);
+    const shown = outcome.kind === "broken" ? end : outcome.shown;
+    return {
+      steps: names(order),
+      refused: names(refused),
+      state: stateTexts(comparedPart(end, shown)),
+      leaves: projectionDifferences(end, shown),
+    };
   });
+  // Those that lead to the same say the same.
+  const alike = grouped(orders, ({ refused, state }) => JSON.stringify([refused.toSorted(), state]));
+  return alike.map(([first]) => first);
 };
 
-interface Explaining extends Pick<ParallelFailure, "repeated" | "isInTurn"> {
-  readonly steps: ParallelFailure["together"];
-  readonly orders: readonly ComparedOrder[];
-  readonly outcome: Wrong["outcome"];
-}
-
-const whyWrong = ({ steps, orders, outcome, repeated, isInTurn }: Explaining): readonly ReplayWhy[] => {
-  const when = isInTurn
-    ? "this is no race: the last steps also do it one after the other"
-    : `the last steps were taken at the same time${repeated === null ? "" : ` (${oftenText(repeated)})`}`;
-  if (outcome.kind === "broken") return [{ kind: "outcome", reason: `${when}: ${outcome.reason}` }];
+const whyWrong = (
+  { example: { outcome }, repeated, inTurn }: RaceKind,
+  steps: ParallelFailure["together"],
+  orders: readonly ComparedOrder[],
+): readonly string[] => {
+  const when =
+    inTurn !== null
+      ? "this is no race: the last steps also do it one after the other"
+      : `the last steps were taken at the same time${repeated === null ? "" : ` (${oftenText(repeated)})`}`;
+  if (outcome.kind === "broken") return [`${when}: ${outcome.reason}`];
   const refused = steps.flatMap(({ step, refused: reason }) =>
     reason === null ? [] : [`${step} was refused (${reason})`],
   );
@@ -220,7 +203,7 @@ const whyWrong = ({ steps, orders, outcome, repeated, isInTurn }: Explaining): r
     `${when}, and no order of them leads to what came of it`,
     `${refused.length === 0 ? "none of them was refused" : refused.join(", ")}${shown}`,
     ...orders.map((order) => orderText(order, steps)),
-  ].map((reason) => ({ kind: "outcome", reason }));
+  ];
 };
 
 const oftenText = ({ runs, failed }: NonNullable<ParallelFailure["repeated"]>): string =>

@@ -25,14 +25,9 @@ export type RaceOutcome =
   /** The system failed, ended, or did not answer while it took the steps at the same time. */
   | { readonly kind: "broken"; readonly reason: string };
 
-/** Equal outcomes are there once. */
-export interface SeenOutcome {
-  readonly outcome: RaceOutcome;
-  readonly runs: number;
-}
-
-export interface RaceRuns {
-  readonly seen: readonly SeenOutcome[];
+export interface RaceRuns<Outcome = RaceOutcome> {
+  /** Equal outcomes are there once. */
+  readonly seen: readonly { readonly outcome: Outcome; readonly runs: number }[];
   /** Whether the steps could overlap at all: those that answer at once come one after the other. */
   readonly canOverlap: boolean;
 }
@@ -41,14 +36,14 @@ export interface RaceRuns {
 export type Racer = (race: Race, milliseconds: number) => RaceRuns;
 
 /** Counts equal outcomes. */
-export const createOutcomes = <Raw>() => {
-  const counts = new Map<string, { readonly raw: Raw; runs: number }>();
+export const createOutcomes = <Outcome>() => {
+  const counts = new Map<string, { readonly outcome: Outcome; runs: number }>();
   return {
-    add: (key: string, raw: () => Raw): void => {
+    add: (key: string, outcome: () => Outcome): void => {
       const known = counts.get(key);
-      if (known === undefined) counts.set(key, { raw: raw(), runs: 1 });
+      if (known === undefined) counts.set(key, { outcome: outcome(), runs: 1 });
       else known.runs += 1;
     },
-    all: (): readonly { readonly raw: Raw; readonly runs: number }[] => [...counts.values()],
+    all: (): RaceRuns<Outcome>["seen"] => [...counts.values()],
   };
 };

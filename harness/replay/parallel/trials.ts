@@ -3,7 +3,7 @@ import type { SpecStep, SystemAnswer } from "../driver.ts";
 import { askedStep, edgesFrom, endOf, labelOf, stepNumber, type StateGraph } from "../graph/stateGraph.ts";
 import type { AskedPath } from "../walk.ts";
 import { stateAfter, type PlacedGroup } from "./groupText.ts";
-import { createOrders, type Group, type Rules } from "./orders.ts";
+import { createOrders, edgesOfStep, type Rules } from "./orders.ts";
 import type { Race, RaceOutcome, Racer } from "./race.ts";
 
 /** A state graph, and a system that takes steps at the same time. */
@@ -21,29 +21,25 @@ export interface Wrong {
   /** Where the steps began: an implementation that chooses may come to another state than the one that was wanted. */
   readonly state: number;
   readonly outcome: RaceOutcome;
+  readonly runs: number;
 }
 
-/** The result of running one group for a while. */
-export interface TrialRuns {
-  readonly runs: number;
-  readonly wrong: readonly (Wrong & { readonly runs: number })[];
-  /** Runs after which nothing can be said, because the graph does not say where a step leads. */
-  readonly open: number;
-  /** Runs that did not come to the state where the steps begin. */
-  readonly astray: number;
-  readonly canOverlap: boolean;
-  /** Variables that the system showed. */
-  readonly compared: readonly string[];
-}
+/** Why the step at a place of the group was refused; null where it was taken, or nobody knows. */
+export const refusalAt = ({ outcome }: Wrong, place: number): string | null => {
+  const answer = outcome.kind === "broken" ? undefined : outcome.answers[place];
+  return answer?.kind === "refused" ? answer.reason : null;
+};
 
 /** Runs groups, and judges what they show. */
 export const createTrial = ({ graph, rules, racer }: RaceEngine) => {
   const { follow, explain } = createOrders(graph, rules);
-  return (group: PlacedGroup, milliseconds: number): TrialRuns => {
+  return (group: PlacedGroup, milliseconds: number) => {
     const way = group.edges.map((edge) => stepNumber(graph, edge));
+    /** `open`: the graph does not say where a step leads. `astray`: they did not come to the state where the steps begin. */
     const counts = { runs: 0, open: 0, astray: 0 };
-    const wrong: (Wrong & { readonly runs: number })[] = [];
+    const wrong: Wrong[] = [];
     const { seen, canOverlap } = racer(raceOf(graph, group), milliseconds);
+    /** Variables that the system showed. */
     let compared: readonly string[] = [];
     for (const { outcome, runs } of seen) {
       counts.runs += runs;
@@ -70,32 +66,26 @@ export const createTrial = ({ graph, rules, racer }: RaceEngine) => {
 
 const raceOf = (graph: StateGraph, group: PlacedGroup): Race => {
   const state = stateAfter(graph, group);
+  const own = [...edgesFrom(graph, state)].filter((edge) => group.steps.includes(stepNumber(graph, edge)));
+  const near = [state, ...own.map((edge) => endOf(graph.to, edge))];
+  const together = group.steps.map((step) => {
+    // If it is only possible after another one, it has the arguments that its action then chooses.
+    const [edge] = near.flatMap((from) => edgesOfStep(graph, from, step));
+    const { args } = edge === undefined ? labelOf(graph, step) : askedStep(graph, edge);
+    return { ...stepFrom(graph, state, step).asked, args };
+  });
   return {
     start: graph.stateOf(group.start),
-    way: wayAlong(graph, group.edges),
-    together: group.steps.map((step) => {
-      const { asked } = stepFrom(graph, state, step);
-      return { ...asked, args: chosenAmong(graph, { state, steps: group.steps }, step) };
-    }),
+    way: group.edges.map((edge) => stepAlong(graph, edge)),
+    together,
   };
 };
 
-/** The arguments of a step. If it is only possible after another one, it has what its action then chooses. */
-const chosenAmong = (graph: StateGraph, { state, steps }: Group, step: number): SpecStep["args"] => {
-  const ends = [...edgesFrom(graph, state)]
-    .filter((edge) => steps.includes(stepNumber(graph, edge)))
-    .map((edge) => endOf(graph.to, edge));
-  const edges = [state, ...ends].flatMap((from) => [...edgesFrom(graph, from)]);
-  const edge = edges.find((one) => stepNumber(graph, one) === step);
-  return (edge === undefined ? labelOf(graph, step) : askedStep(graph, edge)).args;
-};
-
-const wayAlong = (graph: StateGraph, edges: readonly number[]): readonly SpecStep[] =>
-  edges.map((edge) => ({
-    ...askedStep(graph, edge),
-    before: graph.stateOf(endOf(graph.from, edge)),
-    after: graph.stateOf(endOf(graph.to, edge)),
-  }));
+const stepAlong = (graph: StateGraph, edge: number): SpecStep => ({
+  ...askedStep(graph, edge),
+  before: graph.stateOf(endOf(graph.from, edge)),
+  after: graph.stateOf(endOf(graph.to, edge)),
+});
 
 /** A step as it is asked for in a state, and where it leads if it is taken there alone. */
 const stepFrom = (
@@ -103,11 +93,10 @@ const stepFrom = (
   state: number,
   step: number,
 ): { readonly asked: SpecStep; readonly end: number } => {
-  const edge = [...edgesFrom(graph, state)].find((one) => stepNumber(graph, one) === step);
-  const before = graph.stateOf(state);
-  if (edge === undefined) return { asked: { ...labelOf(graph, step), before }, end: state };
-  const end = endOf(graph.to, edge);
-  return { asked: { ...askedStep(graph, edge), before, after: graph.stateOf(end) }, end };
+  const [edge] = edgesOfStep(graph, state, step);
+  return edge === undefined
+    ? { asked: { ...labelOf(graph, step), before: graph.stateOf(state) }, end: state }
+    : { asked: stepAlong(graph, edge), end: endOf(graph.to, edge) };
 };
 
 /**
@@ -115,19 +104,18 @@ const stepFrom = (
  * difference that `replay` finds without --parallel. Throws DriverError if the driver fails there, too.
  */
 export const happensInTurn = (
-  { graph, racer }: Pick<RaceEngine, "graph" | "racer">,
+  { graph, racer }: RaceEngine,
   { group, state: from, outcome }: Wrong,
   order: readonly number[],
 ): boolean => {
-  const steps: SpecStep[] = [];
+  const way = group.edges.map((edge) => stepAlong(graph, edge));
   let state = from;
   for (const place of order) {
     const { asked, end } = stepFrom(graph, state, group.steps[place] ?? -1);
-    steps.push(asked);
+    way.push(asked);
     state = end;
   }
-  const race = { ...raceOf(graph, group), together: [] };
-  const { seen } = racer({ ...race, way: [...race.way, ...steps] }, 0);
+  const { seen } = racer({ start: graph.stateOf(group.start), way, together: [] }, 0);
   if (outcome.kind === "broken") return false;
   return seen.some(({ outcome: inTurn }) => {
     if (inTurn.kind === "broken" || !isShown(inTurn.shown, outcome.shown)) return false;
@@ -140,21 +128,14 @@ const isSameAnswer = (one: SystemAnswer | undefined, other: SystemAnswer | undef
   one?.kind === "taken" && other?.kind === "taken" ? isSameAction(one, other) : one?.kind === other?.kind;
 
 /** The same steps as a path that `replay` follows: up to the first one that the spec does not have at its place. */
-export const stepsInTurn = (
-  graph: StateGraph,
-  { group, outcome }: Wrong,
-  order: readonly number[],
-): AskedPath => {
-  const edges = [...group.edges];
-  let state = stateAfter(graph, group);
+export const stepsInTurn = (graph: StateGraph, wrong: Wrong, order: readonly number[]): AskedPath => {
+  const { start, steps } = wrong.group;
+  const edges = [...wrong.group.edges];
   for (const place of order) {
-    const step = group.steps[place] ?? -1;
-    const edge = [...edgesFrom(graph, state)].find((one) => stepNumber(graph, one) === step);
-    const isRefused = outcome.kind === "done" && outcome.answers[place]?.kind === "refused";
-    if (edge === undefined && !isRefused) return { start: group.start, edges, forbidden: step };
-    if (edge === undefined) continue;
-    edges.push(edge);
-    state = endOf(graph.to, edge);
+    const step = steps[place] ?? -1;
+    const [edge] = edgesOfStep(graph, stateAfter(graph, { start, edges }), step);
+    if (edge !== undefined) edges.push(edge);
+    else if (refusalAt(wrong, place) === null) return { start, edges, forbidden: step };
   }
-  return { start: group.start, edges, forbidden: null };
+  return { start, edges, forbidden: null };
 };

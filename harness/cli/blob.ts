@@ -2,7 +2,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { failure, success, type Result } from "../../traces/problem.ts";
 import { isTraceStart } from "../../traces/readLog.ts";
 import type { Trace } from "../../traces/trace.ts";
 import { fileSize, packageVersion } from "../files.ts";
@@ -14,6 +14,7 @@ import { sha256 } from "../tlc/cache/store.ts";
 import { shellLine } from "../text.ts";
 import {
   flagOf,
+  orNull,
   type BlobRequest,
   type CommandResult,
   type CommonOptions,
@@ -87,7 +88,8 @@ export const mergeLines = ({ part }: CommandResult): readonly string[] => {
 
 /** The first line of a blob, in plain text. After it come the body and the files, each compressed with gzip. */
 interface BlobHead {
-  readonly format: typeof BLOB_FORMAT;
+  /** Begins with `BLOB_FORMAT`; the form may be one that only later versions know. */
+  readonly format: string;
   /** The version that has written it: for messages only. */
   readonly tool: string;
   /** The folder in which the command ran. */
@@ -231,9 +233,10 @@ export const openBlob = async (file: string): Promise<Result<Blob>> => {
   const bytes = size === 0 ? null : await readFile(file).catch(() => null);
   if (bytes === null) return foreign(file, "it cannot be read, or is empty");
   const end = bytes.subarray(0, MOST_HEAD).indexOf("\n");
-  const head = headOf(bytes.toString("utf8", 0, Math.max(0, end)));
-  if (head === null) return foreign(file, "another program has written it");
-  if (head.format !== BLOB_FORMAT) return failure(newerForm(file, head.tool));
+  const head = orNull(() => JSON.parse(bytes.toString("utf8", 0, Math.max(0, end))) as BlobHead | null);
+  if (typeof head?.format !== "string" || !head.format.startsWith(BLOB_FORMAT))
+    return foreign(file, "another program has written it");
+  if (head.format !== BLOB_FORMAT) return newerForm(file, head.tool);
   const rest = bytes.subarray(end + 1);
   if (sha256(rest) !== head.digest) return foreign(file, "it is damaged, or not complete");
   const text = unpacked(rest.subarray(0, head.body), MOST.body);
@@ -246,24 +249,9 @@ export const openBlob = async (file: string): Promise<Result<Blob>> => {
 /** A path and a few numbers. */
 const MOST_HEAD = 16 * 1024;
 
-/** Null for what is not a blob; the form may be one that only later versions know. */
-const headOf = (line: string): (Omit<BlobHead, "format"> & { readonly format: string }) | null => {
-  try {
-    const head = JSON.parse(line) as Partial<BlobHead> | null;
-    return String(head?.format).startsWith(BLOB_FORMAT) ? (head as BlobHead) : null;
-  } catch {
-    return null;
-  }
-};
-
 /** Null where the content is larger than that. */
-const unpacked = (packed: Buffer, most: number): Buffer | null => {
-  try {
-    return gunzipSync(packed, { maxOutputLength: most });
-  } catch {
-    return null;
-  }
-};
+const unpacked = (packed: Buffer, most: number): Buffer | null =>
+  orNull(() => gunzipSync(packed, { maxOutputLength: most }));
 
 /** Paths in the folder of the other machine become paths in this one: the same files of the same project. */
 const relocated = (root: string) => {
@@ -304,9 +292,10 @@ const foreign = (file: string, reason: string): Result<never> =>
     repair: "Give files that --shard or --reporter blob=FILE has written, or run that shard again.",
   });
 
-const newerForm = (file: string, tool: unknown): Problem => ({
-  code: "MRG003",
-  file,
-  message: `version ${String(tool)} of tla-conformance has written it in a form that version ${packageVersion()} does not know`,
-  repair: `Merge with version ${String(tool)} or a newer one.`,
-});
+const newerForm = (file: string, tool: unknown): Result<never> =>
+  failure({
+    code: "MRG003",
+    file,
+    message: `version ${String(tool)} of tla-conformance has written it in a form that version ${packageVersion()} does not know`,
+    repair: `Merge with version ${String(tool)} or a newer one.`,
+  });

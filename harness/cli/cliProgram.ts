@@ -3,7 +3,6 @@ import { existsSync, writeSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import { addCommands, EXAMPLES } from "./cliCommands.ts";
-import type { Reported } from "./cliReporters.ts";
 import { asInstalled } from "./installed.ts";
 import { interruption, isAbandoned } from "./cliInterrupt.ts";
 import {
@@ -92,8 +91,7 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
     progress.clear();
     giveBack();
     const { text, unwritten } = await reported(result, options);
-    if (options.json === true)
-      for (const problem of unwritten) writeNow(2, problemLines("error", problem).join("\n"));
+    if (options.json === true) unwritten.forEach(writeError);
     await print(options.json === true ? JSON.stringify(result.json, null, 2) : text);
     pending = null;
     process.exit(unwritten.length > 0 ? EXIT_CODES.tool : result.exitCode);
@@ -105,7 +103,7 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
 };
 
 /** Loaded only now: help and versions must appear at once. */
-const reported = async (result: CommandResult, options: CommonOptions): Promise<Reported> =>
+const reported = async (result: CommandResult, options: CommonOptions) =>
   (await import("./cliReporters.ts")).report(result, options);
 
 /** `--watch`: without an end. */
@@ -145,9 +143,11 @@ const reportStray = (stray: Stray, options: CommonOptions): number => {
 };
 
 const reportError = (problem: Problem): void => {
-  writeNow(2, problemLines("error", problem).join("\n"));
+  writeError(problem);
   reportJson(problem);
 };
+
+const writeError = (problem: Problem): void => writeNow(2, problemLines("error", problem).join("\n"));
 
 /** Usage errors are commander's own texts; anything else that is thrown is a bug of ours, reported in one line. */
 const fail = (error: unknown): void => {
@@ -159,7 +159,7 @@ const fail = (error: unknown): void => {
     return;
   }
   if (interruption.aborted) {
-    reportError(interruptedEarly());
+    reportError(INTERRUPTED);
     process.exitCode = EXIT_CODES.inconclusive;
     return;
   }
@@ -183,15 +183,15 @@ export const afterInterrupt = (complete: CommandResult): CommandResult => {
   const result = { ...complete, part: null };
   if (result.exitCode !== EXIT_CODES.tool) return result;
   return (result.json.verdict ?? null) === null
-    ? failedResult(result.json.command, [interruptedEarly()])
+    ? failedResult(result.json.command, [INTERRUPTED])
     : { ...result, exitCode: EXIT_CODES.inconclusive };
 };
 
-const interruptedEarly = (): Problem => ({
+const INTERRUPTED: Problem = {
   code: "INC061",
   message: "the command was interrupted before it had any results",
   repair: "Run it again.",
-});
+};
 
 interface Output {
   readonly isTTY?: boolean;
@@ -288,7 +288,8 @@ const watchOutputs = (): void => {
   process.on("exit", (code) => {
     if (result === "EPIPE") process.exitCode = READER_GONE;
     else if (result !== "") {
-      writeNow(2, problemLines("error", unwritten(result)).join("\n"));
+      const repair = "Check the disk that stdout goes to, and run the command again.";
+      writeError({ code: "TLC003", message: `the result cannot be written to stdout: ${result}`, repair });
       process.exitCode = EXIT_CODES.tool;
     } else if (progress !== "" && progress !== "EPIPE" && code === 0) process.exitCode = EXIT_CODES.tool;
   });
@@ -323,12 +324,6 @@ const writeNow = (descriptor: number, text: string): void => {
   }
 };
 
-const unwritten = (reason: string): Problem => ({
-  code: "TLC003",
-  message: `the result cannot be written to stdout: ${reason}`,
-  repair: "Check the disk that stdout goes to, and run the command again.",
-});
-
 // Options of earlier versions, which scripts still give. The help does not show them.
 
 /** Commands that once took all shared options. Where these mean nothing, they change nothing. */
@@ -351,12 +346,6 @@ const WITHOUT_EFFECT: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** By command; "" is all of them. */
-const RENAMED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  "": { "--target": "--project" },
-  replay: { "--length": "--depth" },
-};
-
 /** Lets the commands take the options that they once took. */
 export const acceptFormerOptions = (program: Command): void => {
   for (const command of program.commands) {
@@ -374,7 +363,8 @@ export const acceptFormerOptions = (program: Command): void => {
 /** The words of a command line, with the names that options have now. */
 export const withNewNames = (words: readonly string[]): string[] => {
   const [, , command = ""] = words;
-  const names = { ...RENAMED[""], ...RENAMED[command] };
+  const names: Record<string, string> = { "--target": "--project" };
+  if (command === "replay") names["--length"] = "--depth";
   return words.map((word) => word.replace(/^--[\w-]+/, (name) => names[name] ?? name));
 };
 
@@ -385,16 +375,15 @@ export const withFormerWarnings = (result: CommandResult, options: object): Comm
     .map((flags) => new Option(flags))
     .filter((option) => option.attributeName() in options);
   if (given.length === 0) return result;
-  const added = given.map(({ long }) => withoutEffect(long ?? ""));
+  const repair = "Leave it out. --max-states, --max-depth and --simulate look at less than the whole graph.";
+  const added = given.map(({ long = "" }) => ({
+    code: "USE004",
+    message: `${long} has no effect any more`,
+    repair,
+  }));
   return {
     ...result,
     json: { ...result.json, warnings: [...warnings, ...added] },
     text: [result.text, ...added.flatMap((problem) => problemLines("warning", problem))].join("\n"),
   };
 };
-
-const withoutEffect = (option: string): Problem => ({
-  code: "USE004",
-  message: `${option} has no effect any more`,
-  repair: "Leave it out. --max-states, --max-depth and --simulate look at less than the whole graph.",
-});

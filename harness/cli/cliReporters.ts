@@ -7,13 +7,13 @@ import type { Reporter } from "../report/reporter.ts";
 import { problemLines } from "../text.ts";
 import { blobsOf, mergeLines } from "./blob.ts";
 import { reasonOf, type CommandResult, type CommonOptions } from "./options.ts";
-import type { Reports } from "./reportFormats.ts";
-import { readShown, REPORT } from "./userFiles.ts";
+import type { reportsOn } from "./reportFormats.ts";
+import { REPORT } from "./userFiles.ts";
 
 /** Commands with a verdict. */
 const JUDGES: ReadonlySet<string> = new Set(["check", "merge", "model", "replay", "run"]);
 
-export interface Reported {
+interface Reported {
   /** What goes to stdout. */
   readonly text: string;
   readonly unwritten: readonly Problem[];
@@ -36,12 +36,9 @@ export const report = async (result: CommandResult, options: CommonOptions): Pro
   // The folder of a merged run is on another machine.
   const isHere = command === "run" && result.read === undefined;
   const page = isHere && runDir !== undefined ? path.join(runDir, REPORT) : null;
-  let loading: Promise<Reports> | undefined;
+  let loaded: ReturnType<typeof reportsOn> | undefined;
   // Most commands only print text, and need nothing of this.
-  const reports = (): Promise<Reports> =>
-    (loading ??= import("./reportFormats.ts").then(({ reportsOn }) =>
-      reportsOn(result, result.read ?? readShown),
-    ));
+  const reports = async () => (loaded ??= (await import("./reportFormats.ts")).reportsOn(result));
   for (const { name, file } of page === null ? chosen : [...chosen, { name: "html", file: page } as const]) {
     const text = name === "text" ? plainText(result) : await (await reports()).as(name);
     if (file === undefined) shown.push(text.toString().trimEnd());
@@ -77,13 +74,7 @@ const write = async (file: string, text: string | Buffer): Promise<readonly Prob
     await replaceFile(file, text);
     return [];
   } catch (error) {
-    return [
-      {
-        code: "TLC003",
-        file,
-        message: `the report cannot be written (${reasonOf(error)})`,
-        repair: "Give a file that can.",
-      },
-    ];
+    const message = `the report cannot be written (${reasonOf(error)})`;
+    return [{ code: "TLC003", file, message, repair: "Give a file that can." }];
   }
 };

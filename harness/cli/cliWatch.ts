@@ -5,7 +5,7 @@ import path from "node:path";
 import { watch } from "chokidar";
 import { findConfig } from "./config/project.ts";
 import { interruption } from "./cliInterrupt.ts";
-import type { CommonOptions } from "./options.ts";
+import { orNull, type CommonOptions } from "./options.ts";
 
 // `--watch`: one process watches the files, another one runs the command again and again, which keeps its code
 // and its Java warm.
@@ -68,21 +68,13 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
 
 /** A command that writes the same file in each run must not start the next one. */
 const createChangeCheck = (): ((file: string) => boolean) => {
-  const known = new Map<string, string>();
+  const known = new Map<string, string | null>();
   return (file) => {
-    const digest = digestOf(file);
+    const digest = orNull(() => createHash("sha256").update(readFileSync(file)).digest("hex"));
     const isNew = known.get(file) !== digest;
     known.set(file, digest);
     return isNew;
   };
-};
-
-const digestOf = (file: string): string => {
-  try {
-    return createHash("sha256").update(readFileSync(file)).digest("hex");
-  } catch {
-    return "gone";
-  }
 };
 
 const createWorker = () => {

@@ -19,7 +19,7 @@ import { chosenProjects, openSpec } from "./openProject.ts";
 import type { CommandContext, CommonOptions } from "./options.ts";
 import { openSession, type Session } from "./session.ts";
 
-export interface DriftOptions extends CommonOptions {
+interface DriftOptions extends CommonOptions {
   /** A commit: linked code that has changed since then is reported. */
   readonly since?: string;
   readonly strict?: boolean;

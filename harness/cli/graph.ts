@@ -41,9 +41,8 @@ const graphWhole = async (
   options: GraphOptions,
 ): Promise<CommandResult> => {
   const { out, strict = false, branches = true } = options;
-  const { graph, report: built } = orFail(
-    await buildGraph(spec, session, graphRequest(spec, session, options)),
-  );
+  const request = graphRequest(spec, session, options);
+  const { graph, report: built } = orFail(await buildGraph(spec, session, request));
   const input = { spec, project, graph };
   const unwritten = out === undefined ? [] : await writeGraph(out, input);
   const started = performance.now();

@@ -161,19 +161,19 @@ const chooseSpec = ({ spec, cfg }: CommonOptions): ChosenSpec => {
   const specs = findSpecs();
   const ready = specs.filter((file) => existsSync(cfgOf(file)));
   if (ready.length > 1) {
-    const repair = "Choose one: tla-conformance init --spec FILE --cfg FILE.";
-    throw misuse("USE040", `there are several specs: ${ready.join(", ")}`, repair);
+    const advice = "Choose one: tla-conformance init --spec FILE --cfg FILE.";
+    throw misuse("USE040", `there are several specs: ${ready.join(", ")}`, advice);
   }
   const [only] = ready;
   if (only !== undefined) return { specFile: only, cfgFile: cfgOf(only) };
   const [first] = specs;
   if (first === undefined) {
-    const repair =
+    const advice =
       "Put the TLA+ module and its TLC configuration into it, or name them with --spec and --cfg.";
-    throw misuse("USE040", "there is no spec in this folder", repair);
+    throw misuse("USE040", "there is no spec in this folder", advice);
   }
-  const repair = `Write ${cfgOf(first)}, such as: SPECIFICATION Spec; or name another with --spec and --cfg.`;
-  throw misuse("USE040", `${first} has no configuration of its name`, repair);
+  const advice = `Write ${cfgOf(first)}, such as: SPECIFICATION Spec; or name another with --spec and --cfg.`;
+  throw misuse("USE040", `${first} has no configuration of its name`, advice);
 };
 
 const cfgOf = (specFile: string): string => specFile.replace(/\.tla$/, ".cfg");

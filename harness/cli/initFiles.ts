@@ -52,7 +52,7 @@ export const newFiles = (project: NewProject): readonly NewFile[] => {
  * GitHub reads workflows only at the root of a repository. `root` is the way there, `within` the way back: both are
  * empty, or end with a slash.
  */
-export const repositoryOf = (folder: string): { readonly root: string; readonly within: string } => {
+const repositoryOf = (folder: string): { readonly root: string; readonly within: string } => {
   const above = [path.resolve(folder)];
   while (path.dirname(above[0] ?? "") !== above[0]) above.unshift(path.dirname(above[0] ?? ""));
   const top = above.findLast((one) => existsSync(path.join(one, ".git"))) ?? folder;
@@ -63,14 +63,8 @@ export const repositoryOf = (folder: string): { readonly root: string; readonly 
   return { root: "../".repeat(names.length), within: names.map((name) => `${name}/`).join("") };
 };
 
-const filesOfLanguage = ({
-  spec,
-  specFile,
-  cfgFile,
-  libraries,
-  language,
-  setUp,
-}: NewProject): readonly NewFile[] => {
+const filesOfLanguage = (project: NewProject): readonly NewFile[] => {
+  const { spec, specFile, cfgFile, libraries, language, setUp } = project;
   const { rootModule } = spec.model;
   const values = {
     spec: rootModule,
@@ -115,11 +109,8 @@ const withValues = (text: string, values: Values): string =>
  * is in its repository (`repositoryOf`).
  */
 export const workflow = (folder: string, chosenManager = "", program?: Program, within = ""): string => {
-  const { install, run } = packageManager(
-    folder,
-    chosenManager,
-    path.join(folder, path.relative(within, "")),
-  );
+  const root = path.join(folder, path.relative(within, ""));
+  const { install, run } = packageManager(folder, chosenManager, root);
   const isInstalled = program === undefined || existsSync(path.join(folder, "package.json"));
   const steps = [
     ...(program?.workflowStep === undefined ? [] : [program.workflowStep]),
@@ -129,17 +120,13 @@ export const workflow = (folder: string, chosenManager = "", program?: Program, 
       : ["run: npx --yes tla-conformance"]),
   ];
   const template = readFileSync(packageFile("languages", "workflow.yml"), "utf8");
-  return filled(
-    template,
-    {
-      within,
-      defaults:
-        within === ""
-          ? ""
-          : `\n    defaults:\n      run: { working-directory: ${JSON.stringify(within.slice(0, -1))} }`,
-      // Only the steps with `run` begin in that folder.
-      reports: within === "" ? "runs/*/report.html" : JSON.stringify(`${within}runs/*/report.html`),
-    },
-    steps.map((step) => ({ step })),
-  );
+  const defaults = `\n    defaults:\n      run: { working-directory: ${JSON.stringify(within.slice(0, -1))} }`;
+  // Only the steps with `run` begin in that folder.
+  const reports = `${within}runs/*/report.html`;
+  const values =
+    within === ""
+      ? { within, defaults: "", reports }
+      : { within, defaults, reports: JSON.stringify(reports) };
+  const items = steps.map((step) => ({ step }));
+  return filled(template, values, items);
 };

@@ -13,7 +13,7 @@ import { chosenProject } from "./openProject.ts";
 import type { CommandContext, CommonOptions } from "./options.ts";
 import { openSession } from "./session.ts";
 
-export interface ModelOptions extends CommonOptions {
+interface ModelOptions extends CommonOptions {
   readonly all?: boolean;
   /** The address of this machine for workers on others; true: only workers on this machine. */
   readonly distributed?: string | true;

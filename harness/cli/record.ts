@@ -87,7 +87,7 @@ const moveTraces = async (files: readonly string[], { out, force = false }: Reco
 
 type Recorder = Pick<Project, "record" | "file"> & Partial<Pick<Project, "declarations">>;
 
-export interface Recorded extends Required<RecordResult> {
+interface Recorded extends Required<RecordResult> {
   readonly files: readonly string[];
 }
 

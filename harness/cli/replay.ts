@@ -52,10 +52,8 @@ export const replay = command("replay", async (options: ReplayCommandOptions, co
     purpose: "graph",
     choose: (project) => orFail(chooseDriver(project, options)),
   });
-  const loaded = await openDriver(opened.choice, drivenSpec(opened.spec), {
-    ...context,
-    mutant: options.mutant,
-  });
+  const { mutant } = options;
+  const loaded = await openDriver(opened.choice, drivenSpec(opened.spec), { ...context, mutant });
   return withDriver(orFail(loaded), (driver) => drive({ ...opened, driver, options, wanted }));
 });
 
@@ -176,10 +174,12 @@ const replayWhole = async (job: ReplayJob): Promise<CommandResult> => {
   return { ...result, part: { ...wanted, input, found: { kind: "replay", part, remarks } } };
 };
 
+type UsedDriver = Pick<LoadedDriver, "use" | "isNative" | "isTimed">;
+
 /** The report of an implementation that was driven along all of a graph, as `replay` and `run` have it. */
 export const replayBuilt = async (
   built: BuiltGraph,
-  { spec, driver }: { spec: LoadedSpec; driver: Pick<LoadedDriver, "use" | "isNative" | "isTimed"> },
+  { spec, driver }: { readonly spec: LoadedSpec; readonly driver: UsedDriver },
   { mutant, signal, ...how }: ReplayOptions & { readonly mutant?: string },
 ) => {
   const request = { ...built, ...how };

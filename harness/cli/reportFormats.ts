@@ -9,23 +9,19 @@ import { modelValuesOf, parseCfg } from "../spec/cfg.ts";
 import { modelValuesIn, type ModelValues } from "../spec/value.ts";
 import { blobOf, unpackedTrace } from "./blob.ts";
 import type { CommandResult, ReadFile } from "./options.ts";
-
-export interface Reports {
-  /** In any format but plain text, which every command has at hand. */
-  readonly as: (format: ReporterName) => Promise<string | Buffer>;
-  /** GitHub's job summary. */
-  readonly summary: () => string;
-}
+import { readShown } from "./userFiles.ts";
 
 /** The reports on one result. */
-export const reportsOn = (result: CommandResult, read: ReadFile): Reports => {
-  const { json, specStates, traceOf } = result;
+export const reportsOn = (result: CommandResult) => {
+  const { json, specStates, traceOf, read = readShown } = result;
   const cases = casesOf(json);
   const sources = reportSources(read, traceOf);
   const since = "targets" in json ? json.since : undefined;
   return {
-    as: async (format) =>
+    /** In any format but plain text, which every command has at hand. */
+    as: async (format: ReporterName) =>
       (await writeReport(format, { cases, json, sources, specStates })) ?? blobOf(result, read, sources),
+    /** GitHub's job summary. */
     summary: () => githubSummary(cases, since),
   };
 };

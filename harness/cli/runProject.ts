@@ -5,7 +5,7 @@ import { failure, settled, success, type Problem, type Result } from "../../trac
 import { findTraces } from "../../traces/traceFile.ts";
 import type { Trace } from "../../traces/trace.ts";
 import { judge } from "../check/judge/judge.ts";
-import type { CheckReport, TraceReport } from "../check/checkReport.ts";
+import type { TraceReport } from "../check/checkReport.ts";
 import { checkReport } from "../check/result/judged.ts";
 import {
   earlierStarts,
@@ -16,7 +16,9 @@ import {
 } from "../check/input/mergedRuns.ts";
 import { mutate, type Tally } from "../check/mutate/mutate.ts";
 import { OPERATORS } from "../check/mutate/mutant.ts";
+import { attempt, failed, failOn, orFail } from "./command.ts";
 import { hasTypes } from "./types.ts";
+import type { ReplayDriver } from "../replay/driver.ts";
 import { openDriver } from "../replay/driverFile/commandDriver.ts";
 import { drivenSpec, driveToEnd } from "../replay/driverFile/loadDriver.ts";
 import { driveRequest } from "../replay/driveRequest.ts";
@@ -28,13 +30,13 @@ import type { WorkItem } from "../shard.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { checkModels } from "../spec/model/model.ts";
 import { counted, commandLine, type Flags } from "../text.ts";
-import { inParallel, type TlcSession } from "../tlc/job.ts";
+import { createTurns, inParallel, type TlcSession } from "../tlc/job.ts";
 import { unheard } from "../tlc/shutdown.ts";
 import { overallVerdict } from "../verdict.ts";
 import type { RecordRequest } from "./config/defineConfig.ts";
 import { findConfig, type Project, type ProjectModel } from "./config/project.ts";
 import { openDeclaredSpec, openSpec } from "./openProject.ts";
-import { recordTraces, type Recorded } from "./record.ts";
+import { recordTraces } from "./record.ts";
 import { replayBuilt } from "./replay.ts";
 import { graphRequest, type Session } from "./session.ts";
 import { expanded, readJudged } from "./userFiles.ts";
@@ -60,14 +62,10 @@ export const runProject = async (
   options: RunOptions,
   session: Session,
 ): Promise<JudgedProject> => {
-  const at = (step: string): Session => ({
-    ...session,
-    runDir: path.join(session.runDir, project.name, step),
-  });
+  const at = (step: string): Session => below(session, path.join(project.name, step));
   const { isOurs } = options;
   const does = (unit: OtherUnit): boolean => isOurs(unitName.other(project.name, unit));
-  const replays = ({ name }: { readonly name: string }): boolean =>
-    isOurs(unitName.replay(project.name, name));
+  const replays = ({ name }: { readonly name: string }) => isOurs(unitName.replay(project.name, name));
   const models = requestedModels(project, options.all);
   const model = await checkModels(
     models.filter(({ name }) => isOurs(unitName.model(project.name, name))),
@@ -75,16 +73,16 @@ export const runProject = async (
   );
   // Mutants are tried on all graphs.
   const wanted = replayedModels(project, models).filter((one) => replays(one) || does("mutants"));
-  const graphs = project.driver === null ? NO_GRAPHS : await openGraphs(project, wanted, at("graph"));
+  const graphs = await openGraphs(project, wanted, at("graph"));
   const replayed = await replayAll(project, graphs.values.filter(replays), session);
   const judged = does("traces") ? await checkOwnTraces(project, options, at("check")) : NOT_JUDGED;
   const { check, badTraces, mistakes, failures } = judged;
-  const mutants = does("mutants")
+  const { mutants, untried, problems } = does("mutants")
     ? await tryMutants(project, {
-        graphs: graphs.values,
         ...options,
+        graphs: graphs.values,
+        spec: judged.spec,
         session: at("mutants"),
-        spec: project.record === null ? null : (judged.spec ?? (await specOf(project, at("mutants")))),
       })
     : NOT_TRIED;
   const outdated = does("types") ? await outdatedTypes(project, at("types")) : [];
@@ -96,16 +94,12 @@ export const runProject = async (
       failures,
       replays: replayed.reports,
       replay: replayed.reports[0] ?? null,
-      selfTest: { badTraces, mistakes, mutants: mutants.mutants, untried: mutants.untried },
+      selfTest: { badTraces, mistakes, mutants, untried },
       notDeclared: notDeclared(project),
       leftOut: project.models.length - models.length,
     },
     traceOf: judged.traceOf,
-    problems: [
-      model.errors,
-      outdated,
-      ...[graphs, replayed, judged, mutants].map(({ problems }) => problems),
-    ].flat(),
+    problems: [model.errors, outdated, graphs.problems, replayed.problems, judged.problems, problems].flat(),
   };
 };
 
@@ -116,43 +110,42 @@ const notDeclared = ({ traces, record, driver, mutants }: Project): ProjectRepor
   ...(Object.keys(mutants).length === 0 ? (["mutants"] as const) : []),
 ];
 
+/** The same session, with its files in a folder of their own. */
+const below = (session: Session, folder: string): Session => ({
+  ...session,
+  runDir: path.join(session.runDir, folder),
+});
+
 /** Ctrl-C: nothing more is started. */
 const isStopped = ({ signal }: TlcSession): boolean => signal?.aborted === true;
 
-const NO_GRAPHS = { values: [], problems: [] };
+/** A graph and its spec. */
+interface NamedGraph {
+  readonly name: string;
+  readonly spec: LoadedSpec;
+  readonly built: BuiltGraph;
+}
 
 /** The graphs to be replayed, or to try mutants on. */
 const openGraphs = async (project: Project, wanted: readonly ReplayedModel[], session: Session) => {
-  const built = await inParallel(
-    wanted,
-    session.jobs,
-    async ({ name, ...source }): Promise<Result<NamedGraph>> => {
-      const one = { ...session, jobs: 1, runDir: path.join(session.runDir, name) };
-      if (isStopped(session)) return failure(unfinished("the run was stopped", one.runDir, "Run it again."));
-      session.progress(`${project.name}: graph ${name}`);
-      const spec = await openSpec(source, one);
-      if (!spec.ok) return spec;
-      const graph = await buildGraph(spec.value, one, graphRequest(spec.value, one));
-      if (!graph.ok) return graph;
-      // An incomplete graph proves nothing about forbidden steps.
-      if (graph.value.problems.length > 0) return failure(...graph.value.problems);
-      return success({ name, spec: spec.value, built: graph.value });
-    },
-  );
-  return settled(built);
+  const open = async ({ name, ...source }: ReplayedModel): Promise<NamedGraph> => {
+    const one = { ...below(session, name), jobs: 1 };
+    if (isStopped(session)) throw failed(unfinished("the run was stopped", one.runDir, "Run it again."));
+    session.progress(`${project.name}: graph ${name}`);
+    const spec = orFail(await openSpec(source, one));
+    const built = orFail(await buildGraph(spec, one, graphRequest(spec, one)));
+    // An incomplete graph proves nothing about forbidden steps.
+    failOn(...built.problems);
+    return { name, spec, built };
+  };
+  return settled(await inParallel(wanted, session.jobs, (model) => attempt(() => open(model))));
 };
 
 /**
  * Replays and recorders take turns, also those of different projects: a replay keeps this thread busy for seconds, and a
  * recorder that waits for real programs would record how they time out.
  */
-const inTurn = <T>(use: () => Promise<T>): Promise<T> => {
-  const mine = turn.then(use);
-  turn = mine.catch(() => undefined);
-  return mine;
-};
-
-let turn: Promise<unknown> = Promise.resolve();
+const inTurn = createTurns(1);
 
 const replayAll = async (project: Project, graphs: readonly NamedGraph[], session: TlcSession) => {
   const reports: ProjectReport["replays"][number][] = [];
@@ -222,65 +215,55 @@ const checkOwnTraces = async (
   session: Session,
 ): Promise<JudgedTraces> => {
   if (isStopped(session) || (project.traces.length === 0 && project.record === null)) return NOT_JUDGED;
-  const spec = await openDeclaredSpec(project, session);
-  if (!spec.ok) return { ...NOT_JUDGED, problems: spec.problems };
+  const opened = await openDeclaredSpec(project, session);
+  if (!opened.ok) return { ...NOT_JUDGED, problems: opened.problems };
+  const spec = opened.value;
   const shipped = await findPatterns(project.traces);
   if (project.record !== null) session.progress(`${project.name}: recording traces`);
   const folder = path.join(session.runDir, "traces");
   const { failures, ...fresh } =
     project.record === null
       ? { files: [], failures: [], problems: [] }
-      : await recordRuns(project, { ...requestIn(session), all, seed, folder }, spec.value);
+      : await recordRuns(project, { ...requestIn(session), all, seed, folder }, spec);
   const files = [...(shipped.ok ? shipped.value : []), ...fresh.files];
   const problems = [...(shipped.ok ? [] : shipped.problems), ...fresh.problems];
-  if (files.length === 0) return { ...NOT_JUDGED, spec: spec.value, problems, failures };
+  if (files.length === 0) return { ...NOT_JUDGED, spec, problems, failures };
   session.progress(`${project.name}: judging ${files.length} traces`);
-  const runs = await runsOf(files, spec.value);
-  const judged = await judge(runs, spec.value, { ...session, ...VERDICTS_ONLY, coverage: true });
+  const runs = await runsOf(files, spec);
+  const judged = await judge(runs, spec, { ...session, ...VERDICTS_ONLY, coverage: true });
   const report = checkReport(judged);
-  const bad = report.traces.filter(({ expected }) => expected !== undefined);
-  const reasoned = await withReasons({ report: without(report, bad), runs }, spec.value, session);
-  const check = { ...reasoned.report, explain: commandLine("explain", flagsOf(project)) };
+  const good = report.traces.filter(({ expected }) => expected === undefined);
+  const bad = report.traces.flatMap(({ expected }) => expected ?? []);
+  const { traces, reordered } = await withReasons(good, runs, spec, below(session, "reasons"));
+  const verdict = overallVerdict(good.map(({ verdict }) => verdict));
+  const explain = commandLine("explain", flagsOf(project));
   const readOrdered = async (run: string): Promise<string | Trace> =>
     judged.reordered.get(run) ??
-    (runs.includes(run) ? run : await readJudged(run, runs, { spec: spec.value, most: Infinity })) ??
+    (runs.includes(run) ? run : await readJudged(run, runs, { spec, most: Infinity })) ??
     run;
-  const mistakes = isStopped(session)
-    ? null
-    : await mistakesNoticed({ traces: check.traces, read: readOrdered }, spec.value, {
-        ...session,
-        runDir: path.join(session.runDir, "mistakes"),
-      });
   return {
-    check: check.traces.length === 0 ? null : check,
-    badTraces:
-      bad.length === 0
-        ? null
-        : { total: bad.length, refused: bad.filter(({ expected }) => expected?.met === true).length },
-    mistakes,
+    check: traces.length === 0 ? null : { ...report, traces, verdict, explain },
+    badTraces: bad.length === 0 ? null : { total: bad.length, refused: bad.filter(({ met }) => met).length },
+    mistakes: await mistakesNoticed(traces, readOrdered, spec, below(session, "mistakes")),
     failures,
-    spec: spec.value,
+    spec,
     problems: [...problems, ...report.errors],
     traceOf: async (name) =>
-      reasoned.reordered.get(name) ??
-      judged.reordered.get(name) ??
-      (await readJudged(name, runs, { spec: spec.value })),
+      reordered.get(name) ?? judged.reordered.get(name) ?? (await readJudged(name, runs, { spec })),
   };
 };
+
+type Runs = readonly (string | MergedRun)[];
 
 const isMerged = ({ declarations }: LoadedSpec): boolean => declarations?.merge === true;
 
 /** Each file is a run, or each folder. */
-const runsOf = async (
-  files: readonly string[],
-  spec: LoadedSpec,
-): Promise<readonly (string | MergedRun)[]> => (isMerged(spec) ? runsByFolder(files) : files);
+const runsOf = async (files: readonly string[], spec: LoadedSpec): Promise<Runs> =>
+  isMerged(spec) ? runsByFolder(files) : files;
 
 /** Problem: CFG075. */
-const outdatedTypes = async (
-  { types, ...project }: Project,
-  session: Session,
-): Promise<readonly Problem[]> => {
+const outdatedTypes = async (project: Project, session: Session): Promise<readonly Problem[]> => {
+  const { types } = project;
   if (types === null || isStopped(session)) return [];
   const spec = await openSpec(project, session);
   // A spec that cannot be read is reported already.
@@ -292,13 +275,6 @@ const outdatedTypes = async (
   ];
 };
 
-/** The spec that judges traces of mutants, when another machine judges all others; null when it cannot be read. */
-const specOf = async (project: Project, session: Session): Promise<LoadedSpec | null> => {
-  if (isStopped(session)) return null;
-  const spec = await openDeclaredSpec(project, session);
-  return spec.ok ? spec.value : null;
-};
-
 /** Files, folders and patterns. A pattern that matches nothing is an error, like a missing file. */
 export const findPatterns = async (patterns: readonly string[]): Promise<Result<readonly string[]>> =>
   patterns.length === 0 ? success([]) : findTraces(await expanded(patterns));
@@ -307,32 +283,14 @@ export const findPatterns = async (patterns: readonly string[]): Promise<Result<
 const VERDICTS_ONLY = { reasons: "none", looksLike: false } as const;
 
 /** Traces that should conform but do not are judged again, with full explanations. */
-const withReasons = async (
-  { report, runs: all }: { readonly report: CheckReport; readonly runs: readonly (string | MergedRun)[] },
-  spec: LoadedSpec,
-  session: TlcSession,
-): Promise<{ readonly report: CheckReport; readonly reordered: ReadonlyMap<string, Trace> }> => {
-  const wrong = report.traces.filter(({ verdict }) => verdict === "diverges");
-  if (wrong.length === 0) return { report, reordered: new Map() };
+const withReasons = async (traces: readonly TraceReport[], all: Runs, spec: LoadedSpec, session: Session) => {
+  const wrong = traces.filter(({ verdict }) => verdict === "diverges");
+  if (wrong.length === 0) return { traces, reordered: new Map<string, Trace>() };
   const runs = all.filter((run) => wrong.some(({ file }) => isCalled(run, file)));
-  const runDir = path.join(session.runDir, "reasons");
-  const { reordered, ...again } = await judge(runs, spec, { ...session, runDir });
+  const { reordered, ...again } = await judge(runs, spec, session);
   const explained = new Map(checkReport(again).traces.map((trace) => [trace.file, trace]));
-  const traces = report.traces.map((trace) => explained.get(trace.file) ?? trace);
-  return { report: { ...report, traces }, reordered };
+  return { traces: traces.map((trace) => explained.get(trace.file) ?? trace), reordered };
 };
-
-const without = (report: CheckReport, bad: CheckReport["traces"]): CheckReport => {
-  const traces = report.traces.filter((trace) => !bad.includes(trace));
-  return { ...report, traces, verdict: overallVerdict(traces.map(({ verdict }) => verdict)) };
-};
-
-/** A graph and its spec. */
-interface NamedGraph {
-  readonly name: string;
-  readonly spec: LoadedSpec;
-  readonly built: BuiltGraph;
-}
 
 /** Traces to mutate, and mutants of each kind per trace: enough to see whether any mistake would be noticed. */
 const ORIGINALS = 3;
@@ -340,13 +298,12 @@ const MISTAKES = 1;
 
 /** Makes mistakes in some conforming traces; null if no trace conforms. */
 const mistakesNoticed = async (
-  {
-    traces,
-    read,
-  }: { readonly traces: readonly TraceReport[]; readonly read: (run: string) => Promise<string | Trace> },
+  traces: readonly TraceReport[],
+  read: (run: string) => Promise<string | Trace>,
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<Tally | null> => {
+  if (isStopped(session)) return null;
   const conforming = traces
     .filter(({ verdict }) => verdict === "conforms")
     .toSorted((left, right) => left.events - right.events);
@@ -370,9 +327,9 @@ const TRIED = 15;
 
 interface MutantInput extends Pick<RunOptions, "all" | "seed"> {
   readonly graphs: readonly NamedGraph[];
-  /** The spec that judges the traces; null where nothing can be recorded. */
+  /** The spec that has judged all other traces; null where another machine does that. */
   readonly spec: LoadedSpec | null;
-  readonly session: TlcSession;
+  readonly session: Session;
 }
 
 /** What a run has found out about the deliberate bugs so far. */
@@ -426,34 +383,21 @@ const showOnGraphs = async (
   if (driver === null) return;
   for (const { name, spec, built } of graphs) {
     const { graph } = built;
-    /** Whether the program starts without a bug: if not, no bug is to blame. */
-    const starts = async (): Promise<boolean> => {
-      const whole = await openDriver(driver, drivenSpec(spec), session);
-      if (!whole.ok) return false;
-      const { use } = whole.value;
-      const begun = await inTurn(() =>
-        driveToEnd(whole.value, () =>
-          use(driveRequest(graph), (one) => {
-            one.project(one.initial(graph.stateOf(graph.initial[0] ?? 0)));
-          }),
-        ),
-      );
-      return begun.ok;
+    const drive = async <R>(mutant: string | undefined, act: <World>(driver: ReplayDriver<World>) => R) => {
+      const loaded = await openDriver(driver, drivenSpec(spec), { ...session, mutant });
+      if (!loaded.ok) return loaded;
+      return inTurn(() => driveToEnd(loaded.value, () => loaded.value.use(driveRequest(graph), act)));
     };
+    /** Whether the program starts without a bug: if not, no bug is to blame. */
+    const starts = async (): Promise<boolean> =>
+      (await drive(undefined, (one) => one.project(one.initial(graph.stateOf(graph.initial[0] ?? 0))))).ok;
     const mutants = open();
     session.progress(
       `${project}: replaying ${name} on ${counted(mutants.length, "known-bad implementation")}`,
     );
     for (const mutant of mutants) {
       if (isStopped(session)) return;
-      const loaded = await openDriver(driver, drivenSpec(spec), { ...session, mutant });
-      const driven = loaded.ok
-        ? await inTurn(() =>
-            driveToEnd(loaded.value, () =>
-              loaded.value.use(driveRequest(graph), (one) => firstDifference(built, one, forbidden)),
-            ),
-          )
-        : loaded;
+      const driven = await drive(mutant, (one) => firstDifference(built, one, forbidden));
       if (!driven.ok) {
         if (driven.problems.every(({ code }) => CRASHES.has(code)) && (await starts())) {
           shown.set(mutant, { caughtBy: "replay", where: `${name}: it does not start` });
@@ -471,9 +415,12 @@ const showOnGraphs = async (
 
 const showByTraces = async (
   project: Project,
-  { spec, seed, session, open, shown, problems }: MutantTrial,
+  { seed, session, open, shown, problems, ...trial }: MutantTrial,
 ): Promise<void> => {
-  if (spec === null) return;
+  if (project.record === null) return;
+  const opened = trial.spec === null ? await openDeclaredSpec(project, session) : success(trial.spec);
+  if (!opened.ok) return;
+  const spec = opened.value;
   const mutants = open();
   session.progress(`${project.name}: recording ${counted(mutants.length, "known-bad implementation")}`);
   const owners = new Map<string, string>();
@@ -504,19 +451,11 @@ const requestIn = ({ progress, signal = new AbortController().signal }: TlcSessi
   signal,
 });
 
-interface RecordedRuns extends Pick<Recorded, "files" | "failures"> {
-  /** Why nothing was recorded, or why the starts of a program could not be joined. */
-  readonly problems: readonly Problem[];
-}
-
 /**
  * Records runs. All starts of a program go into one file: the folder is new, so everything in it belongs to this run.
+ * `problems`: why nothing was recorded, or why the starts of a program could not be joined.
  */
-export const recordRuns = async (
-  project: Project,
-  request: RecordRequest,
-  spec: LoadedSpec,
-): Promise<RecordedRuns> => {
+export const recordRuns = async (project: Project, request: RecordRequest, spec: LoadedSpec) => {
   const recorded = await inTurn(() => recordTraces(project, request));
   if (!recorded.ok) return { files: [], failures: [], problems: recorded.problems };
   const { files, failures } = recorded.value;
@@ -554,15 +493,12 @@ export const unitName = {
  */
 export const unitsOf = (projects: readonly Project[], all: boolean): readonly WorkItem[] => {
   const units = projects.flatMap((project) => {
-    const { name, driver, traces, record, mutants, types } = project;
+    const { name, traces, record, mutants, types } = project;
     const models = requestedModels(project, all);
     const other = (unit: OtherUnit, size: number): WorkItem => ({ name: unitName.other(name, unit), size });
     return [
       ...models.map((model) => ({ name: unitName.model(name, model.name), size: secondsFor(model) })),
-      ...(driver === null ? [] : replayedModels(project, models)).map((model) => ({
-        name: unitName.replay(name, model.name),
-        size: 30,
-      })),
+      ...replayedModels(project, models).map((one) => ({ name: unitName.replay(name, one.name), size: 30 })),
       ...(traces.length === 0 && record === null ? [] : [other("traces", 30)]),
       ...(Object.keys(mutants).length === 0 ? [] : [other("mutants", 30)]),
       ...(types === null ? [] : [other("types", 5)]),
@@ -579,7 +515,8 @@ type ReplayedModel = Pick<ProjectModel, "name" | "specFile" | "cfgFile" | "libra
 
 /** Those whose graphs are replayed: the declared ones, or else the project's own configuration. */
 const replayedModels = (project: Project, models: readonly ProjectModel[]): readonly ReplayedModel[] => {
-  const { specFile, cfgFile, libraries } = project;
+  const { specFile, cfgFile, libraries, driver } = project;
+  if (driver === null) return [];
   return project.models.some(({ replay }) => replay)
     ? models.filter(({ replay }) => replay)
     : [{ name: path.basename(cfgFile, ".cfg"), specFile, cfgFile, libraries }];

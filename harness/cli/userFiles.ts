@@ -7,13 +7,13 @@ import type { Trace } from "../../traces/trace.ts";
 import { createFile, fileSize, makeFolder, replaceFile } from "../files.ts";
 import type { MergedRun } from "../check/input/mergedRuns.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { reasonOf, usage, type ReadFile } from "./options.ts";
+import { orNull, reasonOf, usage, type ReadFile } from "./options.ts";
 
 /** The HTML report that `run` leaves in its folder. */
 export const REPORT = "report.html";
 
 /** A longer file is not read again for a report. */
-export const MOST_BYTES = 64 * 1024 * 1024;
+const MOST_BYTES = 64 * 1024 * 1024;
 
 /** One of the runs that were judged, by its name in reports, read once more; null if that fails. */
 export const readJudged = async (
@@ -52,16 +52,13 @@ export const expanded = async (patterns: readonly string[]): Promise<readonly st
 };
 
 /** A file's text in UTF-8, whatever its encoding. */
-export const readShown: ReadFile = (file) => {
-  try {
+export const readShown: ReadFile = (file) =>
+  orNull(() => {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > MOST_BYTES) return null;
     const bytes = readFileSync(file);
     return savedText(isGzip(bytes) ? gunzipped(bytes) : bytes);
-  } catch {
-    return null;
-  }
-};
+  });
 
 export const shownText = (file: string): string | null => readShown(file)?.toString() ?? null;
 

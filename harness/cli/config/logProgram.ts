@@ -1,5 +1,5 @@
 import { receiveMessageOnPort } from "node:worker_threads";
-import type { FromLog, LogEvent, LogPlace } from "../../../traces/logEvent.ts";
+import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
 import type { ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
 import { DEFAULT_TIMEOUT, startThread } from "../../replay/driverFile/thread.ts";
 import type { Heard, LogHostStart } from "./logHost.ts";
@@ -9,21 +9,14 @@ import type { Heard, LogHostStart } from "./logHost.ts";
  * answers each with a line: an event, a list of events, or null.
  */
 export const fromProgram = (program: ProgramStart): FromLog => {
-  let ask: ReturnType<typeof startProgram> | undefined;
-  return (record, { file, line, isLast }) => {
-    ask ??= startProgram(program);
-    return ask({ file, line, ...(isLast && { isLast }), record });
-  };
+  let ask: FromLog | undefined;
+  return (record, place) => (ask ??= startProgram(program))(record, place);
 };
-
-interface Asked extends Partial<LogPlace> {
-  readonly record: unknown;
-}
 
 /** A project file that is read again, as with `--watch`, begins with a new program. */
 const running = new Map<string, () => void>();
 
-const startProgram = (program: ProgramStart) => {
+const startProgram = (program: ProgramStart): FromLog => {
   const name = JSON.stringify([program.folder, program.command]);
   running.get(name)?.();
   const posted = new Int32Array(new SharedArrayBuffer(4));
@@ -42,8 +35,9 @@ const startProgram = (program: ProgramStart) => {
       Atomics.wait(posted, 0, count, DEFAULT_TIMEOUT);
     }
   };
-  return (asked: Asked): ReturnType<FromLog> => {
-    if (over === undefined) port.postMessage(JSON.stringify(asked));
+  return (record, { file, line, isLast }) => {
+    if (over === undefined)
+      port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));
     const answer = over === undefined ? heard() : { end: over };
     if ("end" in answer) {
       over = answer.end;

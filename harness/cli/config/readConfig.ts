@@ -7,7 +7,7 @@ import { MAX_TIMES } from "../../check/input/composition.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import { parseReporter, REPORTERS, type Reporter } from "../../report/reporter.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
-import { loadModule, type ModuleKind } from "../../spec/loadModule.ts";
+import { loadModule } from "../../spec/loadModule.ts";
 import { readInput } from "../../spec/readInput.ts";
 import { suggestion } from "../../text.ts";
 import type { Config, ModelConfig, StepConfig, SystemConfig } from "./defineConfig.ts";
@@ -67,21 +67,17 @@ const NAMES: Rule = { type: "array", items: NAME };
 const INTEGER: Rule = { type: "integer" };
 const FLAG: Rule = { type: "boolean" };
 
+const TIMES = `[least, most] with 0 <= least <= most and 1 <= most <= ${MAX_TIMES}`;
+
+const isTimes = ([least, most]: readonly [number, number]): boolean =>
+  least >= 0 && most >= Math.max(1, least) && most <= MAX_TIMES;
+
 const STEP: Rule = {
   type: "object",
   properties: {
     action: NAME,
     args: { type: "object", additionalProperties: NAME },
-    times: {
-      prefixItems: [INTEGER, INTEGER],
-      tests: [
-        [
-          `[least, most] with 0 <= least <= most and 1 <= most <= ${MAX_TIMES}`,
-          ([least, most]: readonly [number, number]) =>
-            least >= 0 && most >= Math.max(1, least) && most <= MAX_TIMES,
-        ],
-      ],
-    },
+    times: { prefixItems: [INTEGER, INTEGER], tests: [[TIMES, isTimes]] },
   },
   required: ["action"],
 };
@@ -105,41 +101,30 @@ const MODEL: Rule = {
 
 const isFunction = (value: unknown): boolean => typeof value === "function";
 
+const isWord = (value: unknown): boolean => typeof value === "string" && value !== "";
+
 const isProgram = (value: unknown): boolean =>
   isObject(value) &&
   Object.keys(value).join() === "command" &&
   Array.isArray(value["command"]) &&
   value["command"].length > 0 &&
-  value["command"].every((word) => typeof word === "string" && word !== "");
+  value["command"].every(isWord);
+
+const isName = (text: string): boolean => /^[\w-]+(?:\/[\w-]+)?$/.test(text);
+const isRecorder = (value: unknown): boolean => isFunction(value) || isWord(value);
+const isLogReader = (value: unknown): boolean => isFunction(value) || isProgram(value);
+const isStepLimit = (count: number): boolean => count >= 1 && count <= MAX_SILENT_STEPS;
+const isReporter = (text: string): boolean => !["blob", undefined].includes(parseReporter(text)?.name);
 
 const SYSTEM: Readonly<Record<keyof SystemConfig, Rule>> = {
-  name: {
-    type: "string",
-    tests: [
-      ["letters, digits, - and _, as in shop or shop/orders", (text) => /^[\w-]+(?:\/[\w-]+)?$/.test(text)],
-    ],
-  },
+  name: { type: "string", tests: [["letters, digits, - and _, as in shop or shop/orders", isName]] },
   spec: NAME,
   cfg: NAME,
   libraries: NAMES,
   models: { type: "object", additionalProperties: { anyOf: [{ enum: ["holds"] }, MODEL] } },
   traces: NAMES,
-  record: {
-    tests: [
-      [
-        "a function, or a command",
-        (value: unknown) => isFunction(value) || (typeof value === "string" && value !== ""),
-      ],
-    ],
-  },
-  fromLog: {
-    tests: [
-      [
-        'a function, or { "command": ["python3", "events.py"] }',
-        (value: unknown) => isFunction(value) || isProgram(value),
-      ],
-    ],
-  },
+  record: { tests: [["a function, or a command", isRecorder]] },
+  fromLog: { tests: [['a function, or { "command": ["python3", "events.py"] }', isLogReader]] },
   fromRun: { tests: [["a function", isFunction]] },
   driver: {
     title: 'a file, or { readonly "command": ["go", "run", "./model"] }',
@@ -153,18 +138,10 @@ const SYSTEM: Readonly<Record<keyof SystemConfig, Rule>> = {
     ],
   },
   types: NAME,
-  slow: { type: "boolean" },
+  slow: FLAG,
   mutants: { type: "object", additionalProperties: { type: "string" } },
   silent: NAMES,
-  maxSilent: {
-    type: "integer",
-    tests: [
-      [
-        `a whole number from 1 to ${MAX_SILENT_STEPS}`,
-        (count: number) => count >= 1 && count <= MAX_SILENT_STEPS,
-      ],
-    ],
-  },
+  maxSilent: { type: "integer", tests: [[`a whole number from 1 to ${MAX_SILENT_STEPS}`, isStepLimit]] },
   merge: FLAG,
   skew: {
     type: "number",
@@ -176,18 +153,8 @@ const SYSTEM: Readonly<Record<keyof SystemConfig, Rule>> = {
   },
 };
 
-const reporters: Rule = {
-  type: "array",
-  items: {
-    type: "string",
-    tests: [
-      [
-        `NAME or NAME=FILE, with one of ${REPORTERS.filter((name) => name !== "blob").join(", ")}`,
-        (text) => !["blob", undefined].includes(parseReporter(text)?.name),
-      ],
-    ],
-  },
-};
+const REPORTER = `NAME or NAME=FILE, with one of ${REPORTERS.filter((name) => name !== "blob").join(", ")}`;
+const reporters: Rule = { type: "array", items: { type: "string", tests: [[REPORTER, isReporter]] } };
 
 const checkSystem = checkOf({ properties: { ...SYSTEM, reporters } });
 const checkProjects = checkOf({
@@ -284,10 +251,10 @@ const sharedOf = (
   };
 };
 
-const load = (file: string): Promise<Result<unknown>> => {
+const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);
-  if (/\.(js|mjs|ts|mts)$/.test(file)) return loadModule(file, MODULE);
-  return Promise.resolve(bad(file, "a project file ends in .json, .js, .mjs or .ts"));
+  if (/\.(js|mjs|ts|mts)$/.test(file)) return loadModule(file, { code: "CFG060", repair: FORM });
+  return bad(file, "a project file ends in .json, .js, .mjs or .ts");
 };
 
 const loadJson = async (file: string): Promise<Result<unknown>> => {
@@ -298,18 +265,12 @@ const loadJson = async (file: string): Promise<Result<unknown>> => {
   const before = text.value.slice(0, fault.at).split("\n");
   const place = { file, line: before.length, column: (before.at(-1) ?? "").length + 1 };
   const message = `the file is not JSON: ${fault.message}`;
-  return failure({
-    code: "CFG060",
-    ...place,
-    message,
-    repair: "Correct it, or write conformance.config.js instead.",
-  });
+  const repair = "Correct it, or write conformance.config.js instead.";
+  return failure({ code: "CFG060", ...place, message, repair });
 };
 
 const FORM =
   'The shortest one is {"spec": "Queue.tla", "cfg": "Queue.cfg"}; docs/projectFile.md has all keys.';
-
-const MODULE: ModuleKind = { code: "CFG060", repair: FORM };
 
 const bad = (file: string, message: string): Result<never> =>
   failure({ code: "CFG060", file, message, repair: FORM });

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import path from "node:path";
 import { promisify } from "node:util";
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import { thrownText } from "../../text.ts";
 
 /** What has changed in a repository since a commit, committed or not. */
 export interface Changes {
@@ -29,8 +30,7 @@ export const changesSince = async (folder: string, commit: string): Promise<Resu
         (ranges.get(file) ?? []).some(([from, to]) => from <= last && to >= first),
     });
   } catch (error) {
-    const said =
-      error instanceof Error ? (error.message.split("\n").find((line) => /^fatal/.test(line)) ?? "") : "";
+    const said = /^fatal.*/m.exec(thrownText(error))?.[0] ?? "";
     return failure({
       code: "USE070",
       message: `git does not say what has changed since ${commit}${said === "" ? "" : `: ${said.slice(0, 200)}`}`,
@@ -41,23 +41,15 @@ export const changesSince = async (folder: string, commit: string): Promise<Resu
 };
 
 /** What a build or a run leaves, for folders that Git does not know. */
-export const NO_SOURCES = [
-  "**/node_modules/**",
-  "**/.git/**",
-  "**/target/**",
-  "**/build/**",
-  "**/dist/**",
-  "**/runs/**",
-];
+export const NO_SOURCES = ["node_modules", ".git", "target", "build", "dist", "runs"].map(
+  (name) => `**/${name}/**`,
+);
 
 /** The files of a folder that git knows or would add; null outside a repository. */
 export const filesOfGit = async (folder: string): Promise<readonly string[] | null> => {
-  try {
-    const listed = await git(folder, ["ls-files", "--cached", "--others", "--exclude-standard", "-z"]);
-    return listed.split("\0").filter((file) => file !== "");
-  } catch {
-    return null;
-  }
+  const args = ["ls-files", "--cached", "--others", "--exclude-standard", "-z"];
+  const listed = await git(folder, args).catch(() => null);
+  return listed?.split("\0").filter((file) => file !== "") ?? null;
 };
 
 /** What Git answers, or null where it knows nothing of the kind. */

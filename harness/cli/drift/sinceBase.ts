@@ -5,6 +5,7 @@ import { casesOf } from "../../report/cases/cases.ts";
 import type { RunReport } from "../../report/report.ts";
 import { counted, listed } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
+import { orNull } from "../options.ts";
 import { changesSince, forkOf, headOf, lineOf, parentsOf, placeOf } from "./changes.ts";
 
 /** What a run on a branch is compared with. */
@@ -77,16 +78,14 @@ export const compareWithBase = async (
   const lines = base === null ? [] : await linesSince(base, now, { here, folder, former });
   if (base === null || (await forkOf(here, base.commit)) === head) {
     const changes = await changesSince(here, "HEAD");
-    if (changes.ok && changes.value.files.length === 0) await keep(folder, now);
+    // A cache that cannot be written costs a comparison, and nothing else.
+    if (changes.ok && changes.value.files.length === 0) await keep(folder, now).catch(() => undefined);
   }
   const changed = report.drift?.warnings.filter(({ code }) => code === "VAC042") ?? [];
+  if (base === null || changed.length === 0) return lines;
   const places = changed.map(({ file = "", line = 1 }) => `${file}:${line}`);
-  return base === null || changed.length === 0
-    ? lines
-    : [
-        ...lines,
-        `code: ${counted(changed.length, "place")} changed, but neither the spec nor a trace: ${listed(places, MOST_LISTED)}`,
-      ];
+  const code = `code: ${counted(changed.length, "place")} changed, but neither the spec nor a trace`;
+  return [...lines, `${code}: ${listed(places, MOST_LISTED)}`];
 };
 
 const linesSince = async (
@@ -140,15 +139,10 @@ const MOST_KEPT = 200;
 
 const fileOf = (folder: string, commit: string): string => path.join(folder, `${commit}.json`);
 
-/** A cache that cannot be written costs a comparison, and nothing else. */
 const keep = async (folder: string, findings: Findings): Promise<void> => {
-  try {
-    await makeFolder(folder);
-    await replaceFile(fileOf(folder, findings.commit), JSON.stringify(findings));
-    for (const old of byAge(folder).slice(MOST_KEPT)) rmSync(old, { force: true });
-  } catch {
-    return;
-  }
+  await makeFolder(folder);
+  await replaceFile(fileOf(folder, findings.commit), JSON.stringify(findings));
+  for (const old of byAge(folder).slice(MOST_KEPT)) rmSync(old, { force: true });
 };
 
 /** The last one first. */
@@ -157,10 +151,5 @@ const byAge = (folder: string): readonly string[] =>
     .map((name) => path.join(folder, name))
     .sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
 
-const read = (file: string): Findings | null => {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as Findings;
-  } catch {
-    return null;
-  }
-};
+const read = (file: string): Findings | null =>
+  orNull(() => JSON.parse(readFileSync(file, "utf8")) as Findings);

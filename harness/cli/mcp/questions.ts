@@ -8,10 +8,7 @@ interface Question extends Pick<Tool, "name" | "answer"> {
 }
 
 /** Who asks, and may lose patience. */
-interface Asker {
-  readonly signal: AbortSignal;
-  readonly progress: (message: string) => void;
-}
+type Asker = Pick<CommandContext, "signal" | "progress">;
 
 export type Questions = (question: Question, asker: Asker) => Promise<Answer>;
 
@@ -118,18 +115,10 @@ const unfinished = ({ name, given }: Question, { began, said }: Work): Answer =>
 
 /** The answer to an earlier question: the files may have changed since. */
 const dated = (answer: Answer, { began }: Work, changed: readonly string[]): Answer => {
+  if (changed.length === 0) return answer;
   const more = changed.length > MOST_CHANGED ? ` and ${changed.length - MOST_CHANGED} more` : "";
-  const note =
-    changed.length === 0
-      ? []
-      : [
-          `This is about the files as they were ${ageOf(began)} ago. Changed since: ${changed.slice(0, MOST_CHANGED).join(", ")}${more}. Ask again for an answer about these.`,
-        ];
-  return {
-    ...answer,
-    text: [...note, answer.text].join("\n"),
-    data: { ...answer.data, ...(changed.length > 0 && { isOutdated: true }) },
-  };
+  const note = `This is about the files as they were ${ageOf(began)} ago. Changed since: ${changed.slice(0, MOST_CHANGED).join(", ")}${more}. Ask again for an answer about these.`;
+  return { ...answer, text: `${note}\n${answer.text}`, data: { ...answer.data, isOutdated: true } };
 };
 
 const ageOf = (began: number): string => counted(Math.round((Date.now() - began) / 1000), "second");

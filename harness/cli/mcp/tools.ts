@@ -56,17 +56,12 @@ const MOST_KEPT = 10;
 /** The tools for the project in a folder. What they write is in another one, unless the user has chosen one. */
 export const createTools = (options: CommonOptions, root: string, scratch: string) => {
   const debuggers = createDebuggers(options, path.join(scratch, "debug"));
-  const asking = { ask: createAsk(options, root, scratch), atEvent: createAtEvent(debuggers, root) };
-  return {
-    all: [...inTurn(toolsForLogs(asking)), ...inTurn(toolsForModels(asking))],
-    close: debuggers.close,
-  };
+  const ask = createAsk(options, root, scratch);
+  const forLogs = toolsForLogs(ask, createAtEvent(debuggers, root));
+  return { all: [...inTurn(forLogs), ...inTurn(toolsForModels(ask))], close: debuggers.close };
 };
 
-interface Asking {
-  readonly ask: ReturnType<typeof createAsk>;
-  readonly atEvent: ReturnType<typeof createAtEvent>;
-}
+type Ask = ReturnType<typeof createAsk>;
 
 type CommandOptions = CommonOptions & Pick<Given, "merge">;
 
@@ -134,7 +129,7 @@ const inTurn = (tools: readonly Tool[]): readonly Tool[] => {
   }));
 };
 
-const toolsForLogs = ({ ask, atEvent }: Asking): readonly Tool[] => [
+const toolsForLogs = (ask: Ask, atEvent: ReturnType<typeof createAtEvent>): readonly Tool[] => [
   {
     name: "check",
     description:
@@ -172,7 +167,7 @@ const toolsForLogs = ({ ask, atEvent }: Asking): readonly Tool[] => [
   },
 ];
 
-const toolsForModels = ({ ask }: Asking): readonly Tool[] => [
+const toolsForModels = (ask: Ask): readonly Tool[] => [
   {
     name: "check_model",
     description:

@@ -56,7 +56,7 @@ export const runDriverSuite = async ({ data, driver, file, ...runner }: DriverSu
     variables: [...suite.graph.stateOf(0).keys()],
     modelValues: new Set(modelValues),
   });
-  if (loaded.ok) runSuite({ suite, folder: path.dirname(source), driver: loaded.value }, runner);
+  if (loaded.ok) runSuite(suite, path.dirname(source), loaded.value, runner);
   else failOnce(runner, name, "has a driver", loaded.problems);
 };
 
@@ -70,23 +70,19 @@ const failOnce = (
   describe(suite, () => it(test, () => fail(lines), 1000));
 };
 
-/** A suite that was read, and the implementation that it is run against. */
-interface SuiteRun {
-  readonly suite: Suite;
-  /** Where the suite is. */
-  readonly folder: string;
-  readonly driver: LoadedDriver;
-}
-
 /**
  * Defines the tests of a suite that `tla-conformance replay --emit vitest` wrote: they replay its graph, and try the
  * forbidden steps, without Java. There is one test for each action. One of them fails, at the first step that is wrong;
- * those that depend on it are skipped and say so.
+ * those that depend on it are skipped and say so. `folder`: where the suite is.
  */
-const runSuite = (run: SuiteRun, { describe, it }: SuiteRunner): void => {
-  const { suite, folder } = run;
+const runSuite = (
+  suite: Suite,
+  folder: string,
+  driver: LoadedDriver,
+  { describe, it }: SuiteRunner,
+): void => {
   const { name, sources, command } = suite.head;
-  const outcome = outcomeOf(run);
+  const outcome = outcomeOf(suite, folder, driver);
   describe(name, () => {
     for (const source of sources)
       it(
@@ -181,7 +177,7 @@ const sourceTest = (file: string): string => `is of ${path.posix.basename(file)}
 const actionOf = ({ path: labels }: ReplayFailure): string => (labels.at(-1) ?? "").replace(/\(.*$/s, "");
 
 /** Replays once, for all tests. */
-const outcomeOf = ({ suite, folder, driver }: SuiteRun): (() => Promise<Outcome>) => {
+const outcomeOf = (suite: Suite, folder: string, driver: LoadedDriver): (() => Promise<Outcome>) => {
   const { graph, head } = suite;
   const find = async (): Promise<Outcome> => {
     const outdated = head.sources.find((source) => isOutdated(source, folder));

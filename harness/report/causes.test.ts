@@ -30,7 +30,7 @@ const diverging = (file: string, matched: number, why: readonly Why[]): TraceRep
 });
 
 const filesOf = (traces: readonly TraceReport[]): readonly (readonly string[])[] =>
-  causesOf(traces).map(({ shortest, others }) => [shortest.file, ...others.map(({ file }) => file)]);
+  causesOf(traces).map((same) => same.map(({ file }) => file));
 
 test("traces with the same false condition are one cause, whatever its values; the shortest stands for them", () => {
   expect(

@@ -1,27 +1,27 @@
 import { fromItf, canonicalText } from "../spec/value.ts";
-import type { CheckReport, SilentReport, TraceReport, TraceFault, Why } from "../check/checkReport.ts";
+import type { CheckReport, SilentReport, TraceReport, Why } from "../check/checkReport.ts";
 import type { ChecksReport } from "./report.ts";
 import { distinctProblems } from "../../traces/problem.ts";
-import { breaksOnlyLaws, brokenLines, storyLines } from "./storyText.ts";
+import { grouped } from "../check/module/distinct.ts";
 import { coverageLines } from "./coverageText.ts";
-import { divergenceLines, waitingLines } from "./divergenceText.ts";
+import { divergenceLines, falsePartText, stepText, waitingLines } from "./divergenceText.ts";
 import { strictWarnings } from "../verdict.ts";
 import { shown } from "./cases/shownPath.ts";
-import { counted, cut, listed, problemLines, seconds, shellLine, warningLine } from "../text.ts";
-import { stepText } from "../check/explain/repairs/looksLikeText.ts";
+import { counted, listed, seconds, shellLine, warningLine } from "../text.ts";
+import { asLines, asText, equations, errorLines, type Lines, listLine } from "./lines.ts";
 
 /** `tla-conformance check` for people; with `verbose` conforming traces and frontier states too. */
 export const checkText = (report: CheckReport, verbose: boolean): string => {
   const { traces, errors, warnings, coverage, explain } = report;
-  return [
-    ...traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...storyLines(trace), ""] : [])),
-    ...(verbose ? traces.flatMap((trace) => traceLines(trace, { verbose })) : groupedLines(traces, explain)),
-    ...errors.flatMap((problem) => problemLines("error", problem)),
-    ...warnings.map(warningLine),
-    ...summaryLines(report),
-    ...strictLines(report),
-    ...(coverage === undefined ? [] : coverageLines(coverage)),
-  ].join("\n");
+  return asText(
+    traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...storyLines(trace), ""] : [])),
+    verbose ? traces.flatMap((trace) => traceLines(trace, { verbose })) : groupedLines(traces, explain),
+    errorLines(errors),
+    warnings.map(warningLine),
+    summaryLines(report),
+    report.strict === true && strictLine(strictWarnings(warnings).length),
+    coverage && coverageLines(coverage),
+  );
 };
 
 /** Several specs judge the same runs: what happened, and one line for each that conforms. */
@@ -29,28 +29,24 @@ export const checksText = (
   { checks, errors, warnings, durationMs }: ChecksReport,
   verbose: boolean,
 ): string => {
-  const judged = checks.flatMap(({ name, traces, explain }) =>
-    traces.map((trace) => ({ name, trace, explain })),
-  );
-  const runs = [...new Set(judged.map(({ trace }) => trace.file))];
-  return [
-    ...runs.flatMap((run) => {
-      const own = judged.filter(({ trace }) => trace.file === run);
-      const withStory = own.findLast(({ trace }) => trace.story !== undefined);
-      return [run, ...(withStory ? storyLines(withStory.trace) : []), ...own.flatMap(systemLines), ""];
+  const judged = checks.flatMap((check) => check.traces.map((trace) => ({ check, trace })));
+  const runs = grouped(judged, ({ trace }) => trace.file);
+  return asText(
+    runs.flatMap((run) => {
+      const withStory = run.findLast(({ trace }) => trace.story !== undefined);
+      const systems = run.flatMap(({ check, trace }) => systemLines(check, trace));
+      return asLines(run[0].trace.file, withStory && storyLines(withStory.trace), systems, "");
     }),
-    ...distinctProblems(errors).flatMap((problem) => problemLines("error", problem)),
-    ...(verbose ? warnings.map(warningLine) : []),
+    errorLines(distinctProblems(errors)),
+    verbose && warnings.map(warningLine),
     `${counted(runs.length, "run")}, ${seconds(durationMs)}`,
-  ].join("\n");
+  );
 };
 
-interface JudgedBySystem extends Pick<CheckReport, "explain"> {
-  readonly name: string;
-  readonly trace: TraceReport;
-}
-
-const systemLines = ({ name, trace, explain }: JudgedBySystem): readonly string[] => {
+const systemLines = (
+  { name, explain }: ChecksReport["checks"][number],
+  trace: TraceReport,
+): readonly string[] => {
   const { verdict, events, matched } = trace;
   const part = verdict === "conforms" ? "" : `${matched} of `;
   return [
@@ -59,29 +55,19 @@ const systemLines = ({ name, trace, explain }: JudgedBySystem): readonly string[
   ];
 };
 
-/** Traces that diverge at the same action for the same reasons. */
-interface Cause {
-  /** The one with the fewest events before the divergence: it is explained. */
-  readonly shortest: TraceReport;
-  readonly others: readonly TraceReport[];
-}
-
-/** Groups what diverges; a trace whose header says how it must diverge stays alone. */
-export const causesOf = (traces: readonly TraceReport[]): readonly Cause[] => {
-  const groups = new Map<string, TraceReport[]>();
-  for (const trace of traces) {
-    if (trace.verdict !== "diverges") continue;
-    const key = trace.expected === undefined ? causeKey(trace) : trace.file;
-    groups.set(key, [...(groups.get(key) ?? []), trace]);
-  }
-  return [...groups.values()].flatMap((group) => {
-    const [shortest, ...others] = group.toSorted((left, right) => left.matched - right.matched);
-    return shortest === undefined ? [] : [{ shortest, others }];
-  });
+/**
+ * Groups traces that diverge at the same action for the same reasons. The first of a group has the fewest events before
+ * the divergence: it is explained. A trace whose header says how it must diverge stays alone.
+ */
+export const causesOf = (traces: readonly TraceReport[]): readonly [TraceReport, ...TraceReport[]][] => {
+  const diverging = traces.filter(({ verdict }) => verdict === "diverges");
+  return grouped(diverging, causeKey).map((group) =>
+    group.sort((left, right) => left.matched - right.matched),
+  );
 };
 
-const causeKey = ({ file, divergence }: TraceReport): string =>
-  divergence === undefined || divergence.why.length === 0
+const causeKey = ({ file, divergence, expected }: TraceReport): string =>
+  expected !== undefined || divergence === undefined || divergence.why.length === 0
     ? file
     : JSON.stringify([divergence.action, [...new Set(divergence.why.map(reasonKey))].sort()]);
 
@@ -104,24 +90,22 @@ const reasonKey = (why: Why): string => {
 
 /** Each cause once, with the shortest trace that shows it; conforming traces are only counted. */
 const groupedLines = (traces: readonly TraceReport[], explain: CheckReport["explain"]): readonly string[] => {
-  const causes = new Map(causesOf(traces).map((cause) => [cause.shortest, cause]));
-  const repeated = new Set([...causes.values()].flatMap(({ others }) => others));
+  const causes = new Map(causesOf(traces).map(([shortest, ...others]) => [shortest, others]));
   return traces
-    .filter((trace) => !repeated.has(trace))
-    .flatMap((trace) => [
-      ...traceLines(trace, { verbose: false, explain }),
-      ...sameReasonLines(causes.get(trace)?.others ?? []),
-    ]);
+    .filter((trace) => trace.verdict !== "diverges" || causes.has(trace))
+    .flatMap((trace) =>
+      asLines(traceLines(trace, { verbose: false, explain }), sameReasonLine(causes.get(trace))),
+    );
 };
 
 /** How many further files are named that diverge for a reason already explained. */
 const MAX_FILES = 3;
 
-const sameReasonLines = (others: readonly TraceReport[]): readonly string[] => {
+const sameReasonLine = (others: readonly TraceReport[] = []): Lines => {
   if (others.length === 0) return [];
   const diverge = others.length === 1 ? "1 more trace diverges" : `${others.length} more traces diverge`;
   const names = others.map(({ file }) => file);
-  return [`  ${diverge} for this reason: ${listed(names, MAX_FILES)} (--verbose explains each)`];
+  return `  ${diverge} for this reason: ${listed(names, MAX_FILES)} (--verbose explains each)`;
 };
 
 /** The command that explains a trace; null where no command has judged it. */
@@ -140,31 +124,24 @@ interface TraceDetail extends Pick<CheckReport, "explain"> {
 export const traceLines = (trace: TraceReport, { verbose, explain }: TraceDetail): readonly string[] => {
   const { file, verdict, events, matched, expected, divergence, waiting = [] } = trace;
   const head = `${verdict.padEnd(12)} ${file}: ${matched} of ${counted(events, "event")} matched`;
-  if (verdict === "conforms") return verbose ? [head, ...silentStepLines(trace)] : [];
-  const isExplained = divergence === undefined || breaksOnlyLaws(trace);
+  if (verdict === "conforms") return verbose ? asLines(head, silentStepLines(trace)) : [];
+  const command = commandFor(trace, explain);
   const asExpected = expected?.met
     ? "as its header expects"
     : `its header expects line ${expected?.line ?? 0}`;
-  return [
+  return asLines(
     head,
-    ...reasonLines(trace),
-    ...(isExplained
-      ? []
-      : divergenceLines(file, divergence, { verbose, command: commandFor(trace, explain) })),
-    ...waitingLines(file, waiting),
-    ...brokenLines(trace),
-    ...(verbose ? silentStepLines(trace) : []),
-    ...(expected === undefined ? [] : [`  ${asExpected}: ${expected.mistake}`]),
-  ];
+    reasonLines(trace),
+    divergence && !breaksOnlyLaws(trace) && divergenceLines(file, divergence, { verbose, command }),
+    waitingLines(file, waiting),
+    brokenLines(trace),
+    verbose && silentStepLines(trace),
+    expected && `  ${asExpected}: ${expected.mistake}`,
+  );
 };
 
-const strictLines = ({ strict, warnings }: CheckReport): readonly string[] => {
-  if (strict !== true) return [];
-  const count = strictWarnings(warnings).length;
-  return [
-    count === 0 ? "strict: no warnings" : `strict: ${counted(count, "warning")}, as bad as a divergence`,
-  ];
-};
+const strictLine = (warnings: number): string =>
+  warnings === 0 ? "strict: no warnings" : `strict: ${counted(warnings, "warning")}, as bad as a divergence`;
 
 const summaryLines = (report: CheckReport): readonly string[] => {
   const { traces, actions, cache = { hits: 0, misses: 0 } } = report;
@@ -175,59 +152,40 @@ const summaryLines = (report: CheckReport): readonly string[] => {
   const forReasons = reasons < count("diverges") ? ` for ${counted(reasons, "reason")}` : "";
   const fromCache = `; ${cache.hits} of ${counted(cache.hits + cache.misses, "verdict")} from the cache`;
   const taken = Object.entries(actions).flatMap(([name, { matched, optional = 0 }]) =>
-    matched + optional === 0
-      ? []
-      : [`${name} ${matched}${optional === 0 ? "" : ` to ${matched + optional}`}`],
+    matched + optional === 0 ? [] : `${name} ${matched}${optional === 0 ? "" : ` to ${matched + optional}`}`,
   );
   const silent = Object.entries(actions).flatMap(([name, own]) =>
     own.silent ? [`${name} ${own.silent}`] : [],
   );
-  return [
+  return asLines(
     `${counted(traces.length, "trace")}: ${count("conforms")} conform, ${count("diverges")} diverge${forReasons}, ` +
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${counted(sum("events"), "event")} matched ` +
       `in ${counted(report.tlc.runs, "TLC run")}, ${seconds(report.durationMs)}${cache.hits === 0 ? "" : fromCache}`,
-    ...(taken.length === 0 ? [] : [`matched by: ${taken.sort().join(", ")}`]),
-    ...(report.silentSteps === undefined
-      ? []
-      : [
-          `silent: ${counted(report.silentSteps, "step")} beside ${counted(sum("matched"), "matched event")}` +
-            (silent.length === 0 ? "" : `: ${silent.sort().join(", ")}`),
-        ]),
+    listLine("matched by", taken.sort()),
+    report.silentSteps !== undefined &&
+      `silent: ${counted(report.silentSteps, "step")} beside ${counted(sum("matched"), "matched event")}` +
+        (silent.length === 0 ? "" : `: ${silent.sort().join(", ")}`),
     // An event that only repeats the state matches, but proves nothing.
-    ...(sum("stuttering") === 0
-      ? []
-      : [
-          `stuttering: ${counted(sum("stuttering"), "matched event")} without an action may have changed nothing`,
-        ]),
+    sum("stuttering") > 0 &&
+      `stuttering: ${counted(sum("stuttering"), "matched event")} without an action may have changed nothing`,
     // A program that hung or crashed may well conform.
-    ...(sum("unanswered") === 0
-      ? []
-      : [`unanswered: ${counted(sum("unanswered"), "call")} never ended, and may have happened or not`]),
-    ...(count("inconclusive") === 0
-      ? []
-      : ["inconclusive: docs/verdicts.md has each reason, and what to do"]),
-  ];
+    sum("unanswered") > 0 &&
+      `unanswered: ${counted(sum("unanswered"), "call")} never ended, and may have happened or not`,
+    count("inconclusive") > 0 && "inconclusive: docs/verdicts.md has each reason, and what to do",
+  );
 };
 
 /** Why a trace could not be judged: in one line or, where the spec has no value for something, with all that is known. */
 const reasonLines = ({ file, reason, fault }: TraceReport): readonly string[] => {
   if (reason === undefined) return [];
   if (fault === undefined) return [`  ${reason}`];
-  return [
-    `  ${fault.file ?? file}:${fault.line}: event ${fault.event}, ${eventText(fault)}, cannot be judged`,
+  return asLines(
+    `  ${fault.file ?? file}:${fault.line}: event ${fault.event}, ${stepText(fault)}, cannot be judged`,
     `    ${reason}`,
-    ...valueLines("there", fault.values ?? {}),
-    ...valueLines("in the state", fault.state),
+    listLine("    there", equations(fault.values ?? {})),
+    listLine("    in the state", equations(fault.state)),
     "    try: guard the expression in the spec, so that it is evaluated only where it has a value; if the system should never be in this state, look at the events before.",
-  ];
-};
-
-const eventText = ({ action, args }: TraceFault): string =>
-  action === null ? "a step to this state" : cut(stepText({ action, args }, new Set()));
-
-const valueLines = (where: string, values: Readonly<Record<string, string>>): readonly string[] => {
-  const texts = Object.entries(values).map(([name, value]) => `${name} = ${cut(value)}`);
-  return texts.length === 0 ? [] : [`    ${where}: ${texts.join(", ")}`];
+  );
 };
 
 /** How many silent steps of one trace are listed before "and more". */
@@ -237,11 +195,11 @@ const MAX_TAKEN = 20;
 const silentStepLines = ({ silent }: TraceReport): readonly string[] => {
   if (silent === undefined || silent.steps === 0) return [];
   const more = silent.taken.length - MAX_TAKEN;
-  return [
+  return asLines(
     `  with ${counted(silent.steps, "silent step")}:`,
-    ...silent.taken.slice(0, MAX_TAKEN).map((step) => `    ${takenText(step)}`),
-    ...(more > 0 ? [`    and ${more} more`] : []),
-  ];
+    silent.taken.slice(0, MAX_TAKEN).map((step) => `    ${takenText(step)}`),
+    more > 0 && `    and ${more} more`,
+  );
 };
 
 const takenText = ({ action, args, before, line, file }: SilentReport["taken"][number]): string => {
@@ -250,4 +208,38 @@ const takenText = ({ action, args, before, line, file }: SilentReport["taken"][n
   );
   const place = file === undefined ? `line ${line}` : `${file}:${line}`;
   return `${action}${values.length === 0 ? "" : `(${values.join(", ")})`} before event ${before} (${place})`;
+};
+
+/** What happened in a run, in the words of the project file. What went wrong has a sign and its places. */
+export const storyLines = ({ file: run, story = [] }: TraceReport): readonly string[] =>
+  story.flatMap(({ text, isWrong = false, at }) => {
+    const places = at.map(({ file, line }) => `${within(run, file)}:${line}`);
+    return asLines(`${isWrong ? "!" : " "} ${text}`, isWrong && at.length > 0 && `    ${places.join(", ")}`);
+  });
+
+/** Files of a folder that is named above. */
+const within = (run: string, file: string): string => {
+  const folder = run.replace(/\/*$/, "/");
+  return file.startsWith(folder) ? file.slice(folder.length) : file;
+};
+
+/** Whether all events of a run are steps of the spec, and only properties do not hold. */
+const breaksOnlyLaws = ({ divergence, broken = [] }: TraceReport): boolean =>
+  broken.length > 0 &&
+  (divergence === undefined ||
+    divergence.why.some((why) => why.kind === "law" && broken.some(({ name }) => name === why.name)));
+
+/** The properties that do not hold on the way of a run. */
+const brokenLines = (trace: TraceReport): readonly string[] => {
+  const { file, events, divergence, broken = [] } = trace;
+  if (broken.length === 0) return [];
+  const steps = `${events === 1 ? "its event is a step" : `all ${counted(events, "event")} are steps`} of the spec, but`;
+  return [
+    `  ${breaksOnlyLaws(trace) ? steps : "before that,"} ${broken.length === 1 ? "a property does" : "properties do"} not hold:`,
+    ...broken.flatMap(({ name, line, file: own = file }) => {
+      const why = divergence?.why.find((reason) => reason.kind === "law" && reason.name === name);
+      const reason = why?.kind === "law" && why.broken !== undefined ? `: ${falsePartText(why.broken)}` : "";
+      return `  ${own}:${line}: ${name}${reason}`;
+    }),
+  ];
 };

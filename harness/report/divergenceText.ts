@@ -2,13 +2,14 @@ import { stepText as actionText } from "../check/explain/repairs/looksLikeText.t
 import type {
   Divergence,
   EnabledAction,
-  ForbiddenAction,
   Incomplete,
   LooksLike,
   WaitingEvent,
   Why,
 } from "../check/checkReport.ts";
+import { grouped } from "../check/module/distinct.ts";
 import { counted, cut, cutApart, listed } from "../text.ts";
+import { asLines, equations, type Lines, placeText } from "./lines.ts";
 import { formLines } from "./writtenForm.ts";
 
 /** How many enabled steps are listed before "and more". */
@@ -24,17 +25,17 @@ export interface Detail {
 /** Where and why a trace diverges, for people. */
 export const divergenceLines = (trace: string, divergence: Divergence, detail: Detail): readonly string[] => {
   const { file = trace, line, event, also, initial, before, incomplete = [], frontier } = divergence;
-  return [
+  return asLines(
     event === 0
       ? `  ${trace}: no initial state of the spec is allowed`
       : `  ${file}:${line}: event ${event}, ${partText(divergence)}${eventText(divergence)}`,
-    ...(also === undefined ? [] : [`  also told by ${also.map((other) => `${file}:${other}`).join(", ")}`]),
-    ...whyLines(divergence, detail),
-    ...(initial || before ? [] : enabledLines(divergence)),
-    ...incompleteLines(incomplete),
-    ...reachedLines(divergence),
-    ...(detail.verbose ? frontier.flatMap(stateLines) : []),
-  ];
+    also && `  also told by ${also.map((other) => `${file}:${other}`).join(", ")}`,
+    whyLines(divergence, detail),
+    !initial && !before && enabledLines(divergence),
+    incompleteLines(incomplete),
+    reachedLine(divergence),
+    detail.verbose && frontier.flatMap(stateLines),
+  );
 };
 
 /** `step 2 of 3 of HandleVote, `, or `Poll, 1 to 3 times `: which step of a composed event could not happen. */
@@ -48,18 +49,15 @@ export const partText = ({ part }: Divergence): string => {
 };
 
 /** What the other processes, or calls, of a run would have done next. */
-export const waitingLines = (file: string, waiting: readonly WaitingEvent[]): readonly string[] =>
-  waiting.length === 0
-    ? []
-    : [
-        "  nothing else can go on either, in any order:",
-        ...waiting.flatMap(({ after, why, ...event }) => {
-          const place = `    ${event.file ?? file}:${event.line}: ${stepText(event)}`;
-          return after === undefined
-            ? [`${place} could not happen`, ...why.map((reason) => `      ${whyText(reason)}`)]
-            : [`${place} comes after ${after.file ?? file}:${after.line}`];
-        }),
-      ];
+export const waitingLines = (file: string, waiting: readonly WaitingEvent[]): Lines => {
+  const lines = waiting.flatMap(({ after, why, ...event }) => {
+    const place = `    ${event.file ?? file}:${event.line}: ${stepText(event)}`;
+    return after === undefined
+      ? [`${place} could not happen`, ...why.map((reason) => `      ${whyText(reason)}`)]
+      : [`${place} comes after ${after.file ?? file}:${after.line}`];
+  });
+  return lines.length > 0 && ["  nothing else can go on either, in any order:", ...lines];
+};
 
 /** Why an event does not fit, and what it looks like. */
 export const whyLines = (divergence: Divergence, detail: Detail): readonly string[] => [
@@ -87,15 +85,10 @@ const eventText = (divergence: Divergence): string => {
 };
 
 /** `RequestVote(i = S1, j = S2)`, or a text for an event without an action. */
-const stepText = ({
-  action,
-  args,
-  ...divergence
-}: Pick<Divergence, "action" | "args" | "modelValues">): string =>
-  action === null ? "a step to this state" : cut(actionText({ action, args }, modelValuesOf(divergence)));
+export const stepText = ({ action, args, modelValues }: Step): string =>
+  action === null ? "a step to this state" : cut(actionText({ action, args }, new Set(modelValues)));
 
-const modelValuesOf = ({ modelValues }: Pick<Divergence, "modelValues">): ReadonlySet<string> =>
-  new Set(modelValues);
+type Step = Pick<Divergence, "action" | "args" | "modelValues">;
 
 /** One reason in a line. */
 export const whyText = (why: Why): string => {
@@ -125,7 +118,7 @@ export type FalseCondition = Pick<Extract<Why, { kind: "guard" }>, "conjunct" | 
 
 /** Arguments that are already shown with the values are not repeated. */
 export const falsePartText = (why: FalseCondition): string => {
-  const values = Object.entries(why.values).map(([text, value]) => `${text} = ${cut(value)}`);
+  const values = equations(why.values);
   const args = Object.entries(why.args)
     .filter(([name]) => !Object.hasOwn(why.values, name))
     .map(([name, value]) => `${name} = ${cut(value)}`);
@@ -137,24 +130,16 @@ export const falsePartText = (why: FalseCondition): string => {
   );
 };
 
-const placeText = ({ module, line, column }: FalseCondition["at"]): string =>
-  `${module}.tla:${line}:${column}`;
-
 /** Hypotheses shown unless all are requested. */
 const MAX_LOOKS = 4;
 
-const looksLikeLines = (
-  all: readonly LooksLike[],
-  { verbose, command = null }: Detail,
-): readonly string[] => {
+const looksLikeLines = (all: readonly LooksLike[], { verbose, command }: Detail): readonly string[] => {
   const shown = verbose ? all : all.slice(0, MAX_LOOKS);
   const more = all.length - shown.length;
-  return [
-    ...shown.map((looks) => `  looks like: ${looks.text}${evidenceText(looks)}`),
-    ...(more > 0
-      ? [`  or like ${more} more${command === null ? "" : `, which this shows: ${command}`}`]
-      : []),
-  ];
+  return asLines(
+    shown.map((looks) => `  looks like: ${looks.text}${evidenceText(looks)}`),
+    more > 0 && `  or like ${more} more${command ? `, which this shows: ${command}` : ""}`,
+  );
 };
 
 /** How much of the trace supports a hypothesis. */
@@ -172,7 +157,7 @@ const conjunctText = (conjunct: string): string =>
 
 const enabledLines = (divergence: Divergence): readonly string[] => {
   const { enabled, forbidden = [], incomplete = [] } = divergence;
-  const modelValues = modelValuesOf(divergence);
+  const modelValues = new Set(divergence.modelValues);
   const own = divergence.why.some(({ kind }) => kind === "state") ? stepText(divergence) : null;
   const lines = actionLines(enabled, modelValues).map(
     (line) => `    ${line}${line === own ? ", but it leads to another state" : ""}`,
@@ -180,31 +165,25 @@ const enabledLines = (divergence: Divergence): readonly string[] => {
   const more = lines.length - MAX_ENABLED;
   const isUnknown = incomplete.some(({ what }) => what === "enabled");
   const nothing = `  nothing else was ${forbidden.length > 0 ? "allowed" : "possible"} there either`;
-  return [
-    ...(enabled.length > 0 ? ["  possible there:"] : isUnknown ? [] : [nothing]),
-    ...lines.slice(0, MAX_ENABLED),
-    ...(more > 0 ? [`    and ${more} more`] : []),
-    ...forbiddenStepLines(forbidden, modelValues),
-  ];
+  return asLines(
+    enabled.length > 0 ? "  possible there:" : !isUnknown && nothing,
+    lines.slice(0, MAX_ENABLED),
+    more > 0 && `    and ${more} more`,
+    grouped(forbidden, ({ violates }) => violates.join(" and ")).map((steps) => {
+      const names = listed(actionLines(steps, modelValues), MAX_FORBIDDEN);
+      return `  possible but for ${steps[0].violates.join(" and ")}: ${names}`;
+    }),
+  );
 };
 
+/** Steps shown of those that a property forbids. */
 const MAX_FORBIDDEN = 6;
-
-/** Steps that a property forbids, grouped by property. */
-const forbiddenStepLines = (
-  forbidden: readonly ForbiddenAction[],
-  modelValues: ReadonlySet<string>,
-): readonly string[] =>
-  [...new Set(forbidden.map(({ violates }) => violates.join(" and ")))].map((properties) => {
-    const steps = forbidden.filter(({ violates }) => violates.join(" and ") === properties);
-    return `  possible but for ${properties}: ${listed(actionLines(steps, modelValues), MAX_FORBIDDEN)}`;
-  });
 
 /** What is unknown, once for each reason. */
 const incompleteLines = (incomplete: readonly Incomplete[]): readonly string[] =>
-  [...new Set(incomplete.map(({ reason }) => reason))].map((reason) => {
-    const parts = incomplete.flatMap((part) => (part.reason === reason ? [UNKNOWN[part.what]] : []));
-    return `  unknown: ${joined(parts)}: ${cut(reason.split("\n")[0] ?? "")}`;
+  grouped(incomplete, ({ reason }) => reason).map((parts) => {
+    const unknown = joined(parts.map(({ what }) => UNKNOWN[what]));
+    return `  unknown: ${unknown}: ${cut(parts[0].reason.split("\n")[0] ?? "")}`;
   });
 
 const UNKNOWN: Readonly<Record<Incomplete["what"], string>> = {
@@ -218,28 +197,24 @@ const UNKNOWN: Readonly<Record<Incomplete["what"], string>> = {
 const joined = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1) ?? ""}`;
 
-const reachedLines = ({ frontierStates: count, incomplete = [] }: Divergence): readonly string[] => {
+const reachedLine = ({ frontierStates: count, incomplete = [] }: Divergence): Lines => {
   const isPart = incomplete.some(({ what }) => what === "states");
   if (isPart && count === 0) return [];
   const states = `${isPart ? "at least " : ""}${counted(count, "state")}`;
-  return [`  it was reached in ${states} that ${count === 1 ? "matches" : "match"} everything before`];
+  return `  it was reached in ${states} that ${count === 1 ? "matches" : "match"} everything before`;
 };
-
-const actionLines = (steps: readonly EnabledAction[], modelValues: ReadonlySet<string>): readonly string[] =>
-  [...new Set(steps.map(({ action }) => action))]
-    .map((name) => steps.filter(({ action }) => action === name))
-    .toSorted((left, right) => left.length - right.length)
-    .flatMap((same) => stepLines(same, modelValues));
 
 /** An action that can happen in many ways, such as a fault, must not hide the others. */
 const MAX_WAYS = 3;
 
-const stepLines = (steps: readonly EnabledAction[], modelValues: ReadonlySet<string>): readonly string[] => {
-  const [first] = steps;
-  return first === undefined || steps.length <= MAX_WAYS
-    ? steps.map((step) => cut(actionText(step, modelValues)))
-    : [`${first.action} in ${steps.length} ways, such as ${cut(actionText(first, modelValues))}`];
-};
+const actionLines = (steps: readonly EnabledAction[], modelValues: ReadonlySet<string>): readonly string[] =>
+  grouped(steps, ({ action }) => action)
+    .toSorted((left, right) => left.length - right.length)
+    .flatMap((ways) =>
+      ways.length <= MAX_WAYS
+        ? ways.map((step) => cut(actionText(step, modelValues)))
+        : `${ways[0].action} in ${ways.length} ways, such as ${cut(actionText(ways[0], modelValues))}`,
+    );
 
 const stateLines = (state: Readonly<Record<string, string>>): readonly string[] => [
   "  state:",

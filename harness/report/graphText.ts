@@ -1,6 +1,6 @@
-import { placeText } from "./coverageText.ts";
+import { asLines, asText, errorLines, type Lines, placeText } from "./lines.ts";
 import type { GraphReport } from "../replay/graph/graph.ts";
-import { counted, listed, problemLines, seconds, table, warningLine } from "../text.ts";
+import { counted, listed, seconds, table, warningLine } from "../text.ts";
 import type {
   BranchesReport,
   ChecksReport,
@@ -14,14 +14,14 @@ import type {
 /** `tla-conformance graph` for people. */
 export const graphText = (report: GraphReport): string => {
   const { states, edges, initial, cover, actions, warnings, durationMs } = report;
-  return [
+  return asText(
     `${states} states, ${edges} edges, ${initial} initial, ${seconds(durationMs)}`,
     `every edge is covered by ${counted(cover.tests, "test")} of ${counted(cover.steps, "step")}`,
-    ...table([["action", "edges"], ...Object.entries(actions)]),
-    ...(report.checks === undefined ? [] : checksLines(report.checks)),
-    ...warnings.map(warningLine),
-    ...report.errors.flatMap((problem) => problemLines("error", problem)),
-  ].join("\n");
+    table([["action", "edges"], ...Object.entries(actions)]),
+    report.checks && checksLines(report.checks),
+    warnings.map(warningLine),
+    errorLines(report.errors),
+  );
 };
 
 /** How many names of a list are shown. */
@@ -30,25 +30,25 @@ const MAX_NAMES = 5;
 /** The checks of a graph for people: what is notable; all of it is in the JSON. */
 export const checksLines = (checks: ChecksReport): readonly string[] => {
   const { deadActions, deadLabels, branches, deadEnds, components } = checks;
-  const never = (what: string, dead: readonly NeverTaken[]): readonly string[] => {
+  const never = (what: string, dead: readonly NeverTaken[]): Lines => {
     const names = dead.map(
       ({ name, enabled }) => name + (enabled === "outside" ? " (only out of the constraint)" : ""),
     );
-    return names.length === 0 ? [] : [`${what}: ${listed(names, MAX_NAMES)}`];
+    return names.length > 0 && `${what}: ${listed(names, MAX_NAMES)}`;
   };
   const unknown =
     `the steps of ${counted(checks.unexplored, "state")} are not known, ` +
     'so all that "never" or "nowhere" says is inconclusive';
-  const lines = [
-    ...never("actions never taken", deadActions),
-    ...deadActions.flatMap(({ name }) => reasonLines(name, branches)),
-    ...never("taken, but not with these arguments", deadLabels),
-    ...branchLines(branches, new Set(deadActions.map(({ name }) => name))),
-    ...foundLine("without any step", deadEnds.stuck),
-    ...foundLine("with only steps that change nothing", deadEnds.loopsOnly),
-    ...foundLine("whose steps all lead out of the constraint", deadEnds.leaving),
-    ...componentLines(components),
-  ];
+  const lines = asLines(
+    never("actions never taken", deadActions),
+    deadActions.flatMap(({ name }) => reasonLines(name, branches)),
+    never("taken, but not with these arguments", deadLabels),
+    branchLines(branches, new Set(deadActions.map(({ name }) => name))),
+    foundLine("without any step", deadEnds.stuck),
+    foundLine("with only steps that change nothing", deadEnds.loopsOnly),
+    foundLine("whose steps all lead out of the constraint", deadEnds.leaving),
+    componentLines(components),
+  );
   return [
     checks.conclusive ? "checks:" : `checks, of a part only: ${unknown}`,
     ...lines.map((line) => `  ${line}`),
@@ -88,39 +88,27 @@ const reasonText = ({ blocked, held }: DeadBranch): string => {
       ? "at which conjunct it fails is not known"
       : "all of it holds; what stands beside the action in Next forbids it";
   const { kind, conjunct, at, tried, again } = blocked;
-  const often = tried === 0 ? "is never asked" : `never holds, tried ${timesText(tried)}`;
+  const often = `tried ${timesText(tried)}`;
   const where = `${conjunct} (${placeText(at)})`;
-  switch (kind) {
-    case "entry":
-      return tried === 0
-        ? "the action is never tried"
-        : `its condition never holds, tried ${timesText(tried)}`;
-    case "choice":
-      return `there is never a value to choose: ${where}, tried ${timesText(tried)}`;
-    case "guard":
-      return `${where} ${often}`;
-    case "step":
-      return again.length === 0
-        ? `${where} ${often}`
-        : `its conditions hold, ${timesText(tried)}, but never ${where}${againText(again)}`;
-  }
+  if (kind === "entry")
+    return tried === 0 ? "the action is never tried" : `its condition never holds, ${often}`;
+  if (kind === "choice") return `there is never a value to choose: ${where}, ${often}`;
+  if (kind === "step" && again.length > 0)
+    return `its conditions hold, ${timesText(tried)}, but never ${where}${againText(again)}`;
+  return tried === 0 ? `${where} is never asked` : `${where} never holds, ${often}`;
 };
 
 /** Counters are reported at powers of two. */
-const timesText = (times: number): string =>
-  times === 1 ? counted(times, "time") : `${times} times or more`;
+const timesText = (times: number): string => (times === 1 ? "1 time" : `${times} times or more`);
 
 const againText = (again: NonNullable<DeadBranch["blocked"]>["again"]): string =>
   again
     .map(({ variable, conjunct, at }) => `, for ${variable}' is given by ${conjunct} (${placeText(at)})`)
     .join("");
 
-const foundLine = (what: string, { states, nearest }: FoundStates): readonly string[] => {
-  if (states === 0) return [];
-  return [
-    `${counted(states, "state")} ${what}${nearest === null ? "" : `; the nearest is ${stateText(nearest)}`}`,
-  ];
-};
+const foundLine = (what: string, { states, nearest }: FoundStates): Lines =>
+  states > 0 &&
+  `${counted(states, "state")} ${what}${nearest === null ? "" : `; the nearest is ${stateText(nearest)}`}`;
 
 /** How many steps of a path are shown. */
 const MAX_STEPS = 6;

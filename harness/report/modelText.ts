@@ -1,11 +1,12 @@
 import type { ModelFigures, ModelReport } from "../spec/model/modelReport.ts";
-import { cut, problemLines, warningLine, seconds, table } from "../text.ts";
+import { warningLine, seconds, table } from "../text.ts";
+import { asLines, asText, equations, errorLines } from "./lines.ts";
 import type { DoctorFact } from "../tlc/doctor.ts";
 
 /** `tla-conformance model` for people: a table, and any unexpected counterexample. */
 export const modelText = (report: ModelReport, verbose: boolean): string =>
-  [
-    ...table([
+  asText(
+    table([
       ["model", "verdict", "generated", "distinct", "depth", "time"],
       ...report.models.map((model) => [
         model.name,
@@ -17,46 +18,35 @@ export const modelText = (report: ModelReport, verbose: boolean): string =>
         seconds(model.durationMs),
       ]),
     ]),
-    ...report.models.flatMap((model) => detailLines(model, verbose)),
-    ...report.errors.flatMap((problem) => problemLines("error", problem)),
-    ...report.warnings.map(warningLine),
-  ].join("\n");
+    report.models.flatMap((model) => detailLines(model, verbose)),
+    errorLines(report.errors),
+    report.warnings.map(warningLine),
+  );
 
 const detailLines = (model: ModelFigures, verbose: boolean): readonly string[] => {
   const { name, verdict, reason, violated, expectation } = model;
-  const head = [
-    ...(reason === undefined ? [] : [`${name}: ${reason}`]),
-    ...(violated !== null && verdict === "conforms" ? [`${name}: ${expectation ?? ""}, as expected`] : []),
-  ];
-  const actions = Object.entries(model.actions);
-  return [
-    ...head,
-    ...(verdict === "conforms" && !verbose ? [] : counterexampleLines(model)),
-    ...(verbose && actions.length > 0
-      ? table([
-          ["action", "generated", "distinct"],
-          ...actions.map(([action, n]) => [action, n.generated, n.distinct]),
-        ])
-      : []),
-  ];
+  const actions = Object.entries(model.actions).map(([action, n]) => [action, n.generated, n.distinct]);
+  return asLines(
+    reason !== undefined && `${name}: ${reason}`,
+    violated !== null && verdict === "conforms" && `${name}: ${expectation ?? ""}, as expected`,
+    (verbose || verdict !== "conforms") && counterexampleLines(model),
+    verbose && actions.length > 0 && table([["action", "generated", "distinct"], ...actions]),
+  );
 };
 
 /** Every state by what changed in it, the first one in full. */
-export const counterexampleLines = ({ counterexample, lassoTo }: ModelFigures): readonly string[] => [
-  ...counterexample.flatMap(({ action, args = {}, state }, index) => {
-    const before = counterexample[index - 1]?.state ?? {};
-    const changed = Object.entries(state).filter(([name, value]) => before[name] !== value);
-    const given = Object.entries(args).map(([name, value]) => `${name} = ${cut(value)}`);
-    const step = given.length === 0 ? action : `${action}(${given.join(", ")})`;
-    return [`  ${index + 1}: ${step}`, ...changed.map(([name, value]) => `       ${name} = ${value}`)];
-  }),
-  ...endLines(lassoTo),
-];
-
-const endLines = (lassoTo: ModelFigures["lassoTo"]): readonly string[] => {
-  if (lassoTo === undefined) return [];
-  return [lassoTo === "stuttering" ? "  and nothing happens any more" : `  and back to ${lassoTo}, for ever`];
-};
+export const counterexampleLines = ({ counterexample, lassoTo }: ModelFigures): readonly string[] =>
+  asLines(
+    counterexample.flatMap(({ action, args = {}, state }, index) => {
+      const before = counterexample[index - 1]?.state ?? {};
+      const changed = Object.entries(state).filter(([name, value]) => before[name] !== value);
+      const given = equations(args);
+      const step = given.length === 0 ? action : `${action}(${given.join(", ")})`;
+      return [`  ${index + 1}: ${step}`, ...changed.map(([name, value]) => `       ${name} = ${value}`)];
+    }),
+    lassoTo === "stuttering" && "  and nothing happens any more",
+    typeof lassoTo === "number" && `  and back to ${lassoTo}, for ever`,
+  );
 
 const MARKS = { ok: "ok     ", note: "note   ", failure: "FAILURE" } as const;
 

@@ -1,39 +1,43 @@
 import type { MutateReport, SurvivorReport, Tally } from "../check/mutate/mutate.ts";
-import { counted, problemLines, warningLine, seconds, table } from "../text.ts";
+import { counted, warningLine, seconds, table } from "../text.ts";
+import { asLines, asText, errorLines, type Lines, listLine } from "./lines.ts";
 
 /** Survivors shown of one operator without --verbose; JSON has all. */
 const MOST_SHOWN = 8;
 
 /** `tla-conformance mutate` for people. */
 export const mutateText = (report: MutateReport, verbose: boolean): string =>
-  [
-    ...report.originals
+  asText(
+    report.originals
       .filter(({ verdict }) => verdict !== "conforms")
       .map(
         ({ file, verdict }) =>
           `${verdict.padEnd(12)} ${file}: no mutants are made of it, they would mean nothing`,
       ),
-    ...report.errors.flatMap((problem) => problemLines("error", problem)),
-    ...report.warnings.map(warningLine),
-    ...(report.total.mutants === 0 ? ["no mutants were judged"] : resultLines(report, verbose)),
+    errorLines(report.errors),
+    report.warnings.map(warningLine),
+    report.total.mutants === 0
+      ? "no mutants were judged"
+      : resultLines(report, verbose ? Infinity : MOST_SHOWN),
     `${counted(report.originals.length, "trace")}, ${counted(report.total.mutants, "mutant")} in ` +
       `${counted(report.tlc.runs, "TLC run")}, ${seconds(report.durationMs)}; seed ${report.seed}`,
-  ].join("\n");
+  );
 
-const resultLines = (report: MutateReport, verbose: boolean): readonly string[] => [
-  ...survivorLines(report.survivors, verbose),
-  ...report.inconclusive
-    .slice(0, verbose ? Infinity : MOST_SHOWN)
-    .map(({ name, change, reason }) => `inconclusive ${name}: ${change}: ${reason.split("\n")[0] ?? ""}`),
-  ...table([
-    ["operator", ...COUNTS, "unclear", "score"],
-    ...report.operators.map((tally) => row(tally.operator, tally)),
-    row("all", report.total),
-  ]),
-  ...shares("equivalent by", report.equivalentBy),
-  ...shares("refused by", report.refusedBy),
-  `score ${percent(report.total.score)}; without drop, which makes nothing wrong, ${percent(report.withoutDrop.score)}`,
-];
+const resultLines = (report: MutateReport, most: number): Lines =>
+  asLines(
+    survivorLines(report.survivors, most),
+    report.inconclusive
+      .slice(0, most)
+      .map(({ name, change, reason }) => `inconclusive ${name}: ${change}: ${reason.split("\n")[0] ?? ""}`),
+    table([
+      ["operator", ...COUNTS, "unclear", "score"],
+      ...report.operators.map((tally) => row(tally.operator, tally)),
+      row("all", report.total),
+    ]),
+    listLine("equivalent by", shares(report.equivalentBy)),
+    listLine("refused by", shares(report.refusedBy)),
+    `score ${percent(report.total.score)}; without drop, which makes nothing wrong, ${percent(report.withoutDrop.score)}`,
+  );
 
 const COUNTS = ["mutants", "killed", "refused", "there", "later", "equivalent", "survived"] as const;
 
@@ -45,35 +49,28 @@ const row = (name: string, tally: Tally): readonly (string | number)[] => [
 ];
 
 /** `92.3 %`; a dash where nothing could be killed. */
-export const percent = (share: number | null): string =>
+const percent = (share: number | null): string =>
   share === null ? "-" : `${(Math.floor(share * 1000) / 10).toFixed(1)} %`;
 
-const shares = (title: string, counts: Readonly<Record<string, number | undefined>>): readonly string[] => {
-  const texts = Object.entries(counts).map(([name, count]) => `${name} ${count ?? 0}`);
-  return texts.length === 0 ? [] : [`${title}: ${texts.join(", ")}`];
-};
+const shares = (counts: Readonly<Record<string, number | undefined>>): readonly string[] =>
+  Object.entries(counts).map(([name, count]) => `${name} ${count ?? 0}`);
 
 /** Of each operator the first few. */
-const survivorLines = (survivors: readonly SurvivorReport[], verbose: boolean): readonly string[] => {
+const survivorLines = (survivors: readonly SurvivorReport[], most: number): Lines => {
   const counts = new Map<string, number>();
-  const lines = survivors.flatMap((survivor) => {
-    const { file, line, operator, change, means, meaning, written } = survivor;
+  const lines = survivors.flatMap(({ file, line, operator, change, means, meaning, written }) => {
     const count = (counts.get(operator) ?? 0) + 1;
     counts.set(operator, count);
-    if (!verbose && count > MOST_SHOWN) return [];
-    return [
+    if (count > most) return [];
+    return asLines(
       `survived     ${file}:${line}: ${operator}: ${change}`,
       `    ${means}`,
-      ...(meaning === "unknown"
-        ? ["    it may be equivalent: TLC could not compute all states of both"]
-        : []),
-      ...(written === undefined ? [] : [`    written to ${written}`]),
-    ];
+      meaning === "unknown" && "    it may be equivalent: TLC could not compute all states of both",
+      written !== undefined && `    written to ${written}`,
+    );
   });
   const hidden = [...counts].flatMap(([operator, count]) =>
-    count > MOST_SHOWN ? [`${operator} ${count - MOST_SHOWN}`] : [],
+    count > most ? `${operator} ${count - most}` : [],
   );
-  return verbose || hidden.length === 0
-    ? lines
-    : [...lines, `more survivors (--verbose shows them): ${hidden.join(", ")}`];
+  return asLines(lines, listLine("more survivors (--verbose shows them)", hidden));
 };

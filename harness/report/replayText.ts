@@ -1,7 +1,8 @@
 import type { ReplayFailure, ReplayReport, ReplayWhy } from "../replay/replayReport.ts";
 import { valuesText } from "../replay/judge.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import { counted, problemLines, warningLine, seconds, table } from "../text.ts";
+import { counted, warningLine, seconds, table } from "../text.ts";
+import { asLines, asText, errorLines, type Lines, listLine } from "./lines.ts";
 import { formLines } from "./writtenForm.ts";
 import type { RandomReport } from "../replay/random/randomReport.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
@@ -11,23 +12,24 @@ import type { SimulatedReport } from "../replay/random/simulatedReport.ts";
 
 /** `tla-conformance replay` for people. */
 export const replayText = (report: ReplayReport): string => {
-  const { verdict, states, edges, edgesCovered, tests, steps, negative, suite } = report;
+  const { verdict, states, edges, edgesCovered, tests, steps, negative, suite, outside } = report;
   const more = report.failuresTotal - report.failures.reduce((sum, { count }) => sum + count, 0);
-  return [
+  return asText(
     `${verdict}: ${edgesCovered} of ${edges} edges between ${states} states covered by ${counted(tests, "test")} of ${steps} steps`,
     `forbidden steps: ${sampleText(negative)}, ${negative.excused} excused by deviations`,
-    ...leftLines(report),
-    ...outsideLines(report),
-    ...exemptLines(negative),
-    ...(negative.ignored > 0 ? [`  ${negative.ignored} taken without effect, as declared`] : []),
-    ...deviationLines(report, "edge"),
-    ...(suite === undefined ? [] : [`suite: ${suite.files.join(", ")} (${suite.bytes} bytes)`]),
-    ...(report.errors ?? []).flatMap((problem) => problemLines("error", problem)),
-    ...(report.further === undefined ? [] : [`look further at random: ${report.further}`]),
-    ...report.warnings.map(warningLine),
-    ...report.failures.flatMap(failureLines),
-    ...(more > 0 ? [`and ${more} more, of other kinds`] : []),
-  ].join("\n");
+    leftLines(report),
+    outside !== undefined &&
+      `not tried: ${counted(outside, "step")} out of the bounds of the model (CONSTRAINT); larger bounds try them`,
+    exemptLines(negative),
+    negative.ignored > 0 && `  ${negative.ignored} taken without effect, as declared`,
+    deviationLines(report, "edge"),
+    suite && `suite: ${suite.files.join(", ")} (${suite.bytes} bytes)`,
+    errorLines(report.errors ?? []),
+    report.further !== undefined && `look further at random: ${report.further}`,
+    report.warnings.map(warningLine),
+    report.failures.flatMap(failureLines),
+    more > 0 && `and ${more} more, of other kinds`,
+  );
 };
 
 const exemptLines = ({ exempt }: Pick<ReplayReport["negative"], "exempt">): readonly string[] =>
@@ -38,13 +40,6 @@ const deviationLines = ({ deviations }: Pick<ReplayReport, "deviations">, noun: 
     ({ id, reason, edges, pairs }) =>
       `deviation ${id}: excuses ${counted(edges, noun)} and ${counted(pairs, "forbidden step")}${id === reason ? "" : ` (${reason})`}`,
   );
-
-const outsideLines = ({ outside }: ReplayReport): readonly string[] =>
-  outside === undefined
-    ? []
-    : [
-        `not tried: ${counted(outside, "step")} out of the bounds of the model (CONSTRAINT); larger bounds try them`,
-      ];
 
 /** How much a difference has hidden: nobody should take the rest for correct. */
 const leftLines = ({ verdict, edges, edgesCovered, negative, shard }: ReplayReport): readonly string[] => {
@@ -78,21 +73,20 @@ const longFailureLines = (failure: ReplayFailure, index: number): readonly strin
 };
 
 /** One failure for people; with the shortest path, if there is one. */
-export const failureLines = ({
-  path,
-  step,
-  why,
-  shortest,
-  count,
-  command,
-}: ReplayFailure): readonly string[] => [
-  step === 0 ? "difference:" : `difference at step ${(shortest ?? path).length}:`,
-  ...(shortest ?? path).map((label, index) => `  ${index + 1}. ${label}`),
-  ...why.map((reason) => `    ${whyText(reason)}`),
-  ...formLines(why, "inDriver"),
-  ...(count > 1 ? [`    and ${count - 1} more like it`] : []),
-  ...(command === null ? [] : [`    again: ${command}`]),
-];
+export const failureLines = (failure: ReplayFailure): readonly string[] => {
+  const { step, why, count, command } = failure;
+  const path = failure.shortest ?? failure.path;
+  return asLines(
+    step === 0 ? "difference:" : `difference at step ${path.length}:`,
+    path.map((label, index) => `  ${index + 1}. ${label}`),
+    whyLines(why),
+    count > 1 && `    and ${count - 1} more like it`,
+    command !== null && `    again: ${command}`,
+  );
+};
+
+const whyLines = (why: readonly ReplayWhy[]): readonly string[] =>
+  why.map((reason) => `    ${whyText(reason)}`).concat(formLines(why, "inDriver"));
 
 /** A reason in words. */
 export const whyText = (why: ReplayWhy): string => {
@@ -109,60 +103,53 @@ const leafText = (leaf: LeafDifference): string => {
   const { path, sets } = leaf;
   const both = valuesText(leaf);
   if (sets === undefined) return `${path}: ${both}`;
-  const apart = [
-    ...(sets.missing.length === 0 ? [] : [`lacks ${sets.missing.join(", ")}`]),
-    ...(sets.surplus.length === 0 ? [] : [`has besides ${sets.surplus.join(", ")}`]),
-  ];
+  const apart = asLines(
+    sets.missing.length > 0 && `lacks ${sets.missing.join(", ")}`,
+    sets.surplus.length > 0 && `has besides ${sets.surplus.join(", ")}`,
+  );
   return `${path}: the implementation ${apart.join(" and ")}; ${both}`;
 };
 
 /** `tla-conformance replay --random` for people. */
 export const randomText = ({ verdict, random, states, edges, negative, ...report }: RandomReport): string => {
   const { walks, length, seed, steps, longest, edgesTaken, statesSeen } = random;
-  return [
+  return asText(
     `${verdict}: ${counted(walks, "random walk")} of at most ${counted(length, "step")} (seed ${seed}), ${counted(steps, "step")}, the longest ${longest}, ${seconds(report.durationMs)}`,
     `taken: ${edgesTaken} of ${counted(edges, "edge")}, ${statesSeen} of ${counted(states, "state")}; walks are no cover: leave --random out for all edges`,
     `forbidden steps: ${negative.checked} tried on the way, ${negative.excused} excused by deviations, ${negative.exempt} taken because only a budget forbids them`,
-    ...report.failures.flatMap((failure) => [
+    report.failures.flatMap((failure) => [
       ...failureLines(failure),
       `    made shorter ${counted(failure.fastCheck.shrinks, "time")} by fast-check (seed ${failure.fastCheck.seed}, path ${failure.fastCheck.path})`,
       `    follow it: ${failure.follow}`,
     ]),
-    ...report.warnings.map(warningLine),
-  ].join("\n");
+    report.warnings.map(warningLine),
+  );
 };
 
 /** `tla-conformance replay --parallel` for people. */
-export const parallelText = ({
-  verdict,
-  parallel,
-  failures,
-  failuresTotal,
-  ...report
-}: ParallelReport): string => {
+export const parallelText = (report: ParallelReport): string => {
+  const { verdict, parallel, failures, failuresTotal } = report;
   const { groups, runs, open, seed } = parallel;
   const found =
     failuresTotal === 0
       ? `no difference in ${counted(runs, "run")}`
       : `${failuresTotal} of ${counted(runs, "run")} differ`;
-  return [
+  return asText(
     `${verdict}${verdict === "conforms" ? ", as far as it was tried" : ""}: ${found}; ${counted(groups, "group")} of steps at the same time, ${seconds(report.durationMs)} (seed ${seed})`,
-    ...(verdict === "conforms"
-      ? ["A race needs luck to show. More time tries more: --timeout sets the seconds"]
-      : []),
-    ...(open === 0 ? [] : [`${counted(open, "run")} led where the graph does not say what is right`]),
-    ...failures.flatMap(failureLines),
-    ...report.warnings.map(warningLine),
-  ].join("\n");
+    verdict === "conforms" && "A race needs luck to show. More time tries more: --timeout sets the seconds",
+    open > 0 && `${counted(open, "run")} led where the graph does not say what is right`,
+    failures.flatMap(failureLines),
+    report.warnings.map(warningLine),
+  );
 };
 
 /** `tla-conformance replay --path` for people: every step, and what the model and the implementation have after it. */
 export const pathReportText = ({ verdict, steps, left }: PathReport): string =>
-  [
+  asText(
     `${verdict}: a path of ${counted(steps.length - 1 + left, "step")}`,
-    ...steps.flatMap(stepLines),
-    ...(left > 0 ? [`${left} more could not be requested after the difference`] : []),
-  ].join("\n");
+    steps.flatMap(stepLines),
+    left > 0 && `${left} more could not be requested after the difference`,
+  );
 
 /** At the ends of the path all leaves, in between what the step changes, and always what differs. */
 const stepLines = (step: PathStep, index: number, steps: readonly PathStep[]): readonly string[] => {
@@ -170,13 +157,12 @@ const stepLines = (step: PathStep, index: number, steps: readonly PathStep[]): r
   const isEnd = index === 0 || index === steps.length - 1;
   const isShown = ({ path, model, implementation }: PathLeaf): boolean =>
     isEnd || model !== implementation || known.get(path) !== model;
-  return [
+  return asLines(
     `${step.label === null ? "begin" : `${index}. ${step.label}`}  ${OUTCOMES[step.outcome]}`,
-    ...(step.excuse === null ? [] : [`    ${step.excuse}`]),
-    ...step.why.map((why) => `    ${whyText(why)}`),
-    ...formLines(step.why, "inDriver"),
-    ...step.leaves.filter(isShown).map(leafLine),
-  ];
+    step.excuse !== null && `    ${step.excuse}`,
+    whyLines(step.why),
+    step.leaves.filter(isShown).map(leafLine),
+  );
 };
 
 const OUTCOMES: Readonly<Record<PathStep["outcome"], string>> = {
@@ -194,65 +180,54 @@ const leafLine = ({ path, model, implementation }: PathLeaf): string =>
 
 /** `tla-conformance graph --simulate` for people. */
 export const simulateText = ({ verdict, simulated, errors, durationMs }: SimulateReport): string =>
-  [
+  asText(
     `${verdict}: ${walkedText(simulated)}, ${seconds(durationMs)}`,
-    ...table([
+    table([
       ["action", "taken", "possible in states"],
       ...Object.entries(simulated.actions).map(([name, { taken, possible }]) => [name, taken, possible]),
     ]),
-    ...evidenceLines(simulated),
-    ...errors.flatMap((problem) => problemLines("error", problem)),
-  ].join("\n");
+    evidenceLines(simulated),
+    errorLines(errors),
+  );
 
 /** `40 random behaviours of at most 100 steps (seed 1), 2125 steps, 1980 distinct states` */
 const walkedText = ({ behaviours, depth, seed, steps, longest, distinct }: SimulatedPart): string =>
-  [
-    `${counted(behaviours, "random behaviour")} of at most ${counted(depth, "step")} (seed ${seed})`,
-    `${counted(steps, "step")}, the longest ${longest}`,
-    ...(distinct === null ? [] : [counted(distinct, "distinct state")]),
-  ].join(", ");
+  `${counted(behaviours, "random behaviour")} of at most ${counted(depth, "step")} (seed ${seed}), ` +
+  `${counted(steps, "step")}, the longest ${longest}` +
+  (distinct === null ? "" : `, ${counted(distinct, "distinct state")}`);
 
 /** What random behaviours cannot prove is marked as evidence. */
-const evidenceLines = (simulated: SimulatedPart): readonly string[] => {
+const evidenceLines = (simulated: SimulatedPart): Lines => {
   const { labels, labelsTaken, neverTaken, neverPossible, behaviours, steps, laws } = simulated;
   const states = counted(behaviours + steps, "state");
-  return [
+  const held = laws.filter(({ first }) => first === null).map(({ name }) => name);
+  return asLines(
     `kinds of steps: ${labelsTaken} of ${labels} taken`,
-    ...(neverTaken.length === 0 ? [] : [`possible and never taken: ${neverTaken.join(", ")}`]),
-    ...(neverPossible.length === 0 || behaviours === 0
-      ? []
-      : [`possible in none of ${states} (evidence, no proof): ${neverPossible.join(", ")}`]),
-    ...(behaviours === 0 ? [] : propertyLines(laws, states)),
-  ];
+    listLine("possible and never taken", neverTaken),
+    behaviours > 0 && listLine(`possible in none of ${states} (evidence, no proof)`, neverPossible),
+    behaviours > 0 && listLine(`held in all of ${states} (evidence, no proof)`, held),
+    behaviours > 0 && laws.flatMap(brokenLine),
+  );
 };
 
-const propertyLines = (properties: SimulatedPart["laws"], states: string): readonly string[] => {
-  const held = properties.filter(({ first }) => first === null).map(({ name }) => name);
-  return [
-    ...(held.length === 0 ? [] : [`held in all of ${states} (evidence, no proof): ${held.join(", ")}`]),
-    ...properties.flatMap(({ name, broken, first }) =>
-      first === null
-        ? []
-        : [
-            `${name} did not hold in ${counted(broken, "state")}, first in behaviour ${first.behaviour} after ${counted(first.step, "step")}`,
-          ],
-    ),
-  ];
-};
+const brokenLine = ({ name, broken, first }: SimulatedPart["laws"][number]) =>
+  first === null
+    ? []
+    : `${name} did not hold in ${counted(broken, "state")}, first in behaviour ${first.behaviour} after ${counted(first.step, "step")}`;
 
 /** `tla-conformance replay --simulate` for people. */
 export const simulatedText = (report: SimulatedReport): string => {
   const { verdict, simulated, negative, failures, failureKinds, warnings, errors } = report;
-  return [
+  return asText(
     `${verdict}: ${report.edgesCovered} of ${counted(report.steps, "step")} followed; ${walkedText(simulated)}, ${seconds(report.durationMs)}`,
     `compared in every state: ${report.compared.join(", ")}`,
     `forbidden steps: ${negative.checked} of ${negative.pairs} tried (rate ${negative.rate}), ${negative.excused} excused by deviations`,
-    ...exemptLines(negative),
-    ...deviationLines(report, "step"),
-    ...evidenceLines(simulated),
-    ...failures.flatMap(longFailureLines),
-    ...(failureKinds > failures.length ? [`and ${failureKinds - failures.length} more kinds`] : []),
-    ...warnings.map(warningLine),
-    ...errors.flatMap((problem) => problemLines("error", problem)),
-  ].join("\n");
+    exemptLines(negative),
+    deviationLines(report, "step"),
+    evidenceLines(simulated),
+    failures.flatMap(longFailureLines),
+    failureKinds > failures.length && `and ${failureKinds - failures.length} more kinds`,
+    warnings.map(warningLine),
+    errorLines(errors),
+  );
 };

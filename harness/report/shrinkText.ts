@@ -1,17 +1,22 @@
 import type { ShrinkReport, ShrinkSide, ShrunkSide } from "../check/shrink/phases.ts";
 import { divergenceLines } from "./divergenceText.ts";
-import { counted, problemLines, seconds } from "../text.ts";
+import { counted, seconds } from "../text.ts";
+import { asText, errorLines } from "./lines.ts";
 
 /** `tla-conformance shrink` for people: both divergences side by side, and the steps from one to the other. */
-export const shrinkText = (report: ShrinkReport, verbose: boolean): string =>
-  [
-    ...report.errors.flatMap((problem) => problemLines("error", problem)),
-    ...(report.original === null ? emptyLines(report) : sideLines("original", report.original, verbose)),
-    ...report.steps.map(({ step, events, facts }) => `  ${STEPS[step]}: ${size({ events, facts })}`),
-    ...(report.shrunk === null ? [] : shrunkLines(report.shrunk, verbose)),
-    ...(report.interrupted ? ["stopped early: this is the best so far"] : []),
+export const shrinkText = (
+  { verdict, original, shrunk, ...report }: ShrinkReport,
+  verbose: boolean,
+): string =>
+  asText(
+    errorLines(report.errors),
+    original === null && verdict !== null && `${verdict}: only a trace that diverges can be shrunk`,
+    original !== null && sideLines("original", original, verbose),
+    report.steps.map(({ step, events, facts }) => `  ${STEPS[step]}: ${size({ events, facts })}`),
+    shrunk !== null && shrunkLines(shrunk, verbose),
+    report.interrupted && "stopped early: this is the best so far",
     `${counted(report.tlc.runs, "TLC run")}, ${seconds(report.durationMs)}`,
-  ].join("\n");
+  );
 
 const STEPS: Readonly<Record<ShrinkReport["steps"][number]["step"], string>> = {
   suffix: "without what comes after the divergence",
@@ -21,9 +26,6 @@ const STEPS: Readonly<Record<ShrinkReport["steps"][number]["step"], string>> = {
   shorter: "by a shorter behaviour of the spec",
   facts: "without logged values that are not needed",
 };
-
-const emptyLines = ({ verdict }: ShrinkReport): readonly string[] =>
-  verdict === null ? [] : [`${verdict}: only a trace that diverges can be shrunk`];
 
 const sideLines = (name: string, side: ShrinkSide, verbose: boolean): readonly string[] => [
   `${name} ${side.file}: ${size(side)}`,

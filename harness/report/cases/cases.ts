@@ -4,8 +4,7 @@ import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
 import { shown } from "./shownPath.ts";
 import { type Case, type Cases, numbered } from "./case.ts";
-import { causesOf, commandFor, traceLines } from "../checkText.ts";
-import { storyLines } from "../storyText.ts";
+import { causesOf, commandFor, storyLines, traceLines } from "../checkText.ts";
 import { counterexampleLines } from "../modelText.ts";
 import { failureLines } from "../replayText.ts";
 import type { ProjectReport, Report, SelfTestReport } from "../report.ts";
@@ -35,8 +34,7 @@ const casesIn = (report: Report): readonly Case[] => {
   if ("models" in report) return report.models.map((model) => modelCase("models", model));
   if (report.command === "check" && "checks" in report)
     return report.checks.flatMap((check) => traceCases(`${check.name}: traces`, check));
-  if ("deviations" in report) return replayCases("replay", report);
-  if ("parallel" in report) return replayCases("replay", report);
+  if ("deviations" in report || "parallel" in report) return replayCases("replay", report);
   return report.command === "check" && "traces" in report ? traceCases("traces", report) : [];
 };
 
@@ -86,11 +84,7 @@ const unnoticed = ({ badTraces, mutants }: SelfTestReport, leftOut: number): rea
 ];
 
 const traceCases = (suite: string, { traces, spec, explain }: CheckReport): readonly Case[] => {
-  const causes = new Map(
-    causesOf(traces).flatMap(({ shortest, others }) =>
-      [shortest, ...others].map((trace) => [trace, shortest.file]),
-    ),
-  );
+  const causes = new Map(causesOf(traces).flatMap((same) => same.map((trace) => [trace, same[0].file])));
   return traces.map((trace): Case => {
     const { file, verdict, divergence, reason } = trace;
     const message = divergence?.summary ?? reason ?? "";
@@ -100,10 +94,7 @@ const traceCases = (suite: string, { traces, spec, explain }: CheckReport): read
       name: file,
       verdict,
       message: verdict === "conforms" ? "" : message,
-      details: [
-        ...storyLines(trace),
-        ...(verdict === "conforms" ? [] : traceLines(trace, { verbose: false, explain })),
-      ],
+      details: [...storyLines(trace), ...traceLines(trace, { verbose: false, explain })],
       place: { file: divergence?.file ?? trace.files?.[0] ?? file, line: divergence?.line },
       subject: { kind: "trace", trace, spec, command: commandFor(trace, explain) },
       explainedBy: explained === file ? undefined : explained,

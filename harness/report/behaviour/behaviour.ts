@@ -29,7 +29,8 @@ export const behaviourOf = (
 ): Behaviour => {
   const names = new Set<string>();
   const read = (text: string): ItfValue => {
-    const value = valueOf(text);
+    // What TLC cannot print as a value, such as a lambda, stays text.
+    const value = readTlaValue(text) ?? { kind: "string", value: text };
     for (const name of modelNames(value)) names.add(name);
     return toItf(value);
   };
@@ -46,32 +47,23 @@ export const behaviourOf = (
   return { header, events, modelValues: [...names].sort(), isFromStart: true };
 };
 
-const mapped = (
-  texts: Readonly<Record<string, string>>,
-  read: (text: string) => ItfValue,
-): Readonly<Record<string, ItfValue>> =>
-  Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, read(text)]));
-
-/** What TLC cannot print as a value, such as a lambda, stays text. */
-const valueOf = (text: string): TlaValue => readTlaValue(text) ?? { kind: "string", value: text };
+/** The same names, each with what is read from its value. */
+export const mapped = <T>(values: Readonly<Record<string, T>>, read: (value: T) => ItfValue) =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, read(value)]));
 
 /** `Vote(i = S1)`; `unnamed` for an event that names no action. */
 export const eventText = (
   { action, args = {} }: Pick<TraceEvent, "action" | "args">,
   modelValues: ReadonlySet<string>,
-  unnamed = "state",
+  unnamed: string,
 ): string => (action === undefined ? unnamed : stepText({ action, args }, modelValues));
 
 /** What each event of a behaviour does, by position. */
-export const createEventTexts = ({
-  events,
-  modelValues,
-  isFromStart,
-}: Pick<Behaviour, "events" | "modelValues" | "isFromStart">): ((index: number) => string) => {
-  const models = new Set(modelValues);
-  return (index) => {
-    const unnamed = isFromStart === true && index === 0 ? "initial state" : "state";
-    return eventText(events[index]?.event ?? {}, models, unnamed);
+export const createEventTexts = (run: Pick<Behaviour, "events" | "modelValues" | "isFromStart">) => {
+  const models = new Set(run.modelValues);
+  return (index: number): string => {
+    const unnamed = run.isFromStart === true && index === 0 ? "initial state" : "state";
+    return eventText(run.events[index]?.event ?? {}, models, unnamed);
   };
 };
 

@@ -1,9 +1,10 @@
 import path from "node:path";
 import type { Trace, LocatedEvent } from "../../../traces/trace.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
+import { remembered } from "../../check/module/distinct.ts";
 import type { Subject } from "../cases/case.ts";
 import type { ModelValues } from "../../spec/value.ts";
-import { behaviourOf, type Behaviour } from "./behaviour.ts";
+import { behaviourOf, type Behaviour, mapped } from "./behaviour.ts";
 import type { ItfValue } from "../../../traces/itf.ts";
 
 /** Where a report finds what the JSON document only names. */
@@ -16,25 +17,16 @@ export interface Sources {
 }
 
 /** Returns the lines of a file, and an empty list if the file cannot be read. It reads each file once. */
-export const createLineReader = (textOf: Sources["textOf"]): ((file: string) => readonly string[]) => {
-  const known = new Map<string, readonly string[]>();
-  return (file) => {
-    const lines = known.get(file) ?? textOf(file)?.split(/\r?\n/) ?? [];
-    known.set(file, lines);
-    return lines;
-  };
-};
+export const createLineReader = (textOf: Sources["textOf"]): ((file: string) => readonly string[]) =>
+  remembered((file: string) => textOf(file)?.split(/\r?\n/) ?? [], String);
 
 /** The events that a case is about; null for a case without events. */
-export const behaviourOfCase = async (
-  subject: Subject,
-  { traceOf, modelValuesOf }: Pick<Sources, "traceOf" | "modelValuesOf">,
-): Promise<Behaviour | null> => {
+export const behaviourOfCase = async (subject: Subject, sources: Sources): Promise<Behaviour | null> => {
   switch (subject.kind) {
     case "trace": {
-      const trace = await traceOf(subject.trace.file, subject.spec);
+      const trace = await sources.traceOf(subject.trace.file, subject.spec);
       if (trace === null) return null;
-      const models = modelValuesOf(subject.spec);
+      const models = sources.modelValuesOf(subject.spec);
       return { ...trace, events: withFunctions(trace.events, models), modelValues: [...models] };
     }
     case "model": {
@@ -68,16 +60,14 @@ const withFunctions = (
   const read = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map(read);
-    const entries = Object.entries(value).map(
-      ([name, part]: [string, unknown]) => [name, read(part)] as const,
-    );
+    const entries = Object.entries(value).map(([name, part]) => [name, read(part)] as const);
     const isFunction = entries.length > 0 && entries.every(([name]) => asKeys.has(name));
     return isFunction ? { "#map": entries } : Object.fromEntries(entries);
   };
-  const fields = <T>(values: Readonly<Record<string, T>>): Readonly<Record<string, ItfValue>> =>
-    Object.fromEntries(Object.entries(values).map(([name, value]) => [name, read(value) as ItfValue]));
-  return events.map(({ event, ...located }) => {
-    const { args, state } = event;
-    return { ...located, event: { ...event, args: args && fields(args), state: state && fields(state) } };
-  });
+  const fields = (values?: Readonly<Record<string, unknown>>) =>
+    values && mapped(values, (value) => read(value) as ItfValue);
+  return events.map(({ event, ...located }) => ({
+    ...located,
+    event: { ...event, args: fields(event.args), state: fields(event.state) },
+  }));
 };

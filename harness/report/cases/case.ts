@@ -13,12 +13,14 @@ export interface Case {
   /** What is wrong, in one line; empty for what conforms. */
   readonly message: string;
   readonly details: readonly string[];
-  readonly place?: { readonly file: string; readonly line?: number };
+  readonly place?: Place;
   /** The case that shows the same cause in fewer events, if there is one. */
   readonly explainedBy?: string;
   /** The report that it comes from; absent for a case without events of its own. */
   readonly subject?: Subject;
 }
+
+export type Place = { readonly file: string; readonly line?: number };
 
 /** What a case has judged: a trace, a model or a step of a replay. */
 export type Subject =
@@ -45,19 +47,12 @@ export const causes = (cases: readonly Case[]): readonly Case[] =>
 /** Makes names unique: of equal ones, all but the first get a number. CI services show one case of each name. */
 export const numbered = (names: readonly string[]): readonly string[] => {
   const taken = new Set(names);
-  const seen = new Set<string>();
+  /** The highest number so far, for each name that has come. */
   const last = new Map<string, number>();
   return names.map((name) => {
-    if (!seen.has(name)) {
-      seen.add(name);
-      return name;
-    }
-    for (let number = (last.get(name) ?? 1) + 1; ; number += 1) {
-      const own = `${name} (${number})`;
-      if (taken.has(own)) continue;
-      taken.add(own);
-      last.set(name, number);
-      return own;
-    }
+    let number = (last.get(name) ?? 0) + 1;
+    while (number > 1 && taken.has(`${name} (${number})`)) number += 1;
+    last.set(name, number);
+    return number === 1 ? name : `${name} (${number})`;
   });
 };

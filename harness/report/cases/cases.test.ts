@@ -4,12 +4,13 @@ import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import xml2js from "xml2js";
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
+import type { Sources } from "../behaviour/ofCase.ts";
 import type { Report } from "../report.ts";
 import { casesOf } from "./cases.ts";
 import { githubAnnotations, githubSummary } from "./github.ts";
 import { junitText } from "./junit.ts";
 import { numbered, type Cases } from "./case.ts";
-import { sarifText } from "./sarif.ts";
+import { write as sarifText } from "./sarif.ts";
 
 const HOSTILE = 'a]]></failure><script>%0A::error::x\u0000\ud800|"&';
 
@@ -110,19 +111,21 @@ describe("reports for CI", () => {
     expect(junitText(casesOf(failed))).toContain('tests="1" failures="0" errors="1"');
   });
 
-  it("are SARIF, with one result for each cause and the events before it", () => {
+  it("are SARIF, with one result for each cause and the events before it", async () => {
     const file = createRequire(import.meta.url).resolve(
       "@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json",
     );
     const schema = JSON.parse(readFileSync(file, "utf8")) as object;
-    const flow = [{ file: "a b.ndjson", line: 2, text: HOSTILE }];
-    const textOf = (name: string): string | null =>
-      name === "short.ndjson" ? "1\r\n2\r\n3\r\nfour\r\n" : null;
-    const logOf = (some: Cases): SarifLog => {
-      const flows = new Map(some.cases.map((one) => [one, flow]));
-      return JSON.parse(sarifText(some, flows, textOf)) as SarifLog;
+    const header = { format: "tla-trace", version: 1, spec: "S" } as const;
+    const events = [{ file: "a b.ndjson", line: 2, event: { seq: 1, action: HOSTILE } }];
+    const sources: Sources = {
+      textOf: (name) => (name === "short.ndjson" ? "1\r\n2\r\n3\r\nfour\r\n" : null),
+      traceOf: (name) => Promise.resolve({ file: name, header, events }),
+      modelValuesOf: () => new Set(),
     };
-    const log = logOf(cases);
+    const logOf = async (some: Cases): Promise<SarifLog> =>
+      JSON.parse(await sarifText({ cases: some, json: report, sources })) as SarifLog;
+    const log = await logOf(cases);
     const ajv = new Ajv({
       schemaId: "auto",
       logger: false,
@@ -147,7 +150,7 @@ describe("reports for CI", () => {
     const printsOf = ({ runs }: SarifLog) => runs[0]?.results.map((one) => one.partialFingerprints);
     expect(new Set(printsOf(log)?.map((one) => JSON.stringify(one))).size).toBe(3);
     const later = casesOf({ ...report, traces: report.traces.toReversed() });
-    expect(printsOf(logOf(later))).toEqual(expect.arrayContaining(printsOf(log) ?? []));
+    expect(printsOf(await logOf(later))).toEqual(expect.arrayContaining(printsOf(log) ?? []));
   });
 
   it("have a name of their own for each case: GitLab shows one of two equal ones", () => {

@@ -1,6 +1,8 @@
 import { inRepository } from "./shownPath.ts";
+import { grouped } from "../../check/module/distinct.ts";
+import { asText } from "../lines.ts";
 import type { ReportInput } from "../reportInput.ts";
-import { causes, type Case, type Cases } from "./case.ts";
+import { causes, type Case, type Cases, type Place } from "./case.ts";
 
 export const write = ({ cases }: ReportInput): string => `${githubAnnotations(cases)}\n`;
 
@@ -9,31 +11,16 @@ const MOST_ANNOTATIONS = 10;
 
 /** Annotations of GitHub Actions: one line for each cause. */
 export const githubAnnotations = ({ cases, errors }: Cases): string => {
-  const failed = causes(cases).map(({ suite, verdict, message, details, place }) => ({
-    kind: verdict === "diverges" ? "error" : "warning",
-    title: suite,
-    text: [message, ...details].join("\n"),
-    ...place,
-  }));
-  const problems = errors.map(({ code, message, repair = "", file, line }) => ({
-    kind: "error",
-    title: code,
-    text: `${message}\n${repair}`.trimEnd(),
-    file,
-    line,
-  }));
-  return [...problems, ...failed].slice(0, MOST_ANNOTATIONS).map(annotation).join("\n");
+  const failed = causes(cases).map(({ suite, verdict, message, details, place = {} }) =>
+    annotation(verdict === "diverges" ? "error" : "warning", suite, asText(message, details), place),
+  );
+  const problems = errors.map(({ code, message, repair, ...place }) =>
+    annotation("error", code, asText(message, repair).trimEnd(), place),
+  );
+  return asText([...problems, ...failed].slice(0, MOST_ANNOTATIONS));
 };
 
-interface Annotation {
-  readonly kind: string;
-  readonly title: string;
-  readonly text: string;
-  readonly file?: string;
-  readonly line?: number;
-}
-
-const annotation = ({ kind, text, file, line, title }: Annotation): string => {
+const annotation = (kind: string, title: string, text: string, { file, line }: Partial<Place>): string => {
   const given = Object.entries({ file: file && inRepository(file), line, title });
   const properties = given.flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${property(String(value))}`],
@@ -51,11 +38,9 @@ const MOST_BYTES = 1000 * 1024;
 
 /** The job summary: what is new, a table, and each cause in full as long as there is room. */
 export const githubSummary = ({ cases, errors }: Cases, since: readonly string[] = []): string => {
-  const suites = [...new Set(cases.map(({ suite }) => suite))];
-  const rows = suites.map((suite) => {
-    const some = cases.filter((one) => one.suite === suite);
+  const rows = grouped(cases, ({ suite }) => suite).map((some) => {
     const count = (verdict: Case["verdict"]): number => some.filter((one) => one.verdict === verdict).length;
-    return `| ${cell(suite)} | ${count("conforms")} | ${count("diverges")} | ${count("inconclusive")} |`;
+    return `| ${cell(some[0].suite)} | ${count("conforms")} | ${count("diverges")} | ${count("inconclusive")} |`;
   });
   const parts = [
     "## tla-conformance",

@@ -1,3 +1,4 @@
+import { grouped } from "../../check/module/distinct.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { type Case, type Cases, numbered } from "./case.ts";
 
@@ -5,29 +6,24 @@ export const write = ({ cases }: ReportInput): string => junitText(cases);
 
 /** JUnit's XML, as GitHub, GitLab and Jenkins read it. What could not be judged is an error, not a pass. */
 export const junitText = ({ cases, errors, durationMs }: Cases): string => {
-  const suites = new Map<string, Case[]>();
-  for (const one of cases) suites.set(one.suite, [...(suites.get(one.suite) ?? []), one]);
+  const suites = grouped(cases, ({ suite }) => suite).map((some) =>
+    tag("testsuite", { name: some[0].suite, ...countsOf(some, 0) }, some.map(caseText)),
+  );
   const errorNames = numbered(errors.map(({ code, file = "" }) => `${code} ${file}`.trim()));
-  const total = { tests: cases.length + errors.length, ...countsOf(cases, errors.length) };
   const errorTexts = errors.map(({ code, message, file = "", line, repair = "" }, index) => {
     const text = escaped(`${file}${line === undefined ? "" : `:${line}`}\n${repair}`);
     const content = tag("error", { message, type: code }, [text]);
     return tag("testcase", { name: errorNames[index] ?? code, classname: "errors" }, [content]);
   });
-  const ownSuite = { name: "errors", tests: errors.length, failures: 0, errors: errors.length };
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    tag("testsuites", { name: "tla-conformance", ...total, time: (durationMs / 1000).toFixed(3) }, [
-      ...[...suites].map(([name, some]) =>
-        tag("testsuite", { name, tests: some.length, ...countsOf(some, 0) }, some.map(caseText)),
-      ),
-      ...(errors.length === 0 ? [] : [tag("testsuite", ownSuite, errorTexts)]),
-    ]),
-    "",
-  ].join("\n");
+  if (errors.length > 0)
+    suites.push(tag("testsuite", { name: "errors", ...countsOf([], errors.length) }, errorTexts));
+  const time = (durationMs / 1000).toFixed(3);
+  const all = tag("testsuites", { name: "tla-conformance", ...countsOf(cases, errors.length), time }, suites);
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${all}\n`;
 };
 
 const countsOf = (cases: readonly Case[], errors: number) => ({
+  tests: errors + cases.length,
   failures: cases.filter(({ verdict }) => verdict === "diverges").length,
   errors: errors + cases.filter(({ verdict }) => verdict === "inconclusive").length,
 });

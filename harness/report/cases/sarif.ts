@@ -6,52 +6,45 @@ import { eventText } from "../behaviour/behaviour.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { createLineReader, type Sources } from "../behaviour/ofCase.ts";
 import { inRepository, shown } from "./shownPath.ts";
-import { type Case, type Cases, causes, numbered } from "./case.ts";
+import { type Case, causes, numbered, type Place } from "./case.ts";
 
-export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
-  sarifText(cases, await flowsOf(cases.cases, sources), sources.textOf);
-
-/** An event before a failure, with its place. */
-interface FlowStep {
-  readonly file: string;
-  readonly line: number;
+/** A cause of failures, or an error. */
+interface Finding {
+  readonly ruleId: string;
+  readonly level: "error" | "warning";
   readonly text: string;
+  readonly place: Place;
+  /** The same in the next run, so that an alert stays one alert. */
+  readonly identity: readonly string[];
+  /** The events up to a failure. */
+  readonly flow?: readonly (Place & { readonly text: string })[];
 }
-
-/** The events up to each failure. */
-type Flows = ReadonlyMap<Case, readonly FlowStep[]>;
 
 /**
  * SARIF 2.1.0, for GitHub's code scanning and for editors, with all properties that GitHub calls required. Traces with
  * one cause are one result.
  */
-export const sarifText = ({ cases, errors }: Cases, flows: Flows, textOf: Sources["textOf"]): string => {
-  const version = packageVersion();
-  const locationOf = locator(textOf);
-  const entries = [
-    ...causes(cases).map((one) => caseResult(one, flows.get(one) ?? [], locationOf)),
-    ...errors.map((problem) => errorResult(problem, locationOf)),
-  ];
-  // The same in the next run, so that an alert stays one alert.
-  const prints = numbered(entries.map(({ identity }) => sha256(identity.join("\0")).slice(0, 16)));
-  const results = entries.map(({ result }, index) => ({
-    ...result,
-    partialFingerprints: { primaryLocationLineHash: prints[index] },
-  }));
-  const log = {
-    $schema: "https://json.schemastore.org/sarif-2.1.0.json",
-    version: "2.1.0",
-    runs: [
-      {
-        tool: {
-          driver: { name: "tla-conformance", version, rules: rulesOf(results.map(({ ruleId }) => ruleId)) },
-        },
-        // Paths in reports are relative to the folder of the run.
-        columnKind: "utf16CodeUnits",
-        results,
-      },
-    ],
-  };
+export const write = async ({ cases, sources }: ReportInput): Promise<string> => {
+  const findings: Finding[] = [];
+  for (const one of causes(cases.cases)) findings.push(await caseFinding(one, sources));
+  for (const problem of cases.errors) findings.push(errorFinding(problem));
+  const locationOf = locator(sources.textOf);
+  const prints = numbered(findings.map(({ identity }) => sha256(identity.join("\0")).slice(0, 16)));
+  const results = findings.map(({ ruleId, level, text, place, flow = [] }, index) => {
+    const steps = flow.map((step) => ({ location: { ...locationOf(step), message: { text: step.text } } }));
+    return {
+      ruleId,
+      level,
+      message: { text },
+      locations: [locationOf(place)],
+      codeFlows: flow.length === 0 ? undefined : [{ threadFlows: [{ locations: steps }] }],
+      partialFingerprints: { primaryLocationLineHash: prints[index] },
+    };
+  });
+  const driver = { name: "tla-conformance", version: packageVersion(), rules: rulesOf(findings) };
+  // Paths in reports are relative to the folder of the run.
+  const runs = [{ tool: { driver }, columnKind: "utf16CodeUnits", results }];
+  const log = { $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs };
   return `${JSON.stringify(log, null, 2)}\n`;
 };
 
@@ -66,8 +59,8 @@ const RULES: Readonly<Record<string, readonly [short: string, help: string]>> = 
   ],
 };
 
-const rulesOf = (ids: readonly string[]) =>
-  [...new Set(ids)].map((id) => {
+const rulesOf = (findings: readonly Finding[]) =>
+  [...new Set(findings.map(({ ruleId }) => ruleId))].map((id) => {
     const [short, help] = RULES[id] ?? [
       `A problem with the input (${id})`,
       "The message says what was expected, what was found, and what to try. docs/codes.md of tla-conformance lists all codes.",
@@ -80,41 +73,28 @@ const rulesOf = (ids: readonly string[]) =>
     };
   });
 
-type Locate = ReturnType<typeof locator>;
+const caseFinding = async (one: Case, sources: Sources): Promise<Finding> => ({
+  ruleId: one.verdict,
+  level: one.verdict === "diverges" ? "error" : "warning",
+  text: [`${one.suite}: ${one.message}`, ...one.details].join("\n"),
+  // GitHub refuses a file with a result that has no place.
+  place: one.place ?? { file: "." },
+  identity: [one.verdict, one.suite, one.name],
+  flow: await flowOf(one, sources),
+});
 
-const caseResult = (
-  { suite, name, verdict, message, details, place }: Case,
-  flow: readonly FlowStep[],
-  locationOf: Locate,
-) => {
-  const locations = flow.map((step) => ({ location: { ...locationOf(step), message: { text: step.text } } }));
-  return {
-    identity: [verdict, suite, name],
-    result: {
-      ruleId: verdict as string,
-      level: verdict === "diverges" ? "error" : "warning",
-      message: { text: [`${suite}: ${message}`, ...details].join("\n") },
-      // GitHub refuses a file with a result that has no place.
-      locations: [locationOf(place ?? { file: "." })],
-      codeFlows: flow.length === 0 ? undefined : [{ threadFlows: [{ locations }] }],
-    },
-  };
-};
-
-const errorResult = ({ code, message, file = ".", line, repair }: Problem, locationOf: Locate) => ({
+const errorFinding = ({ code, message, file = ".", line, repair = "" }: Problem): Finding => ({
+  ruleId: code,
+  level: "error",
+  text: `${message}\n${repair}`.trimEnd(),
+  place: { file, line },
   identity: [code, inRepository(file), message],
-  result: {
-    ruleId: code,
-    level: "error",
-    message: { text: [message, repair ?? ""].join("\n").trimEnd() },
-    locations: [locationOf({ file, line })],
-  },
 });
 
 /** How to get the location of a whole line. */
 const locator = (textOf: Sources["textOf"]) => {
   const linesOf = createLineReader(textOf);
-  return ({ file, line = 1 }: { readonly file: string; readonly line?: number }) => {
+  return ({ file, line = 1 }: Place) => {
     const startLine = Math.max(1, line);
     const { length } = linesOf(file)[startLine - 1] ?? "";
     return {
@@ -133,24 +113,15 @@ const uriOf = (file: string): string =>
 /** Events shown before a failure. */
 const MOST_STEPS = 100;
 
-/** The events of each trace that failed, up to the one that did; one trace for each cause. */
-const flowsOf = async (
-  cases: readonly Case[],
-  { traceOf, modelValuesOf }: Pick<Sources, "traceOf" | "modelValuesOf">,
-): Promise<Flows> => {
-  const flows = new Map<Case, readonly FlowStep[]>();
-  for (const one of causes(cases)) {
-    const { subject } = one;
-    if (subject?.kind !== "trace") continue;
-    const { file: run, matched } = subject.trace;
-    const { events = [] } = (await traceOf(run, subject.spec)) ?? {};
-    const models = modelValuesOf(subject.spec);
-    const steps = events.slice(Math.max(0, matched + 1 - MOST_STEPS), matched + 1);
-    const flow = steps.map(({ line, file = run, event }) => {
-      const text = cut(eventText(event, models, "a step to a state"));
-      return { file: shown(file), line, text };
-    });
-    flows.set(one, flow);
-  }
-  return flows;
+/** The events of a trace that failed, up to the one that did. */
+const flowOf = async ({ subject }: Case, { traceOf, modelValuesOf }: Sources): Promise<Finding["flow"]> => {
+  if (subject?.kind !== "trace") return [];
+  const { file: run, matched } = subject.trace;
+  const { events = [] } = (await traceOf(run, subject.spec)) ?? {};
+  const models = modelValuesOf(subject.spec);
+  const steps = events.slice(Math.max(0, matched + 1 - MOST_STEPS), matched + 1);
+  return steps.map(({ line, file = run, event }) => {
+    const text = cut(eventText(event, models, "a step to a state"));
+    return { file: shown(file), line, text };
+  });
 };

@@ -2,7 +2,7 @@ import type { ItfValue } from "../../../traces/itf.ts";
 import { toItf } from "../../spec/value.ts";
 import { stepText } from "../../check/explain/repairs/looksLikeText.ts";
 import type { ReportInput } from "../reportInput.ts";
-import { knownAfter, type KnownState, type Behaviour } from "../behaviour/behaviour.ts";
+import { knownAfter, type KnownState, type Behaviour, mapped } from "../behaviour/behaviour.ts";
 import { ofOneRun } from "./oneRun.ts";
 
 export const write = (input: ReportInput): Promise<string> => ofOneRun(input, itfText, true);
@@ -33,8 +33,6 @@ export const itfText = ({ header, events, modelValues, loop }: Behaviour): strin
 const withBigIntegers = (value: ItfValue): ItfValue => {
   if (typeof value === "number") return { "#bigint": String(value) };
   if (typeof value !== "object") return value;
-  const parts = Object.entries(value) as readonly (readonly [string, ItfValue])[];
-  return Array.isArray(value)
-    ? parts.map(([, part]) => withBigIntegers(part))
-    : Object.fromEntries(parts.map(([key, part]) => [key, withBigIntegers(part)]));
+  if (Array.isArray(value)) return value.map(withBigIntegers);
+  return mapped(value as Readonly<Record<string, ItfValue>>, withBigIntegers);
 };

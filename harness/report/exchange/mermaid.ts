@@ -15,7 +15,7 @@ const MOST_CHARACTERS = 50_000;
 export const mermaidText = (behaviour: Behaviour, failed: number | null): string => {
   const last = behaviour.events.findIndex(({ event }) => event.seq === failed);
   const end = last < 0 ? behaviour.events.length : last + 1;
-  const diagram = createDiagram(behaviour, { failed, end });
+  const diagram = createDiagram(behaviour, failed, end);
   let start = Math.max(0, end - MOST_EVENTS);
   let text = diagram(start);
   while (text.length >= MOST_CHARACTERS && start < end - 1) {
@@ -26,10 +26,7 @@ export const mermaidText = (behaviour: Behaviour, failed: number | null): string
 };
 
 /** Draws the events from one position on. */
-const createDiagram = (
-  behaviour: Behaviour,
-  { failed, end }: { readonly failed: number | null; readonly end: number },
-) => {
+const createDiagram = (behaviour: Behaviour, failed: number | null, end: number) => {
   const { header, events } = behaviour;
   const textOf = createEventTexts(behaviour);
   const plain = events.map(({ event }) => event);
@@ -43,13 +40,14 @@ const createDiagram = (
     return sender === undefined ? [laneOf(index)] : [laneOf(sender), laneOf(index)];
   };
   const step = (index: number): readonly string[] => {
-    const event = plain[index] ?? { seq: 0 };
     const text = escaped(cut(textOf(index)));
     const [from = "", to] = shownLanes(index);
     return [
       to === undefined ? `Note over ${from}: ${text}` : `${from}->>${to}: ${text}`,
       ...(lost.has(index) ? [`Note over ${laneOf(index)}: a message of this step is not received`] : []),
-      ...(event.seq === failed ? [`Note over ${laneOf(index)}: the spec does not allow this step`] : []),
+      ...(plain[index]?.seq === failed
+        ? [`Note over ${laneOf(index)}: the spec does not allow this step`]
+        : []),
     ];
   };
   return (start: number): string => {

@@ -4,6 +4,7 @@ import { deflateRaw } from "node:zlib";
 import path from "node:path";
 import type { PageData, PageEntry, PageRun, PageSpec, PlacedLine } from "./pageData.ts";
 import type { CheckReport, SpecFiles } from "../../check/checkReport.ts";
+import { remembered } from "../../check/module/distinct.ts";
 import { packageFile, packageVersion } from "../../files.ts";
 import { counted } from "../../text.ts";
 import { overallVerdict, strictVerdicts, type Verdict } from "../../verdict.ts";
@@ -24,22 +25,12 @@ const VIEWER = packageFile("dist", "viewer.html");
  * A whole report as one HTML file. Its data is Base64, so nothing in a trace can become markup; the page's policy lets
  * no other script run, and nothing load. `debug`: the debugger serves this page, and it needs all events.
  */
-export const write = async ({ cases, json, sources }: ReportInput, debug?: true): Promise<string> => {
+export const write = async (input: ReportInput, debug?: true): Promise<string> => {
+  const { cases, json, sources } = input;
   const { errors, durationMs } = cases;
   const parts = createParts();
   const specs = createSpecs(checksIn(json), parts, sources.textOf);
-  // The lines of a trace are its events.
-  const linesOf = createLineReader((file) => {
-    const text = sources.textOf(file);
-    return text !== null && isTraceStart(text) ? null : text;
-  });
-  const stories = new Map(
-    cases.cases.flatMap(({ name, subject }) =>
-      subject?.kind === "trace" && subject.trace.story ? [[name, subject.trace.story] as const] : [],
-    ),
-  );
-  const isWhole = debug === true;
-  const entries = await entriesOf(cases.cases, { ...sources, parts, specs, linesOf, stories, isWhole });
+  const entries = await entriesOf(input, parts, specs, debug === true);
   const data: PageData = {
     version: packageVersion(),
     command: json.command,
@@ -52,7 +43,7 @@ export const write = async ({ cases, json, sources }: ReportInput, debug?: true)
     warnings: json.warnings ?? [],
     debug,
   };
-  const texts = [await packed(data), ...parts.all()];
+  const texts = [await packed(data), ...parts.texts];
   const scripts = texts.map((text, index) => `<script type="text/plain" id="part${index}">${text}</script>`);
   const template = existsSync(VIEWER) ? readFileSync(VIEWER, "utf8") : "";
   return (
@@ -71,22 +62,44 @@ const verdictOf = (report: Report, hasErrors: boolean): Verdict | null => {
   return overallVerdict(hasErrors && all.length > 0 ? [...all, "inconclusive"] : all);
 };
 
-interface Assembly extends Sources {
-  readonly parts: Parts;
-  readonly isWhole: boolean;
-  readonly linesOf: ReturnType<typeof createLineReader>;
-  /** By the names of the runs, each of which several specs may have judged. */
-  readonly stories: ReadonlyMap<string, readonly StoryLine[]>;
-  readonly specs: ReturnType<typeof createSpecs>;
-}
-
-const entriesOf = async (cases: readonly Case[], assembly: Assembly): Promise<readonly PageEntry[]> => {
+const entriesOf = async (
+  { cases: { cases }, sources }: ReportInput,
+  parts: Parts,
+  specs: ReturnType<typeof createSpecs>,
+  isWhole: boolean,
+): Promise<readonly PageEntry[]> => {
+  // The lines of a trace are its events.
+  const linesOf = createLineReader((file) => {
+    const text = sources.textOf(file);
+    return text !== null && isTraceStart(text) ? null : text;
+  });
+  // By the names of the runs, each of which several specs may have judged.
+  const stories = new Map(
+    cases.flatMap(({ name, subject }) =>
+      subject?.kind === "trace" && subject.trace.story ? [[name, subject.trace.story] as const] : [],
+    ),
+  );
   const numbers = new Map(cases.map((one, index) => [keyOf(one, one.name), index]));
   const entries = new Map<Case, PageEntry>();
   // Where there is no room for all, those that fail have it.
   for (const one of cases.toSorted((left, right) => weight(left) - weight(right))) {
-    const first = one.explainedBy && numbers.get(keyOf(one, one.explainedBy));
-    entries.set(one, await entryOf(one, typeof first === "number" ? first : null, assembly));
+    const { subject, suite, name, verdict, message, place } = one;
+    const explainedBy = one.explainedBy ? (numbers.get(keyOf(one, one.explainedBy)) ?? null) : null;
+    const behaviour = subject === undefined ? null : await behaviourOfCase(subject, sources);
+    const spec = subject === undefined ? null : await specs.numberOf(subject);
+    if (behaviour !== null && spec !== null && subject?.kind === "trace") specs.follow(spec, behaviour);
+    const isEmpty = behaviour === null && verdict === "conforms";
+    const story = stories.get(name);
+    const add = isWhole ? parts.add : parts.addIfRoom;
+    const part = isEmpty ? null : await add(withLogged(runOf(one, behaviour, isWhole), linesOf));
+    const gone = subject?.kind === "trace" ? "Its file is gone, or too large." : undefined;
+    const tooLarge = part === null ? "With its events this report would be too large." : undefined;
+    entries.set(one, {
+      ...{ suite, name, verdict, message, place, explainedBy, part, spec },
+      figures: figuresOf(one),
+      story: story && placedStory(story, behaviour?.events ?? [], name),
+      missing: isEmpty ? gone : tooLarge,
+    });
   }
   return cases.flatMap((one) => entries.get(one) ?? []);
 };
@@ -95,30 +108,6 @@ const keyOf = ({ suite }: Case, name: string): string => `${suite}\n${name}`;
 
 const weight = ({ verdict, explainedBy }: Case): number =>
   verdict === "conforms" ? 2 : explainedBy === undefined ? 0 : 1;
-
-const entryOf = async (
-  one: Case,
-  explainedBy: number | null,
-  { parts, specs, isWhole, linesOf, stories, ...sources }: Assembly,
-): Promise<PageEntry> => {
-  const { subject, suite, name, verdict, message, place } = one;
-  const behaviour = subject === undefined ? null : await behaviourOfCase(subject, sources);
-  const spec = subject === undefined ? null : await specs.numberOf(subject);
-  if (behaviour !== null && spec !== null && subject?.kind === "trace") specs.follow(spec, behaviour);
-  const isEmpty = behaviour === null && verdict === "conforms";
-  const story = stories.get(name);
-  const part = isEmpty
-    ? null
-    : await (isWhole ? parts.add : parts.addIfRoom)(withLogged(runOf(one, behaviour, isWhole), linesOf));
-  const gone = subject?.kind === "trace" ? "Its file is gone, or too large." : undefined;
-  const tooLarge = part === null ? "With its events this report would be too large." : undefined;
-  return {
-    ...{ suite, name, verdict, message, place, explainedBy, part, spec },
-    figures: figuresOf(one),
-    story: story && placedStory(story, behaviour?.events ?? [], name),
-    missing: isEmpty ? gone : tooLarge,
-  };
-};
 
 /** A log says what a step was in the line of its event or after it. `run` is the file of events that name none. */
 const placedStory = (
@@ -136,7 +125,7 @@ const placedStory = (
 const MOST_OF_LINE = 4_000;
 
 /** Adds the lines of the log from which the events were made, if there is one. */
-const withLogged = (run: PageRun, linesOf: Assembly["linesOf"]): PageRun => {
+const withLogged = (run: PageRun, linesOf: ReturnType<typeof createLineReader>): PageRun => {
   const { subject } = run;
   if (subject?.kind !== "trace") return run;
   const logged = run.events.map(
@@ -192,8 +181,7 @@ const commandOf = (subject: Subject | undefined): string | null => {
 /** The specs of a page, each once, with what the traces of its check took of it. */
 const createSpecs = (checks: readonly CheckReport[], parts: Parts, textOf: Sources["textOf"]) => {
   const specs: (Omit<PageSpec, "flow" | "title"> & { readonly file: string; readonly flow: Flow })[] = [];
-  const numbers = new Map<string, number | null>();
-  const add = async (file: string, check?: CheckReport): Promise<number | null> => {
+  const add = async ([file, check]: [string, CheckReport?]): Promise<number | null> => {
     const modules = modulesOf(file, textOf);
     const [name] = Object.keys(modules);
     if (name === undefined) return null;
@@ -206,18 +194,13 @@ const createSpecs = (checks: readonly CheckReport[], parts: Parts, textOf: Sourc
     const actions = Object.fromEntries(taken);
     return specs.push({ name, file: shown(file), part, actions, coverage, flow: new Map() }) - 1;
   };
+  const addOnce = remembered(add, ([file, check]) => JSON.stringify([file, check?.spec.cfg]));
   return {
     numberOf: async (subject: Subject): Promise<number | null> => {
       const files = filesOf(subject);
       if (files === undefined) return null;
-      const own = checks.find(({ spec }) => spec.file === files.file && spec.cfg === files.cfg);
-      const check = own ?? checks.find(({ spec }) => spec.file === files.file);
-      const key = JSON.stringify([files.file, check?.spec.cfg]);
-      const known = numbers.get(key);
-      if (known !== undefined) return known;
-      const number = await add(files.file, check);
-      numbers.set(key, number);
-      return number;
+      const same = checks.filter(({ spec }) => spec.file === files.file);
+      return addOnce([files.file, same.find(({ spec }) => spec.cfg === files.cfg) ?? same[0]]);
     },
     /** Counts which actions of a trace follow each other on a node. */
     follow: (spec: number, behaviour: Behaviour): void => follow(specs[spec]?.flow, behaviour),
@@ -226,10 +209,7 @@ const createSpecs = (checks: readonly CheckReport[], parts: Parts, textOf: Sourc
         ...spec,
         // Several systems may have specs of one name.
         title: specs.filter(({ name }) => name === spec.name).length > 1 ? file : spec.name,
-        flow: [...flow].map(([pair, count]) => {
-          const [from = "", to = ""] = pair.split(" ");
-          return [from, to, count];
-        }),
+        flow: [...flow.values()],
       })),
   };
 };
@@ -237,8 +217,8 @@ const createSpecs = (checks: readonly CheckReport[], parts: Parts, textOf: Sourc
 const filesOf = (subject: Subject): SpecFiles | undefined =>
   subject.kind === "model" ? { file: subject.model.spec, cfg: subject.model.cfg } : subject.spec;
 
-/** Which actions followed each other on a node, `Send Receive`, and how often. */
-type Flow = Map<string, number>;
+/** Which actions followed each other on a node, and how often; by `Send Receive`. */
+type Flow = Map<string, PageSpec["flow"][number]>;
 
 const follow = (flow: Flow = new Map(), { header, events }: Behaviour): void => {
   const plain = events.map(({ event }) => event);
@@ -249,7 +229,7 @@ const follow = (flow: Flow = new Map(), { header, events }: Behaviour): void => 
     const node = of[index] ?? -1;
     const before = last.get(node);
     const pair = `${before ?? ""} ${action}`;
-    if (before !== undefined) flow.set(pair, (flow.get(pair) ?? 0) + 1);
+    if (before !== undefined) flow.set(pair, [before, action, (flow.get(pair)?.[2] ?? 0) + 1]);
     last.set(node, action);
   }
 };
@@ -259,15 +239,9 @@ const compress = promisify(deflateRaw);
 /** Characters of a page's parts; browsers and GitHub are still quick with so many. */
 const MOST_CHARACTERS = 48 * 1024 * 1024;
 
-interface Parts {
-  /** Returns the part's number, from 1: the first part is the page's own. */
-  readonly add: (value: unknown) => Promise<number>;
-  /** The same, or null if the page would become too large. */
-  readonly addIfRoom: (value: unknown) => Promise<number | null>;
-  readonly all: () => readonly string[];
-}
+type Parts = ReturnType<typeof createParts>;
 
-const createParts = (): Parts => {
+const createParts = () => {
   const texts: string[] = [];
   let characters = 0;
   const keep = (text: string): number => {
@@ -275,13 +249,15 @@ const createParts = (): Parts => {
     return texts.push(text);
   };
   return {
-    add: async (value) => keep(await packed(value)),
-    addIfRoom: async (value) => {
+    /** Returns the part's number, from 1: the first part is the page's own. */
+    add: async (value: unknown) => keep(await packed(value)),
+    /** The same, or null if the page would become too large. */
+    addIfRoom: async (value: unknown) => {
       if (characters >= MOST_CHARACTERS) return null;
       const text = await packed(value);
       return characters + text.length > MOST_CHARACTERS ? null : keep(text);
     },
-    all: () => texts,
+    texts,
   };
 };
 

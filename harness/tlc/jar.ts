@@ -1,11 +1,8 @@
-import { realpath, rename, rm, copyFile, stat } from "node:fs/promises";
+import { readFile, realpath, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { randomUUID } from "node:crypto";
-import { createWriteStream } from "node:fs";
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
-import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import { sha256OfFile, makeFolder, type Environment } from "../files.ts";
+import { failure, success, type Result } from "../../traces/problem.ts";
+import { sha256OfFile, makeFolder, replaceFile, type Environment } from "../files.ts";
+import { sha256 } from "./cache/store.ts";
 import { zipEntries } from "./zipDirectory.ts";
 import { runProgram } from "./program.ts";
 import { withScratch } from "./shutdown.ts";
@@ -65,7 +62,13 @@ const download = async (cache: JarCache): Promise<Result<Jar>> => {
       cache.progress(`TLC could not be fetched from ${release.origin}: ${reasonOf(error)}`);
     }
   }
-  return failure(nowhere(reasons));
+  return failure({
+    code: "JAR001",
+    message: `there is no TLC (tla2tools.jar) on this machine and it could not be fetched: ${reasons.join("; ")}`,
+    repair:
+      `Download tla2tools.jar 1.7.4 from the releases of github.com/tlaplus/tlaplus on a machine that reaches it, copy ` +
+      `it here and set TLA2TOOLS_JAR=/path/to/tla2tools.jar; or install Maven (mvn), which fetches it by itself.`,
+  });
 };
 
 /** fetch hides the useful part ("getaddrinfo ENOTFOUND ...") in the cause. */
@@ -73,14 +76,6 @@ const reasonOf = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error);
   return error.cause instanceof Error ? `${error.message} (${error.cause.message})` : error.message;
 };
-
-const nowhere = (reasons: readonly string[]): Problem => ({
-  code: "JAR001",
-  message: `there is no TLC (tla2tools.jar) on this machine and it could not be fetched: ${reasons.join("; ")}`,
-  repair:
-    `Download tla2tools.jar 1.7.4 from the releases of github.com/tlaplus/tlaplus on a machine that reaches it, copy ` +
-    `it here and set TLA2TOOLS_JAR=/path/to/tla2tools.jar; or install Maven (mvn), which fetches it by itself.`,
-});
 
 /** Where the jars are kept and how to get them. */
 interface JarCache {
@@ -94,8 +89,8 @@ interface JarCache {
 
 /** The first release with an intact file in the cache; a file with a wrong checksum is deleted, with a warning. */
 export const fromCache = ({ folder, progress }: JarCache): Promise<Jar | undefined> =>
-  intactJar(folder, "cache", async (file, sha256) => {
-    progress(`warning: ${file} has a wrong checksum (${sha256}); it is dropped and fetched again`);
+  intactJar(folder, "cache", async (file, checksum) => {
+    progress(`warning: ${file} has a wrong checksum (${checksum}); it is dropped and fetched again`);
     await rm(file, { force: true });
   });
 
@@ -103,39 +98,33 @@ export const fromCache = ({ folder, progress }: JarCache): Promise<Jar | undefin
 const intactJar = async (
   folder: string,
   source: "package" | "cache",
-  drop?: (file: string, sha256: string) => Promise<void>,
+  drop?: (file: string, checksum: string) => Promise<void>,
 ): Promise<Jar | undefined> => {
   for (const release of RELEASES) {
     const file = path.join(folder, release.fileName);
-    const sha256 = await sha256OfFile(file).catch(() => undefined);
-    if (sha256 === release.sha256) return { path: file, sha256, source };
-    if (sha256 !== undefined) await drop?.(file, sha256);
+    const checksum = await sha256OfFile(file).catch(() => undefined);
+    if (checksum === release.sha256) return { path: file, sha256: checksum, source };
+    if (checksum !== undefined) await drop?.(file, checksum);
   }
   return undefined;
 };
 
-/** Downloads a release into the cache; rejects with the reason. An unverified file never gets the final name. */
+/** Downloads a release into the cache; rejects with the reason. Only what is verified is written. */
 export const fetchInto = async (cache: JarCache, release: Release): Promise<Jar> => {
   await makeFolder(cache.folder);
-  const file = path.join(cache.folder, release.fileName);
-  // A unique name and an atomic rename: if two processes download at once, each sees no file or a complete one.
-  const partial = `${file}.${process.pid}.${randomUUID()}.part`;
-  try {
-    cache.progress(`fetching TLC from ${release.origin}`);
-    await cache.downloads[release.source](partial, cache.env);
-    const sha256 = await sha256OfFile(partial);
-    if (sha256 !== release.sha256) {
-      throw new Error(`its checksum is ${sha256} where ${release.sha256} was expected`);
-    }
-    await rename(partial, file);
-    return { path: file, sha256, source: release.source };
-  } finally {
-    await rm(partial, { force: true });
+  cache.progress(`fetching TLC from ${release.origin}`);
+  const bytes = await cache.downloads[release.source](cache.env);
+  const checksum = sha256(bytes);
+  if (checksum !== release.sha256) {
+    throw new Error(`its checksum is ${checksum} where ${release.sha256} was expected`);
   }
+  const file = path.join(cache.folder, release.fileName);
+  await replaceFile(file, bytes);
+  return { path: file, sha256: checksum, source: release.source };
 };
 
-/** Downloads a release to a file that does not exist yet; rejects with an Error that gives the reason. */
-type Download = (target: string, env: Environment) => Promise<void>;
+/** Downloads a release; rejects with an Error that gives the reason. */
+type Download = (env: Environment) => Promise<Buffer>;
 
 /** One way to get each release; tests pass their own. */
 export type Downloads = Readonly<Record<Release["source"], Download>>;
@@ -147,47 +136,35 @@ const WHOLE_MILLISECONDS = 120_000;
 const SIZE_LIMIT = 32 * 1024 * 1024;
 const MAVEN_SECONDS = 180;
 
-const fromGithub: Download = async (target) => {
+const fromGithub: Download = async () => {
   const connecting = new AbortController();
   const timer = setTimeout(() => connecting.abort(new Error("no answer in time")), CONNECT_MILLISECONDS);
   const whole = AbortSignal.timeout(WHOLE_MILLISECONDS);
   const signal = AbortSignal.any([connecting.signal, whole]);
   const response = await fetch(GITHUB_RELEASE.origin, { signal }).finally(() => clearTimeout(timer));
   if (!response.ok || response.body === null) throw new Error(`the server answered ${response.status}`);
-  await pipeline(
-    Readable.fromWeb(response.body),
-    atMost(SIZE_LIMIT),
-    createWriteStream(target, { flags: "wx" }),
-  );
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+    size += chunk.length;
+    if (size > SIZE_LIMIT) throw new Error(`the file is larger than ${SIZE_LIMIT} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 };
 
-const atMost = (limit: number) =>
-  async function* (chunks: AsyncIterable<unknown>): AsyncGenerator {
-    let size = 0;
-    for await (const chunk of chunks) {
-      size += chunk instanceof Uint8Array ? chunk.length : 0;
-      if (size > limit) throw new Error(`the file is larger than ${limit} bytes`);
-      yield chunk;
-    }
-  };
-
 /** Maven knows its mirrors and proxies. It runs in an empty folder, so that it does not read the user's pom.xml. */
-const fromMaven: Download = (target, env) =>
+const fromMaven: Download = (env) =>
   withScratch(async (folder) => {
     const coordinates = [`-Dartifact=${MAVEN_RELEASE.origin}`, `-DoutputDirectory=${folder}`];
-    const run = await runProgram({
-      file: "mvn",
-      args: ["--batch-mode", "--quiet", "dependency:copy", ...coordinates],
-      cwd: folder,
-      env,
-      timeoutSeconds: MAVEN_SECONDS,
-    });
+    const args = ["--batch-mode", "--quiet", "dependency:copy", ...coordinates];
+    const run = await runProgram({ file: "mvn", args, cwd: folder, env, timeoutSeconds: MAVEN_SECONDS });
     if (run.failure !== undefined) throw new Error("mvn is not installed");
     if (run.stopped !== undefined) throw new Error(`mvn did not finish within ${MAVEN_SECONDS} seconds`);
     if (run.status !== 0) throw new Error(`mvn failed: ${firstError(run.stdout + run.stderr)}`);
     const file = path.join(folder, MAVEN_RELEASE.fileName);
     if ((await stat(file)).size > SIZE_LIMIT) throw new Error(`the file is larger than ${SIZE_LIMIT} bytes`);
-    await copyFile(file, target);
+    return readFile(file);
   });
 
 const firstError = (output: string): string =>
@@ -223,7 +200,7 @@ export const MAVEN_RELEASE = {
 } as const satisfies Release;
 
 /** Whether resident/Pristine.java knows all static fields of this jar, so that it can run twice in one Java. */
-export const canRunTwice = ({ sha256 }: Pick<Jar, "sha256">): boolean => sha256 === MAVEN_RELEASE.sha256;
+export const canRunTwice = (jar: Jar): boolean => jar.sha256 === MAVEN_RELEASE.sha256;
 
 /** In the order they are tried. */
 const RELEASES: readonly Release[] = [GITHUB_RELEASE, MAVEN_RELEASE];

@@ -163,9 +163,9 @@ describe("the jar by download", () => {
 
   it("does not keep a download with a wrong checksum, and tries the next source", async () => {
     const tried: string[] = [];
-    const wrong = (name: string) => async (target: string) => {
+    const wrong = (name: string) => () => {
       tried.push(name);
-      await writeFile(target, TLC_JAR);
+      return Promise.resolve(TLC_JAR);
     };
     const found = await findToolchain(
       machine({ downloads: { github: wrong("github"), maven: wrong("maven") } }),
@@ -189,13 +189,13 @@ describe("the cache", () => {
     origin: "a test",
     sha256: createHash("sha256").update(TLC_JAR).digest("hex"),
   };
-  const cache = (download: (target: string) => Promise<void>, said: string[] = []) => ({
+  const cache = (download: () => Promise<Buffer>, said: string[] = []) => ({
     folder: path.join(root, "cache"),
     downloads: { github: download, maven: download },
     env: {},
     progress: (text: string) => void said.push(text),
   });
-  const good = (target: string): Promise<void> => writeFile(target, TLC_JAR);
+  const good = (): Promise<Buffer> => Promise.resolve(TLC_JAR);
 
   it("deletes a file with a wrong checksum, with a warning", async () => {
     const said: string[] = [];
@@ -206,13 +206,12 @@ describe("the cache", () => {
     expect(await readdir(path.join(root, "cache"))).toEqual([]);
   });
 
-  it("downloads under another name and leaves one whole file, even if several processes download at once", async () => {
+  it("writes nothing while it downloads and leaves one whole file, even if several processes download at once", async () => {
     const seen: (readonly string[])[] = [];
-    const slow = async (target: string): Promise<void> => {
-      await writeFile(target, TLC_JAR.subarray(0, 10));
-      seen.push(await readdir(path.dirname(target)));
+    const slow = async (): Promise<Buffer> => {
+      seen.push(await readdir(path.join(root, "cache")));
       await new Promise((resolve) => setTimeout(resolve, 20));
-      await writeFile(target, TLC_JAR);
+      return TLC_JAR;
     };
     const fetched = await Promise.all(Array.from({ length: 8 }, () => fetchInto(cache(slow), release)));
     expect(new Set(fetched.map(({ path: jar }) => jar)).size).toBe(1);
@@ -222,10 +221,7 @@ describe("the cache", () => {
   });
 
   it("leaves nothing behind if the download breaks off", async () => {
-    const broken = async (target: string): Promise<void> => {
-      await writeFile(target, "half");
-      throw new Error("connection lost");
-    };
+    const broken = (): Promise<Buffer> => Promise.reject(new Error("connection lost"));
     await expect(fetchInto(cache(broken), release)).rejects.toThrow("connection lost");
     expect(await readdir(path.join(root, "cache"))).toEqual([]);
   });

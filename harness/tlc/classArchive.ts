@@ -33,7 +33,8 @@ export const classArchive = (request: Installation): ClassArchive => {
   const found = once(() => find(request));
   const made = once(async () => {
     const { file, place } = await found();
-    return place === undefined ? file : make(request, place);
+    // An archive only saves time.
+    return place === undefined ? file : make(request, place).catch(() => undefined);
   });
   return {
     made,
@@ -94,23 +95,17 @@ const fileOf = (place: string, checksum: number): string => `${place}-${checksum
 /** Java trusts an archive: it crashes on a truncated one. */
 const checksumOf = (file: string): Promise<number | undefined> => readFile(file).then(crc32, () => undefined);
 
-/** Never rejects: an archive only saves time. */
-const make = async ({ java, jar, env }: Installation, place: string): Promise<string | undefined> => {
+const make = async (installation: Installation, place: string): Promise<string | undefined> => {
   const folder = path.dirname(place);
-  try {
-    await makeFolder(folder);
-    await access(folder, constants.W_OK);
-    const trained = await withScratch((scratch) => train({ java, jar, env }, scratch));
-    if (trained === "stopped") return undefined;
-    const checksum = trained === "none" ? NONE : crc32(trained);
-    const file = fileOf(place, checksum);
-    if (trained !== "none") await replaceFile(file, trained);
-    await remember(`${place}.json`, { checksum });
-    await removeOld(folder);
-    return trained === "none" ? undefined : file;
-  } catch {
-    return undefined;
-  }
+  await makeFolder(folder);
+  await access(folder, constants.W_OK);
+  const archive = await withScratch((scratch) => train(installation, scratch));
+  const checksum = archive === undefined ? NONE : crc32(archive);
+  const file = fileOf(place, checksum);
+  if (archive !== undefined) await replaceFile(file, archive);
+  await remember(`${place}.json`, { checksum });
+  await removeOld(folder);
+  return archive && file;
 };
 
 /** Removes archives of Javas and jars that are gone. One that is still needed is rebuilt. */
@@ -129,16 +124,13 @@ const SECONDS = 60;
 
 /**
  * Lets TLC check a small spec while Java archives the classes it loads. This must not be a run that somebody needs: a
- * Java that cannot write its archive exits with status 1, whatever TLC found. `none`: this Java cannot make an archive.
+ * Java that cannot write its archive exits with status 1, whatever TLC found. Undefined: this Java cannot make one.
  */
-const train = async (
-  { java, jar, env }: Omit<Installation, "folder">,
-  scratch: string,
-): Promise<Buffer | "none" | "stopped"> => {
-  await writeFile(path.join(scratch, "Training.tla"), SPEC);
+const train = async ({ java, jar, env }: Installation, scratch: string): Promise<Buffer | undefined> => {
+  const spec = path.join(scratch, "Training.tla");
+  await writeFile(spec, SPEC);
   await writeFile(path.join(scratch, "Training.cfg"), "INIT Init\nNEXT Next\nINVARIANT Sound\n");
   const archive = path.join(scratch, "classes.jsa");
-  const spec = path.join(scratch, "Training.tla");
   const tlc = ["tlc2.TLC", "-tool", "-deadlock", "-metadir", path.join(scratch, "states"), spec];
   const requests = [["tla2sany.xml.XMLExporter", "-o", spec], tlc].map((run) =>
     residentRequest(scratch, run),
@@ -149,8 +141,8 @@ const train = async (
     ...(canRunTwice(jar) ? [...RESIDENT, "requests"] : tlc),
   ];
   const run = await runProgram({ file: java.path, args, cwd: scratch, env, timeoutSeconds: SECONDS });
-  if (run.stopped !== undefined || run.status === null) return "stopped";
-  return run.status === 0 ? await readFile(archive).catch(() => "none" as const) : "none";
+  if (run.stopped !== undefined || run.status === null) throw new Error("Java was stopped");
+  return run.status === 0 ? readFile(archive).catch(() => undefined) : undefined;
 };
 
 /** Evaluates a bit of everything that trace checks use: a class that is not loaded here is not in the archive. */

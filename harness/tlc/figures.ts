@@ -28,13 +28,11 @@ export const figures = (run: Pick<TlcRun, "messages" | "durationMs">): Figures =
     run.messages.findLast((message) => message.code === code)?.text ?? "";
   const progress = text(CODE.progress) || text(CODE.progressSimulation);
   const counts = text(CODE.stats) || text(CODE.statsDepthFirst) || progress;
+  // Without duplicates among the initial states, TLC prints one number.
+  const initial = numberIn(text(CODE.initialGenerated), /: ([\d,]+) distinct state/);
   return {
-    initial:
-      numberIn(text(CODE.initialGenerated), /: ([\d,]+) distinct state/) ??
-      numberIn(text(CODE.initialGeneratedMany), /with ([\d,]+) of them distinct/),
-    initialGenerated:
-      numberIn(text(CODE.initialGenerated), /: ([\d,]+) distinct state/) ??
-      numberIn(text(CODE.initialGeneratedMany), /: ([\d,]+) states? generated/),
+    initial: initial ?? numberIn(text(CODE.initialGeneratedMany), /with ([\d,]+) of them distinct/),
+    initialGenerated: initial ?? numberIn(text(CODE.initialGeneratedMany), /: ([\d,]+) states? generated/),
     generated:
       numberIn(counts, /([\d,]+) states generated/) ?? numberIn(text(CODE.statsSimulation), /: ([\d,]+)/),
     distinct: numberIn(counts, /(-?[\d,]+) distinct states found/),

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import type { Problem } from "../../traces/problem.ts";
 import { CODE, type ToolMessage } from "./messages.ts";
 import type { TlcRun } from "./run.ts";
-import { sanyProblems } from "./sanyText.ts";
+import { sanyProblems, tidy } from "./sanyText.ts";
 
 type Source = Pick<TlcRun, "module" | "config" | "sanyText" | "messages" | "command">;
 
@@ -14,7 +14,7 @@ export const inputProblems = (message: ToolMessage, source: Source): readonly Pr
     return problems.length > 0 ? problems : [unlocatedParseFailure(message, source)];
   }
   for (const cause of causes(message)) {
-    const kind = KINDS.get(cause.code);
+    const kind = INPUT_KINDS.find(({ messages }) => messages.includes(cause.code));
     if (kind !== undefined) return [problem(kind, cause, source)];
   }
   return unfitLibrary(message, source);
@@ -94,15 +94,11 @@ const INPUT_KINDS: readonly InputKind[] = [
   },
 ];
 
-const KINDS: ReadonlyMap<number, InputKind> = new Map(
-  INPUT_KINDS.flatMap((kind) => kind.messages.map((code) => [code, kind] as const)),
-);
-
 const problem = (kind: InputKind, { text }: ToolMessage, source: Source): Problem => {
   const line = /^TLC found an error in the configuration file\b.*?\bat line (\d+)/s.exec(text)?.[1];
   return {
     code: kind.code,
-    message: text.replace(/\s+/g, " ").trim(),
+    message: tidy([text]),
     file: fileOf(kind, source),
     line: line === undefined ? undefined : Number(line),
     repair: kind.repair,
@@ -118,7 +114,7 @@ const fileOf = ({ code }: InputKind, { module, config }: Source): string | undef
 const unlocatedParseFailure = ({ text }: ToolMessage, { module }: Source): Problem => ({
   // SPC037: anything else that ended SANY, which reads the spec
   code: "SPC037",
-  message: text.replace(/\s+/g, " ").trim(),
+  message: tidy([text]),
   file: module,
   repair: "See tlc.out in the run folder for the full output of SANY.",
 });
@@ -151,18 +147,16 @@ const unfitLibrary = (error: ToolMessage, source: Source): readonly Problem[] =>
 };
 
 /** TLC says from where it loads each method; a class that it cannot load is in one of the libraries. */
-const originOf = (text: string, { messages, command }: Source): string | undefined => {
+const originOf = (text: string, source: Source): string | undefined => {
   const method = /\S+\([^)]*\)/.exec(text)?.[0];
-  const loaded = messages.find(
-    (message) =>
-      message.code === CODE.overrideLoaded && method !== undefined && message.text.includes(method),
-  );
+  const loads = source.messages.filter(({ code }) => code === CODE.overrideLoaded);
+  const loaded = loads.find((message) => method !== undefined && message.text.includes(method));
   const jar = /\bjar:(file:.+?)!\//.exec(loaded?.text ?? "")?.[1];
   if (jar !== undefined) return fileURLToPath(jar);
-  const libraries = librariesOf({ command });
+  const libraries = librariesOf(source);
   return libraries.length === 1 ? libraries[0] : undefined;
 };
 
 /** What TLC's class path has beside TLC. */
-const librariesOf = ({ command }: Pick<Source, "command">): readonly string[] =>
+const librariesOf = ({ command }: Source): readonly string[] =>
   (command[command.indexOf("-cp") + 1] ?? "").split(path.delimiter).slice(1);

@@ -77,7 +77,8 @@ export const tlcProgram = (job: TlcJob, scratch: string): readonly string[] => [
   ...(job.server === undefined ? ["tlc2.TLC"] : distributedArguments("TLCServer", job.server)),
   "-tool",
   ...metadata(job.checkpoints, scratch),
-  ...["-config", configPath(job)],
+  // TLC resolves the configuration relative to the module's folder, even if its path is absolute.
+  ...["-config", path.relative(path.dirname(job.module), job.config)],
   ...(job.deadlock ? [] : ["-deadlock"]),
   ...(job.server === undefined ? ownOptions(job) : ["-checkpoint", "0"]),
   path.resolve(job.module),
@@ -103,23 +104,10 @@ const metadata = (checkpoints: Checkpoints | undefined, scratch: string): readon
   ];
 };
 
-/** TLC resolves the configuration relative to the module's folder, even if its path is absolute. */
-const configPath = ({ module, config }: TlcJob): string =>
-  path.relative(path.dirname(path.resolve(module)), path.resolve(config));
-
 const simulation = ({ simulate }: TlcJob): readonly string[] =>
   simulate === undefined
     ? []
     : ["-simulate", `num=${simulate.traces}`, "-depth", `${simulate.depth}`, "-seed", `${simulate.seed}`];
-
-/**
- * Problems that make a start pointless, with their location. TLC would append missing extensions itself and look for
- * other files.
- */
-export const jobProblems = async (job: TlcJob): Promise<readonly Problem[]> => {
-  const problems = await Promise.all([fileProblem(job.module, ".tla"), fileProblem(job.config, ".cfg")]);
-  return problems.flat();
-};
 
 /** Checks a file that TLC or SANY will read: it must exist and have the expected extension. */
 export const fileProblem = async (file: string, ending: ".tla" | ".cfg"): Promise<readonly Problem[]> => {

@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { Child } from "./supervise.ts";
 import type { TlcJob } from "./job.ts";
 import { javaOptions } from "./java.ts";
-import type { KnownOutputs, TlcOutput } from "./toolchain.ts";
+import type { KnownOutputs } from "./toolchain.ts";
 import { zipEntries } from "./zipDirectory.ts";
 import { digestOf, openStore, type StoreLimits } from "./cache/store.ts";
 
@@ -22,15 +22,6 @@ const ANY_MARK = PRINT_MARK.replace(/[^_]+$/, (digits) => "0".repeat(digits.leng
 
 const withoutMark = (text: string): string => text.replaceAll(PRINT_MARK, ANY_MARK);
 const withMark = (text: string): string => text.replaceAll(ANY_MARK, PRINT_MARK);
-
-/** A run that was made before: what it printed is read as if Java printed it now. */
-export const finishedRun = ({ status, stdout }: TlcOutput): Child => ({
-  stdout: Readable.from([stdout]),
-  stderr: Readable.from([]),
-  stop: () => undefined,
-  conclude: () => undefined,
-  ended: Promise.resolve({ status }),
-});
 
 /** Larger outputs cost more to keep than they save. */
 const MAX_BYTES = 8 * 1024 * 1024;
@@ -73,7 +64,7 @@ export const outputKey = async (job: TlcJob, { names, texts }: ModuleTexts): Pro
   if ((job.classPath ?? []).length > 0) return undefined;
   // A Java option for a folder with further modules.
   if (javaOptions(process.env).some((options) => options?.includes("TLA-Library"))) return undefined;
-  if (await readsMore(names, texts, jar.path)) return undefined;
+  if (await readsMore({ names, texts }, jar.path)) return undefined;
   const { workers, deadlock, coverage = false } = job;
   const config = withoutMark(await readFile(job.config, "latin1"));
   const asked = [path.basename(job.module), workers, deadlock, coverage];
@@ -98,20 +89,13 @@ const OWN = "Conf_";
  * Whether modules may use something besides each other that does not only calculate. A word in a comment is enough:
  * this may say yes too often, never too rarely, and needs no parser.
  */
-const readsMore = async (
-  files: readonly string[],
-  texts: readonly string[],
-  jar: string,
-): Promise<boolean> => {
-  const entries = (await zipEntries(jar)) ?? new Map<string, unknown>();
-  const shipped = [...entries.keys()].filter((name) => name.endsWith(".tla"));
+const readsMore = async ({ names, texts }: ModuleTexts, jar: string): Promise<boolean> => {
+  const shipped = [...((await zipEntries(jar))?.keys() ?? [])].filter((name) => name.endsWith(".tla"));
   const suspects = new Set([...shipped.map((name) => path.basename(name, ".tla")), ...OTHERS]);
-  for (const name of [...PURE_MODULES, ...files.map((file) => path.basename(file, ".tla"))])
+  for (const name of [...PURE_MODULES, ...names.map((file) => path.basename(file, ".tla"))])
     suspects.delete(name);
-  return texts.some(
-    (text, index) =>
-      files[index]?.startsWith(OWN) !== true && (text.match(/\w+/g) ?? []).some((word) => suspects.has(word)),
-  );
+  const ofSpec = texts.filter((_, index) => names[index]?.startsWith(OWN) !== true);
+  return ofSpec.some((text) => text.match(/\w+/g)?.some((word) => suspects.has(word)));
 };
 
 const FOLDERS = 256;
@@ -131,7 +115,7 @@ export const outputFolder = (folder: string): string => path.join(folder, "outpu
 export const openOutputs = async (folder: string): Promise<KnownOutputs> => {
   const store = await openStore(outputFolder(folder), FOLDER_LIMITS);
   return {
-    get: (key) => store.get(key, decodeOutput),
+    get: (key) => store.get(key, finishedRun),
     keep: (key, status, file) => {
       const text = lastingOutput(status, file);
       if (text === undefined) return;
@@ -142,8 +126,14 @@ export const openOutputs = async (folder: string): Promise<KnownOutputs> => {
   };
 };
 
-const decodeOutput = (payload: unknown): TlcOutput => {
+const finishedRun = (payload: unknown): Child => {
   const { status, stdout } = payload as { readonly status: number; readonly stdout: string };
   const text = gunzipSync(Buffer.from(stdout, "base64")).toString("latin1");
-  return { status, stdout: Buffer.from(withMark(text), "latin1") };
+  return {
+    stdout: Readable.from([Buffer.from(withMark(text), "latin1")]),
+    stderr: Readable.from([]),
+    stop: () => undefined,
+    conclude: () => undefined,
+    ended: Promise.resolve({ status }),
+  };
 };

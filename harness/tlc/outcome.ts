@@ -1,4 +1,5 @@
 import type { Problem } from "../../traces/problem.ts";
+import { seconds } from "../text.ts";
 import { causes, inputProblems } from "./inputProblems.ts";
 import { CODE, findPlace, isError, parseHeading, type SourceRange, type ToolMessage } from "./messages.ts";
 import { shortageIn } from "./java.ts";
@@ -33,7 +34,7 @@ export type TlcOutcome =
 type Violated = "invariant" | "property" | "deadlock" | "assumption" | "assertion" | "postcondition";
 
 /** `unknown`: TLC ended in a way that we cannot explain. */
-type StoppedWhy = "timeout" | "killed" | "outOfMemory" | "aborted" | "unknown";
+type StoppedWhy = Exclude<TlcRun["ended"], "finished"> | "unknown";
 
 /**
  * Message codes decide; the exit status only confirms. A reported violation counts even if TLC was stopped while it
@@ -47,8 +48,11 @@ export const classify = (run: TlcRun): TlcOutcome => {
     return { kind: "stopped", why: run.ended, message: stoppedMessage(run, run.ended) };
   const failed = run.messages.findIndex(isError);
   const error = run.messages[failed];
-  if (error !== undefined) return explainError(run, error, failed);
-  return endedWell(run) ? { kind: "finished" } : unexplained(run);
+  if (error === undefined) return endedWell(run) ? { kind: "finished" } : unexplained(run);
+  const problems = inputProblems(error, run);
+  if (problems.length > 0) return { kind: "input", problems };
+  if (!EVALUATION_CODES.has(error.code)) return unexplained(run);
+  return { kind: "evaluation", ...reportOn(error, run.messages.slice(failed + 1)) };
 };
 
 const VIOLATIONS: ReadonlyMap<number, Violated> = new Map([
@@ -67,12 +71,8 @@ const findViolation = (messages: readonly ToolMessage[]): TlcOutcome | undefined
   for (const [index, message] of messages.entries()) {
     const what = violatedBy(message);
     if (what === undefined) continue;
-    return {
-      kind: "violated",
-      what,
-      name: nameIn(message.text) ?? what,
-      ...reportOn(message, messages.slice(index + 1)),
-    };
+    const name = nameIn(message.text) ?? what;
+    return { kind: "violated", what, name, ...reportOn(message, messages.slice(index + 1)) };
   }
   return undefined;
 };
@@ -95,13 +95,6 @@ const NAMES: readonly RegExp[] = [
 const nameIn = (text: string): string | undefined =>
   NAMES.map((pattern) => pattern.exec(text)?.[1]).find((name) => name !== undefined);
 
-const explainError = (run: TlcRun, error: ToolMessage, index: number): TlcOutcome => {
-  const problems = inputProblems(error, run);
-  if (problems.length > 0) return { kind: "input", problems };
-  if (!EVALUATION_CODES.has(error.code)) return unexplained(run);
-  return { kind: "evaluation", ...reportOn(error, run.messages.slice(index + 1)) };
-};
-
 /** A complete search reports that (2193); random simulation only finishes. */
 const endedWell = ({ messages, status }: TlcRun): boolean => {
   const has = (wanted: number): boolean => messages.some(({ code, complete }) => code === wanted && complete);
@@ -118,24 +111,17 @@ const unexplained = (run: TlcRun): TlcOutcome => {
 };
 
 const stoppedMessage = (run: TlcRun, ended: Exclude<TlcRun["ended"], "finished">): string => {
-  const seconds = `${(run.durationMs / 1000).toFixed(1)} s`;
-  switch (ended) {
-    case "timeout":
-      return `TLC did not finish in time; it was stopped after ${seconds}`;
-    case "killed":
-      return `TLC was killed by somebody else after ${seconds}: perhaps by the system, for lack of memory; then let it take less with --memory`;
-    case "outOfMemory":
-      return memoryMessage(run, seconds);
-    case "aborted":
-      return `TLC was stopped on request after ${seconds}`;
-  }
-};
-
-const memoryMessage = ({ command, stderrTail }: TlcRun, seconds: string): string => {
-  const heap = command.find((word) => word.startsWith("-Xmx")) ?? "";
-  return shortageIn(stderrTail) === "system"
-    ? `the system gave Java too little memory for ${heap}: let it take less with --memory, or give the machine or container more`
-    : `TLC ran out of memory after ${seconds} (${heap}): give it more with --memory`;
+  const time = seconds(run.durationMs);
+  const heap = run.command.find((word) => word.startsWith("-Xmx")) ?? "";
+  return {
+    timeout: `TLC did not finish in time; it was stopped after ${time}`,
+    killed: `TLC was killed by somebody else after ${time}: perhaps by the system, for lack of memory; then let it take less with --memory`,
+    aborted: `TLC was stopped on request after ${time}`,
+    outOfMemory:
+      shortageIn(run.stderrTail) === "system"
+        ? `the system gave Java too little memory for ${heap}: let it take less with --memory, or give the machine or container more`
+        : `TLC ran out of memory after ${time} (${heap}): give it more with --memory`,
+  }[ended];
 };
 
 /** Errors in computing a value: TLC's general error, and those of its operators and modules (README.md). */

@@ -12,15 +12,9 @@ export interface ProgramRun extends ChildEnd {
 /** More text than any of these programs prints; the rest is dropped. */
 const OUTPUT_LIMIT = 256 * 1024 * 1024;
 
-/**
- * Runs a program to its end and returns its output as text; never rejects, whatever the program does. `onStarted` is
- * called when it is running, or could not be started.
- */
-export const runProgram = async (request: ChildRequest, onStarted?: () => void): Promise<ProgramRun> => {
-  const child = await startProcess(request);
-  onStarted?.();
-  return outputOf(child);
-};
+/** Runs a program to its end and returns its output as text; never rejects, whatever the program does. */
+export const runProgram = async (request: ChildRequest): Promise<ProgramRun> =>
+  outputOf(await startProcess(request));
 
 /** Loads its code on demand: that takes longer than a check that has no process to start. */
 export const startProcess = async (request: ChildRequest): Promise<Child> =>

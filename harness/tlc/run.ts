@@ -2,8 +2,8 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
-import { jobProblems, tlcProgram, type TlcJob } from "./job.ts";
-import { finishedRun, modulesBeside, outputKey, type ModuleTexts } from "./knownOutputs.ts";
+import { fileProblem, tlcProgram, type TlcJob } from "./job.ts";
+import { modulesBeside, outputKey, type ModuleTexts } from "./knownOutputs.ts";
 import { CODE } from "./messages.ts";
 import { outFileOf, readOutput, type Printed } from "./output.ts";
 import { startProcess, tlcJavaArguments } from "./program.ts";
@@ -33,7 +33,8 @@ export interface TlcRun extends Omit<Printed, "end"> {
  * and no file outside `runDir` is left behind. Rejects only if `runDir` cannot be written or a callback throws.
  */
 export const runTlc = async (job: TlcJob): Promise<TlcRun> => {
-  const problems = await jobProblems(job);
+  // TLC would append missing extensions itself and look for other files.
+  const problems = [...(await fileProblem(job.module, ".tla")), ...(await fileProblem(job.config, ".cfg"))];
   await mkdir(job.runDir, { recursive: true });
   if (problems.length > 0) return { ...notStarted(job), problems };
   const run = async (): Promise<TlcRun> => {
@@ -58,12 +59,11 @@ const runIn = async (scratch: string, job: TlcJob): Promise<TlcRun> => {
   const key = outputs && (await outputKey(job, modules));
   const known = key === undefined ? undefined : outputs?.get(key);
   const { timeoutSeconds, signal } = job;
-  const child = known
-    ? finishedRun(known)
-    : await (isShared
-        ? startInResident(job, cwd, program)
-        : startProcess({ file: java.path, args, cwd, timeoutSeconds, signal }));
-  const { end, ...printed } = await readOutput(child, job);
+  const start = () =>
+    isShared
+      ? startInResident(job, cwd, program)
+      : startProcess({ file: java.path, args, cwd, timeoutSeconds, signal });
+  const { end, ...printed } = await readOutput(known ?? (await start()), job);
   if (key !== undefined && known === undefined && end.stopped === undefined && printed.stderrTail === "")
     outputs?.keep(key, end.status, outFileOf(job));
   return {

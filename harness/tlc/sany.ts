@@ -2,7 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
-import { outputOf, quickJavaArguments, runProgram, type ProgramRun } from "./program.ts";
+import { outputOf, quickJavaArguments, startProcess, type ProgramRun } from "./program.ts";
 import { canShareJava, startInResident } from "./resident/residents.ts";
 import { fileProblem } from "./job.ts";
 import { memoryProblem } from "./java.ts";
@@ -42,14 +42,8 @@ export const exportXml = async (request: SanyRequest): Promise<Result<string>> =
 };
 
 /** What SANY warns about, which the exporter does not print. */
-export const parseWarnings = (request: SanyRequest): Promise<readonly string[]> =>
-  withScratch(async (scratch) => {
-    const { stdout, stderr } = await runSany(scratch, request, [
-      "tla2sany.SANY",
-      path.resolve(request.module),
-    ]);
-    return sanyWarnings(`${stdout}\n${stderr}`);
-  });
+export const parseWarnings = async (request: SanyRequest): Promise<readonly string[]> =>
+  sanyWarnings(await withScratch((scratch) => parse(scratch, request, request.module)));
 
 const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<string>> => {
   const exported = await runExporter(scratch, request);
@@ -58,14 +52,12 @@ const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<s
     await writeFile(path.join(request.runDir, "sany.xml"), exported.stdout);
     return success(exported.stdout);
   }
-  if (exported.stopped !== undefined) return failure(stopped(request, exported));
+  if (exported.stopped === "aborted") return failure(INTERRUPTED);
+  if (exported.stopped === "timeout")
+    return failure({ ...failed(request), message: "SANY did not finish in time" });
   const { extended, module } = request;
-  let text = "";
-  for (const file of extended === undefined ? [module] : [extended, module]) {
-    if (sanyProblems(text).length > 0) break;
-    const { stdout, stderr } = await runSany(scratch, request, ["tla2sany.SANY", path.resolve(file)]);
-    text = `${stdout}\n${stderr}`;
-  }
+  let text = extended === undefined ? "" : await parse(scratch, request, extended);
+  if (sanyProblems(text).length === 0) text = await parse(scratch, request, module);
   await writeFile(path.join(request.runDir, "sany.out"), text);
   const problems = explain(request, exported, text);
   const own = problems.find(({ file }) => file?.startsWith(scratch));
@@ -76,31 +68,31 @@ const runExporter = async (scratch: string, request: SanyRequest): Promise<Progr
   const file = path.resolve(request.module);
   // It finds modules next to the one that it reads only if their folder is given.
   const program = ["tla2sany.xml.XMLExporter", "-I", path.dirname(file), "-o", file];
-  if (!canShareJava(request)) return runSany(scratch, request, program);
-  const timeoutSeconds = request.timeoutSeconds ?? TIMEOUT_SECONDS;
-  const child = await startInResident({ ...request, timeoutSeconds }, path.dirname(file), program);
-  request.onStarted?.();
-  const exported = await outputOf(child);
+  const isShared = canShareJava(request);
+  const exported = await runSany(scratch, request, program, isShared);
   // A Java of its own may take more.
-  return exported.stderr.includes("OutOfMemoryError") ? runSany(scratch, request, program) : exported;
+  return isShared && exported.stderr.includes("OutOfMemoryError")
+    ? runSany(scratch, request, program)
+    : exported;
 };
 
-const runSany = async (
-  scratch: string,
-  request: SanyRequest,
-  program: readonly string[],
-): Promise<ProgramRun> => {
-  const { java, jar, classes } = request.toolchain;
+/** All that SANY itself prints about a module. */
+const parse = async (scratch: string, request: SanyRequest, module: string): Promise<string> => {
+  const { stdout, stderr } = await runSany(scratch, request, ["tla2sany.SANY", path.resolve(module)]);
+  return `${stdout}\n${stderr}`;
+};
+
+const runSany = async (scratch: string, request: SanyRequest, program: string[], isShared = false) => {
+  const { toolchain, timeoutSeconds = TIMEOUT_SECONDS, signal } = request;
+  const cwd = path.dirname(path.resolve(request.module));
   // SANY gains little from it; while it parses, the archive is built for the TLC runs that follow.
-  const archive = archiveOptions(await classes?.kept());
-  const command = {
-    file: java.path,
-    args: [...archive, ...quickJavaArguments(jar.path, scratch), ...program],
-    cwd: path.dirname(path.resolve(request.module)),
-    timeoutSeconds: request.timeoutSeconds ?? TIMEOUT_SECONDS,
-    signal: request.signal,
-  };
-  return runProgram(command, request.onStarted);
+  const archive = isShared ? undefined : await toolchain.classes?.kept();
+  const args = [...archiveOptions(archive), ...quickJavaArguments(toolchain.jar.path, scratch), ...program];
+  const child = await (isShared
+    ? startInResident({ ...request, timeoutSeconds }, cwd, program)
+    : startProcess({ file: toolchain.java.path, args, cwd, timeoutSeconds, signal }));
+  request.onStarted?.();
+  return outputOf(child);
 };
 
 const isWhole = ({ status, stdout }: ProgramRun): boolean =>
@@ -122,9 +114,6 @@ const notUnpacked = ({ file = "" }: Problem, scratch: string): Problem => ({
   message: `SANY could not unpack ${path.basename(file)}, a module that ships with it: is the disk full?`,
   repair: "Free some space there, or set TMPDIR to another folder.",
 });
-
-const stopped = (request: SanyRequest, { stopped: why }: ProgramRun): Problem =>
-  why === "timeout" ? { ...failed(request), message: "SANY did not finish in time" } : INTERRUPTED;
 
 const INTERRUPTED: Problem = {
   code: "INC061",

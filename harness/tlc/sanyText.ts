@@ -11,7 +11,8 @@ export const sanyProblems = (text: string): readonly Problem[] => {
   const lines = text.split(/\r?\n/);
   const files = moduleFiles(lines);
   const syntax = [...parseErrors(lines), ...lexicalErrors(lines)];
-  const listed = [...section(lines, "Errors", files), ...section(lines, "Abort messages", files)];
+  const entries = [...entriesOf(lines, "Errors"), ...entriesOf(lines, "Abort messages")];
+  const listed = entries.map((entry) => listedProblem(entry, files));
   const precise = [...syntax, ...listed.filter(({ code }) => code !== UNEXPLAINED)];
   return distinctProblems(precise.length > 0 ? precise : [...listed, ...otherFailure(lines)]);
 };
@@ -28,32 +29,30 @@ const moduleFiles = (lines: readonly string[]): ReadonlyMap<string, string> =>
     }),
   );
 
-/** The last file that SANY had opened when it printed a line. */
-const openFile = (lines: readonly string[], index: number): string | undefined =>
-  PARSING.exec(lines.slice(0, index).findLast((line) => PARSING.test(line)) ?? "")?.[1];
+/** Each line with this beginning, what follows it up to a line that matches `end`, and the last file that SANY had opened. */
+const passages = (lines: readonly string[], start: string, end?: RegExp) =>
+  lines.flatMap((line, index) => {
+    if (!line.startsWith(start)) return [];
+    const rest = lines.slice(index + 1);
+    const length = rest.findIndex((text) => end?.test(text));
+    const file = PARSING.exec(lines.slice(0, index).findLast((text) => PARSING.test(text)) ?? "")?.[1];
+    return [{ line, body: length < 0 ? rest : rest.slice(0, length), file }];
+  });
 
 /** `***Parse Error***`, the complaint, then an empty line or the parser's stack. */
 const parseErrors = (lines: readonly string[]): readonly Problem[] =>
-  lines.flatMap((line, index) => {
-    if (!line.startsWith("***Parse Error***")) return [];
-    const rest = lines.slice(index + 1);
-    const end = rest.findIndex(
-      (text) => text.startsWith("Residual stack trace") || text.startsWith("Fatal errors"),
-    );
-    const message = tidy(rest.slice(0, end < 0 ? undefined : end));
+  passages(lines, "***Parse Error***", /^(?:Residual stack trace|Fatal errors)/).map(({ body, file }) => {
+    const message = tidy(body);
     const repair = "Fix the syntax here; the cause is often a little earlier.";
     // SPC032: a syntax error in the spec
-    return [{ code: "SPC032", message, file: openFile(lines, index), ...position(message), repair }];
+    return { code: "SPC032", message, file, ...position(message), repair };
   });
 
 const lexicalErrors = (lines: readonly string[]): readonly Problem[] =>
-  lines.flatMap((line, index) => {
-    if (!line.startsWith("Lexical error at ")) return [];
+  passages(lines, "Lexical error at ").map(({ line, file }) => {
     const repair = "Look for a character that TLA+ does not know, or a string without its closing quote.";
-    return [
-      // SPC033: a character or string that TLA+ does not know
-      { code: "SPC033", message: tidy([line]), file: openFile(lines, index), ...position(line), repair },
-    ];
+    // SPC033: a character or string that TLA+ does not know
+    return { code: "SPC033", message: tidy([line]), file, ...position(line), repair };
   });
 
 /** Parse errors carry `line 4, column 14`, or a full location. */
@@ -63,27 +62,14 @@ const position = (text: string): Pick<Problem, "line" | "column"> => {
 };
 
 /** The entries after `*** Errors: 4`: a location, an empty line, the complaint; two empty lines between entries. */
-const section = (
-  lines: readonly string[],
-  title: string,
-  files: ReadonlyMap<string, string>,
-): readonly Problem[] =>
-  lines.flatMap((line, index) => {
-    if (!line.startsWith(`*** ${title}: `)) return [];
-    const rest = lines.slice(index + 1);
-    const end = rest.findIndex((text) => text.startsWith("*** ") || SECTION_ENDS.test(text));
-    const entries = rest
-      .slice(0, end < 0 ? undefined : end)
-      .join("\n")
-      .split(/\n{3,}/);
-    return entries
-      .map((entry) => entry.trim())
-      .filter((entry) => entry !== "")
-      .map((entry) => listedProblem(entry, files));
-  });
+const entriesOf = (lines: readonly string[], title: string): readonly string[] =>
+  passages(lines, `*** ${title}: `, SECTION_ENDS)
+    .flatMap(({ body }) => body.join("\n").split(/\n{3,}/))
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== "");
 
 const SECTION_ENDS =
-  /^(?:Semantic processing|Parsing file|Fatal errors|Exception in thread|\tat |failed for )/;
+  /^(?:\*\*\* |Semantic processing|Parsing file|Fatal errors|Exception in thread|\tat |failed for )/;
 
 const listedProblem = (entry: string, files: ReadonlyMap<string, string>): Problem => {
   const [first = "", ...rest] = entry.split("\n");
@@ -117,15 +103,16 @@ const unplaced = (message: string): Problem => {
 
 /** SANY died without a list of errors, for example on an empty file. */
 const otherFailure = (lines: readonly string[]): readonly Problem[] => {
-  const index = lines.findIndex((line) => line.startsWith("Fatal errors while parsing"));
-  if (index < 0) return [];
+  const [fatal] = passages(lines, "Fatal errors while parsing");
+  if (fatal === undefined) return [];
   const repair = "Check that the file is a TLA+ module: ---- MODULE Name ---- to ====.";
-  const message = `this cannot be parsed as TLA+: ${tidy(lines.slice(index + 1, index + 4))}`;
-  return [{ code: UNEXPLAINED, message, file: openFile(lines, index), repair }];
+  const message = `this cannot be parsed as TLA+: ${tidy(fatal.body.slice(0, 3))}`;
+  return [{ code: UNEXPLAINED, message, file: fatal.file, repair }];
 };
 
 /** What SANY only warns about: the checksums of a PlusCal translation do not fit any more. */
 export const sanyWarnings = (text: string): readonly string[] =>
   [...text.matchAll(/^!! WARNING: (.+)$/gm)].map(([, warning = ""]) => warning.trim());
 
-const tidy = (lines: readonly string[]): string => lines.join(" ").replace(/\s+/g, " ").trim();
+/** The lines of a message as one. */
+export const tidy = (lines: readonly string[]): string => lines.join(" ").replace(/\s+/g, " ").trim();

@@ -53,14 +53,11 @@ let unfinished = 0;
  */
 export const unheard = <T>(work: () => T): T => {
   const taken = hooks.size > 0 ? [] : SIGNALS.map((signal) => [signal, process.listeners(signal)] as const);
-  const each = (use: (signal: NodeJS.Signals, listener: NodeJS.SignalsListener) => void): void => {
-    for (const [signal, listeners] of taken) for (const listener of listeners) use(signal, listener);
-  };
-  each((signal, listener) => process.off(signal, listener));
+  for (const [signal] of taken) process.removeAllListeners(signal);
   try {
     return work();
   } finally {
-    each((signal, listener) => process.on(signal, listener));
+    for (const [signal, listeners] of taken) for (const listener of listeners) process.on(signal, listener);
   }
 };
 

@@ -5,20 +5,16 @@ import { DOWNLOADS, type Downloads, findJar, type Jar } from "./jar.ts";
 import { cacheFolder, packageFile, type Environment } from "../files.ts";
 import { findJava, type Java, memoryProblem, remember, remembered } from "./java.ts";
 import { scratchProblem, withScratch } from "./shutdown.ts";
+import type { Child } from "./supervise.ts";
 import { CODE, readMessages } from "./messages.ts";
 import { quickJavaArguments, runProgram } from "./program.ts";
 
 /** What TLC has printed in earlier runs, under keys that cover everything it depends on. */
 export interface KnownOutputs {
-  readonly get: (key: string) => TlcOutput | undefined;
+  /** A run that was made before: what it printed is read as if Java printed it now. */
+  readonly get: (key: string) => Child | undefined;
   /** Keeps the output of a run, which is in a file, if the same run would end with it again. */
   readonly keep: (key: string, status: number | null, file: string) => void;
-}
-
-/** What a finished run of TLC printed, and its exit status. */
-export interface TlcOutput {
-  readonly status: number;
-  readonly stdout: Buffer;
 }
 
 /** A Java and a TLC that both work. */
@@ -86,28 +82,25 @@ const BANNER = /\bVersion (.+)$/m;
 /**
  * Queries a jar once (half a second) and remembers the answer by its checksum. Problem: JAR005 if TLC does not start.
  */
-const probeTlc = async (probe: Installation): Promise<Result<TlcFacts>> => {
-  const file = path.join(probe.folder, `${probe.jar.sha256}.json`);
+const probeTlc = async ({ java, jar, env, folder }: Installation): Promise<Result<TlcFacts>> => {
+  const file = path.join(folder, `${jar.sha256}.json`);
   const known = await remembered<TlcFacts>(file, { version: "", noGenerateSpecTE: true });
   if (known !== undefined) return success(known);
-  const answer = await ask(probe);
-  if (answer.ok) await remember(file, answer.value);
-  return answer;
-};
-
-/** A run without a module: TLC prints its banner, then complains about an unknown option or the missing module. */
-const ask = ({ java, jar, env }: Installation): Promise<Result<TlcFacts>> =>
-  withScratch(async (folder) => {
-    const options = ["-tool", "-metadir", path.join(folder, "states"), "-noGenerateSpecTE", "NoSuchModule"];
-    const args = [...quickJavaArguments(jar.path, folder), "tlc2.TLC", ...options];
-    const run = await runProgram({ file: java.path, args, cwd: folder, env, timeoutSeconds: PROBE_SECONDS });
-    const messages = readMessages(run.stdout);
-    const version = BANNER.exec(messages.find(({ code }) => code === CODE.version)?.text ?? "")?.[1];
-    const printed = `${run.failure ?? ""}${run.stderr}${run.stdout}`;
-    if (version === undefined) return failure(memoryProblem(java.path, printed) ?? silent(jar, printed));
-    const refused = messages.some(({ code }) => code === CODE.wrongParameters);
-    return success({ version: version.trim(), noGenerateSpecTE: !refused });
+  // A run without a module: TLC prints its banner, then complains about an unknown option or the missing module.
+  const run = await withScratch((cwd) => {
+    const options = ["-tool", "-metadir", path.join(cwd, "states"), "-noGenerateSpecTE", "NoSuchModule"];
+    const args = [...quickJavaArguments(jar.path, cwd), "tlc2.TLC", ...options];
+    return runProgram({ file: java.path, args, cwd, env, timeoutSeconds: PROBE_SECONDS });
   });
+  const messages = readMessages(run.stdout);
+  const version = BANNER.exec(messages.find(({ code }) => code === CODE.version)?.text ?? "")?.[1];
+  const printed = `${run.failure ?? ""}${run.stderr}${run.stdout}`;
+  if (version === undefined) return failure(memoryProblem(java.path, printed) ?? silent(jar, printed));
+  const refused = messages.some(({ code }) => code === CODE.wrongParameters);
+  const facts = { version: version.trim(), noGenerateSpecTE: !refused };
+  await remember(file, facts);
+  return success(facts);
+};
 
 const silent = (jar: Jar, output: string) => ({
   code: "JAR005",

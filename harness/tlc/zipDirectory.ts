@@ -1,7 +1,7 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { inflateRawSync } from "node:zlib";
 
-const END_OF_DIRECTORY = 0x06054b50;
+const END_OF_DIRECTORY = Buffer.from("PK\x05\x06");
 const DIRECTORY_ENTRY = 0x02014b50;
 const END_LENGTH = 22;
 const ENTRY_LENGTH = 46;
@@ -49,8 +49,8 @@ const withFile = async <T>(file: string, use: (handle: FileHandle) => Promise<T>
 const readDirectory = async (handle: FileHandle): Promise<ReadonlyMap<string, ZipEntry> | undefined> => {
   const { size } = await handle.stat();
   const tail = await readAt(handle, Math.max(0, size - LONGEST_TAIL), Math.min(size, LONGEST_TAIL));
-  const end = findEnd(tail);
-  if (end === undefined) return undefined;
+  const end = tail.lastIndexOf(END_OF_DIRECTORY, -END_LENGTH);
+  if (end < 0) return undefined;
   const length = tail.readUInt32LE(end + 12);
   const start = tail.readUInt32LE(end + 16);
   if (start + length > size) return undefined;
@@ -71,13 +71,6 @@ const readEntry = async (handle: FileHandle, entry: ZipEntry): Promise<Buffer> =
 const readAt = async (handle: FileHandle, position: number, length: number): Promise<Buffer> => {
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, position);
   return buffer.subarray(0, bytesRead);
-};
-
-const findEnd = (tail: Buffer): number | undefined => {
-  for (let at = tail.length - END_LENGTH; at >= 0; at -= 1) {
-    if (tail.readUInt32LE(at) === END_OF_DIRECTORY) return at;
-  }
-  return undefined;
 };
 
 const entriesIn = (directory: Buffer, count: number): ReadonlyMap<string, ZipEntry> | undefined => {

@@ -93,14 +93,9 @@ export const openStore = async (folder: string, limits: StoreLimits): Promise<St
 /** A unique name and an atomic rename: if two processes write at once, each sees no entry or a complete one. */
 const writeEntry = (file: string, text: string): void => {
   const partial = `${file}.${process.pid}.${randomUUID()}.part`;
+  mkdirSync(path.dirname(file), { recursive: true });
   try {
     writeFileSync(partial, text, { flag: "wx" });
-  } catch (error) {
-    if (!isMissing(error)) throw error;
-    mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(partial, text, { flag: "wx" });
-  }
-  try {
     renameSync(partial, file);
   } catch (error) {
     rmSync(partial, { force: true });
@@ -193,7 +188,7 @@ export const digestOf = (...parts: readonly unknown[]): string => sha256(JSON.st
 /** Share of the limit that is kept, so that a folder is not cleared again immediately. */
 const LEFT = 0.75;
 /** A file that is still unfinished after this time never will be finished. */
-const ABANDONED = 24 * 60 * 60 * 1000;
+const ABANDONED = A_DAY;
 
 /** Names of complete entries. */
 export const ENTRY = /\.(json|graph)$/;

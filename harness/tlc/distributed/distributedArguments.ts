@@ -1,6 +1,8 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
+import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import { shellLine } from "../../text.ts";
 
 /** Where the server of TLC's distributed mode listens. */
 export interface ServerPlace {
@@ -29,14 +31,14 @@ export const distributedArguments = (
 
 const portProperty = (port: number): string => `-D${PROCESSES}.TLCServer.port=${port}`;
 
-/** The command for another machine, where only Java and the jars are. */
-export const remoteWorkerCommand = (
-  { address, port }: ServerPlace,
-  jars: readonly string[],
-): readonly string[] => [
-  ...["java", "-XX:+UseParallelGC", "-Xss32m", portProperty(port)],
-  ...["-cp", jars.join(":"), `${PROCESSES}.TLCWorker`, address],
-];
+/** The command for another machine, where only Java and the jars are. It stays on the screen. */
+export const invitation = ({ address, port }: ServerPlace, jars: readonly string[]): string => {
+  const command = [
+    ...["java", "-XX:+UseParallelGC", "-Xss32m", portProperty(port)],
+    ...["-cp", jars.map((jar) => path.basename(jar)).join(":"), `${PROCESSES}.TLCWorker`, address],
+  ];
+  return `other machines may help now, with Java and a copy of ${jars.join(" and ")}:\n${shellLine(command)}\n`;
+};
 
 /** No other machine reaches it. */
 export const LOOPBACK = "127.0.0.1";

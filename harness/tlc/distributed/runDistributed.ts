@@ -11,13 +11,7 @@ import { gathered } from "../output.ts";
 import { tlcJavaArguments } from "../program.ts";
 import { runTlc, type TlcRun } from "../run.ts";
 import { withScratch } from "../shutdown.ts";
-import { shellLine } from "../../text.ts";
-import {
-  remoteWorkerCommand,
-  type ServerPlace,
-  distributedArguments,
-  LOOPBACK,
-} from "./distributedArguments.ts";
+import { invitation, type ServerPlace, distributedArguments, LOOPBACK } from "./distributedArguments.ts";
 import { startChild } from "../child.ts";
 
 export interface DistributedRun {
@@ -47,7 +41,8 @@ export const runDistributed = (
     const start = (): void => {
       workers = runWorkers({ ...job, server }, { scratch, signal: over.signal });
       workers.then(withoutWorkers, withoutWorkers);
-      if (address !== LOOPBACK) progress(invitation(job, server));
+      if (address !== LOOPBACK)
+        progress(invitation(server, [job.toolchain.jar.path, ...(job.classPath ?? [])]));
     };
     const follow = (message: ToolMessage): void => {
       if (message.code === CODE.serverReady) start();
@@ -65,7 +60,11 @@ export const runDistributed = (
       return workers;
     });
     const isStopped = others.some(({ aborted }) => aborted) || run.ended !== "aborted";
-    return { run, lost: abandoned.signal.aborted && !isStopped ? await lostWorkers(job.runDir) : undefined };
+    if (!abandoned.signal.aborted || isStopped) return { run };
+    return {
+      run,
+      lost: whyLost(await readFile(path.join(job.runDir, "worker.out"), "utf8").catch(() => "")),
+    };
   });
 
 /** A port that nobody listens on. */
@@ -76,16 +75,6 @@ const freePort = async (address: string): Promise<number> => {
   server.close();
   await once(server, "close");
   return typeof place === "object" && place !== null ? place.port : 0;
-};
-
-/** It stays on the screen. */
-const invitation = ({ toolchain, classPath = [] }: TlcJob, server: ServerPlace): string => {
-  const jars = [toolchain.jar.path, ...classPath];
-  const command = remoteWorkerCommand(
-    server,
-    jars.map((jar) => path.basename(jar)),
-  );
-  return `other machines may help now, with Java and a copy of ${jars.join(" and ")}:\n${shellLine(command)}\n`;
 };
 
 /** Shows how many workers there are and how far they are. */
@@ -131,15 +120,12 @@ const runWorkers = async (
   await wait(MESSAGES_MILLISECONDS, undefined, { signal }).catch(() => undefined);
 };
 
-/** Why no worker of a run is left, from what they have printed, as far as they have said it. */
-const lostWorkers = async (runDir: string): Promise<string> =>
-  whyLost(await readFile(path.join(runDir, "worker.out"), "utf8").catch(() => ""));
-
 const LOST = "TLC has lost all its workers";
 
 /** A Java exception, with its text. */
 const EXCEPTION = /\b(?:[a-z]\w*\.)+[A-Z][\w$]*(?:Exception|Error)\b.*/g;
 
+/** Why no worker of a run is left, from what they have printed, as far as they have said it. */
 export const whyLost = (printed: string): string => {
   // The last one is the cause of those before it.
   const cause = printed.match(EXCEPTION)?.at(-1)?.trim();

@@ -217,7 +217,7 @@ export const TRACE_CODES = {
 
 export type TraceCodeName = keyof typeof TRACE_CODES;
 
-type ProblemPlace = Pick<Problem, "file" | "line">;
+export type ProblemPlace = Pick<Problem, "file" | "line">;
 
 /** A problem from this table: the message says what was expected and found, the repair comes from the table. */
 export const traceProblem = (name: TraceCodeName, place: ProblemPlace, message: string): Problem => ({

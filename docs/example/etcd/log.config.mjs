@@ -40,6 +40,7 @@ const partsOf = (name, { type, from, to, term, index, logTerm, entries, commit, 
       mentries: { "#size": entries },
       mcommitIndex: Math.min(commit, index + entries),
     });
+  if (type === "MsgHeartbeat") parts.mcommitIndex = commit;
   if (type === "MsgAppResp")
     Object.assign(parts, { msuccess: !reject, ...(!reject && { mmatchIndex: index }) });
   return { "#at": Object.entries(parts) };

@@ -1,4 +1,3 @@
-import { actionText } from "./graph/stateGraph.ts";
 import {
   differences,
   entriesOf,
@@ -9,8 +8,6 @@ import {
   type TlaValue,
 } from "../spec/value.ts";
 import type { SpecAction, SpecState } from "./driver.ts";
-
-const NO_DIFFERENCES: readonly LeafDifference[] = [];
 
 const parts = new WeakSet<TlaValue>();
 
@@ -23,7 +20,7 @@ export const shownPart = (entries: readonly (readonly [TlaValue, TlaValue])[]): 
 
 /** Where what the implementation shows differs from a state of the spec, leaf by leaf. */
 export const projectionDifferences = (expected: SpecState, actual: SpecState): readonly LeafDifference[] => {
-  if (isShown(expected, actual)) return NO_DIFFERENCES;
+  if (isShown(expected, actual)) return [];
   return [...actual].flatMap(([name, value]) => differences(name, wantedOf(expected, name, value), value));
 };
 
@@ -44,28 +41,15 @@ export const comparedPart = (state: SpecState, shown: SpecState): SpecState =>
 
 /** What a variable should show: all of it, or the part that is shown. */
 const wantedOf = (state: SpecState, name: string, shown: TlaValue): TlaValue => {
-  const value = valueOf(state, name);
-  return parts.has(shown) ? partAt(value, keysOf(shown)) : value;
-};
-
-const keysOf = (value: TlaValue): readonly TlaValue[] => entriesOf(value).map(([key]) => key);
-
-const valueOf = (state: SpecState, name: string): TlaValue => {
   const value = state.get(name);
   if (value === undefined)
     throw new Error(`the target compares ${name}, which is not a variable of the spec`);
-  return value;
+  if (!parts.has(shown)) return value;
+  const keys = entriesOf(shown).map(([key]) => key);
+  return partAt(value, keys);
 };
 
-/** Path of the leaf that stands for the action itself; no variable can have this name. */
-export const ACTION_PATH = "(action)";
-
 /** Whether an action was taken with all arguments that are wanted; it need not name those that the spec has chosen. */
-export const actionDifferences = (wanted: SpecAction, performed: SpecAction): readonly LeafDifference[] =>
-  isSameAction(wanted, performed)
-    ? NO_DIFFERENCES
-    : [{ path: ACTION_PATH, expected: actionText(wanted), logged: actionText(performed) }];
-
 export const isSameAction = (wanted: SpecAction, performed: SpecAction): boolean => {
   if (wanted.action !== performed.action) return false;
   for (const name in wanted.args) {

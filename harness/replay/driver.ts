@@ -23,6 +23,9 @@ export interface SpecStep extends SpecAction {
   readonly after?: SpecState;
 }
 
+/** The step of an edge of the graph. */
+export type EdgeStep = SpecStep & { readonly after: SpecState };
+
 /** What a system is asked, one thing after the other: to begin in an initial state, or to take a step. */
 export type SystemRequest = { readonly start: SpecState } | { readonly step: SpecStep };
 
@@ -78,13 +81,9 @@ export interface ReplayDriver<World> {
   readonly load?: (state: SpecState) => World;
   readonly deviations: readonly Deviation[];
   /** Whether a step that the spec forbids may be taken as long as it changes nothing that is compared. */
-  readonly ignores?: (action: string, args: Readonly<Record<string, TlaValue>>) => boolean;
+  readonly ignores?: (action: string, args: SpecAction["args"]) => boolean;
   /** Why the implementation may take a step that the spec forbids there (a budget of the model), or null. */
-  readonly exempt?: (
-    action: string,
-    args: Readonly<Record<string, TlaValue>>,
-    state: SpecState,
-  ) => string | null;
+  readonly exempt?: (action: string, args: SpecAction["args"], state: SpecState) => string | null;
 }
 
 /** A way in which spec and implementation differ by design. It must occur, or the replay fails. */
@@ -103,7 +102,7 @@ export interface Deviation {
 
 /** An edge on which the implementation did not do what the spec says. */
 export interface StepDifference {
-  readonly step: SpecStep & { readonly after: SpecState };
+  readonly step: EdgeStep;
   /** The compared part of the state after the step. */
   readonly expected: SpecState;
   /** What the implementation shows instead; null: it refused. */

@@ -17,16 +17,15 @@ import { pathAlong, type AskedPath, type Finding, type Path } from "./walk.ts";
 /** Groups reported in full; the others are counted. */
 export const MAX_FAILURES = 20;
 
-/** How to reproduce a failure. */
-export interface Reproducing {
+/** How failures are followed, and how people can reproduce them. */
+interface Following {
   readonly seed: number;
   /** The command that follows a path (`pathText`); null for the whole replay. */
   readonly commandFor: (path: string | null) => string | null;
-}
-
-interface Following extends Reproducing {
   /** When to stop looking for shorter paths, by `performance.now()`. */
   readonly until: number;
+  /** Whether several machines share the replay. */
+  readonly isShared: boolean;
 }
 
 interface Context<World> extends Following {
@@ -58,17 +57,19 @@ interface NearFailure extends Nearness {
 export const failureKindsOf = <World>(
   engine: Engine<World>,
   groups: FailureGroups,
-  { isShared, ...reproducing }: Following & { readonly isShared: boolean },
+  following: Following,
 ): readonly FailureKind[] => {
   const all = groups.all();
   if (all.length === 0) return [];
   const { graph } = engine;
-  const context = { engine, ...reproducing, reached: searchGraph(graph), likeness: likenessOf(graph.labels) };
+  const context = { engine, ...following, reached: searchGraph(graph), likeness: likenessOf(graph.labels) };
   const furthest = all[MAX_FAILURES - 1]?.nearest[0]?.distance ?? Infinity;
   return all.map((group, rank) => {
     // Equally near kinds may come in another order once all machines are put together.
-    const isReported = isShared ? (group.nearest[0]?.distance ?? 0) <= furthest : rank < MAX_FAILURES;
-    return kindOf(context, group, { isShared, isReported });
+    const isReported = following.isShared
+      ? (group.nearest[0]?.distance ?? 0) <= furthest
+      : rank < MAX_FAILURES;
+    return kindOf(context, group, isReported);
   });
 };
 
@@ -84,7 +85,8 @@ export const failureOf = ({ count, nearest, shortened }: FailureKind): ReplayFai
 /** A declared deviation that occurs nowhere hides the next real difference: it must be removed. */
 export const unusedDeviation = (
   { id, where }: Pick<Deviation, "id" | "where">,
-  { seed, again }: { readonly seed: number; readonly again: string | null },
+  seed: number,
+  again: string | null,
 ): ReplayFailure => ({
   path: [],
   step: 0,
@@ -100,18 +102,19 @@ export const unusedDeviation = (
 const kindOf = <World>(
   context: Context<World>,
   { nearest: group, ...counts }: FailureGroup,
-  { isShared, isReported }: { readonly isShared: boolean; readonly isReported: boolean },
+  isReported: boolean,
 ): FailureKind => {
-  const { graph } = context.engine;
+  const { engine, isShared } = context;
+  const { graph } = engine;
   const nearest = group.map(({ finding, ...nearness }): NearFailure => {
     const { state, edge, forbidden } = finding;
     const edges = [...shortestPath(graph, context.reached, state), ...(edge === null ? [] : [edge])];
     const path = { ...pathAlong(graph, edges, state), forbidden };
-    const why = isShared || isReported ? follow(context, finding, path) : null;
+    const shown = isShared || isReported ? follow(context, finding, path) : null;
     return {
       ...nearness,
       straight: labelsAlong(graph, path),
-      shown: why && alone(context, finding, { path, why }),
+      shown: shown && alone(context, finding, shown),
     };
   });
   const [first] = group;
@@ -158,36 +161,31 @@ const MOST_STEPS = 50_000;
 
 /** The path on which one was found, shortened while it shows the same; null when it shows something else first. */
 const shortcut = <World>(context: Context<World>, finding: Finding): Shown | null => {
-  const { forbidden } = finding;
-  const showing = (path: AskedPath): Shown | null => {
-    const why = follow(context, finding, path);
-    return why && { path, why };
-  };
-  let shown = showing(askedPath(finding));
+  let shown = follow(context, finding, askedPath(finding));
   let steps = MOST_STEPS;
   for (let best = shown; best !== null && steps > 0;) {
     shown = best;
     best = null;
     for (const way of shorterWays(context, shown.path)) {
       steps -= way.edges.length + 1;
-      best = showing({ ...way, forbidden });
+      best = follow(context, finding, { ...way, forbidden: finding.forbidden });
       if (best !== null || steps <= 0) break;
     }
   }
   return shown;
 };
 
-/** Why a path fails; null when it does not end with the same failure. */
+/** A path, and why it fails; null when it does not end with the same failure. */
 const follow = <World>(
   { engine, likeness, until }: Context<World>,
   finding: Finding,
   path: AskedPath,
-): readonly ReplayWhy[] | null => {
+): Shown | null => {
   if (performance.now() > until) return null;
   const why = reasonsAtEnd(engine, path);
   if (why === null || why.length === 0) return null;
   const label = labelOfFinding(engine.graph, finding);
-  return likeness(label, why) === likeness(label, finding.why) ? why : null;
+  return likeness(label, why) === likeness(label, finding.why) ? { path, why } : null;
 };
 
 /**

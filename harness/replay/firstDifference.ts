@@ -6,23 +6,20 @@ import { walkCover } from "./positive.ts";
 import { sampleOf } from "./sample.ts";
 import type { Finding } from "./walk.ts";
 
-export interface FirstDifference {
-  /** The step at which it shows; null for an initial state. */
-  readonly step: string | null;
-}
-
 /**
- * Replays a graph until the implementation differs from the spec, and returns where; null when it never does.
- * `forbidden`: also requests the steps that the spec forbids, which takes many times as long.
+ * Replays a graph until the implementation differs from the spec, and returns where; null when it never does. `step` is
+ * null for an initial state. `forbidden`: also requests the steps that the spec forbids, which takes many times as long.
  */
 export const firstDifference = <World>(
   { graph, cover }: { readonly graph: StateGraph; readonly cover: Cover },
   driver: ReplayDriver<World>,
   forbidden: boolean,
-): FirstDifference | null => {
+): { readonly step: string | null } | null => {
   const engine = { graph, driver };
+  let first: Finding | undefined;
   const found = (finding: Finding): never => {
-    throw new Found(finding);
+    first = finding;
+    throw new Error("the first difference ends the walk");
   };
   const sample = forbidden ? sampleOf(graph, undefined, 1) : { rate: 0, includes: () => false };
   const trial = createTrial(engine, sample, found);
@@ -30,16 +27,7 @@ export const firstDifference = <World>(
     walkCover(engine, cover, { visited: trial.ask, found, foresee: trial.foresee });
     return null;
   } catch (error) {
-    if (!(error instanceof Found)) throw error;
-    return { step: labelOfFinding(graph, error.finding)?.text ?? null };
+    if (first === undefined) throw error;
+    return { step: labelOfFinding(graph, first)?.text ?? null };
   }
 };
-
-/** Ends the walk. */
-class Found extends Error {
-  readonly finding: Finding;
-  constructor(finding: Finding) {
-    super("a difference was found");
-    this.finding = finding;
-  }
-}

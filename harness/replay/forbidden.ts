@@ -1,15 +1,7 @@
 import { actionText, edgesFrom, endOf, labelOf } from "./graph/stateGraph.ts";
 import { isSameAction, isShown, projectionDifferences } from "./compare.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import type {
-  Deviation,
-  ForbiddenStep,
-  Performed,
-  SpecAction,
-  SpecState,
-  SpecStep,
-  TakenStep,
-} from "./driver.ts";
+import type { Deviation, SpecState, ForbiddenStep, Performed, SpecAction, TakenStep } from "./driver.ts";
 import { judgePerformed, valuesText, type Engine, type ReplayPoint } from "./judge.ts";
 import type { ReplayWhy } from "./replayReport.ts";
 
@@ -40,7 +32,7 @@ export const judgeForbidden = <World>(
   const judged = (performed: Performed<World>): readonly ForbiddenOutcome[] => {
     if (performed.kind === "refused") return NOTHING;
     if (performed.kind === "taken") return judgeTaken(engine, question, performed);
-    const reason = `the spec has no ${labelOf(graph, label).text} here, and it must be refused; ${performed.reason}`;
+    const reason = `the spec has no ${step.text} here, and it must be refused; ${performed.reason}`;
     return [{ kind: "forbidden", why: { kind: "forbidden", reason, paths: [], failed: true } }];
   };
   return driver.outcomes === undefined
@@ -59,24 +51,31 @@ const judgeTaken = <World>(
   const isOther = !isSameAction(asked, performed);
   // A system may choose for itself what it takes, and may ignore what it cannot use.
   const isFree = isOther || asked.chosen !== undefined;
-  const other = isFree ? otherStep(engine, question, performed) : null;
-  if (other?.kind === "allowed") return NOTHING;
+  const other = isFree ? otherStep(engine, question, performed) : "unknown";
+  if (other === "allowed") return NOTHING;
   const { action, args } = isOther ? performed : asked;
-  const taken = forbiddenStep(engine, { action, args, before }, performed.world);
+  let shown: SpecState | undefined;
+  // The state after the step is computed on demand: most forbidden steps are forbidden only by a budget.
+  const taken: ForbiddenStep = {
+    step: { action, args, before },
+    get actual() {
+      return (shown ??= driver.project(performed.world));
+    },
+    get changes() {
+      return projectionDifferences(before, taken.actual);
+    },
+  };
   const deviation = performed.deviation ?? driver.deviations.find(({ allows }) => allows?.(taken) === true);
   if (deviation !== undefined) return [{ kind: "excused", deviation }];
   const reason = driver.exempt?.(action, args, before) ?? null;
   if (reason !== null) return [{ kind: "exempt", reason }];
   if (driver.ignores?.(action, args) === true && taken.changes.length === 0) return [{ kind: "ignored" }];
-  const why = isOther && other?.kind === "wrong" ? wrongWhy(asked.text, performed, other.leaves) : null;
-  return [{ kind: "forbidden", why: why ?? whyOf(taken, asked.text, performed) }];
+  const why = isOther && other !== "unknown" ? wrongWhy(asked.text, performed, other) : null;
+  return [{ kind: "forbidden", why: why ?? whyOf(taken, asked.text, performed.claims) }];
 };
 
-/** What was done instead: nothing visible, a step of the spec, or one that leads elsewhere. */
-type OtherStep =
-  | { readonly kind: "allowed" }
-  | { readonly kind: "unknown" }
-  | { readonly kind: "wrong"; readonly leaves: readonly LeafDifference[] };
+/** What was done instead: nothing visible or a step of the spec, no such step, or where it differs from the nearest. */
+type OtherStep = "allowed" | "unknown" | readonly LeafDifference[];
 
 /** A step that the spec has in this state must also do what the spec says, whatever was requested. */
 const otherStep = <World>(
@@ -85,24 +84,24 @@ const otherStep = <World>(
   performed: TakenStep<World>,
 ): OtherStep => {
   const actual = driver.project(performed.world);
-  if (isShown(before, actual)) return { kind: "allowed" };
+  if (isShown(before, actual)) return "allowed";
   const isDone = (label: number): boolean => isPerformed(labelOf(graph, label), performed);
   // The graph does not say where a step leads that leaves the model's constraint.
-  if (graph.cutLabels(state).some(isDone)) return { kind: "allowed" };
+  if (graph.cutLabels(state).some(isDone)) return "allowed";
   let nearest: readonly LeafDifference[] | undefined;
   for (const edge of edgesFrom(graph, state)) {
     const label = endOf(graph.label, edge);
     if (!isDone(label)) continue;
     const { action, args } = labelOf(graph, label);
     const after = graph.stateOf(endOf(graph.to, edge));
-    if (isShown(after, actual)) return { kind: "allowed" };
+    if (isShown(after, actual)) return "allowed";
     const done = { ...performed, args };
-    const judged = judgePerformed(driver, { world, step: { action, args, before, after } }, done);
-    if (judged.kind !== "different") return { kind: "allowed" };
+    const judged = judgePerformed(driver, world, { action, args, before, after }, done);
+    if (judged.kind !== "different") return "allowed";
     const leaves = projectionDifferences(after, actual);
     if (nearest === undefined || leaves.length < nearest.length) nearest = leaves;
   }
-  return nearest === undefined ? { kind: "unknown" } : { kind: "wrong", leaves: nearest };
+  return nearest ?? "unknown";
 };
 
 /** Whether a label matches what was done; missing arguments match anything. */
@@ -111,26 +110,7 @@ export const isPerformed = (label: SpecAction, performed: SpecAction): boolean =
     ? label.action === performed.action
     : isSameAction(label, performed);
 
-/** The state after the step is computed on demand: most forbidden steps are forbidden only by a budget. */
-const forbiddenStep = <World>({ driver }: Engine<World>, step: SpecStep, world: World): ForbiddenStep => {
-  let shown: SpecState | undefined;
-  const actual = (): SpecState => (shown ??= driver.project(world));
-  return {
-    step,
-    get actual() {
-      return actual();
-    },
-    get changes() {
-      return projectionDifferences(step.before, actual());
-    },
-  };
-};
-
-const whyOf = <World>(
-  { step, changes }: ForbiddenStep,
-  asked: string,
-  { claims }: TakenStep<World>,
-): ReplayWhy => {
+const whyOf = ({ step, changes }: ForbiddenStep, asked: string, claims: string | undefined): ReplayWhy => {
   const done = actionText(step);
   const texts = changes.map((leaf) => `${leaf.path} from ${leaf.expected} to ${leaf.logged}`);
   const what = texts.length === 0 ? "changing nothing" : `changing ${texts.join(", ")}`;

@@ -15,9 +15,7 @@ export interface FailureGroup {
   readonly nearest: readonly NearFinding[];
 }
 
-export interface NearFinding extends Nearness {
-  readonly finding: Finding;
-}
+type NearFinding = Nearness & { readonly finding: Finding };
 
 /** What decides which of several findings is shown. */
 export interface Nearness {
@@ -41,27 +39,21 @@ interface Ranked {
   readonly nearest: readonly Nearness[];
 }
 
-export interface FailureGroups {
-  /** Later findings have higher turns. */
-  readonly add: (finding: Finding, turn: number) => void;
-  /** All findings, including those that are in no group: of edges and initial states, or of forbidden steps. */
-  readonly total: (of: "edges" | "forbidden") => number;
-  /** Nearest first. */
-  readonly all: () => readonly FailureGroup[];
-}
+export type FailureGroups = ReturnType<typeof createFailureGroups>;
 
 /** Nobody needs more kinds of failure, and a thoroughly broken implementation must not fill the memory. */
 export const MOST_GROUPS = 1000;
 export const MOST_EXAMPLES = 3;
 
 /** Sorts findings into groups as they come, a million of them if need be. */
-export const createFailureGroups = (graph: StateGraph): FailureGroups => {
+export const createFailureGroups = (graph: StateGraph) => {
   const groups = new Map<string, FailureGroup & { count: number; nearest: NearFinding[] }>();
   const likeness = likenessOf(graph.labels);
   const totals = { edges: 0, forbidden: 0 };
   let depths: Int32Array | undefined;
   return {
-    add: (finding, turn) => {
+    /** Later findings have higher turns. */
+    add: (finding: Finding, turn: number): void => {
       totals[finding.forbidden === null ? "edges" : "forbidden"] += 1;
       const label = labelOfFinding(graph, finding);
       const key = likeness(label, finding.why);
@@ -76,8 +68,10 @@ export const createFailureGroups = (graph: StateGraph): FailureGroups => {
       group.nearest.splice(place < 0 ? group.nearest.length : place, 0, near);
       group.nearest.length = Math.min(group.nearest.length, MOST_EXAMPLES);
     },
-    total: (of) => totals[of],
-    all: () => [...groups.values()].sort(compareGroups),
+    /** All findings, including those that are in no group: of edges and initial states, and of forbidden steps. */
+    totals,
+    /** Nearest first. */
+    all: (): readonly FailureGroup[] => [...groups.values()].sort(compareGroups),
   };
 };
 

@@ -1,14 +1,16 @@
-import type { StateGraph } from "./graph/stateGraph.ts";
+import { actionText, type StateGraph } from "./graph/stateGraph.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import {
-  ACTION_PATH,
-  actionDifferences,
-  comparedPart,
-  isSameAction,
-  isShown,
-  projectionDifferences,
-} from "./compare.ts";
-import type { Deviation, Performed, ReplayDriver, SpecState, StepDifference, TakenStep } from "./driver.ts";
+import { comparedPart, isSameAction, isShown, projectionDifferences } from "./compare.ts";
+import type {
+  Deviation,
+  EdgeStep,
+  Performed,
+  ReplayDriver,
+  SpecAction,
+  SpecState,
+  SpecStep,
+  StepDifference,
+} from "./driver.ts";
 import type { ReplayWhy } from "./replayReport.ts";
 
 /** A graph and the implementation that is to follow it. */
@@ -31,31 +33,33 @@ export type EdgeOutcome<World> =
   | { readonly kind: "unobserved" }
   | { readonly kind: "different"; readonly why: readonly ReplayWhy[] };
 
+/** Everything that the implementation may do at a step. */
+export const outcomesOf = <World>(driver: ReplayDriver<World>, world: World, step: SpecStep) =>
+  driver.outcomes?.(world, step) ?? [driver.perform(world, step)];
+
 /** Whether what was done is what the step says, or what a deviation explains. */
 export const judgePerformed = <World>(
   driver: ReplayDriver<World>,
-  { world, step }: { readonly world: World; readonly step: StepDifference["step"] },
+  world: World,
+  step: EdgeStep,
   performed: Performed<World>,
 ): EdgeOutcome<World> => {
   // No deviation is meant to be a crash.
   if (performed.kind === "failed") return { kind: "different", why: [performed] };
   if (performed.kind === "refused") {
-    const expected = (): SpecState => comparedPart(step.after, driver.project(world));
-    const shown = { step, actual: null, performed: null };
-    return excusedOr(
-      driver,
-      difference(shown, expected, () => []),
-      () => [{ kind: "refused", reason: performed.reason }],
-    );
+    const deviation = deviationFor(driver, world, { step, actual: null, performed: null });
+    if (deviation !== undefined) return { kind: "excused", deviation };
+    return { kind: "different", why: [{ kind: "refused", reason: performed.reason }] };
   }
+  const { claims } = performed;
   const actual = driver.project(performed.world);
-  const isRight = performed.claims === undefined && isSameAction(step, performed);
+  const isRight = claims === undefined && isSameAction(step, performed);
   if (isRight && isShown(step.after, actual)) return keeping(driver, performed.world);
-  if (performed.deviation !== undefined) return { kind: "excused", deviation: performed.deviation };
-  const leaves = (): readonly LeafDifference[] => leavesOf(step, performed, actual);
-  const expected = (): SpecState => comparedPart(step.after, actual);
-  const seen = difference({ step, actual, performed }, expected, leaves);
-  return excusedOr(driver, seen, () => [...claimsOf(performed), ...seen.differences.map(whyOf)]);
+  const deviation = performed.deviation ?? deviationFor(driver, world, { step, actual, performed });
+  if (deviation !== undefined) return { kind: "excused", deviation };
+  const why = leavesOf(step, performed, actual).map(whyOf);
+  if (claims !== undefined) why.unshift({ kind: "refused", reason: claims, acted: true });
+  return { kind: "different", why };
 };
 
 /** A correct step, unless it violates a property that the spec cannot express. */
@@ -66,44 +70,34 @@ const keeping = <World>({ violations: promises }: ReplayDriver<World>, world: Wo
     : { kind: "different", why: broken.map((reason) => ({ kind: "promise", reason })) };
 };
 
-/** Computed on demand: most deviations do not need it. */
-const difference = (
-  shown: Pick<StepDifference, "step" | "actual" | "performed">,
-  expected: () => SpecState,
-  leaves: () => readonly LeafDifference[],
-): StepDifference => {
+/** The declared deviation that explains what was seen. The rest is computed on demand: most do not need it. */
+const deviationFor = <World>(
+  driver: ReplayDriver<World>,
+  world: World,
+  seen: Pick<StepDifference, "step" | "actual" | "performed">,
+): Deviation | undefined => {
+  const { step, actual, performed } = seen;
   const known: { expected?: SpecState; leaves?: readonly LeafDifference[] } = {};
-  return {
-    ...shown,
+  const difference: StepDifference = {
+    ...seen,
     get expected() {
-      return (known.expected ??= expected());
+      return (known.expected ??= comparedPart(step.after, actual ?? driver.project(world)));
     },
     get differences() {
-      return (known.leaves ??= leaves());
+      return (known.leaves ??= performed && actual ? leavesOf(step, performed, actual) : []);
     },
   };
+  return driver.deviations.find(({ matches }) => matches(difference));
 };
 
+/** Path of the leaf that stands for the action itself; no variable can have this name. */
+export const ACTION_PATH = "(action)";
+
 /** Where action and state differ from those of a step. */
-export const leavesOf = <World>(
-  step: StepDifference["step"],
-  performed: TakenStep<World>,
-  actual: SpecState,
-): readonly LeafDifference[] => [
-  ...actionDifferences(step, performed),
-  ...projectionDifferences(step.after, actual),
-];
-
-const claimsOf = <World>({ claims }: TakenStep<World>): readonly ReplayWhy[] =>
-  claims === undefined ? [] : [{ kind: "refused", reason: claims, acted: true }];
-
-const excusedOr = <World>(
-  { deviations }: ReplayDriver<World>,
-  seen: StepDifference,
-  why: () => readonly ReplayWhy[],
-): EdgeOutcome<World> => {
-  const deviation = deviations.find(({ matches }) => matches(seen));
-  return deviation === undefined ? { kind: "different", why: why() } : { kind: "excused", deviation };
+export const leavesOf = (step: EdgeStep, done: SpecAction, actual: SpecState): readonly LeafDifference[] => {
+  const leaves = projectionDifferences(step.after, actual);
+  if (isSameAction(step, done)) return leaves;
+  return [{ path: ACTION_PATH, expected: actionText(step), logged: actionText(done) }, ...leaves];
 };
 
 /** The two values of a differing leaf, in words. */
@@ -125,21 +119,18 @@ export const judgeInitial = <World>(
   state: SpecState,
 ): readonly ReplayWhy[] => projectionDifferences(state, project(world)).map(whyOf);
 
-/** A world in a state of the spec. What a target loads must show that state: anything else is the target's bug. */
-export const loadWorld = <World>(driver: ReplayDriver<World>, state: SpecState): World => {
-  if (driver.load === undefined) throw new Error("a target with deviations must be able to load a state");
-  const world = driver.load(state);
-  const [wrong] = projectionDifferences(state, driver.project(world));
-  if (wrong !== undefined)
-    throw new Error(
-      `the target loads another state: ${wrong.path} is ${wrong.logged} instead of ${wrong.expected}`,
-    );
-  return world;
-};
-
-/** A place in a state of the spec; null if the driver cannot load states. */
+/**
+ * A place in a state of the spec; null if the driver cannot load states. What a target loads must show that state:
+ * anything else is the target's bug.
+ */
 export const loadPlace = <World>(
   driver: ReplayDriver<World>,
   before: SpecState,
-): ReplayPoint<World> | null =>
-  driver.load === undefined ? null : { world: loadWorld(driver, before), before };
+): ReplayPoint<World> | null => {
+  if (driver.load === undefined) return null;
+  const world = driver.load(before);
+  const [wrong] = projectionDifferences(before, driver.project(world));
+  if (wrong === undefined) return { world, before };
+  const { path, expected, logged } = wrong;
+  throw new Error(`the target loads another state: ${path} is ${logged} instead of ${expected}`);
+};

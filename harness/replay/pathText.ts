@@ -73,26 +73,21 @@ const readSteps = (graph: StateGraph, start: number, text: string): Result<Asked
   const byText = writtenSteps(texts);
   const edges: number[] = [];
   let [state, rest] = [start, text];
+  const wrongStep = (what: string, repair = enabledAt(graph, state)) =>
+    wrongPath(`step ${edges.length + 1} ${what}`, repair);
   while (rest !== "") {
     const read = readLabel(byText, rest);
-    if (read === null)
-      return wrongPath(
-        `step ${edges.length + 1} is not a step of the model: ${rest.slice(0, 80)}`,
-        enabledAt(graph, state),
-      );
+    if (read === null) return wrongStep(`is not a step of the model: ${rest.slice(0, 80)}`);
     const { step, which, after } = read;
     const there = alike(graph, state, step);
     const label = texts.indexOf(step);
     const edge = there[which - 1];
     // A step that the model has there is not forbidden, whatever its number.
     if (edge === undefined && (after !== "" || there.length > 0 || which !== 1 || label < 0))
-      return wrongPath(
-        `step ${edges.length + 1} cannot be taken there: ${rest.slice(0, 80)}`,
-        enabledAt(graph, state),
-      );
+      return wrongStep(`cannot be taken there: ${rest.slice(0, 80)}`);
     if (edge === undefined && graph.isUnexplored?.(state) === true)
-      return wrongPath(
-        `step ${edges.length + 1} comes where the steps are not known, for the graph is a part`,
+      return wrongStep(
+        "comes where the steps are not known, for the graph is a part",
         "Allow more with --max-states or --max-depth.",
       );
     if (edge === undefined) return success({ start, edges, forbidden: label });

@@ -2,29 +2,17 @@ import { type Cover, endOf, edgesFrom } from "./graph/stateGraph.ts";
 import type { Deviation, SystemRequest } from "./driver.ts";
 import { takeEdge } from "./edge.ts";
 import { commonLength, forbiddenRequests, foreseen, requestOf, type Progress } from "./foreseen.ts";
-import { judgeInitial, loadWorld, type Engine, type ReplayPoint } from "./judge.ts";
+import { judgeInitial, loadPlace, type Engine, type ReplayPoint } from "./judge.ts";
 import { atOnce, type Steps } from "./steps.ts";
-import { pathAlong, type Observer, type Path } from "./walk.ts";
+import { pathAlong, tally, type Observer, type Path, type Visit } from "./walk.ts";
 
 /** What following the tests has shown. */
-export interface Walked {
-  /** States that some test reached in agreement with the spec. */
-  readonly isVisited: (state: number) => boolean;
-  /** Whether an edge was tried, and the implementation always did what the spec says or a deviation excuses. */
-  readonly isCovered: (edge: number) => boolean;
-  readonly covered: number;
-  /** Edges that were tried but never taken: the spec also allows everything that the implementation did instead. */
-  readonly unobserved: readonly number[];
-  /** Edges that each deviation excuses. */
-  readonly excused: ReadonlyMap<Deviation, number>;
-  /** Steps requested; a common beginning of several tests counts once. */
-  readonly performed: number;
-  /** Variables that were compared after every step. */
-  readonly compared: readonly string[];
-}
+export type Walked = ReturnType<typeof summary>;
 
-/** The result for an edge so far. */
-const [UNTRIED, UNOBSERVED, COVERED, FAILED] = [0, 1, 2, 3];
+/** The result for an edge so far; it can only rise. MISSED: some test uses it, but none has reached it. */
+const [UNTRIED, MISSED, UNOBSERVED, COVERED, FAILED] = [0, 1, 2, 3, 4];
+
+const FATES = { unobserved: UNOBSERVED, same: COVERED, excused: COVERED, different: FAILED };
 
 interface Walk<World> extends Engine<World> {
   readonly tests: readonly Int32Array[];
@@ -37,6 +25,8 @@ interface Walk<World> extends Engine<World> {
   readonly visits: Int32Array;
   /** By state: how many edges of that test led there. */
   readonly visitSteps: Int32Array;
+  /** By state that was found only after the tests: the edge that led there. */
+  readonly by: Map<number, number>;
   /** The worlds of the initial states that agree with the spec. */
   readonly starts: Map<number, World>;
   performed: number;
@@ -66,6 +56,7 @@ export function* walkInSteps<World>(
     observer,
     fates: new Uint8Array(graph.edges),
     excuses: new Uint8Array(graph.edges),
+    by: new Map(),
     starts: new Map(),
     visits: new Int32Array(graph.states).fill(-1),
     visitSteps: new Int32Array(graph.states),
@@ -86,7 +77,7 @@ export function* walkInSteps<World>(
   return summary(walk);
 }
 
-const summary = <World>({ visits, fates, excuses, driver, starts, performed }: Walk<World>): Walked => {
+const summary = <World>({ visits, fates, excuses, driver, starts, performed }: Walk<World>) => {
   const excused = new Map<Deviation, number>();
   const unobserved: number[] = [];
   let covered = 0;
@@ -94,15 +85,21 @@ const summary = <World>({ visits, fates, excuses, driver, starts, performed }: W
     if (fate === COVERED) covered += 1;
     if (fate === UNOBSERVED) unobserved.push(edge);
     const deviation = driver.deviations[(excuses[edge] ?? 0) - 1];
-    if (deviation !== undefined) excused.set(deviation, (excused.get(deviation) ?? 0) + 1);
+    if (deviation !== undefined) tally(excused, deviation);
   }
   return {
-    isVisited: (state) => (visits[state] ?? -1) >= 0,
-    isCovered: (edge) => fates[edge] === COVERED,
+    /** States that some test reached in agreement with the spec. */
+    isVisited: (state: number) => (visits[state] ?? -1) >= 0,
+    /** Whether an edge was tried, and the implementation always did what the spec says or a deviation excuses. */
+    isCovered: (edge: number) => fates[edge] === COVERED,
     covered,
+    /** Edges that were tried but never taken: the spec also allows everything that the implementation did instead. */
     unobserved,
+    /** Edges that each deviation excuses. */
     excused,
+    /** Steps requested; a common beginning of several tests counts once. */
     performed,
+    /** Variables that were compared after every step. */
     compared: [...starts.values()].slice(0, 1).flatMap((world) => [...driver.project(world).keys()]),
   };
 };
@@ -110,15 +107,22 @@ const summary = <World>({ visits, fates, excuses, driver, starts, performed }: W
 const start = <World>(walk: Walk<World>, state: number): void => {
   const { graph, driver } = walk;
   const before = graph.stateOf(state);
-  const initial = driver.initial(before);
-  const why = judgeInitial(driver, initial, before);
+  const world = driver.initial(before);
+  const why = judgeInitial(driver, world, before);
   const path = (): Path => ({ start: state, edges: [] });
   if (why.length > 0) walk.observer.found({ state, edge: null, forbidden: null, path, why });
-  if (why.length > 0 && driver.load === undefined) return;
-  const world = why.length === 0 ? initial : loadWorld(driver, before);
-  walk.starts.set(state, world);
+  const place = why.length === 0 ? { world, before } : loadPlace(driver, before);
+  if (place === null) return;
+  walk.starts.set(state, place.world);
   walk.visits[state] = 0;
-  walk.observer.visited({ state, world, before, path });
+  walk.observer.visited({ state, ...place, path });
+};
+
+/** Where a test begins; null if it has no steps, or the implementation does not start there. */
+const beginningOf = <World>({ graph, starts }: Walk<World>, test: Int32Array): ReplayPoint<World> | null => {
+  const state = graph.from[test[0] ?? -1] ?? -1;
+  const world = starts.get(state);
+  return world === undefined ? null : { world, before: graph.stateOf(state) };
 };
 
 /** Sorts tests so that those with a common beginning are adjacent. */
@@ -145,75 +149,55 @@ const foresee = <World>(
     }),
   );
 
+/** The places along a test, as far as it went; null where it could not continue. */
+type Trail<World> = (ReplayPoint<World> | null)[];
+
 function* followAll<World>(walk: Walk<World>): Steps<void> {
-  const { graph, tests, starts } = walk;
-  // The places along the previous test, as far as it went; null where it could not continue.
-  const trail: (ReplayPoint<World> | null)[] = [];
+  const trail: Trail<World> = [];
   let previous: Int32Array = NONE;
-  for (const [number, test] of tests.entries()) {
-    const [first] = test;
-    if (first === undefined) continue;
+  for (const [number, test] of walk.tests.entries()) {
+    if (test.length === 0) continue;
     const [tried, isStuck] = [previous.subarray(0, trail.length), trail.at(-1) === null];
     foresee(walk, () => ({ number, trail: tried, isStuck, isThere: false }));
-    const shared = commonLength(previous, test, trail.length);
-    trail.length = shared;
+    trail.length = commonLength(previous, test, trail.length);
     previous = test;
-    const from = endOf(graph.from, first);
-    const begin = starts.get(from);
-    const initial = begin === undefined ? null : { world: begin, before: graph.stateOf(from) };
-    yield* follow(walk, {
-      ...{ number, test, trail },
-      place: shared === 0 ? initial : (trail[shared - 1] ?? null),
-    });
+    yield* follow(walk, number, test, trail);
   }
 }
 
-interface Following<World> {
-  readonly number: number;
-  readonly test: Int32Array;
-  readonly trail: (ReplayPoint<World> | null)[];
-  readonly place: ReplayPoint<World> | null;
-}
-
-function* follow<World>(walk: Walk<World>, { number, test, trail, place }: Following<World>): Steps<void> {
+/** Follows a test from the end of its trail on. */
+function* follow<World>(
+  walk: Walk<World>,
+  number: number,
+  test: Int32Array,
+  trail: Trail<World>,
+): Steps<void> {
   const { graph, visits, visitSteps, observer } = walk;
-  let current = place;
-  while (current !== null && trail.length < test.length) {
+  let place = trail.length === 0 ? beginningOf(walk, test) : (trail.at(-1) ?? null);
+  while (place !== null && trail.length < test.length) {
     const steps = trail.length + 1;
     const edge = test[steps - 1] ?? -1;
-    foresee(walk, () => ({ number, trail: test.subarray(0, steps - 1), isStuck: false, isThere: true }));
-    const path = (): Path => ({
-      start: endOf(graph.from, test[0] ?? -1),
-      edges: [...test.subarray(0, steps)],
-    });
-    current = take(walk, current, { edge, path });
-    trail.push(current);
-    yield;
     const state = endOf(graph.to, edge);
-    if (current === null || visits[state] !== -1) continue;
+    foresee(walk, () => ({ number, trail: test.subarray(0, steps - 1), isStuck: false, isThere: true }));
+    const path = (): Path => pathAlong(graph, [...test.subarray(0, steps)], state);
+    place = take(walk, place, edge, path);
+    trail.push(place);
+    yield;
+    if (place === null || visits[state] !== -1) continue;
     visits[state] = number + 1;
     visitSteps[state] = steps;
-    observer.visited({ state, ...current, path });
+    observer.visited({ state, ...place, path });
   }
 }
 
 /** The place after an edge, or null when the test cannot go on. */
-const take = <World>(
-  walk: Walk<World>,
-  place: ReplayPoint<World>,
-  { edge, path }: { readonly edge: number; readonly path: () => Path },
-): ReplayPoint<World> | null => {
+const take = <World>(walk: Walk<World>, place: ReplayPoint<World>, edge: number, path: () => Path) => {
   const { graph, driver, fates, excuses, observer } = walk;
   const { outcome, next } = takeEdge(walk, place, edge);
-  const fate = fates[edge];
   walk.performed += 1;
-  if (outcome.kind === "unobserved") {
-    if (fate === UNTRIED) fates[edge] = UNOBSERVED;
-  } else if (outcome.kind === "different") {
-    const state = endOf(graph.from, edge);
-    if (fate !== FAILED) observer.found({ state, edge, forbidden: null, path, why: outcome.why });
-    fates[edge] = FAILED;
-  } else if (fate !== FAILED) fates[edge] = COVERED;
+  if (outcome.kind === "different" && fates[edge] !== FAILED)
+    observer.found({ state: endOf(graph.from, edge), edge, forbidden: null, path, why: outcome.why });
+  fates[edge] = Math.max(fates[edge] ?? UNTRIED, FATES[outcome.kind]);
   if (outcome.kind === "excused" && excuses[edge] === 0)
     excuses[edge] = 1 + driver.deviations.indexOf(outcome.deviation);
   return next();
@@ -224,136 +208,95 @@ const take = <World>(
  * and from those found here in turn. The walk did not keep its worlds: its tests are followed once more, each once.
  */
 function* tryTheRest<World>(walk: Walk<World>): Steps<void> {
-  const missed = missedEdges(walk);
-  if (!missed.includes(1)) return;
-  const { graph, tests, starts } = walk;
-  const trying: Trying<World> = { walk, missed, queue: [], by: new Map() };
-  for (const [state, world] of starts) yield* tryFrom(trying, { state, world, before: graph.stateOf(state) });
-  const ends = endsOfInterest(trying);
+  const { graph, tests, starts, fates } = walk;
+  for (const test of tests) for (const edge of test) if (fates[edge] === UNTRIED) fates[edge] = MISSED;
+  if (!fates.includes(MISSED)) return;
+  for (const [state, world] of starts) yield* tryFrom(walk, { state, world, before: graph.stateOf(state) });
+  const ends = endsOfInterest(walk);
   for (const [number, test] of tests.entries())
-    yield* followAgain(trying, number, test.subarray(0, ends[number]));
+    yield* followAgain(walk, number, test.subarray(0, ends[number]));
 }
 
 /** By test: how far to follow it, because it was the first to reach states with untried edges. */
-const endsOfInterest = <World>({ walk, missed }: Trying<World>): Int32Array => {
-  const { graph, tests, fates, visits, visitSteps } = walk;
+const endsOfInterest = <World>({ graph, tests, fates, visits, visitSteps }: Walk<World>): Int32Array => {
   const ends = new Int32Array(tests.length);
-  for (const [edge, wanted] of missed.entries()) {
+  for (const [edge, fate] of fates.entries()) {
     const state = endOf(graph.from, edge);
     const test = (visits[state] ?? 0) - 1;
-    if (wanted !== 1 || fates[edge] !== UNTRIED || test < 0) continue;
-    ends[test] = Math.max(ends[test] ?? 0, visitSteps[state] ?? 0);
+    if (fate === MISSED && test >= 0) ends[test] = Math.max(ends[test] ?? 0, visitSteps[state] ?? 0);
   }
   return ends;
 };
 
-/** A state to continue from. */
-interface Rest<World> extends ReplayPoint<World> {
-  readonly state: number;
-}
-
-interface Trying<World> {
-  readonly walk: Walk<World>;
-  readonly missed: Uint8Array;
-  readonly queue: Rest<World>[];
-  /** By state found here: the edge that led there. */
-  readonly by: Map<number, number>;
-}
-
-/** By edge: 1 when some test uses it but none reached it. */
-const missedEdges = <World>({ graph, tests, fates }: Walk<World>): Uint8Array => {
-  const missed = new Uint8Array(graph.edges);
-  for (const test of tests) for (const edge of test) if (fates[edge] === UNTRIED) missed[edge] = 1;
-  return missed;
-};
-
-function* tryFrom<World>(trying: Trying<World>, rest: Rest<World>): Steps<void> {
-  const { queue } = trying;
-  queue.push(rest);
-  while (queue.length > 0) {
-    const together = queue.splice(-MOST_TOGETHER).reverse();
-    for (const [index, next] of together.entries()) yield* tryEdges(trying, next, together.slice(index));
+/** Follows a test again, and continues from every state that it was the first to reach. */
+function* followAgain<World>(walk: Walk<World>, number: number, test: Int32Array): Steps<void> {
+  const { graph, visits, visitSteps } = walk;
+  let place = beginningOf(walk, test);
+  for (const [index, edge] of test.entries()) {
+    if (place === null) return;
+    place = takeEdge(walk, place, edge).next();
+    yield;
+    const state = endOf(graph.to, edge);
+    if (place !== null && visits[state] === number + 1 && visitSteps[state] === index + 1)
+      yield* tryFrom(walk, { state, ...place });
   }
 }
+
+/** A state to continue from. */
+type Rest<World> = Omit<Visit<World>, "path">;
 
 /** States whose steps are foreseen at once. */
 const MOST_TOGETHER = 64;
 
-function* tryEdges<World>(
-  trying: Trying<World>,
-  { state, ...place }: Rest<World>,
-  ahead: readonly Rest<World>[],
-): Steps<void> {
-  const { walk, queue, by } = trying;
-  const { graph, visits, observer, driver } = walk;
-  for (const edge of missedFrom(trying, state)) {
-    driver.foresee?.(() => foreseenRest(trying, ahead));
-    const path = (): Path => {
-      const { start, edges } = pathTo(trying, state);
-      return { start, edges: [...edges, edge] };
-    };
-    const there = take(walk, place, { edge, path });
-    yield;
-    const target = endOf(graph.to, edge);
-    if (there === null || visits[target] !== -1) continue;
-    visits[target] = 0;
-    by.set(target, edge);
-    observer.visited({ state: target, ...there, path });
-    queue.push({ state: target, ...there });
+/** Tries the missed edges out of a state, and out of each new state that they lead to. */
+function* tryFrom<World>(walk: Walk<World>, rest: Rest<World>): Steps<void> {
+  const { graph, driver, visits, by, observer } = walk;
+  const queue = [rest];
+  while (queue.length > 0) {
+    const together = queue.splice(-MOST_TOGETHER).reverse();
+    for (const [index, place] of together.entries())
+      for (const edge of missedFrom(walk, place.state)) {
+        driver.foresee?.(() => foreseenRest(walk, together.slice(index)));
+        const path = (): Path => pathThrough(walk, edge);
+        const there = take(walk, place, edge, path);
+        yield;
+        const state = endOf(graph.to, edge);
+        if (there === null || visits[state] !== -1) continue;
+        visits[state] = 0;
+        by.set(state, edge);
+        observer.visited({ state, ...there, path });
+        queue.push({ state, ...there });
+      }
   }
 }
 
 /** Edges from a state that are still to be tried. */
-function* missedFrom<World>({ walk, missed }: Trying<World>, state: number): Generator<number> {
-  for (const edge of edgesFrom(walk.graph, state))
-    if (missed[edge] === 1 && walk.fates[edge] === UNTRIED) yield edge;
+function* missedFrom<World>({ graph, fates }: Walk<World>, state: number): Generator<number> {
+  for (const edge of edgesFrom(graph, state)) if (fates[edge] === MISSED) yield edge;
 }
 
 /** All that will be asked in these states, each time from the start. */
-function* foreseenRest<World>(
-  trying: Trying<World>,
-  ahead: readonly Rest<World>[],
-): Generator<SystemRequest> {
-  const { graph, visits, observer } = trying.walk;
+function* foreseenRest<World>(walk: Walk<World>, ahead: readonly Rest<World>[]): Generator<SystemRequest> {
+  const { graph, visits, observer } = walk;
   const forbidden = observer.foresee();
   for (const { state } of ahead)
-    for (const edge of missedFrom(trying, state)) {
-      const { start, edges } = pathTo(trying, state);
+    for (const edge of missedFrom(walk, state)) {
+      const { start, edges } = pathThrough(walk, edge);
       yield { start: graph.stateOf(start) };
-      for (const step of [...edges, edge]) yield requestOf(graph, step);
+      for (const step of edges) yield requestOf(graph, step);
       const target = endOf(graph.to, edge);
-      if (visits[target] !== -1) continue;
-      yield* forbiddenRequests(graph, target, forbidden);
+      if (visits[target] === -1) yield* forbiddenRequests(graph, target, forbidden);
     }
 }
 
-/** The path on which a state was found first. */
-const pathTo = <World>({ walk, by }: Trying<World>, state: number): Path => {
-  const { graph, tests, visits, visitSteps } = walk;
+/** The path on which the state before an edge was found first, and then that edge. */
+const pathThrough = <World>({ graph, tests, visits, visitSteps, by }: Walk<World>, last: number): Path => {
   const backwards: number[] = [];
-  let current = state;
-  for (let edge = by.get(current); edge !== undefined; edge = by.get(current)) {
+  let state = -1;
+  for (let edge: number | undefined = last; edge !== undefined; edge = by.get(state)) {
     backwards.push(edge);
-    current = endOf(graph.from, edge);
+    state = endOf(graph.from, edge);
   }
-  const test = tests[(visits[current] ?? 0) - 1]?.subarray(0, visitSteps[current]) ?? [];
-  return pathAlong(graph, [...test, ...backwards.reverse()], current);
+  const test = tests[(visits[state] ?? 0) - 1]?.subarray(0, visitSteps[state]) ?? [];
+  return pathAlong(graph, [...test, ...backwards.reverse()], state);
 };
-
-/** Follows a test again, and continues from every state that it was the first to reach. */
-function* followAgain<World>(trying: Trying<World>, number: number, test: Int32Array): Steps<void> {
-  const { graph, starts, visits, visitSteps } = trying.walk;
-  const [first] = test;
-  const start = first === undefined ? -1 : endOf(graph.from, first);
-  const world = starts.get(start);
-  if (world === undefined) return;
-  let place: ReplayPoint<World> | null = { world, before: graph.stateOf(start) };
-  for (const [index, edge] of test.entries()) {
-    place = takeEdge(trying.walk, place, edge).next();
-    yield;
-    if (place === null) return;
-    const state = endOf(graph.to, edge);
-    if (visits[state] === number + 1 && visitSteps[state] === index + 1)
-      yield* tryFrom(trying, { state, ...place });
-  }
-}

@@ -1,10 +1,9 @@
-import { endOf } from "./graph/stateGraph.ts";
 import { GivenUp } from "./driver.ts";
 import { DriverError, PromiseError } from "./driverFile/driverContext.ts";
 import { takeEdge, type TakenEdge } from "./edge.ts";
 import { judgeForbidden } from "./forbidden.ts";
 import { judgeInitial, type Engine, type ReplayPoint } from "./judge.ts";
-import type { AskedPath } from "./walk.ts";
+import { lastState, type AskedPath } from "./walk.ts";
 import type { ReplayWhy } from "./replayReport.ts";
 
 /**
@@ -21,40 +20,22 @@ export const reasonsAtEnd = <World>(engine: Engine<World>, path: AskedPath): rea
   }
 };
 
-const reasonsAfter = <World>(
-  engine: Engine<World>,
-  { start, edges, forbidden }: AskedPath,
-): readonly ReplayWhy[] | null => {
+const reasonsAfter = <World>(engine: Engine<World>, path: AskedPath): readonly ReplayWhy[] | null => {
   const { graph, driver } = engine;
+  const { start, edges, forbidden } = path;
   const before = graph.stateOf(start);
-  const first = driver.initial(before);
-  const initial = judgeInitial(driver, first, before);
-  if (edges.length === 0 && forbidden === null) return initial;
-  if (initial.length > 0) return null;
-  const place = placeAfter(engine, { world: first, before }, forbidden === null ? edges.slice(0, -1) : edges);
-  const [last] = edges.slice(-1);
-  if (place === null) return null;
-  if (forbidden !== null) {
-    const state = last === undefined ? start : endOf(graph.to, last);
-    return judgeForbidden(engine, { ...place, state, label: forbidden }).flatMap((outcome) =>
-      outcome.kind === "forbidden" ? [outcome.why] : [],
-    );
-  }
-  const { outcome } = takeEdge(engine, place, last ?? -1);
-  return outcome.kind === "different" ? outcome.why : [];
-};
-
-/** Where a path without differences leads; null when there is one. */
-const placeAfter = <World>(
-  engine: Engine<World>,
-  begin: ReplayPoint<World>,
-  edges: readonly number[],
-): ReplayPoint<World> | null => {
-  let place: ReplayPoint<World> | null = begin;
-  for (const edge of edges) {
+  const world = driver.initial(before);
+  const initial = judgeInitial(driver, world, before);
+  let place: ReplayPoint<World> | null = initial.length === 0 ? { world, before } : null;
+  for (const [index, edge] of edges.entries()) {
     if (place === null) return null;
     const { outcome, next }: TakenEdge<World> = takeEdge(engine, place, edge);
+    const isLast = forbidden === null && index === edges.length - 1;
+    if (isLast) return outcome.kind === "different" ? outcome.why : [];
     place = outcome.kind === "different" || outcome.kind === "unobserved" ? null : next();
   }
-  return place;
+  if (forbidden === null) return initial;
+  if (place === null) return null;
+  const outcomes = judgeForbidden(engine, { ...place, state: lastState(graph, path), label: forbidden });
+  return outcomes.flatMap((outcome) => (outcome.kind === "forbidden" ? [outcome.why] : []));
 };

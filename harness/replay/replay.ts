@@ -1,17 +1,18 @@
 import { type Cover, endOf, type StateGraph, labelOf } from "./graph/stateGraph.ts";
-import { WHOLE, type Shard } from "../shard.ts";
+import type { Shard } from "../shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { endingOf } from "./ending.ts";
 import { failureKindsOf } from "./failures.ts";
 import { createFailureGroups, type FailureGroups } from "./groups.ts";
-import { loadWorld, type Engine } from "./judge.ts";
-import { createTrial, createTurns, type Refusals, type Trial } from "./negative.ts";
+import { loadPlace, type Engine } from "./judge.ts";
+import { createTrial, type Trial } from "./negative.ts";
 import { walkInSteps, type Walked } from "./positive.ts";
 import { replayReportOf, type ReplayPart } from "./replayPart.ts";
 import type { ReplayReport, UnobservedReport } from "./replayReport.ts";
 import { sampleOf, type Sample } from "./sample.ts";
 import { atOnce, untilStopped, type Steps } from "./steps.ts";
+import { tally } from "./walk.ts";
 import { nowAndThen } from "../nowAndThen.ts";
 import { counted } from "../text.ts";
 
@@ -48,9 +49,8 @@ export const replayGraph = <World>(
 ): ReplayReport => replayWith({ graph, cover }, driver);
 
 /** Replays a graph with control over the sample and the report. */
-export const replayWith = <World>(request: ReplayRequest, driver: ReplayDriver<World>): ReplayReport => {
-  return reportOf(request, atOnce(replayPart(request, driver)));
-};
+export const replayWith = <World>(request: ReplayRequest, driver: ReplayDriver<World>): ReplayReport =>
+  reportOf(request, atOnce(replayPart(request, driver)));
 
 /** The same, but it can be stopped, and then reports what it has found so far. Each answer must come in time. */
 export const replayUntilStopped = async <World>(
@@ -70,11 +70,11 @@ function* replayPart<World>(request: ReplayRequest, driver: ReplayDriver<World>)
   const engine = { graph, driver };
   const sample = sampleOf(graph, negative, seed);
   const groups = createFailureGroups(graph);
-  const { walked, refusals, ended } = yield* walkAll(engine, request, { sample, groups });
+  const { walked, refusals, ended } = yield* walkAll(engine, request, sample, groups);
   // Who has stopped it does not wait for the shortest paths.
   const until = signal?.aborted === true ? performance.now() + LAST_MS : Infinity;
   const kinds = failureKindsOf(engine, groups, { seed, commandFor, until, isShared: share !== undefined });
-  const { checked, missed, ignored, exempt, excused } = refusals;
+  const { exempt, excused, ...counts } = refusals;
   return {
     edges: {
       states: graph.states,
@@ -94,17 +94,15 @@ function* replayPart<World>(request: ReplayRequest, driver: ReplayDriver<World>)
       deviations: deviationsOf(driver, walked),
       ...(driver.load === undefined && walked.excused.size > 0 && { endsAtDeviations: true as const }),
       kinds: kinds.filter(({ isForbidden }) => !isForbidden),
-      failures: groups.total("edges"),
+      failures: groups.totals.edges,
       again: commandFor(null),
     },
     forbidden: {
-      checked,
-      missed,
-      ignored,
+      ...counts,
       exempt: Object.fromEntries(exempt),
       excused: driver.deviations.map((deviation) => excused.get(deviation) ?? 0),
       kinds: kinds.filter(({ isForbidden }) => isForbidden),
-      failures: groups.total("forbidden"),
+      failures: groups.totals.forbidden,
     },
     ...(ended && { ended }),
     durationMs: Math.round(performance.now() - started),
@@ -113,24 +111,18 @@ function* replayPart<World>(request: ReplayRequest, driver: ReplayDriver<World>)
 
 const LAST_MS = 2000;
 
-interface Looking {
-  readonly sample: Sample;
-  /** Gets all differences. */
-  readonly groups: FailureGroups;
-}
-
-/** Takes every edge, and tries the forbidden steps of every state. */
+/** Takes every edge, and tries the forbidden steps of every state. `groups` gets all differences. */
 function* walkAll<World>(
   engine: Engine<World>,
   request: ReplayRequest,
-  { sample, groups }: Looking,
-): Steps<{ readonly walked: Walked; readonly refusals: Refusals; readonly ended: Problem | undefined }> {
+  sample: Sample,
+  groups: FailureGroups,
+) {
   const tell = createTeller(request);
-  const turns = createTurns(request.shard ?? WHOLE);
-  const trial = createTrial(engine, { ...sample, turns }, groups.add);
+  const trial = createTrial(engine, sample, groups.add, request.shard);
   let ended: Problem | undefined;
   const end = (error: unknown): void => {
-    ended = endingOf(error, groups.total("edges") + groups.total("forbidden") > 0);
+    ended = endingOf(error, groups.totals.edges + groups.totals.forbidden > 0);
   };
   const walked = yield* walkInSteps(engine, request.cover, {
     visited: (visit) => {
@@ -138,7 +130,7 @@ function* walkAll<World>(
       tell("state");
     },
     found: (finding) => {
-      groups.add(finding, turns.next());
+      groups.add(finding, trial.nextTurn());
       tell("difference");
     },
     foresee: trial.foresee,
@@ -171,13 +163,12 @@ function* askTheUnvisited<World>(engine: Engine<World>, walked: Walked, trial: T
   const { graph, driver } = engine;
   for (let state = 0; state < graph.states; state += 1) {
     if (walked.isVisited(state)) continue;
-    if (driver.load === undefined) {
+    const place = driver.load && loadPlace(driver, graph.stateOf(state));
+    if (!place) {
       trial.miss(state);
       continue;
     }
-    const before = graph.stateOf(state);
-    const path = () => ({ start: state, edges: [] });
-    trial.ask({ state, before, world: loadWorld(driver, before), path });
+    trial.ask({ state, ...place, path: () => ({ start: state, edges: [] }) });
     yield;
   }
 }
@@ -196,10 +187,7 @@ const deviationsOf = <World>({ deviations }: ReplayDriver<World>, { excused }: W
 
 const unobservedOf = <World>({ graph, driver }: Engine<World>, { unobserved }: Walked): UnobservedReport => {
   const actions = new Map<string, number>();
-  for (const edge of unobserved) {
-    const { action } = labelOf(graph, endOf(graph.label, edge));
-    actions.set(action, (actions.get(action) ?? 0) + 1);
-  }
+  for (const edge of unobserved) tally(actions, labelOf(graph, endOf(graph.label, edge)).action);
   const chosen = [...actions].filter(([action]) => driver.chooses?.has(action) === true);
   return {
     edges: unobserved.length,

@@ -4,7 +4,8 @@ import { shardText, WHOLE, type Shard } from "../shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { endedIn } from "./ending.ts";
 import type { ReplayReport, ReplayedDeviation } from "./replayReport.ts";
-import { verdictOf, warningsOf } from "./replayVerdict.ts";
+import { verdictOf, warningsOf, type ReplayOutcome } from "./replayVerdict.ts";
+import { tally } from "./walk.ts";
 
 /** What one machine has found in a replay, with all that a report needs. JSON-serialisable. */
 export interface ReplayPart {
@@ -16,29 +17,12 @@ export interface ReplayPart {
 }
 
 /** The same on all machines: each takes every edge, because a difference on one path decides where others lead. */
-interface EdgeFindings extends Pick<
-  ReplayReport,
-  | "states"
-  | "edges"
-  | "edgesCovered"
-  | "outside"
-  | "tests"
-  | "steps"
-  | "performed"
-  | "actions"
-  | "compared"
-  | "unobserved"
-  | "seed"
-> {
-  /** Whether the graph is complete. */
-  readonly isWhole: boolean;
-  /** Steps that the spec does not have, and the share of them to request. */
-  readonly pairs: number;
-  readonly rate: number;
+interface EdgeFindings
+  extends
+    Omit<ReplayOutcome, "checked" | "missed" | "failed">,
+    Pick<ReplayReport, "states" | "outside" | "tests" | "steps" | "performed" | "actions" | "compared"> {
   /** `allows`: whether it may excuse steps that the spec does not have. */
   readonly deviations: readonly (Omit<ReplayedDeviation, "pairs"> & { readonly allows: boolean })[];
-  /** The system cannot be put into the state behind a deviation. */
-  readonly endsAtDeviations?: true;
   readonly kinds: readonly FailureKind[];
   readonly failures: number;
   /** The command that repeats the whole replay. */
@@ -61,7 +45,7 @@ export const replayReportOf = (
   shard: Shard = WHOLE,
 ): ReplayReport => {
   const { isWhole: isKnown, pairs, rate, deviations: declared, kinds: edgeKinds, ...rest } = all;
-  const { failures, again, endsAtDeviations = false, ...figures } = rest;
+  const { failures, again, endsAtDeviations, ...figures } = rest;
   const isWhole = isKnown && ended === undefined;
   const { checked, exempt, ignored, missed, excused } = forbidden;
   const { seed } = figures;
@@ -74,37 +58,27 @@ export const replayReportOf = (
   );
   const kinds = [...edgeKinds, ...forbidden.kinds].sort(compareGroups);
   const failuresTotal = failures + forbidden.failures + unused.length;
-  const outcome = {
-    ...figures,
-    isWhole,
-    endsAtDeviations,
-    pairs,
-    rate,
-    checked,
-    missed,
-    failed: failuresTotal > 0,
-  };
+  const failed = failuresTotal > 0;
+  const outcome = { ...figures, isWhole, endsAtDeviations, pairs, rate, checked, missed, failed };
   const { warnings, errors } = endedIn(ended);
   return {
     command: "replay",
     ...(shard.of > 1 && { shard: shardText(shard) }),
     ...figures,
     cover: { tests: figures.tests, steps: figures.steps },
-    verdict: ended !== undefined && !outcome.failed ? "inconclusive" : verdictOf(outcome),
-    deviations: deviations.map(withoutAllows),
-    failuresTotal,
-    negative: {
+    verdict: ended !== undefined && !failed ? "inconclusive" : verdictOf(outcome),
+    deviations: deviations.map(({ id, reason, where, edges, pairs }) => ({
+      id,
+      reason,
+      where,
+      edges,
       pairs,
-      checked,
-      rate,
-      seed,
-      exempt,
-      ignored,
-      excused: excused.reduce((sum, count) => sum + count, 0),
-    },
+    })),
+    failuresTotal,
+    negative: { pairs, checked, rate, seed, exempt, ignored, excused: sum(excused) },
     failures: [
       ...kinds.slice(0, MAX_FAILURES).map(failureOf),
-      ...unused.map((deviation) => unusedDeviation(deviation, { seed, again })),
+      ...unused.map((deviation) => unusedDeviation(deviation, seed, again)),
     ].slice(0, MAX_FAILURES),
     failureKinds: kinds.length + unused.length,
     warnings: [...warnings, ...warningsOf(outcome)],
@@ -113,9 +87,7 @@ export const replayReportOf = (
   };
 };
 
-const withoutAllows = ({ id, reason, where, edges, pairs }: ReplayedDeviation): ReplayedDeviation => ({
-  ...{ id, reason, where, edges, pairs },
-});
+const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
 /** What all machines have found together; null if the implementation did not do the same on each of them. */
 export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null => {
@@ -123,11 +95,9 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
   if (first === undefined) throw new Error("nothing to merge");
   if (new Set(parts.map(edgesDigest)).size > 1) return null;
   const shares = parts.map(({ forbidden }) => forbidden);
-  const sum = (count: (share: ForbiddenFindings) => number): number =>
-    shares.reduce((total, share) => total + count(share), 0);
   const exempt = new Map<string, number>();
   for (const [reason, count] of shares.flatMap((share) => Object.entries(share.exempt)))
-    exempt.set(reason, (exempt.get(reason) ?? 0) + count);
+    tally(exempt, reason, count);
   const ended = parts.find((part) => part.ended !== undefined)?.ended;
   // A program that names its deviations where they occur may have shown others on each machine.
   const deviations = new Map(
@@ -136,23 +106,21 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
   return {
     edges: { ...first.edges, deviations: [...deviations.values()] },
     forbidden: {
-      checked: sum(({ checked }) => checked),
-      missed: sum(({ missed }) => missed),
-      ignored: sum(({ ignored }) => ignored),
+      checked: sum(shares.map(({ checked }) => checked)),
+      missed: sum(shares.map(({ missed }) => missed)),
+      ignored: sum(shares.map(({ ignored }) => ignored)),
       exempt: Object.fromEntries(exempt),
-      excused: Array.from(deviations.keys(), (id) =>
-        parts.reduce((total, { edges, forbidden }) => {
-          const index = edges.deviations.findIndex((deviation) => deviation.id === id);
-          return total + (forbidden.excused[index] ?? 0);
-        }, 0),
-      ),
+      excused: Array.from(deviations.keys(), (id) => sum(parts.map((part) => excusedBy(id, part)))),
       kinds: mergeKinds(shares.flatMap(({ kinds }) => kinds)),
-      failures: sum(({ failures }) => failures),
+      failures: sum(shares.map(({ failures }) => failures)),
     },
     ...(ended && { ended }),
     durationMs: Math.max(...parts.map(({ durationMs }) => durationMs)),
   };
 };
+
+const excusedBy = (id: string, { edges, forbidden }: ReplayPart): number =>
+  forbidden.excused[edges.deviations.findIndex((deviation) => deviation.id === id)] ?? 0;
 
 /** What the implementation did on the edges; texts may name files of the machine. */
 const edgesDigest = ({ edges }: ReplayPart): string => {

@@ -14,7 +14,7 @@ export interface ReplayOutcome extends Pick<ReplayReport, "edges" | "edgesCovere
   readonly missed: number;
   readonly failed: boolean;
   /** The implementation cannot go on behind an intended difference. */
-  readonly endsAtDeviations: boolean;
+  readonly endsAtDeviations?: true;
 }
 
 /**
@@ -37,62 +37,54 @@ export const verdictOf = (outcome: ReplayOutcome): ReplayReport["verdict"] => {
 };
 
 /** What the verdict does not cover. */
-export const warningsOf = (outcome: ReplayOutcome): readonly Problem[] => [
-  ...(outcome.edges === 0 && outcome.isWhole ? [NO_STEP] : []),
-  ...sampleWarnings(outcome),
-  ...unobservedWarnings(outcome),
-  ...behindDeviations(outcome),
-];
-
-const behindDeviations = ({ endsAtDeviations, edges, edgesCovered }: ReplayOutcome): readonly Problem[] =>
-  !endsAtDeviations || edgesCovered === edges
-    ? []
-    : [
-        {
-          code: "INC085",
-          message: `${counted(edges - edgesCovered, "edge")} not covered: the way there may lead through steps at which the driver deviates`,
-          repair: "Write `load`, which puts the system into any state of the spec.",
-        },
-      ];
-
-const NO_STEP: Problem = {
-  code: "INC083",
-  message: "the model takes no step from its initial states: nothing was replayed",
-  repair:
-    "Raise the bounds of the configuration, or see with tla-conformance graph what keeps its actions from happening.",
-};
-
-const sampleWarnings = ({ rate, pairs, checked, seed }: ReplayOutcome): readonly Problem[] => {
+export function* warningsOf(outcome: ReplayOutcome): Generator<Problem> {
+  const { edges, edgesCovered, unobserved, isWhole, rate, pairs, checked, seed, endsAtDeviations } = outcome;
+  if (edges === 0 && isWhole)
+    yield {
+      code: "INC083",
+      message: "the model takes no step from its initial states: nothing was replayed",
+      repair:
+        "Raise the bounds of the configuration, or see with tla-conformance graph what keeps its actions from happening.",
+    };
   if (rate === 0)
-    return [
-      {
-        code: "INC080",
-        message: `none of the steps that the spec does not have were requested; there are ${pairs} of them`,
-        repair: "Leave --negative out, or give it a rate such as 0.01.",
-      },
-    ];
-  if (rate === 1) return [];
-  const message = `${checked} of ${pairs} steps that the spec does not have were requested (rate ${rate}, seed ${seed}); the verdict says nothing of the others`;
-  // VAC020: a replay tried only a sample of the steps that the spec forbids
-  return [{ code: "VAC020", message, repair: "Ask for all of them with --negative all." }];
-};
+    yield {
+      code: "INC080",
+      message: `none of the steps that the spec does not have were requested; there are ${pairs} of them`,
+      repair: "Leave --negative out, or give it a rate such as 0.01.",
+    };
+  else if (rate !== 1)
+    yield {
+      // VAC020: a replay tried only a sample of the steps that the spec forbids
+      code: "VAC020",
+      message: `${checked} of ${pairs} steps that the spec does not have were requested (rate ${rate}, seed ${seed}); the verdict says nothing of the others`,
+      repair: "Ask for all of them with --negative all.",
+    };
+  if (unobserved.edges > 0) yield unobservedWarning(outcome);
+  if (endsAtDeviations && edgesCovered !== edges)
+    yield {
+      code: "INC085",
+      message: `${counted(edges - edgesCovered, "edge")} not covered: the way there may lead through steps at which the driver deviates`,
+      repair: "Write `load`, which puts the system into any state of the spec.",
+    };
+}
 
-const unobservedWarnings = ({ unobserved, edgesCovered, ...graph }: ReplayOutcome): readonly Problem[] => {
+const unobservedWarning = ({ unobserved, edgesCovered, ...graph }: ReplayOutcome): Problem => {
   const { edges, chosen, actions } = unobserved;
-  if (edges === 0) return [];
   const list = Object.entries(actions).map(([action, count]) => `${count} of ${action}`);
   const behind = graph.edges - edgesCovered - edges;
   const message = `the implementation never took ${counted(edges, "edge")} (${list.join(", ")}): it always chose another outcome that the spec allows; ${counted(behind, "edge")} behind were not tried`;
-  return chosen === edges
-    ? [{ code: "VAC021", message, repair: "Nothing, if the implementation is to make these choices itself." }]
-    : [
-        {
-          code: "INC081",
-          message,
-          repair:
-            "List all that it may do in `outcomes`, or name the actions whose choice is its own in `chooses`.",
-        },
-      ];
+  if (chosen === edges)
+    return {
+      code: "VAC021",
+      message,
+      repair: "Nothing, if the implementation is to make these choices itself.",
+    };
+  return {
+    code: "INC081",
+    message,
+    repair:
+      "List all that it may do in `outcomes`, or name the actions whose choice is its own in `chooses`.",
+  };
 };
 
 /** Warns about variables that a driver file does not show. */

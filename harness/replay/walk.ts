@@ -19,6 +19,12 @@ export const pathAlong = (graph: StateGraph, edges: readonly number[], state: nu
   return { start: first === undefined ? state : endOf(graph.from, first), edges };
 };
 
+/** The state in which a path ends. */
+export const lastState = (graph: StateGraph, { start, edges }: Path): number => {
+  const last = edges.at(-1);
+  return last === undefined ? start : endOf(graph.to, last);
+};
+
 /** A state that a test reached for the first time, and how. */
 export interface Visit<World> extends ReplayPoint<World> {
   readonly state: number;
@@ -47,3 +53,7 @@ export interface Observer<World> {
   /** Gets the error that ends the walk early, and throws it again unless what was found until then counts. */
   readonly ended?: (error: unknown) => void;
 }
+
+/** Counts something once more, or so many times. */
+export const tally = <Key>(counts: Map<Key, number>, key: Key, times = 1): void =>
+  void counts.set(key, (counts.get(key) ?? 0) + times);

@@ -1,14 +1,14 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
 import { createCommandRacer } from "../parallel/commandRacer.ts";
-import type { CommandEnd, Posted, Request } from "./commandHost.ts";
+import type { CommandEnd, Request } from "./commandHost.ts";
 import { connect, type Connection } from "./connection.ts";
 import { createDriverContext, SILENCE, type DrivenSpec, type DriverContext } from "./driverContext.ts";
 import { loadDriver, type LoadedDriver } from "./loadDriver.ts";
 import { plainArgs, plainState } from "./plainValue.ts";
 import { createQuestions } from "./questions.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
-import { createReader, REFUSE, SEE, textOf, type Answer, type AskedStep, type Reader } from "./readAnswer.ts";
+import { askedText, createReader, REFUSE, SEE, sentText, type Answer, type Reader } from "./readAnswer.ts";
 import { wrapStateful, type System } from "./wrapDriver.ts";
 
 /** A driver in another language: a program that speaks the protocol of docs/replay.md. */
@@ -43,23 +43,22 @@ const loadCommand = async (
   { mutant, progress, signal }: Opening,
 ): Promise<Result<LoadedDriver>> => {
   const name = command.join(" ");
-  const environment: Readonly<Record<string, string>> =
-    mutant === undefined ? {} : { CONFORMANCE_MUTANT: mutant };
+  const environment = mutant === undefined ? undefined : { CONFORMANCE_MUTANT: mutant };
   const host = connect({ command, folder, timeout, environment });
   const slow = setTimeout(() => progress?.(`waiting for the driver to start: ${name}`), SLOW_START_MS);
   const first = await host.first(signal);
   clearTimeout(slow);
   if (!("hello" in first)) {
     await host.end();
-    return failure(notStarted(name, endText(first, null)));
+    return failure(notStarted(name, endText(first.end, null)));
   }
   const context = createDriverContext(name, spec);
   const { load: canLoad, ignores, chooses } = first.hello;
   /** Actions for which the program must know the wanted state; undefined: all. */
   let choices: ReadonlySet<string> | undefined;
-  const isChoice = (action: string): boolean => choices?.has(action) !== false;
+  const requestOf = (step: SpecStep): Request => stepRequest(step, choices?.has(step.action) !== false);
   const { read, deviations } = createReader(context);
-  const system = createSystem(host, context, { canLoad, isChoice, read });
+  const system = { ...createSystem(host, context, read, requestOf), canLoad };
   const declared = {
     deviations,
     ignores: (action: string) => ignores.includes(action),
@@ -84,13 +83,8 @@ const loadCommand = async (
             repair: "Copy the file for your language again: languages/README.md names it.",
           },
         );
-      return Promise.resolve(
-        createCommandRacer(host, {
-          fail: (end) => failAt(context, end, null),
-          read,
-          requestOf: (step) => requestOf(step, isChoice),
-        }),
-      );
+      const fail = (end: CommandEnd): never => failAt(context, end, null);
+      return Promise.resolve(createCommandRacer(host, { fail, read, requestOf }));
     },
     stop: host.end,
   });
@@ -110,49 +104,41 @@ const PACKAGE =
   "Activate the environment that has this package, or name its python in the command of the driver.";
 const FORM = "It must speak the protocol of docs/replay.md; languages/README.md has files that do.";
 
-interface Asking {
-  readonly canLoad: boolean;
-  /** Whether the spec leaves a choice to an action. */
-  readonly isChoice: (action: string) => boolean;
-  readonly read: Reader;
-}
-
 /** Asks one thing at a time, as the engine does. */
 const createSystem = (
   host: Connection,
   context: DriverContext,
-  { canLoad, isChoice, read }: Asking,
-): System => {
+  read: Reader,
+  requestOf: (step: SpecStep) => Request,
+): Omit<System, "canLoad"> => {
   const questions = createQuestions(host);
   let shown: SpecState | undefined;
   const ask = (request: Request, step: SpecStep | null): Answer => {
-    const lost = (): void => questions.lose();
     const ended = (end: CommandEnd): never => {
-      lost();
+      questions.lose();
       return failAt(context, end, step);
     };
     for (let before = questions.ask(request); before > 0; before -= 1) host.next(ended);
-    const answer = read(host.next(ended), step, lost);
+    const answer = read(host.next(ended), step, questions.lose);
     if (answer.state !== undefined) ({ state: shown } = answer);
     // A refused step is repeated only if it has changed something.
     if (answer.refused === undefined || answer.state !== undefined) questions.keep(request);
     return answer;
   };
   return {
-    canLoad,
     foresee: (requests, isSure = false) =>
       questions.foresee(function* () {
         for (const request of requests())
           yield "start" in request
             ? { kind: "start", text: JSON.stringify(plainState(request.start)) }
-            : requestOf(request.step, isChoice);
+            : requestOf(request.step);
       }, isSure),
     begin: ({ how, state }) => {
       shown = undefined;
       const { refused } = ask({ kind: how, text: JSON.stringify(plainState(state)) }, null);
       if (refused !== undefined) context.fail("DRV004", `it refused to ${how}: ${refused}`);
     },
-    perform: (step) => ask(requestOf(step, isChoice), step).done(step),
+    perform: (step) => ask(requestOf(step), step).done(step),
     shown: () => shown ?? context.fail("DRV004", "its answer to a start must have a state"),
   };
 };
@@ -162,11 +148,7 @@ const failAt = (context: DriverContext, end: CommandEnd, step: SpecStep | null):
   const code = CODES[end.kind];
   const isStep = end.at === null || end.at.kind === "step";
   if (step === null || !isStep || end.kind === "wrong" || end.kind === "not started")
-    return context.fail(
-      code,
-      endText({ end }, step),
-      end.kind === "wrong" ? SEE : end.kind === "ended" ? REFUSE : {},
-    );
+    return context.fail(code, endText(end, step), REPAIRS[end.kind]);
   const reason = `${end.reason.replace(/^it /, "")}${doubtOf(end, step)}${printedText(end, "")}`;
   return context.failAt(step, { code, reason, cost: end.kind === "silent" ? SILENCE : 1 });
 };
@@ -174,20 +156,18 @@ const failAt = (context: DriverContext, end: CommandEnd, step: SpecStep | null):
 /** Where the failure may not be that of the step that was asked for. */
 const doubtOf = ({ at }: CommandEnd, step: SpecStep): string => {
   if (at === null) return ", here or a little earlier";
-  const [failed, asked] = [
-    textOf(JSON.parse(at.text) as AskedStep),
-    textOf({ ...step, args: plainArgs(step.args) }),
-  ];
-  return failed === asked ? "" : ` at ${failed} on the way there, which it had taken before`;
+  const failed = sentText(at.text);
+  return failed === askedText(step) ? "" : ` at ${failed} on the way there, which it had taken before`;
 };
 
 // DRV008: the program of a driver ended while it was asked
 const CODES = { "not started": "DRV007", ended: "DRV008", silent: "DRV006", wrong: "DRV004" } as const;
+const REPAIRS = { "not started": {}, ended: REFUSE, silent: {}, wrong: SEE };
 
 /** The program gets the wanted state only where the spec leaves a choice. */
-const requestOf = ({ action, args, after }: SpecStep, isChoice: Asking["isChoice"]): Request => {
+const stepRequest = ({ action, args, after }: SpecStep, isChoice: boolean): Request => {
   const step = { action, args: plainArgs(args) };
-  if (after !== undefined && isChoice(action))
+  if (after !== undefined && isChoice)
     return { kind: "step", text: JSON.stringify({ ...step, after: plainState(after) }) };
   const known = requests.get(args);
   if (known?.action === action) return known.request;
@@ -200,23 +180,18 @@ const requestOf = ({ action, args, after }: SpecStep, isChoice: Asking["isChoice
 const requests = new WeakMap<object, { readonly action: string; readonly request: Request }>();
 
 /** What went wrong, at which step, and what the program printed last. */
-const endText = (posted: Exclude<Posted, { readonly hello: unknown }>, asked: SpecStep | null): string => {
-  if (!("end" in posted)) return "it answered before it was asked";
-  const { reason, at, printed } = posted.end;
-  const where =
-    at === null
-      ? asked === null
-        ? ""
-        : ` at ${textOf({ ...asked, args: plainArgs(asked.args) })} or a little later; step by step, it did not happen again`
-      : at.kind === "step"
-        ? ` at ${textOf(JSON.parse(at.text) as AskedStep)}`
-        : at.kind === "start" || at.kind === "load"
-          ? ` at the ${at.kind}`
-          : " at steps that it took at the same time";
-  return `${reason}${where}${printedText({ printed })}`;
+const endText = (end: CommandEnd, asked: SpecStep | null): string =>
+  `${end.reason}${whereText(end, asked)}${printedText(end)}`;
+
+const whereText = ({ at }: CommandEnd, asked: SpecStep | null): string => {
+  if (at?.kind === "step") return ` at ${sentText(at.text)}`;
+  if (at?.kind === "start" || at?.kind === "load") return ` at the ${at.kind}`;
+  if (at !== null) return " at steps that it took at the same time";
+  if (asked === null) return "";
+  return ` at ${askedText(asked)} or a little later; step by step, it did not happen again`;
 };
 
-const printedText = ({ printed }: Pick<CommandEnd, "printed">, indent = "    "): string => {
+const printedText = ({ printed }: CommandEnd, indent = "    "): string => {
   const lines = printed.slice(-MOST_LINES).map((line) => `\n${indent}${line}`);
   return lines.length === 0 ? "" : `; it printed:${lines.join("")}`;
 };

@@ -1,18 +1,13 @@
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
-import { workerData, type MessagePort } from "node:worker_threads";
-import { linesOf, startGuarded } from "./guardedProgram.ts";
+import { workerData } from "node:worker_threads";
+import { linesOf, startGuarded, type ProgramStart } from "./guardedProgram.ts";
+import type { Channel } from "./thread.ts";
 
 // The thread that talks to a driver in another language (docs/replay.md). The engine is synchronous, and says in advance
 // which steps it will probably need. This thread sends them to the program in large requests, and keeps the answers.
 
-export interface CommandStart {
-  readonly command: readonly string[];
-  readonly folder: string;
-  readonly environment: Readonly<Record<string, string>>;
+export interface CommandStart extends ProgramStart {
   /** Milliseconds for one answer. */
   readonly timeout: number;
-  /** Counts what has been posted. */
-  readonly posted: Int32Array;
 }
 
 /**
@@ -24,13 +19,15 @@ export interface Request {
   readonly text: string;
 }
 
+/** The first message: what the program can do, or why there will be no answers. */
+export type Greeting = { readonly hello: Hello } | { readonly end: CommandEnd };
+
 /** Answers, without their numbers, in order; or why there will be no more. */
 export type Posted =
-  | { readonly hello: Hello }
+  | Greeting
   | { readonly answers: readonly string[] }
   /** All open requests are dropped. `hasFailed`: the program failed at one of them and was restarted. */
-  | { readonly isFree: true; readonly hasFailed: boolean }
-  | { readonly end: CommandEnd };
+  | { readonly isFree: true; readonly hasFailed: boolean };
 
 interface Hello {
   readonly load: boolean;
@@ -53,9 +50,7 @@ export interface CommandEnd {
   readonly printed: readonly string[];
 }
 
-const { command, folder, environment, timeout, posted, port } = workerData as CommandStart & {
-  readonly port: MessagePort;
-};
+const { timeout, posted, port, ...programStart } = workerData as CommandStart & Channel;
 
 const FIRST_LINE = JSON.stringify({ protocol: "tla-driver", version: 1 });
 
@@ -113,7 +108,7 @@ const pump = (): void => {
   }
   const most = search === null ? pace : 1;
   const together = search === null && pace === MOST_STEPS ? MOST_OPEN : 1;
-  while (open.length < together && waiting.length > 0) ask(program, waiting.splice(0, sizeOf(most)));
+  while (open.length < together && waiting.length > 0) ask(waiting.splice(0, sizeOf(most)));
 };
 
 const isBegin = ({ kind }: Request): boolean => kind === "start" || kind === "load";
@@ -129,23 +124,26 @@ const sizeOf = (most: number): number => {
   return size;
 };
 
-const ask = ({ send }: Program, taken: readonly Sent[]): void => {
+const ask = (taken: readonly Sent[]): void => {
   const [first] = taken;
   const begins = first !== undefined && isBegin(first);
   if (begins && answered === asked.length) [asked, answered] = [[], 0];
   const steps = taken.flatMap(({ kind, text }) => (kind === "step" || kind === "together" ? [text] : []));
   const begin = begins ? `"${first.kind}":${first.text},` : "";
   const number = seq + asked.length - answered;
-  send(`{"seq":${number},${begin}"steps":[${steps.join(",")}]}`);
+  program.child.stdin.write(`{"seq":${number},${begin}"steps":[${steps.join(",")}]}\n`);
   if (open.length === 0) heardAt = performance.now();
   asked.push(...taken);
   open.push(asked.length);
 };
 
-/** Takes an answer without its number; returns what the engine is to get. */
-const answer = (text: string): string | null => {
+/** Takes an answer without its number, and keeps it if the engine is to get it. */
+const answer = (text: string): void => {
   const request = asked[answered];
-  if (request === undefined) return (fail("wrong", "it answered more than it was asked"), null);
+  if (request === undefined) {
+    fail("wrong", "it answered more than it was asked");
+    return;
+  }
   if (isBegin(request) && answered > MOST_KEPT) {
     open = open.map((end) => end - answered);
     asked = asked.slice(answered);
@@ -157,12 +155,12 @@ const answer = (text: string): string | null => {
   if (search !== null && request.isAgain !== true && (search.left -= 1) <= 0) {
     if (search.end.kind !== "silent") {
       end({ ...search.end, at: null });
-      return null;
+      return;
     }
     // Each answer comes in time: it was only too much at once.
     [search, pace] = [null, 1];
   }
-  return request.isAgain === true ? null : text;
+  if (request.isAgain !== true) ready.push(text);
 };
 
 /** After each request. */
@@ -184,18 +182,13 @@ const fail = (kind: CommandEnd["kind"], reason: string): void => {
     startAgain([]);
     return;
   }
-  const printed = program.printed();
   const left = asked.slice(answered);
-  const failure = { kind, reason, at: left[0] ?? null, printed };
   // What happens only at the same time, and only now and then, is not found again one step at a time.
   const together = asked
     .slice(answered, open[0])
     .find(({ kind: of }) => of === "together" || of === "beside");
-  if (together !== undefined) {
-    end({ ...failure, at: together });
-    return;
-  }
-  if (left.length <= 1 || search !== null) {
+  const failure = { kind, reason, at: together ?? left[0] ?? null, printed: program.printed };
+  if (together !== undefined || left.length <= 1 || search !== null) {
     end(failure);
     return;
   }
@@ -221,78 +214,49 @@ const end = (reason: CommandEnd): void => {
   post({ end: reason });
 };
 
-interface Program {
+interface Program extends ReturnType<typeof startGuarded> {
   isReady: boolean;
-  readonly send: (line: string) => void;
-  readonly printed: () => readonly string[];
-  /** Ends its input, and gives it time to stop its system. */
-  readonly close: () => Promise<void>;
-  readonly kill: () => void;
+  /** Its last lines that are no answers. */
+  readonly printed: string[];
 }
 
 const start = (): Program => {
-  const { child, kill: killAll } = startGuarded({ command, folder, environment });
-  const printed: string[] = [];
-  let isGone = false;
-  const kill = (): void => {
-    isGone = true;
-    killAll();
-  };
-  const made: Program = {
-    isReady: false,
-    send: (line) => void child.stdin.write(`${line}\n`),
-    printed: () => printed,
-    close: async () => {
-      const gone = new Promise((resolve) => child.once("exit", resolve));
-      if (child.exitCode === null && child.signalCode === null) {
-        child.stdin.end();
-        await Promise.race([gone, new Promise((resolve) => setTimeout(resolve, timeout).unref())]);
-      }
-      kill();
-    },
-    kill,
-  };
-  listen(child, { made, printed, isOurs: () => !isGone && !isOver });
-  made.send(FIRST_LINE);
+  const started: Program = { ...startGuarded(programStart), isReady: false, printed: [] };
+  listen(started);
+  started.child.stdin.write(`${FIRST_LINE}\n`);
   heardAt = performance.now();
-  return made;
+  return started;
 };
 
-interface Listening {
-  readonly made: Program;
-  readonly printed: string[];
-  readonly isOurs: () => boolean;
-}
+const note = ({ printed }: Program, line: string): void => {
+  if (line.trim() === "") return;
+  printed.push(line.slice(0, 300));
+  if (printed.length > MOST_PRINTED) printed.shift();
+};
 
-const listen = (child: ChildProcessWithoutNullStreams, { made, printed, isOurs }: Listening): void => {
-  const note = (line: string): void => {
-    if (line.trim() === "") return;
-    printed.push(line.slice(0, 300));
-    if (printed.length > MOST_PRINTED) printed.shift();
-  };
+const listen = (started: Program): void => {
+  const { child, printed } = started;
+  const isOurs = (): boolean => started === program && !isOver;
   child.on("error", (error) => {
     if (isOurs()) end({ kind: "not started", reason: error.message, at: null, printed });
   });
   child.stdin.on("error", () => undefined);
-  linesOf(child.stderr, note);
-  linesOf(
-    child.stdout,
-    (line) => {
-      if (isOurs()) hear(line, made, note);
-    },
-    {
-      afterPiece: flush,
-      tooLong: (most) => {
-        if (isOurs()) fail("wrong", `it sent a line of more than ${most / 2 ** 20} MiB`);
-      },
-    },
-  );
+  linesOf(child.stderr, (line) => note(started, line));
+  const use = (line: string): void => {
+    if (!isOurs()) return;
+    if (started.isReady) hear(line);
+    else greet(line);
+  };
+  const tooLong = (most: number): void => {
+    if (isOurs()) fail("wrong", `it sent a line of more than ${most / 2 ** 20} MiB`);
+  };
+  linesOf(child.stdout, use, { afterPiece: flush, tooLong });
   // What it printed last may come after its end.
   child.on("exit", (status, signal) =>
     setTimeout(() => {
       if (!isOurs()) return;
       const how = signal === null ? `with exit code ${status ?? 0}` : `by ${signal}`;
-      fail(made.isReady ? "ended" : "not started", `it ended ${how}`);
+      fail(started.isReady ? "ended" : "not started", `it ended ${how}`);
     }, 50),
   );
 };
@@ -319,36 +283,31 @@ const isPrinted = (line: string, match: RegExpExecArray): boolean => {
 };
 
 /** A line may begin with what the program itself has printed without a line end. */
-const hear = (line: string, from: Program, note: (line: string) => void): void => {
-  if (!from.isReady) {
-    greet(line, from, note);
-    return;
-  }
+const hear = (line: string): void => {
   const match = ANSWER.exec(line);
   if (match === null || isPrinted(line, match)) {
-    note(line);
+    note(program, line);
     return;
   }
-  if (match.index > 0) note(line.slice(0, match.index));
+  if (match.index > 0) note(program, line.slice(0, match.index));
   const number = Number(match[1]);
   if (number !== seq) {
     fail("wrong", `its answers are out of order: ${number} came in place of ${seq}`);
     return;
   }
-  const text = answer(`{${line.slice(match.index + match[0].length)}`);
-  if (text !== null) ready.push(text);
+  answer(`{${line.slice(match.index + match[0].length)}`);
   if (answered !== open[0] || isOver) return;
   open.shift();
   adaptPace();
   pump();
 };
 
-const greet = (line: string, from: Program, note: (line: string) => void): void => {
+const greet = (line: string): void => {
   const hello = helloIn(line);
-  if (hello === null) note(line);
+  if (hello === null) note(program, line);
   else if (typeof hello === "string") fail("wrong", hello);
   else {
-    from.isReady = true;
+    program.isReady = true;
     if (!isKnown) post({ hello });
     isKnown = true;
     pump();
@@ -395,7 +354,7 @@ const watch = setInterval(() => {
 
 port.on("message", (told: Told) => {
   if (told === "stop") {
-    stop();
+    void stop();
     return;
   }
   if (told === "forget" || told === "restart") {
@@ -410,8 +369,16 @@ port.on("message", (told: Told) => {
   pump();
 });
 
-const stop = (): void => {
+/** Ends the program's input, and gives it time to stop its system. */
+const stop = async (): Promise<void> => {
   isOver = true;
   clearInterval(watch);
-  void program.close().then(() => port.close());
+  const { child, kill } = program;
+  if (child.exitCode === null && child.signalCode === null) {
+    const gone = new Promise((resolve) => child.once("exit", resolve));
+    child.stdin.end();
+    await Promise.race([gone, new Promise((resolve) => setTimeout(resolve, timeout).unref())]);
+  }
+  kill();
+  port.close();
 };

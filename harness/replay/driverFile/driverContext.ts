@@ -1,11 +1,12 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
+import { isObject } from "../../../traces/jsonValue.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { actionText } from "../graph/stateGraph.ts";
 import { thrownText } from "../../text.ts";
 import { entriesOf, type TlaValue } from "../../spec/value.ts";
 import { projectionDifferences, shownPart } from "../compare.ts";
-import type { Performed, SpecAction, SpecState } from "../driver.ts";
+import type { SpecAction, SpecState } from "../driver.ts";
 import { fromPlain, PlainValueError } from "./plainValue.ts";
 
 /** What a driver needs to know about the spec. */
@@ -41,126 +42,102 @@ export interface DriverContext {
 }
 
 export const createDriverContext = (file: string, spec: DrivenSpec): DriverContext => {
-  const fail: Fail = (code, message, more = {}) => {
-    throw new DriverError({ code, file, message, repair: REPAIRS[code] ?? SEE, ...more } satisfies Problem);
-  };
-  const failAt: DriverContext["failAt"] = (step, { code, reason, cost }) => {
-    const message = `${atStep(step)}, the implementation ${reason}`;
-    throw new StepFailure({ code, file, message, repair: REPAIRS[code] ?? SEE }, { reason, cost });
-  };
-  const value = (given: unknown, place: string): TlaValue => {
-    try {
-      return fromPlain(given, spec.modelValues, place);
-    } catch (error) {
-      if (error instanceof PlainValueError) return fail("DRV004", error.message);
-      throw error;
-    }
-  };
-  const { call, last, read } = createCalls(file, { fail, failAt });
-  return {
+  const problemOf = (code: string, message: string): Problem => ({
+    code,
+    file,
+    message,
+    repair: REPAIRS[code] ?? SEE,
+  });
+  const context: DriverContext = {
     file,
     spec,
-    fail,
-    failAt,
-    call,
-    last,
-    shown: (answer) => read("project", () => shownBy(answer, { spec, value, fail })),
+    fail: (code, message, more) => {
+      throw new DriverError({ ...problemOf(code, message), ...more });
+    },
+    failAt: (step, { code, ...failed }) => {
+      throw new StepFailure(problemOf(code, `${atStep(step)}, the implementation ${failed.reason}`), failed);
+    },
+    call: (name, use, step) => {
+      let answer;
+      try {
+        answer = use();
+      } catch (error) {
+        return step === undefined ? threw(context, `${name} threw`, error) : threwAt(context, step, error);
+      }
+      if (!(answer instanceof Promise)) return answer;
+      answer.catch(() => undefined);
+      const message = `${name} returned a promise${step === undefined ? "" : ` ${atStep(step)}`}`;
+      throw new PromiseError({ code: "DRV004", file, message, repair: AT_ONCE }, answer);
+    },
+    last: async (name, use) => {
+      try {
+        await use();
+      } catch (error) {
+        threw(context, `${name} threw`, error);
+      }
+    },
+    shown: (answer) => read(context, "project", () => shownBy(answer, context)),
     loaded: (asked, shown) => {
       const [wrong] = projectionDifferences(asked, shown);
       if (wrong === undefined) return;
       const { path: leaf, expected, logged } = wrong;
       const message = `load and project do not fit: after load, project shows ${leaf} as ${logged} instead of ${expected}`;
       // DRV004: a function of the driver returned something invalid, or load does not lead to what project shows
-      fail("DRV004", message, { repair: "Let load set all that project shows, or leave load out." });
+      context.fail("DRV004", message, { repair: "Let load set all that project shows, or leave load out." });
     },
-    taken: (answer, asked) => read("perform", () => takenBy(answer, asked, { spec, value, fail })),
+    taken: (answer, asked) => read(context, "perform", () => takenBy(answer, asked, context)),
   };
+  return context;
 };
 
-type Fail = DriverContext["fail"];
-
-/** Runs the user's code. Getters and proxies are code, too: `read` is for inspecting what a function returned. */
-const createCalls = (file: string, { fail, failAt }: Pick<DriverContext, "fail" | "failAt">) => {
-  const threw = (what: string, error: unknown): never => {
-    if (error instanceof DriverError) throw error;
-    if (error instanceof NoAnswerError)
-      // DRV006: the driver ended the process, or did not answer in time
-      return fail("DRV006", `${what.replace(" threw", " did not answer")} ${error.message}`);
-    return fail("DRV003", `${what}: ${thrownText(error)}`, lineIn(file, error));
-  };
-  const stepping = <T>(step: SpecAction, use: () => T): T => {
-    try {
-      return use();
-    } catch (error) {
-      if (error instanceof NoAnswerError)
-        return failAt(step, { code: "DRV006", reason: `did not answer ${error.message}`, cost: SILENCE });
-      const { line } = lineIn(file, error);
-      const place = line === undefined ? "" : `\n${path.basename(file)}:${line}`;
-      return failAt(step, { code: "DRV003", reason: `threw: ${thrownText(error)}${place}`, cost: 0 });
-    }
-  };
-  const guarded = <T>(what: () => string, use: () => T): T => {
-    try {
-      return use();
-    } catch (error) {
-      return threw(what(), error);
-    }
-  };
-  const refuse = (promise: Promise<unknown>, message: string): never => {
-    promise.catch(() => undefined);
-    throw new PromiseError({ code: "DRV004", file, message, repair: AT_ONCE }, promise);
-  };
-  const call = <T>(name: string, use: () => T, step?: SpecAction): T => {
-    const where = (): string => (step === undefined ? "" : ` ${atStep(step)}`);
-    const answer = step === undefined ? guarded(() => `${name} threw`, use) : stepping(step, use);
-    return answer instanceof Promise ? refuse(answer, `${name} returned a promise${where()}`) : answer;
-  };
-  const last = async (name: string, use: () => unknown): Promise<void> => {
-    try {
-      await use();
-    } catch (error) {
-      threw(`${name} threw`, error);
-    }
-  };
-  const read = <T>(name: string, use: () => T): T =>
-    guarded(() => `what ${name} returned threw when it was read`, use);
-  return { call, last, read };
+/** The user's code has thrown, and not at a step. */
+const threw = ({ file, fail }: DriverContext, what: string, error: unknown): never => {
+  if (error instanceof DriverError) throw error;
+  if (error instanceof NoAnswerError)
+    // DRV006: the driver ended the process, or did not answer in time
+    return fail("DRV006", `${what.replace(" threw", " did not answer")} ${error.message}`);
+  return fail("DRV003", `${what}: ${thrownText(error)}`, lineIn(file, error));
 };
 
-interface Decoding {
-  readonly spec: DrivenSpec;
-  readonly value: (given: unknown, place: string) => TlaValue;
-  readonly fail: DriverContext["fail"];
-}
+const threwAt = ({ file, failAt }: DriverContext, step: SpecAction, error: unknown): never => {
+  if (error instanceof NoAnswerError)
+    return failAt(step, { code: "DRV006", reason: `did not answer ${error.message}`, cost: SILENCE });
+  const { line } = lineIn(file, error);
+  const place = line === undefined ? "" : `\n${path.basename(file)}:${line}`;
+  return failAt(step, { code: "DRV003", reason: `threw: ${thrownText(error)}${place}`, cost: 0 });
+};
 
-const shownBy = (answer: unknown, { spec, value, fail }: Decoding): SpecState => {
+/** Inspects what a function returned: getters and proxies are the user's code, too. */
+const read = <T>(context: DriverContext, name: string, use: () => T): T => {
+  try {
+    return use();
+  } catch (error) {
+    if (error instanceof PlainValueError) return context.fail("DRV004", error.message);
+    return threw(context, `what ${name} returned threw when it was read`, error);
+  }
+};
+
+const shownBy = (answer: unknown, { spec, fail }: DriverContext): SpecState => {
   if (!isObject(answer)) return fail("DRV004", "project must give an object, variable -> value");
   const entries = Object.entries(answer);
   if (entries.length === 0) return fail("DRV004", "project shows no variable at all");
   const [unknown] = entries.find(([name]) => !spec.variables.includes(name)) ?? [];
   if (unknown !== undefined) {
-    const known = spec.variables.join(", ");
-    return fail(
-      "DRV004",
-      `project shows ${unknown}, which is not a variable of the spec; those are ${known}`,
-    );
+    const message = `project shows ${unknown}, which is not a variable of the spec; those are ${spec.variables.join(", ")}`;
+    return fail("DRV004", message);
   }
-  const valueOf = ([name, given]: [string, unknown]): TlaValue => {
-    const part = partIn(given);
-    return part === null ? value(given, name) : shownPart(entriesOf(value({ "#map": part }, name)));
-  };
-  return new Map(entries.map((entry) => [entry[0], valueOf(entry)]));
+  return new Map(entries.map(([name, given]) => [name, variableOf(given, spec, name)]));
 };
 
-/** The keys and values of `{ "#at": [[key, value]] }`, which stands for a part of a function. */
-const partIn = (given: unknown): readonly unknown[] | null => {
-  if (!isObject(given) || !("#at" in given)) return null;
-  const { "#at": part } = given;
-  return Array.isArray(part) ? part : null;
+/** `{ "#at": [[key, value]] }` stands for a part of a function. */
+const variableOf = (given: unknown, { modelValues }: DrivenSpec, name: string): TlaValue => {
+  const part = isObject(given) && "#at" in given ? given["#at"] : null;
+  if (!Array.isArray(part)) return fromPlain(given, modelValues, name);
+  return shownPart(entriesOf(fromPlain({ "#map": part }, modelValues, name)));
 };
 
 /** Another action without arguments leaves them open; the same action has the requested ones. */
-const takenBy = (answer: object, asked: SpecAction, { spec, value, fail }: Decoding): SpecAction => {
+const takenBy = (answer: object, asked: SpecAction, { spec, fail }: DriverContext): SpecAction => {
   const { action = asked.action, args }: { readonly action?: unknown; readonly args?: unknown } = answer;
   if (typeof action !== "string" || !spec.actions.includes(action))
     return fail("DRV004", `perform did ${actionIn(action)}, which is not an action of the spec`, {
@@ -168,22 +145,16 @@ const takenBy = (answer: object, asked: SpecAction, { spec, value, fail }: Decod
     });
   if (args === undefined) return action === asked.action ? asked : { action, args: {} };
   if (!isObject(args)) return fail("DRV004", "perform must give args as an object, parameter -> value");
-  const given = Object.entries(args).map(([name, inner]) => [name, value(inner, `args.${name}`)] as const);
+  const valueOf = (name: string, given: unknown) => fromPlain(given, spec.modelValues, `args.${name}`);
+  const given = Object.entries(args).map(([name, inner]) => [name, valueOf(name, inner)] as const);
   return { action, args: Object.fromEntries(given) };
 };
 
 const actionIn = (action: unknown): string =>
   typeof action === "string" ? JSON.stringify(action.slice(0, 80)) : `an action that is ${typeof action}`;
 
-const isObject = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** `at Inc(by = 1)`, for messages. */
 export const atStep = (step: SpecAction): string => `at ${actionText(step)}`;
-
-/** A refusal, if an answer is one. */
-export const refusalOf = (answer: unknown): Extract<Performed<never>, { kind: "refused" }> | null =>
-  typeof answer === "string" ? { kind: "refused", reason: answer === "" ? "it refused" : answer } : null;
 
 const SEE = "docs/replay.md says what a driver must do.";
 const AT_ONCE = 'Drive asynchronous code with kind: "stateful".';
@@ -248,13 +219,8 @@ export const lineIn = (file: string, error: unknown): Pick<Problem, "line"> => {
   if (typeof stack !== "string") return {};
   const names = [pathToFileURL(path.resolve(file)).href, path.resolve(file)];
   for (const frame of stack.split("\n").filter((line) => /^\s+at /.test(line))) {
-    const [, line] = names.flatMap((name) => /^:(\d+)/.exec(after(frame, name)) ?? []);
+    const [, line] = names.flatMap((name) => /^:(\d+)/.exec(frame.split(name)[1] ?? "") ?? []);
     if (line !== undefined) return { line: Number(line) };
   }
   return {};
-};
-
-const after = (text: string, word: string): string => {
-  const place = text.indexOf(word);
-  return place < 0 ? "" : text.slice(place + word.length);
 };

@@ -1,25 +1,25 @@
-import { workerData, type MessagePort } from "node:worker_threads";
+import { workerData } from "node:worker_threads";
 import { loadModule } from "../../spec/loadModule.ts";
 import { runOverlapping, type PlainRace } from "../parallel/overlap.ts";
+import type { Channel } from "./thread.ts";
 
 // The thread in which an asynchronous driver runs: the engine asks one question at a time, and waits for the answer.
 
-export interface HostStart {
+/** Where the driver comes from: it is loaded once more. */
+export interface DriverSource {
   readonly file: string;
   /** What a function that makes the driver gets. */
   readonly spec: unknown;
-  /** Becomes 1 when the driver is loaded, and when an answer has been posted. */
-  readonly answered: Int32Array;
 }
 
-export interface DriverCall {
+interface DriverCall {
   readonly name: string;
   readonly args: readonly unknown[];
 }
 
 export type Answer = { readonly value: unknown } | { readonly error: unknown };
 
-const { file, spec, answered, port } = workerData as HostStart & { readonly port: MessagePort };
+const { file, spec, posted, port } = workerData as DriverSource & Channel;
 
 const load = async (): Promise<Readonly<Record<string, unknown>>> => {
   // DRV001: the driver file cannot be loaded, or has no default export
@@ -32,8 +32,8 @@ const load = async (): Promise<Readonly<Record<string, unknown>>> => {
 
 const driver = load();
 const wake = (): void => {
-  Atomics.store(answered, 0, 1);
-  Atomics.notify(answered, 0);
+  Atomics.add(posted, 0, 1);
+  Atomics.notify(posted, 0);
 };
 // Ready, or not: the first answer then says why.
 driver.then(wake, wake);

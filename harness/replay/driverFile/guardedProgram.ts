@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { killGroup } from "../../tlc/killGroup.ts";
 
 export interface ProgramStart {
@@ -8,11 +8,7 @@ export interface ProgramStart {
 }
 
 /** Starts a program of the user in a process group of its own, which does not outlive this process. */
-export const startGuarded = ({
-  command,
-  folder,
-  environment,
-}: ProgramStart): { readonly child: ChildProcessWithoutNullStreams; readonly kill: () => void } => {
+export const startGuarded = ({ command, folder, environment }: ProgramStart) => {
   const [file = "", ...args] = command;
   const isGroup = process.platform !== "win32";
   const child = spawn(file, args, {

@@ -77,9 +77,8 @@ export const loadDriver = async (
   mutant?: string,
 ): Promise<Result<LoadedDriver>> => {
   const loaded = await loadModule(file, { code: "DRV001", repair: FORM });
-  return loaded.ok
-    ? driverOf({ name: file, file }, loaded.value, mutant === undefined ? spec : { ...spec, mutant })
-    : loaded;
+  if (!loaded.ok) return loaded;
+  return driverOf({ name: file, file }, loaded.value, mutant === undefined ? spec : { ...spec, mutant });
 };
 
 /** A driver's name in problems, and its file, from which an asynchronous one is loaded again. */
@@ -98,53 +97,16 @@ export const driverOf = async (
   if (isNative(exported)) return success(nativeDriver(exported, spec.mutant));
   if (spec.mutant !== undefined && !isFunction(exported))
     return bad(file, "it has mutants, so its default export must be a function that gets { mutant }");
-  const made = await make(file, exported, spec);
-  if (!made.ok) return made;
-  const problem = shapeProblem(made.value);
-  if (problem !== null) return bad(file, problem);
-  return wrap(place, made.value as PlainDriver<unknown> | StatefulDriver, spec);
-};
-
-/** A driver that uses the engine's own values, which is faster, and that gets each model. */
-export interface NativeDriver {
-  readonly kind: "native";
-  readonly drive: <R>(request: DriveRequest, use: <World>(driver: ReplayDriver<World>) => R) => R;
-}
-
-const isNative = (exported: unknown): exported is NativeDriver =>
-  typeof exported === "object" &&
-  exported !== null &&
-  read(exported, "kind") === "native" &&
-  isFunction(read(exported, "drive"));
-
-const nativeDriver = ({ drive }: NativeDriver, mutant: string | undefined): LoadedDriver => ({
-  ...AT_ONCE,
-  isNative: true,
-  use: (request, use) => drive(mutant === undefined ? request : { ...request, mutant }, use),
-});
-
-const make = async (
-  file: string,
-  exported: unknown,
-  { modelValues, ...spec }: DrivenSpec,
-): Promise<Result<unknown>> => {
-  if (!isFunction(exported)) return success(exported);
+  let made = exported;
   try {
-    const made: unknown = await exported({ ...spec, modelValues: [...modelValues] });
-    return success(made);
+    if (isFunction(exported)) made = await exported(plainSpec(spec));
   } catch (error) {
     return bad(file, `the function that makes the driver threw: ${thrownText(error)}`, lineIn(file, error));
   }
-};
-
-const isFunction = (value: unknown): value is (spec: unknown) => unknown => typeof value === "function";
-
-const wrap = async (
-  place: DriverPlace,
-  driver: PlainDriver<unknown> | StatefulDriver,
-  spec: DrivenSpec,
-): Promise<Result<LoadedDriver>> => {
-  const context = createDriverContext(place.name, spec);
+  const problem = shapeProblem(made);
+  if (problem !== null) return bad(file, problem);
+  const driver = made as PlainDriver<unknown> | StatefulDriver;
+  const context = createDriverContext(file, spec);
   try {
     if (driver.kind === "stateful") return success(await stateful(place, driver, context));
     const wrapped = wrapImmutable(driver, context);
@@ -153,6 +115,24 @@ const wrap = async (
     return failure(driverProblem(error));
   }
 };
+
+/** What a function that makes a driver gets. */
+const plainSpec = ({ modelValues, ...spec }: DrivenSpec) => ({ ...spec, modelValues: [...modelValues] });
+
+/** A driver that uses the engine's own values, which is faster, and that gets each model. */
+export interface NativeDriver {
+  readonly kind: "native";
+  readonly drive: LoadedDriver["use"];
+}
+
+const isNative = (exported: unknown): exported is NativeDriver =>
+  hasFields(exported) && exported["kind"] === "native" && isFunction(exported["drive"]);
+
+const nativeDriver = ({ drive }: NativeDriver, mutant: string | undefined): LoadedDriver => ({
+  ...AT_ONCE,
+  isNative: true,
+  use: (request, use) => drive(mutant === undefined ? request : { ...request, mutant }, use),
+});
 
 /** A driver that starts nothing, and is not asynchronous. */
 const AT_ONCE = {
@@ -167,7 +147,6 @@ const stateful = async (
   driver: StatefulDriver,
   context: DriverContext,
 ): Promise<LoadedDriver> => {
-  const { spec } = context;
   const declared = wrapDeclared(driver, context);
   let host: HostedDriver | null = null;
   let wrapped = wrapStateful(systemOf(driver, context), declared, context);
@@ -175,9 +154,13 @@ const stateful = async (
     // What it has started here would be in the way of the same thing there.
     await Promise.resolve(driver.stop?.()).catch(() => undefined);
     const { hostDriver } = await import("./hostedDriver.ts");
-    host = hostDriver(driver, { file: source, spec: { ...spec, modelValues: [...spec.modelValues] } });
+    host = hostDriver(driver, { file: source, spec: plainSpec(context.spec) });
     wrapped = wrapStateful(systemOf(host.driver, context), declared, context);
     return host;
+  };
+  const racerIn = async (source: string): Promise<Racer> => {
+    const { createHostedRacer } = await import("../parallel/hostedRacer.ts");
+    return createHostedRacer(host ?? (await moveTo(source)), context);
   };
   if (file !== undefined && CALLS.some((name) => isAsync(driver[name]))) await moveTo(file);
   return {
@@ -190,13 +173,7 @@ const stateful = async (
       await moveTo(file);
       return true;
     },
-    racer:
-      file === undefined
-        ? undefined
-        : async () => {
-            const { createHostedRacer } = await import("../parallel/hostedRacer.ts");
-            return createHostedRacer(host ?? (await moveTo(file)), context);
-          },
+    racer: file === undefined ? undefined : () => racerIn(file),
     stop: async () => {
       const current = host?.driver ?? driver;
       await context.last("stop", () => current.stop?.()).finally(() => host?.end());
@@ -220,46 +197,42 @@ const STATEFUL = { needed: ["start", "perform", "project"], optional: ["load", "
 
 /** What is wrong with the shape of a driver, in words; null when nothing is. */
 const shapeProblem = (driver: unknown): string | null => {
-  if (typeof driver !== "object" || driver === null) return "the default export is not an object";
-  const fields = new Map<string, unknown>(Object.entries(driver));
-  const kind = fields.get("kind") ?? "immutable";
+  if (!hasFields(driver)) return "the default export is not an object";
+  const kind = new Map(Object.entries(driver)).get("kind") ?? "immutable";
   if (kind !== "immutable" && kind !== "stateful")
     return `kind is ${typeof kind === "string" ? `"${kind}"` : typeof kind}; it is "immutable" or "stateful"`;
   const { needed, optional } = kind === "stateful" ? STATEFUL : IMMUTABLE;
-  const missing = needed.filter((name) => typeof read(driver, name) !== "function");
+  const missing = needed.filter((name) => !isFunction(driver[name]));
   if (missing.length > 0) return `${missing.join(", ")} must be functions`;
-  const asks = ["perform", "outcomes"].filter((name) => typeof read(driver, name) === "function");
-  if (kind === "immutable" && asks.length !== 1) return "one of perform and outcomes must be a function";
-  if (kind === "stateful" && read(driver, "outcomes") !== undefined)
-    return "a stateful driver cannot have outcomes";
-  const wrong = optional.find((name) => !["function", "undefined"].includes(typeof read(driver, name)));
+  const { perform, outcomes, chooses, deviations, load } = driver;
+  if (kind === "immutable" && isFunction(perform) === isFunction(outcomes))
+    return "one of perform and outcomes must be a function";
+  if (kind === "stateful" && outcomes !== undefined) return "a stateful driver cannot have outcomes";
+  const wrong = optional.find((name) => !["function", "undefined"].includes(typeof driver[name]));
   if (wrong !== undefined) return `${wrong} must be a function where it is given`;
-  return declaredProblem(driver);
-};
-
-const declaredProblem = (driver: object): string | null => {
-  const [chooses, deviations] = [read(driver, "chooses"), read(driver, "deviations")];
   if (chooses !== undefined && !isListOf(chooses, (action) => typeof action === "string"))
     return "chooses must be an array of names of actions";
   if (deviations === undefined) return null;
   if (!isListOf(deviations, isDeviation))
     return "deviations must be an array of { id, reason, where, needs?, matches, allows? }";
-  return typeof read(driver, "load") === "function" ? null : "a driver with deviations must have load";
+  return isFunction(load) ? null : "a driver with deviations must have load";
 };
 
 const isListOf = (value: unknown, is: (element: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every(is);
 
 const isDeviation = (value: unknown): boolean =>
-  typeof value === "object" &&
-  value !== null &&
-  ["id", "reason", "where"].every((name) => typeof read(value, name) === "string") &&
-  typeof read(value, "matches") === "function" &&
-  ["function", "undefined"].includes(typeof read(value, "allows")) &&
-  ["string", "undefined"].includes(typeof read(value, "needs"));
+  hasFields(value) &&
+  ["id", "reason", "where"].every((name) => typeof value[name] === "string") &&
+  isFunction(value["matches"]) &&
+  ["function", "undefined"].includes(typeof value["allows"]) &&
+  ["string", "undefined"].includes(typeof value["needs"]);
 
-/** Also finds the functions of a class instance, which are not its own properties. */
-const read = (value: object, name: string): unknown => (value as Readonly<Record<string, unknown>>)[name];
+/** Fields include the functions of a class instance, which are not its own properties. */
+const hasFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null;
+
+const isFunction = (value: unknown): value is (spec: unknown) => unknown => typeof value === "function";
 
 const FORM =
   "Export by default an object with initial, perform and project, or a function that gives one; docs/replay.md has an example.";

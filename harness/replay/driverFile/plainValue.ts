@@ -132,16 +132,20 @@ const fail = ({ name, path }: Conversion, what: string): never => {
 
 const cut = (text: string): string => (text.length > 120 ? `${text.slice(0, 120)}...` : text);
 
-const shown = new WeakMap<TlaValue, ItfValue>();
+/** Makes the plain form of each object only once. */
+const once = <Given extends object, Plain>(make: (given: Given) => Plain) => {
+  const known = new WeakMap<Given, Plain>();
+  return (given: Given): Plain => {
+    const before = known.get(given);
+    if (before !== undefined) return before;
+    const made = make(given);
+    known.set(given, made);
+    return made;
+  };
+};
 
 /** Frozen, because many states share the graph's values. */
-export const toPlain = (value: TlaValue): ItfValue => {
-  const known = shown.get(value);
-  if (known !== undefined) return known;
-  const made = frozen(toItf(value));
-  shown.set(value, made);
-  return made;
-};
+export const toPlain = once((value: TlaValue) => frozen(toItf(value)));
 
 const frozen = (value: ItfValue): ItfValue => {
   if (typeof value !== "object") return value;
@@ -154,15 +158,7 @@ export const plainState = (state: SpecState): PlainState =>
   Object.freeze(Object.fromEntries([...state].map(([name, value]) => [name, toPlain(value)])));
 
 /** Each step of a graph has the same arguments wherever it is taken. */
-export const plainArgs = (args: Readonly<Record<string, TlaValue>>): PlainState => {
-  const known = shownArgs.get(args);
-  if (known !== undefined) return known;
-  const made = plainState(new Map(Object.entries(args)));
-  shownArgs.set(args, made);
-  return made;
-};
-
-const shownArgs = new WeakMap<object, PlainState>();
+export const plainArgs = once((args: SpecStep["args"]) => plainState(new Map(Object.entries(args))));
 
 /** Most drivers use only the action and its arguments: the rest is computed on demand. */
 export const plainStep = ({ action, args, before, after }: SpecStep): PlainStep => {

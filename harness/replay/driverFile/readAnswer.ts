@@ -2,7 +2,7 @@ import { answerOf } from "./wrapDriver.ts";
 import type { Deviation, SpecState, SpecStep, SystemAnswer } from "../driver.ts";
 import type { DriverContext } from "./driverContext.ts";
 import { plainArgs } from "./plainValue.ts";
-import type { PlainState } from "./userDriver.ts";
+import type { PlainStep } from "./userDriver.ts";
 
 /** What a program in another language answers (docs/replay.md). */
 export interface Answer {
@@ -18,15 +18,13 @@ export type Reader = (text: string, step: SpecStep | null, failed?: () => void) 
  * Parses each answer once: programs show the same states again and again. `deviations`: the differences that the program
  * has called intended so far.
  */
-export const createReader = (
-  context: DriverContext,
-): { readonly read: Reader; readonly deviations: readonly Deviation[] } => {
+export const createReader = (context: DriverContext) => {
   const known = new Map<string, Answer>();
-  const { all, named } = createDeviations(context);
+  const deviations: Deviation[] = [];
   const read: Reader = (text, step, failed) => {
     const seen = known.get(text);
     if (seen !== undefined) return seen;
-    const at = step === null ? "" : ` at ${textOf({ ...step, args: plainArgs(step.args) })}`;
+    const at = step === null ? "" : ` at ${askedText(step)}`;
     const fail = (message: string): never => context.fail("DRV004", message, SEE);
     const { error, refused, state, instead, deviates } =
       parsed(text) ?? fail(`its answer is not JSON${at}: ${text.slice(0, 200)}`);
@@ -45,7 +43,7 @@ export const createReader = (
     const isKnown = [refused, state, instead, deviates].some((field) => field !== undefined);
     if (!isKnown && !/^\{\s*\}$/.test(text))
       return fail(`its answer has neither state nor refused${at}: ${text.slice(0, 200)}`);
-    const deviation = deviates === undefined ? undefined : named(deviates);
+    const deviation = deviates === undefined ? undefined : deviationNamed(deviates, deviations, context);
     const answer: Answer = {
       refused,
       state: state === undefined ? undefined : context.shown(state),
@@ -57,7 +55,7 @@ export const createReader = (
     if (known.size < MOST_KNOWN) known.set(text, answer);
     return answer;
   };
-  return { read, deviations: all };
+  return { read, deviations };
 };
 
 const MOST_KNOWN = 200_000;
@@ -71,20 +69,16 @@ const parsed = (text: string): Readonly<Record<string, unknown>> | null => {
 };
 
 /** The program names its intended differences where they occur. */
-const createDeviations = ({ file, fail }: DriverContext) => {
-  const all: Deviation[] = [];
-  const named = (reason: string): Deviation => {
-    const known = all.find(({ id }) => id === reason);
-    if (known !== undefined) return known;
-    if (all.length === MOST_DEVIATIONS)
-      fail("DRV004", `it gives more than ${MOST_DEVIATIONS} reasons why it deviates: ${reason}`, {
-        repair: "Give one reason for each kind of deviation, without the values of a step.",
-      });
-    const deviation: Deviation = { id: reason, reason, where: file, matches: () => false };
-    all.push(deviation);
-    return deviation;
-  };
-  return { all, named };
+const deviationNamed = (reason: string, all: Deviation[], { file, fail }: DriverContext): Deviation => {
+  const known = all.find(({ id }) => id === reason);
+  if (known !== undefined) return known;
+  if (all.length === MOST_DEVIATIONS)
+    fail("DRV004", `it gives more than ${MOST_DEVIATIONS} reasons why it deviates: ${reason}`, {
+      repair: "Give one reason for each kind of deviation, without the values of a step.",
+    });
+  const deviation: Deviation = { id: reason, reason, where: file, matches: () => false };
+  all.push(deviation);
+  return deviation;
 };
 
 const MOST_DEVIATIONS = 100;
@@ -94,13 +88,13 @@ export const REFUSE = {
   repair: "See what it printed. A driver must refuse the steps that the system does not take.",
 };
 
-/** A step as the program got it. */
-export interface AskedStep {
-  readonly action: string;
-  readonly args: PlainState;
-}
+/** A step as the program gets it, for messages. */
+export const askedText = ({ action, args }: SpecStep): string => textOf({ action, args: plainArgs(args) });
 
-export const textOf = ({ action, args }: AskedStep): string => {
+/** The same for the text of a request. */
+export const sentText = (json: string): string => textOf(JSON.parse(json) as PlainStep);
+
+const textOf = ({ action, args }: Pick<PlainStep, "action" | "args">): string => {
   const given = Object.entries(args).map(([name, value]) => `${name} = ${shownValue(value)}`);
   return given.length === 0 ? action : `${action}(${given.join(", ")})`;
 };

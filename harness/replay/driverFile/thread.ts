@@ -1,8 +1,15 @@
-import { MessageChannel, Worker } from "node:worker_threads";
+import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
 import { packageFile } from "../../files.ts";
 
 /** Milliseconds for one answer of a driver, unless it says otherwise. */
 export const DEFAULT_TIMEOUT = 10_000;
+
+/** What such a thread has in its `workerData`, besides what it was started with. */
+export interface Channel {
+  readonly port: MessagePort;
+  /** Counts what it has posted. */
+  readonly posted: Int32Array;
+}
 
 /** Starts the module of that name in a thread, which neither keeps this process alive nor ends it. `from`: a module beside it. */
 export const startThread = (
@@ -11,17 +18,27 @@ export const startThread = (
   from = import.meta.url,
 ) => {
   const { port1: port, port2 } = new MessageChannel();
+  const posted = new Int32Array(new SharedArrayBuffer(4));
   const isSource = import.meta.filename.endsWith(".ts");
   // For the tests of this repository: the module is TypeScript, too.
   const source = `require("jiti").createJiti(${JSON.stringify(from)}).import("./${name}.ts")`;
   const worker = new Worker(isSource ? source : packageFile("dist", `${name}.js`), {
     eval: isSource,
-    workerData: { ...data, port: port2 },
+    workerData: { port: port2, posted, ...data } satisfies Channel,
     transferList: [port2],
   });
   // An error outside of a call ends the thread: then the next question is not answered.
   worker.on("error", () => undefined);
   worker.unref();
   port.unref();
-  return { port, worker };
+  /** Sleeps until it has posted a message; undefined if none comes within so many milliseconds. */
+  const receive = (limit = Infinity): unknown => {
+    for (;;) {
+      const count = Atomics.load(posted, 0);
+      const received = receiveMessageOnPort(port);
+      if (received !== undefined) return received.message;
+      if (Atomics.wait(posted, 0, count, limit) === "timed-out") return undefined;
+    }
+  };
+  return { port, worker, posted, receive };
 };

@@ -4,12 +4,11 @@ import {
   GivenUp,
   type Performed,
   type ReplayDriver,
-  type SpecAction,
   type SpecState,
   type SpecStep,
   type SystemAnswer,
 } from "../driver.ts";
-import { atStep, refusalOf, StepFailure, type DriverContext } from "./driverContext.ts";
+import { atStep, StepFailure, type DriverContext } from "./driverContext.ts";
 import { plainArgs, plainState, plainStep } from "./plainValue.ts";
 import type { PlainDriver, StatefulDriver } from "./userDriver.ts";
 
@@ -26,9 +25,8 @@ export const wrapImmutable = <World>(
   const project = (world: World): SpecState => context.shown(call("project", () => driver.project(world)));
   const guard = createChangeGuard(context, project);
   const performed = (answer: unknown, step: SpecStep): Performed<World> => {
-    const refusal = refusalOf(answer);
-    if (refusal !== null) return refusal;
-    if (!hasWorld(answer))
+    if (typeof answer === "string") return refusalOf(answer);
+    if (typeof answer !== "object" || answer === null || !("world" in answer))
       return fail("DRV004", `perform returned neither { world } nor a reason as text ${atStep(step)}`);
     const { action, args } = context.taken(answer, step);
     return { kind: "taken", world: answer.world as World, action, args };
@@ -72,8 +70,7 @@ const failedBy = (error: unknown): Extract<Performed<never>, { kind: "failed" }>
   throw error;
 };
 
-const hasWorld = (answer: unknown): answer is { readonly world: unknown } =>
-  typeof answer === "object" && answer !== null && "world" in answer;
+const refusalOf = (reason: string) => ({ kind: "refused", reason: reason || "it refused" }) as const;
 
 /** The most common mistake, found where it is made: the first steps of each action are checked. */
 const createChangeGuard = <World>(context: DriverContext, project: (world: World) => SpecState) => {
@@ -135,12 +132,10 @@ export const systemOf = (driver: StatefulDriver, context: DriverContext): System
     const plain = plainState(state);
     context.call(how, (): unknown => (how === "start" ? driver.start(plain) : driver.load?.(plain)));
   },
-  perform: (step) =>
-    answerOf(
-      context.call("perform", (): unknown => driver.perform(plainStep(step)), step),
-      step,
-      context,
-    ),
+  perform: (step) => {
+    const answer = context.call("perform", (): unknown => driver.perform(plainStep(step)), step);
+    return answerOf(answer, step, context);
+  },
   shown: () => context.shown(context.call("project", () => driver.project())),
   canLoad: driver.load !== undefined,
 });
@@ -192,10 +187,10 @@ export const wrapStateful = (
       isSame();
     // Where nothing has changed, the system does not have to start again.
     live = isIgnored ? history : { begin: history.begin, parent: history, step, shown };
+    if (answer.kind === "taken") return { ...answer, world: live };
     // A refusal that changes something is not a refusal: it is reported as a step, with the system's reason.
-    return answer.kind === "taken"
-      ? { ...answer, world: live }
-      : { kind: "taken", world: live, ...actionOf(step), claims: claimOf(answer.reason) };
+    const claims = `the implementation said no (${answer.reason}), and yet it acted`;
+    return { kind: "taken", world: live, action: step.action, args: step.args, claims };
   };
   const load = (state: SpecState): History => {
     const history = begin("load", state);
@@ -212,15 +207,10 @@ export const wrapStateful = (
   };
 };
 
-const claimOf = (reason: string): string => `the implementation said no (${reason}), and yet it acted`;
-
-const actionOf = ({ action, args }: SpecAction): SpecAction => ({ action, args });
-
 /** What `perform` of a single system says. Where it names no other step, it was the one that it was asked for. */
 export const answerOf = (answer: unknown, step: SpecStep, context: DriverContext): SystemAnswer => {
-  const refusal = refusalOf(answer);
-  if (refusal !== null) return refusal;
-  if (answer === true) return { kind: "taken", ...actionOf(step) };
+  if (typeof answer === "string") return refusalOf(answer);
+  if (answer === true) return { kind: "taken", action: step.action, args: step.args };
   if (typeof answer === "object" && answer !== null) return { kind: "taken", ...context.taken(answer, step) };
   return context.fail("DRV004", `perform returned neither true nor a reason as text ${atStep(step)}`);
 };

@@ -14,7 +14,7 @@ import {
   type GraphLabel,
 } from "../graph/stateGraph.ts";
 import type { Suite } from "./suite.ts";
-import { labelIds, normalGraph, shortIds, wholeText, writeFiles, type WrittenSuite } from "./writeSuite.ts";
+import { namedGraph, wholeText, writeFiles, type WrittenSuite } from "./writeSuite.ts";
 
 // A state graph as data (docs/replay.md): for tests in any language, and for programs of others.
 
@@ -39,34 +39,23 @@ export const writeGraphJson = async (parts: Suite, file: string): Promise<Result
  * steps come from what they are, so that a small change of the model changes few lines.
  */
 function* graphJson({ head, graph: given }: Suite, folder: string): Generator<string> {
-  const { graph, digests } = normalGraph(given);
+  const { graph, states, steps } = namedGraph(given);
   const [forbidden, whole] = [createForbiddenSteps(graph), graph.labels.length];
-  const [states, steps] = [shortIds(digests, 6), labelIds(allSteps(graph))];
   const idOf = (step: number): string => steps[step] ?? "";
-  const { name, command, sources, actions, modelValues } = head;
+  const fields = {
+    name: head.name,
+    command: head.command,
+    sources: head.sources.map(({ file }) => ({ file, sum: sumOf(readFileSync(path.resolve(folder, file))) })),
+    actions: head.actions.toSorted(),
+    modelValues: head.modelValues.toSorted(),
+    initial: graph.initial.map((state) => states[state] ?? ""),
+  };
   yield `${GRAPH_START}"version":1,`;
-  yield `${field("name", name)},`;
-  yield `${field("command", command)},`;
-  yield `${field(
-    "sources",
-    sources.map(({ file }) => ({ file, sum: sumOf(readFileSync(path.resolve(folder, file))) })),
-  )},`;
-  yield `${field("actions", actions.toSorted())},`;
-  yield `${field("modelValues", modelValues.toSorted())},`;
-  yield `${field(
-    "initial",
-    graph.initial.map((state) => states[state] ?? ""),
-  )},`;
-  yield* tableOf(
-    "steps",
-    graph.labels.flatMap(({ chosen, ...step }, number) => (chosen ? [] : [{ ...step, id: idOf(number) }])),
-  );
-  const { steps: chosen = [] } = graph.chosenSteps ?? {};
-  if (chosen.length > 0)
-    yield* tableOf(
-      "chosen",
-      chosen.map((step, index) => ({ ...step, id: idOf(whole + index) })),
-    );
+  for (const [name, value] of Object.entries(fields)) yield `${field(name, value)},`;
+  const named = allSteps(graph).map((step, number) => ({ ...step, id: idOf(number) }));
+  const plain = named.slice(0, whole).filter(({ chosen }) => chosen === undefined);
+  yield* tableOf("steps", plain);
+  if (named.length > whole) yield* tableOf("chosen", named.slice(whole));
   yield '"states":{';
   for (let state = 0; state < graph.states; state += 1) {
     const edges = [...edgesFrom(graph, state)];

@@ -2,6 +2,7 @@ import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs
 import { sha256 } from "../../tlc/cache/store.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SUITE_BYTES, READ_FORMATS, SUITE_FORMAT, type Suite, type SuiteSource } from "./suite.ts";
+import type { SpecState } from "../driver.ts";
 import { createIntList } from "../graph/intTables.ts";
 import { stateDigests } from "../graph/stateDigest.ts";
 import {
@@ -45,7 +46,7 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
       repair: AGAIN,
     });
   try {
-    const suite = readLines(lines, last);
+    const suite = suiteOf(readDraft(lines, last), last + 1);
     if (sha256(`${lines.slice(0, last).join("\n")}\n`) === end) return success(suite);
     return failure({
       code: "RPL004",
@@ -59,12 +60,6 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
     const message = `the suite is damaged: ${error.message}`;
     return failure({ code: "RPL005", file, line: error.line, message, repair: AGAIN });
   }
-};
-
-const readLines = (lines: readonly string[], last: number): Suite => {
-  const draft = createDraft();
-  for (let index = 1; index < last; index += 1) draft.read(lines[index] ?? "", index + 1);
-  return finishDraft(draft, last + 1);
 };
 
 /** Must not block, even on a pipe. */
@@ -88,12 +83,8 @@ const readText = (file: string): Result<string> => {
 };
 
 /** Builds the suite of a draft. `end` is the line to blame for what is missing. Throws SuiteSyntaxError. */
-const finishDraft = (draft: SuiteDraft, end: number): Suite => {
-  const names: Names = {
-    states: numbered(draft.states),
-    labels: numbered(draft.labels.map((label) => ({ ...label, line: end }))),
-  };
-  const graph = graphOf(draft, names);
+const suiteOf = (draft: SuiteDraft, end: number): Suite => {
+  const graph = graphOf(draft, end);
   checkDigests(draft, graph);
   checkFigures(draft, graph, end);
   const [name, command] = [draft.texts.get("name"), draft.texts.get("command")];
@@ -103,15 +94,8 @@ const finishDraft = (draft: SuiteDraft, end: number): Suite => {
   return { head: { name, command, sources, actions, modelValues }, graph };
 };
 
-/** Numbers of states and labels by the names that a suite gives them. */
-interface Names {
-  readonly states: ReadonlyMap<string, number>;
-  readonly labels: ReadonlyMap<string, number>;
-}
-
-const numbered = (
-  blocks: readonly { readonly id: string; readonly line: number }[],
-): ReadonlyMap<string, number> => {
+/** Numbers by the names that a suite gives to states or labels. */
+const numbered = (blocks: readonly Named[]): ReadonlyMap<string, number> => {
   const numbers = new Map<string, number>();
   for (const { id, line } of blocks) {
     if (numbers.has(id)) throw new SuiteSyntaxError(line, `${id} comes twice`);
@@ -120,39 +104,42 @@ const numbered = (
   return numbers;
 };
 
-/** The number for a name; an unknown name is a mistake in its line. */
-const numberOf = (numbers: ReadonlyMap<string, number>, id: string, line: number): number => {
-  const number = numbers.get(id);
-  if (number === undefined) throw new SuiteSyntaxError(line, `there is no ${JSON.stringify(id)}`);
-  return number;
+/** What a name stands for; an unknown name is a mistake in its line. */
+const lookUp = <T>(known: ReadonlyMap<string, T>, id: string, line: number, kind = ""): T => {
+  const found = known.get(id);
+  if (found === undefined) throw new SuiteSyntaxError(line, `there is no ${kind}${JSON.stringify(id)}`);
+  return found;
 };
 
-const graphOf = (draft: SuiteDraft, names: Names): StateGraph => {
+const graphOf = (draft: SuiteDraft, end: number): StateGraph => {
+  const stateNumbers = numbered(draft.states);
+  const labelNumbers = numbered(draft.labels.map(({ id }) => ({ id, line: end })));
+  const choices = new Map(draft.choices.map(({ id, args }) => [id, Object.fromEntries(args)]));
   const [from, to, label, byEdge] = [createIntList(), createIntList(), createIntList(), createIntList()];
   const asked: GraphLabel[] = [];
   const { labels, steps, places } = splitLabels(draft);
   const cuts = new Map<number, number[]>();
   for (const [state, block] of draft.states.entries())
-    for (const step of block.steps) {
-      const place = places[numberOf(names.labels, step.label, step.line)];
+    for (const { id, target, choice, line } of block.steps) {
+      const place = places[lookUp(labelNumbers, id, line)];
       if (place === undefined || place.kind < 0)
-        throw new SuiteSyntaxError(step.line, `${step.label} has no label without its chosen arguments`);
-      if (step.target === CUT) {
+        throw new SuiteSyntaxError(line, `${id} has no label without its chosen arguments`);
+      if (target === "cut") {
         cuts.set(state, [...(cuts.get(state) ?? []), place.kind]);
         continue;
       }
       from.push(state);
-      to.push(numberOf(names.states, step.target, step.line));
+      to.push(lookUp(stateNumbers, target, line));
       label.push(place.kind);
       byEdge.push(place.chosen);
-      const { action, args, chosen } = steps[place.chosen] ?? labels[place.kind] ?? NO_LABEL;
-      const own = step.choice === undefined ? undefined : choiceOf(draft, step.choice, step.line);
-      asked.push(graphLabel(action, { ...args, ...own }, chosen, Object.keys(own ?? {})));
+      const { action, args, chosen } = place.label;
+      const own = choice === undefined ? {} : lookUp(choices, choice, line, "choice ");
+      asked.push(graphLabel(action, { ...args, ...own }, chosen, Object.keys(own)));
     }
   const rows = draft.states.map((block) => rowOf(draft, block));
   return indexGraph({
     states: rows.length,
-    initial: draft.initial.map(({ id, line }) => numberOf(names.states, id, line)),
+    initial: draft.initial.map(({ id, line }) => lookUp(stateNumbers, id, line)),
     labels,
     chosenSteps: steps.length === 0 ? undefined : { steps, byEdge: byEdge.toArray() },
     askedSteps: stepTables(asked, Int32Array.from(asked.keys())).askedSteps,
@@ -165,21 +152,19 @@ const graphOf = (draft: SuiteDraft, names: Names): StateGraph => {
   });
 };
 
-const NO_LABEL = graphLabel("", {});
-
-const choiceOf = ({ choices }: SuiteDraft, id: string, line: number): GraphLabel["args"] => {
-  const args = choices.get(id);
-  if (args === undefined) throw new SuiteSyntaxError(line, `there is no choice ${JSON.stringify(id)}`);
-  return Object.fromEntries(args);
+/** The labels of a draft, the steps with chosen arguments, and by place in the file the numbers of both. */
+const splitLabels = (draft: SuiteDraft) => {
+  const [labels, steps]: [GraphLabel[], GraphLabel[]] = [[], []];
+  const places = draft.labels.map(({ action, args, chosen }) => {
+    const label = graphLabel(action, Object.fromEntries(args), chosen);
+    if (!chosen.some((name) => args.has(name))) return { label, kind: labels.push(label) - 1, chosen: -1 };
+    const { text: whole } = withoutChosen(label);
+    return { label, kind: labels.findIndex(({ text }) => text === whole), chosen: steps.push(label) - 1 };
+  });
+  return { labels, steps, places };
 };
 
-/** Replaces a next state outside the model's constraint. */
-const CUT = "cut";
-
-const rowOf = (
-  { variables }: SuiteDraft,
-  { id, values, line }: DraftBlock,
-): ReadonlyMap<string, TlaValue> => {
+const rowOf = ({ variables }: SuiteDraft, { id, values, line }: DraftBlock): SpecState => {
   if (values.length !== variables.size)
     throw new SuiteSyntaxError(line, `the state ${id} has ${values.length} values`);
   return new Map(
@@ -207,19 +192,21 @@ const checkFigures = ({ figures }: SuiteDraft, { states, edges, initial }: State
   }
 };
 
-/** A step as written: a label and the name of the next state, `cut` for one outside the constraint. */
-interface DraftStep {
-  readonly label: string;
-  readonly target: string;
-  /** The name of what the action chooses itself. */
-  readonly choice?: string | undefined;
+/** A name, and the line that has it. */
+interface Named {
+  readonly id: string;
   readonly line: number;
 }
 
+/** A step as written: the name of a label and that of the next state, `cut` for one outside the constraint. */
+interface DraftStep extends Named {
+  readonly target: string;
+  /** The name of what the action chooses itself. */
+  readonly choice: string | undefined;
+}
+
 /** A state, and the steps below it. */
-interface DraftBlock {
-  readonly id: string;
-  readonly line: number;
+interface DraftBlock extends Named {
   /** Names of its values, in the order of the variables. */
   readonly values: readonly string[];
   readonly steps: DraftStep[];
@@ -234,108 +221,63 @@ interface DraftLabel {
 }
 
 /** The lines of a suite, each parsed on its own. */
-interface SuiteDraft {
-  readonly read: (text: string, line: number) => void;
-  readonly texts: Map<"name" | "command", string>;
-  readonly sources: SuiteSource[];
-  readonly actions: string[];
-  readonly modelValues: string[];
-  readonly figures: Map<string, number>;
+type SuiteDraft = ReturnType<typeof emptyDraft>;
+
+const emptyDraft = () => ({
+  texts: new Map<"name" | "command", string>(),
+  sources: [] as SuiteSource[],
+  actions: [] as string[],
+  modelValues: [] as string[],
+  figures: new Map<string, number>(),
   /** Variable -> name of a value -> value. */
-  readonly variables: Map<string, Map<string, TlaValue>>;
-  readonly labels: DraftLabel[];
-  /** What actions choose in their own definitions, by name. */
-  readonly choices: Map<string, Map<string, TlaValue>>;
-  readonly initial: Omit<DraftBlock, "steps" | "values">[];
-  readonly states: DraftBlock[];
-}
+  variables: new Map<string, Map<string, TlaValue>>(),
+  labels: [] as DraftLabel[],
+  /** What actions choose in their own definitions: arguments without an action. */
+  choices: [] as DraftLabel[],
+  initial: [] as Named[],
+  states: [] as DraftBlock[],
+});
 
-const createDraft = (): SuiteDraft => {
-  let inner: Inner = nothingInside;
-  const draft: SuiteDraft = {
-    texts: new Map(),
-    sources: [],
-    actions: [],
-    modelValues: [],
-    figures: new Map(),
-    variables: new Map(),
-    labels: [],
-    choices: new Map(),
-    initial: [],
-    states: [],
-    read: (text, line) => {
-      if (text === "" || text.startsWith("#")) return;
-      if (text.startsWith("  ")) inner(text.slice(2), line);
-      else inner = readOuter(draft, text, line);
-    },
-  };
+/** Reads the lines between the first and the last. */
+const readDraft = (lines: readonly string[], last: number): SuiteDraft => {
+  const draft = emptyDraft();
+  let inner: Inner | null = null;
+  for (let line = 2; line <= last; line += 1) {
+    const text = lines[line - 1] ?? "";
+    if (text === "" || text.startsWith("#")) continue;
+    if (!text.startsWith("  ")) inner = readOuter(draft, text, line);
+    else if (inner !== null) inner(text.slice(2), line);
+    else throw new SuiteSyntaxError(line, "this line belongs to nothing");
+  }
   return draft;
-};
-
-/** The labels of a draft, the steps with chosen arguments, and by place in the file the numbers of both. */
-const splitLabels = (draft: SuiteDraft) => {
-  const [labels, steps]: [GraphLabel[], GraphLabel[]] = [[], []];
-  const places = draft.labels.map(({ action, args, chosen }) => {
-    const label = graphLabel(action, Object.fromEntries(args), chosen);
-    if (!chosen.some((name) => args.has(name))) return { kind: labels.push(label) - 1, chosen: -1 };
-    const { text: whole } = withoutChosen(label);
-    return { kind: labels.findIndex(({ text }) => text === whole), chosen: steps.push(label) - 1 };
-  });
-  return { labels, steps, places };
 };
 
 /** Reads a line that belongs to the one above. */
 type Inner = (text: string, line: number) => void;
 
-const nothingInside: Inner = (_, line) => {
-  throw new SuiteSyntaxError(line, "this line belongs to nothing");
-};
-
-/** Reads a line that stands for itself; returns the reader of the lines below it. */
-const readOuter = (draft: SuiteDraft, text: string, line: number): Inner => {
+/** Reads a line that stands for itself; returns the reader of the lines below it, if it can have any. */
+const readOuter = (draft: SuiteDraft, text: string, line: number): Inner | null => {
   const [keyword = "", first = "", ...more] = text.split(" ");
   const rest = text.slice(keyword.length + 1);
-  switch (keyword) {
-    case "name":
-      draft.texts.set("name", rest);
-      return nothingInside;
-    case "command":
-      // In the first format the command had a shorter name.
-      draft.texts.set("command", quoted(rest, line).replace(/^conformance /, "npx tla-conformance "));
-      return nothingInside;
-    case "source":
-      draft.sources.push({ digest: first, file: quoted(more.join(" "), line) });
-      return nothingInside;
-    case "action":
-      draft.actions.push(rest);
-      return nothingInside;
-    case "model-value":
-      draft.modelValues.push(rest);
-      return nothingInside;
-    case "figure":
-      draft.figures.set(first, wholeNumber(more.join(" "), line));
-      return nothingInside;
-    case "variable":
-      return readValues(draft, rest);
-    case "label":
-      return readLabel(draft, first, more.join(" "));
-    case "choice": {
-      const { args, read } = readArguments();
-      draft.choices.set(first, args);
-      return read;
-    }
-    case "initial":
-      draft.initial.push({ id: rest, line });
-      return nothingInside;
-    case "state":
-      return readSteps(draft.states, { id: first, values: more, line });
-    case "test":
-      // Only in the first format. The tests are computed from the graph now.
-      return () => undefined;
-    default:
-      throw new SuiteSyntaxError(line, `no line begins with ${JSON.stringify(keyword.slice(0, 40))}`);
-  }
+  if (keyword === "state") return readSteps(draft.states, { id: first, values: more, line });
+  if (keyword === "variable") return readValues(draft, rest);
+  if (keyword === "label") return readArguments(draft.labels, first, more.join(" "));
+  if (keyword === "choice") return readArguments(draft.choices, first, "");
+  // Only in the first format. The tests are computed from the graph now.
+  if (keyword === "test") return () => undefined;
+  if (keyword === "name") draft.texts.set("name", rest);
+  else if (keyword === "command") draft.texts.set("command", renamed(quoted(rest, line)));
+  else if (keyword === "source") draft.sources.push({ digest: first, file: quoted(more.join(" "), line) });
+  else if (keyword === "action") draft.actions.push(rest);
+  else if (keyword === "model-value") draft.modelValues.push(rest);
+  else if (keyword === "figure") draft.figures.set(first, wholeNumber(more.join(" "), line));
+  else if (keyword === "initial") draft.initial.push({ id: rest, line });
+  else throw new SuiteSyntaxError(line, `no line begins with ${JSON.stringify(keyword.slice(0, 40))}`);
+  return null;
 };
+
+/** In the first format the command had a shorter name. */
+const renamed = (command: string): string => command.replace(/^conformance /, "npx tla-conformance ");
 
 const readValues = ({ variables }: SuiteDraft, variable: string): Inner => {
   const values = new Map<string, TlaValue>();
@@ -349,31 +291,25 @@ const readValues = ({ variables }: SuiteDraft, variable: string): Inner => {
   };
 };
 
-const readLabel = ({ labels }: SuiteDraft, id: string, action: string): Inner => {
-  const { args, chosen, read } = readArguments();
-  labels.push({ id, action, args, chosen });
-  return read;
-};
-
-const readArguments = (): Pick<DraftLabel, "args" | "chosen"> & { readonly read: Inner } => {
+const readArguments = (labels: DraftLabel[], id: string, action: string): Inner => {
   const args = new Map<string, TlaValue>();
   const chosen: string[] = [];
-  const read: Inner = (text, line) => {
+  labels.push({ id, action, args, chosen });
+  return (text, line) => {
     const [, parameter = "", sign, value = ""] = /^(.*?) (=|<-) ?(.*)$/s.exec(text) ?? [];
     if (sign === "<-") chosen.push(parameter);
     if (sign !== "<-" || value !== "") args.set(parameter, valueOf(value, line));
   };
-  return { args, chosen, read };
 };
 
 const readSteps = (blocks: DraftBlock[], block: Omit<DraftBlock, "steps">): Inner => {
   const steps: DraftStep[] = [];
   blocks.push({ ...block, steps });
   return (text, line) => {
-    const [label = "", target, choice, ...more] = text.split(" ");
+    const [id = "", target, choice, ...more] = text.split(" ");
     if (target === undefined || more.length > 0)
       throw new SuiteSyntaxError(line, "a step is a label, a state and perhaps a choice, and no more");
-    steps.push({ label, target, choice, line });
+    steps.push({ id, target, choice, line });
   };
 };
 

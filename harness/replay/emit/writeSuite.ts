@@ -22,6 +22,7 @@ import {
   packageFile,
   packageRoot,
 } from "../../files.ts";
+import { grouped } from "../../check/module/distinct.ts";
 import { specVersion } from "../../check/result/coverageFiles.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { compareTexts, stateDigests, variablesOf } from "../graph/stateDigest.ts";
@@ -37,13 +38,7 @@ import {
   ownArgs,
 } from "../graph/stateGraph.ts";
 import { canonicalText } from "../../spec/value.ts";
-
-/** Where to write a suite, and what runs it. */
-export interface SuitePlace {
-  readonly folder: string;
-  /** Text of the file that runs it. */
-  readonly runner: string;
-}
+import { tally } from "../walk.ts";
 
 export interface WrittenSuite {
   /** The data and the file that runs it. */
@@ -51,7 +46,7 @@ export interface WrittenSuite {
   readonly bytes: number;
 }
 
-export interface SuiteFile {
+interface SuiteFile {
   readonly file: string;
   readonly content: string;
   /** How every such file begins. */
@@ -59,25 +54,20 @@ export interface SuiteFile {
 }
 
 /**
- * The files of a suite, data and runner, ready to be written. Problems: RPL006 an incomplete graph, RPL007 too large.
+ * Writes a suite into a folder: its data and `runner`, the text of the file that runs it; both or neither. Problems: RPL006
+ * an incomplete graph, RPL007 too large, RPL008 other files have the names, RPL009 the system refuses (a full disk, say).
  */
-export const suiteFiles = (parts: Suite, { folder, runner }: SuitePlace): Result<readonly SuiteFile[]> => {
+export const writeSuite = async (
+  parts: Suite,
+  { folder, runner }: { readonly folder: string; readonly runner: string },
+): Promise<Result<WrittenSuite>> => {
   const data = wholeText(parts, suiteLines(parts), folder);
   if (!data.ok) return data;
   const content = `${data.value}end ${sha256(data.value)}\n`;
-  return success([
+  return writeFiles(folder, [
     { file: path.join(folder, dataFileOf(parts.head.name)), content, start: SUITE_START },
     { file: path.join(folder, runnerFileOf(parts.head.name)), content: runner, start: RUNNER_START },
   ]);
-};
-
-/**
- * Writes a suite, both files or neither. Problems, besides those above: RPL008 other files have the names, RPL009 the
- * system refuses (a full disk, say).
- */
-export const writeSuite = async (parts: Suite, place: SuitePlace): Promise<Result<WrittenSuite>> => {
-  const files = suiteFiles(parts, place);
-  return files.ok ? writeFiles(place.folder, files.value) : files;
 };
 
 /** Writes all of the files or none. Problems: RPL008, RPL009. */
@@ -206,9 +196,7 @@ const quoted = (text: string): string =>
  * they are numbered; states, values and labels have names that do not depend on how many others there are.
  */
 export function* suiteLines({ head, graph: given }: Suite): Generator<string> {
-  const { graph, digests } = normalGraph(given);
-  const steps = allSteps(graph);
-  const [states, labels] = [shortIds(digests, 6), labelIds(steps)];
+  const { graph, states, steps: labels } = namedGraph(given);
   const variables = graph.states === 0 ? [] : variablesOf(graph.stateOf(0));
   const columns = variables.map((variable) => columnOf(graph, variable));
   yield* headLines(head, graph);
@@ -216,7 +204,7 @@ export function* suiteLines({ head, graph: given }: Suite): Generator<string> {
     yield* ["", `variable ${variable}`];
     for (const [text, id] of columns[index] ?? []) yield `  ${id} ${text}`;
   }
-  for (const [index, { action, args, chosen = [] }] of steps.entries()) {
+  for (const [index, { action, args, chosen = [] }] of allSteps(graph).entries()) {
     yield* ["", `label ${labels[index] ?? ""} ${action}`];
     for (const [parameter, value] of Object.entries(args))
       if (!chosen.includes(parameter)) yield `  ${parameter} = ${canonicalText(value)}`;
@@ -226,9 +214,11 @@ export function* suiteLines({ head, graph: given }: Suite): Generator<string> {
     }
   }
   const choices = choicesOf(graph);
-  for (const [text, { id, args }] of choices) {
-    if (text === "") continue;
+  const choiceIds = valueIds(choices.keys());
+  choiceIds.delete("");
+  for (const [text, id] of choiceIds) {
     yield* ["", `choice ${id}`];
+    const args = choices.get(text) ?? {};
     for (const [parameter, value] of Object.entries(args)) yield `  ${parameter} = ${canonicalText(value)}`;
   }
   yield "";
@@ -238,7 +228,7 @@ export function* suiteLines({ head, graph: given }: Suite): Generator<string> {
     const values = variables.map((variable, index) => columns[index]?.get(textIn(graph, state, variable)));
     yield ["state", id, ...values].join(" ");
     for (const edge of edgesFrom(graph, state)) {
-      const choice = choices.get(choiceText(graph, edge))?.id ?? "";
+      const choice = choiceIds.get(choiceText(graph, edge)) ?? "";
       const words = [labels[stepNumber(graph, edge)], states[endOf(graph.to, edge)], choice];
       yield `  ${words.join(" ").trimEnd()}`;
     }
@@ -250,23 +240,24 @@ export function* suiteLines({ head, graph: given }: Suite): Generator<string> {
 const choiceText = (graph: StateGraph, edge: number): string =>
   graph.askedSteps === undefined ? "" : actionText({ action: "", args: ownArgs(graph, edge) });
 
-/** By text: what actions choose in their own definitions, with a name. */
+/** By text: what actions choose in their own definitions. */
 const choicesOf = (graph: StateGraph) => {
   const found = new Map<string, GraphLabel["args"]>();
   for (let edge = 0; graph.askedSteps !== undefined && edge < graph.edges; edge += 1)
     found.set(choiceText(graph, edge), ownArgs(graph, edge));
-  const texts = [...found.keys()].sort(compareTexts);
-  const ids = shortIds(texts.map(sha256), 3);
-  return new Map(
-    texts.map((text, index) => [text, { id: text === "" ? "" : ids[index], args: found.get(text) ?? {} }]),
-  );
+  return found;
 };
 
 /** Text of a variable's value -> its name. */
 const columnOf = (graph: StateGraph, variable: string): ReadonlyMap<string, string> => {
   const seen = new Set<string>();
   for (let state = 0; state < graph.states; state += 1) seen.add(textIn(graph, state, variable));
-  const texts = [...seen].sort(compareTexts);
+  return valueIds(seen);
+};
+
+/** Names for different texts, in the order of the texts. */
+const valueIds = (all: Iterable<string>): Map<string, string> => {
+  const texts = [...all].sort(compareTexts);
   const ids = shortIds(texts.map(sha256), 3);
   return new Map(texts.map((text, index) => [text, ids[index] ?? ""]));
 };
@@ -301,26 +292,17 @@ export const labelIds = (labels: readonly GraphLabel[]): readonly string[] => {
     [actions.get(action), ...Object.values(args).map((value) => argumentId(canonicalText(value)))].join("."),
   );
   const counts = new Map<string, number>();
-  for (const id of spoken) counts.set(id, (counts.get(id) ?? 0) + 1);
-  const digests = shortIds(
-    labels.map(({ text }) => sha256(text)),
-    4,
-  );
+  for (const id of spoken) tally(counts, id);
+  const texts = labels.map(({ text }) => text);
+  const digests = shortIds(texts.map(sha256), 4);
   return spoken.map((id, index) => ((counts.get(id) ?? 0) > 1 ? `${id}~${digests[index] ?? ""}` : id));
 };
 
 const actionIds = (actions: readonly string[]): ReadonlyMap<string, string> => {
-  const alike = new Map<string, string[]>();
-  for (const action of actions) {
-    const initials = initialsOf(action);
-    alike.set(initials, [...(alike.get(initials) ?? []), action]);
-  }
-  return new Map(
-    [...alike.values()].flatMap((group) => {
-      const words = group.map(wordsOf);
-      return group.map((action, index) => [action, actionId(words[index] ?? [], words)] as const);
-    }),
-  );
+  const ids = new Map<string, string>();
+  for (const alike of grouped(actions, initialsOf))
+    for (const action of alike) ids.set(action, actionId(wordsOf(action), alike.map(wordsOf)));
+  return ids;
 };
 
 /** As many letters of each word as distinguish it from the others in its place. */
@@ -367,12 +349,10 @@ export const shortIds = (digests: readonly string[], atLeast: number): readonly 
 };
 
 /**
- * The graph in an order that depends only on its content, and by state its digest: states by digest, labels by text,
- * edges by source, label and target.
+ * The graph in an order that depends only on its content (states by digest, labels by text, edges by source, label and
+ * target), and the names of its states and steps.
  */
-export const normalGraph = (
-  graph: StateGraph,
-): { readonly graph: StateGraph; readonly digests: readonly string[] } => {
+export const namedGraph = (graph: StateGraph) => {
   const digests = stateDigests(graph);
   const states = sortedBy(digests);
   const labels = sortedBy(graph.labels.map(({ text }) => text));
@@ -407,7 +387,11 @@ export const normalGraph = (
         .sort(byNumber),
     stateOf: (state) => graph.stateOf(states[state] ?? -1),
   });
-  return { graph: normal, digests: states.map((state) => digests[state] ?? "") };
+  return {
+    graph: normal,
+    states: shortIds(digests.toSorted(compareTexts), 6),
+    steps: labelIds(allSteps(normal)),
+  };
 };
 
 /** The indices of texts, in the order of the texts. */

@@ -1,6 +1,6 @@
 import type { Registers } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
-import { PRINT_TAG } from "./printed.ts";
+import { printText } from "./printed.ts";
 import type { Recorder } from "./recorder.ts";
 
 // A trace conforms if one behaviour fits it, and where a log leaves much open, many often do. So a search that has
@@ -36,7 +36,7 @@ export const narrowRecorder = (traces: readonly Segment[], width: number, regist
       `    IF Conf_b[1] /= ${DEPTH} THEN ${note("1", "Conf_b[3]")}`,
       `    ELSE IF Conf_Less(Conf_b[2], ${width}) THEN ${note("Conf_Inc(Conf_b[2])", "Conf_b[3]")}`,
       `    ELSE /\\ ~ Conf_b[3] /\\ ${note("Conf_b[2]", "TRUE")}`,
-      `         /\\ Conf_Print(<<"${PRINT_TAG}", "narrowed", Conf_tid, Conf_l>>) /\\ FALSE`,
+      `         /\\ ${printText("narrowed", "Conf_l")} /\\ FALSE`,
     ],
     working: "Conf_IsAmongFirst",
   };

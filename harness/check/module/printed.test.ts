@@ -12,7 +12,7 @@ describe("lines of generated modules", () => {
     ['<<"Conf", "at", 2, 7, 31, 4, 0>>', { kind: "at", trace: 2, position: 7, numbers: [31, 4, 0] }],
     ['<<"Conf", "now", 2, 7, 32, 31, 4>>', { kind: "now", trace: 2, position: 7, numbers: [32, 31, 4] }],
     ['<<"Conf", "could", 2, 7, 4>>', { kind: "could", trace: 2, position: 7, numbers: [4] }],
-    ['<<"Conf", "idle", 2, 7>>', { kind: "idle", trace: 2, event: 7 }],
+    ['<<"Conf", "idle", 2, 7>>', { kind: "idle", trace: 2, position: 7 }],
     ['<<"Conf", "stepProperty", 1, 3, "Inv">>', { kind: "law", trace: 1, event: 3, name: "Inv" }],
     ['<<"Conf", "stateProperty", 1, 3, "Inv">>', { kind: "law", trace: 1, event: 2, name: "Inv" }],
     [

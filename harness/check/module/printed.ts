@@ -1,13 +1,20 @@
 import { readTlaValue } from "../../spec/valueParser.ts";
-import { toItf, type TlaValue } from "../../spec/value.ts";
+import { seq, toItf, type TlaValue } from "../../spec/value.ts";
 import type { ActionOccurrence } from "../../spec/actionContext.ts";
 import { decodeStrings } from "../../spec/moduleText.ts";
 
 /** First word of every line that a generated module prints. */
 export const PRINT_TAG = "Conf";
 
+/** TLA+ that prints a line of some kind about the trace that TLC is following. */
+export const printText = (kind: string, ...values: readonly (string | number)[]): string =>
+  `Conf_Print(<<"${PRINT_TAG}", "${kind}", Conf_tid, ${values.join(", ")}>>)`;
+
 /** What a generated module prints about a trace, by its number from 1. */
 export type Printed = { readonly trace: number } & Content;
+
+/** The line with which TLC starts to explore a state. */
+export type Exploring = Extract<Printed, { kind: "now" }>;
 
 type Content =
   /** A state was reached in which event number `position` is next; without numbers only if "now" would not show it. */
@@ -24,7 +31,7 @@ type Content =
   /** Event number `position`, which names no action, can be a stuttering step. */
   | { readonly kind: "same"; readonly position: number }
   /** Every event, up to this last one, can be a stuttering step. */
-  | { readonly kind: "idle"; readonly event: number }
+  | { readonly kind: "idle"; readonly position: number }
   /**
    * A property forbids the step of an event, or the state after it; event 0 is the initial state, which `state` gives.
    */
@@ -79,25 +86,10 @@ export interface FailedGuard {
   readonly bound: readonly string[];
 }
 
-/**
- * Reads a line of user output; null for anything that no generated module printed (the spec may print too).
- * Such a line is the TLA+ string literal of a tuple that starts with our tag.
- */
+/** Reads a line that a generated module printed: the TLA+ string literal of a tuple that starts with our tag. */
 export const readPrinted = (line: string): Printed | null => {
-  if (!line.startsWith(`"<<\\"${PRINT_TAG}\\"`)) return null;
-  const turn = TURN.exec(line);
-  if (turn !== null)
-    return { kind: "now", trace: Number(turn[1]), position: Number(turn[2]), found: Number(turn[3]) };
-  const position = POSITION.exec(line);
-  if (position !== null) return readPosition(position);
-  const via = VIA.exec(line);
-  if (via !== null) return readVia(via);
-  const mark = MARK.exec(line);
-  if (mark !== null)
-    return {
-      kind: mark[1] === "sample" ? "sample" : "mark",
-      ...{ trace: Number(mark[2]), position: Number(mark[3]), state: mark[4] ?? "" },
-    };
+  const frequent = FREQUENT.exec(line);
+  if (frequent !== null) return readFrequent(frequent);
   const [kind, trace, ...values] = printedParts(line) ?? [];
   if (kind?.kind !== "string" || trace?.kind !== "int") return null;
   const content = READERS[kind.value]?.(values);
@@ -111,31 +103,20 @@ export const printedParts = (line: string): readonly TlaValue[] | null => {
   return tuple?.kind === "seq" ? tuple.elements.slice(1) : null;
 };
 
-/** These lines come once per state; the parser would cost more than TLC does. */
-const POSITION = new RegExp(
-  `^"<<\\\\"${PRINT_TAG}\\\\", \\\\"(at|now|could|cut|same)\\\\", (\\d+), (\\d+)((?:, \\d+)*)>>"$`,
-);
+/** Kind, trace, position, and the rest. Some come once per state: the parser would cost more than TLC does. */
+const FREQUENT =
+  /^"<<\\"Conf\\", \\"(turn|at|now|could|cut|same|idle|narrowed|via|mark|sample)\\", (\d+), (\d+)(?:, (.*))?>>"$/;
 
-const readPosition = ([, kind, trace, position, rest = ""]: RegExpExecArray): Printed => ({
-  kind: kind === "at" || kind === "now" || kind === "cut" || kind === "same" ? kind : "could",
-  trace: Number(trace),
-  position: Number(position),
-  numbers: rest === "" ? undefined : rest.slice(2).split(", ").map(Number),
-});
-
-const TURN = new RegExp(`^"<<\\\\"${PRINT_TAG}\\\\", \\\\"turn\\\\", (\\d+), (\\d+), (\\d+)>>"$`);
-
-/** Once per state, too, so the step is only parsed on demand. */
-const VIA = new RegExp(`^"<<\\\\"${PRINT_TAG}\\\\", \\\\"via\\\\", (\\d+), \\d+, (\\d+), (.*)>>"$`);
-
-const readVia = ([, trace, state, step = ""]: RegExpExecArray): Printed => ({
-  kind: "via",
-  trace: Number(trace),
-  state: Number(state),
-  step,
-});
-
-const MARK = new RegExp(`^"<<\\\\"${PRINT_TAG}\\\\", \\\\"(mark|sample)\\\\", (\\d+), (\\d+), (.*)>>"$`);
+const readFrequent = ([, kind, first, second, rest = ""]: RegExpExecArray): Printed => {
+  const trace = Number(first);
+  const position = Number(second);
+  if (kind === "turn") return { kind: "now", trace, position, found: Number(rest) };
+  if (kind === "mark" || kind === "sample") return { kind, trace, position, state: rest };
+  // The step is only parsed on demand.
+  if (kind === "via") return { kind, trace, state: parseInt(rest), step: rest.slice(rest.indexOf("<<")) };
+  const numbers = rest === "" ? undefined : rest.split(", ").map(Number);
+  return { kind, trace, position, numbers } as Printed;
+};
 
 /** The value in a line of `PrintT(ToString(...))`; null for any other line. */
 export const printedValue = (line: string): TlaValue | null => {
@@ -161,62 +142,45 @@ export const namedArguments = ({ args }: ActionOccurrence, values: readonly TlaV
     }),
   );
 
-const READERS: Readonly<Record<string, (values: readonly TlaValue[]) => Content | null>> = {
-  stepProperty: ([position, name]) => readProperty(position, name),
+/** The values have the types that our modules give them: what the spec prints never gets here (`runGenerated`). */
+const READERS: Readonly<Record<string, (values: readonly TlaValue[]) => Content>> = {
+  stepProperty: ([position, name]) => ({ kind: "law", event: integer(position), name: text(name) }),
   /** Printed in the state after the event. */
   stateProperty: ([position, name, state]) => {
-    const property = readProperty(position, name);
-    const initial = property?.event === 1 && state?.kind === "seq" ? { state: state.elements } : {};
-    return property && { ...property, event: property.event - 1, ...initial };
+    const event = integer(position) - 1;
+    return { kind: "law", event, name: text(name), ...(event === 0 && { state: list(state) }) };
   },
-  idle: ([event]) => (event?.kind === "int" ? { kind: "idle", event: event.value } : null),
-  narrowed: ([position]) =>
-    position?.kind === "int" ? { kind: "narrowed", position: position.value } : null,
-  frontier: ([state]) => (state?.kind === "seq" ? { kind: "frontier", state: state.elements } : null),
-  beyond: ([state]) => (state?.kind === "seq" ? { kind: "beyond", state: state.elements } : null),
-  circle: ([position, actions]) =>
-    position?.kind === "int" && actions?.kind === "set"
-      ? { kind: "circle", position: position.value, actions: actions.elements.flatMap(integer) }
-      : null,
-  guards: ([failed]) =>
-    failed?.kind === "set" ? { kind: "guards", failed: failed.elements.flatMap(readGuard) } : null,
-  looks: ([variant, position, found]) =>
-    variant?.kind === "int" && position?.kind === "int" && found !== undefined
-      ? { kind: "looks", variant: variant.value, position: position.value, found }
-      : null,
-  more: ([what]) =>
-    what?.kind === "string" ? { kind: "more", what: what.value === "steps" ? "steps" : "successors" } : null,
-  next: ([probe, args, before, after, broken]) =>
-    probe?.kind === "int" && args?.kind === "seq" && before?.kind === "seq" && after?.kind === "seq"
-      ? {
-          kind: "next",
-          probe: probe.value,
-          args: args.elements,
-          before: before.elements,
-          after: after.elements,
-          broken: broken?.kind === "set" ? broken.elements.flatMap(readBroken) : [],
-        }
-      : null,
+  frontier: ([state]) => ({ kind: "frontier", state: list(state) }),
+  beyond: ([state]) => ({ kind: "beyond", state: list(state) }),
+  circle: ([at, actions]) => ({ kind: "circle", position: integer(at), actions: list(actions).map(integer) }),
+  guards: ([failed]) => ({ kind: "guards", failed: list(failed).map(readGuard) }),
+  looks: ([variant, position, found = seq([])]) => ({
+    kind: "looks",
+    variant: integer(variant),
+    position: integer(position),
+    found,
+  }),
+  more: ([what]) => ({ kind: "more", what: text(what) === "steps" ? "steps" : "successors" }),
+  next: ([probe, args, before, after, broken]) => ({
+    kind: "next",
+    probe: integer(probe),
+    args: list(args),
+    before: list(before),
+    after: list(after),
+    broken: list(broken).map(readBroken),
+  }),
 };
 
-const readProperty = (position: TlaValue | undefined, name: TlaValue | undefined) =>
-  position?.kind === "int" && name?.kind === "string"
-    ? { kind: "law" as const, event: position.value, name: name.value }
-    : null;
-
-const readGuard = (element: TlaValue): readonly FailedGuard[] => {
-  const [guard, values, bound] = element.kind === "seq" ? element.elements : [];
-  if (guard?.kind !== "int" || values?.kind !== "seq" || bound?.kind !== "seq") return [];
-  return [{ guard: guard.value, values: texts(values.elements), bound: texts(bound.elements) }];
+const readGuard = (element: TlaValue): FailedGuard => {
+  const [guard, values, bound] = list(element);
+  return { guard: integer(guard), values: list(values).map(text), bound: list(bound).map(text) };
 };
 
-const readBroken = (element: TlaValue): readonly ViolatedProperty[] => {
-  const [name, failed] = element.kind === "seq" ? element.elements : [];
-  if (name?.kind !== "string" || failed?.kind !== "set") return [];
-  return [{ name: name.value, failed: failed.elements.flatMap(readGuard) }];
+const readBroken = (element: TlaValue): ViolatedProperty => {
+  const [name, failed] = list(element);
+  return { name: text(name), failed: list(failed).map(readGuard) };
 };
 
-const integer = (value: TlaValue): readonly number[] => (value.kind === "int" ? [value.value] : []);
-
-const texts = (values: readonly TlaValue[]): readonly string[] =>
-  values.flatMap((value) => (value.kind === "string" ? [value.value] : []));
+const integer = (value?: TlaValue): number => (value?.kind === "int" ? value.value : 0);
+const text = (value?: TlaValue): string => (value?.kind === "string" ? value.value : "");
+const list = (value?: TlaValue): readonly TlaValue[] => (value && "elements" in value ? value.elements : []);

@@ -22,13 +22,8 @@ export interface PlannedAction {
   readonly body: Piece | null;
   /** The number of its first branch, from 1; the others follow. Numbers are unique across all actions. */
   readonly first: number;
-  readonly branches: readonly PlannedBranch[];
-}
-
-/** `calls`: where the operators around it are called, outermost first. */
-export interface PlannedBranch {
-  readonly at: SourceRange;
-  readonly calls: readonly SourceRange[];
+  /** `calls`: where the operators around a branch are called, outermost first. */
+  readonly branches: readonly { readonly at: SourceRange; readonly calls: readonly SourceRange[] }[];
 }
 
 /** The branches of every action of Next; operators that only combine named actions are not actions themselves. */
@@ -63,7 +58,7 @@ export const actionsOf = ({ shape }: LoadedSpec): readonly Definition[] => {
 };
 
 /** Operators that the configuration replaces: TLC evaluates others instead. */
-export const replacedBy = ({ cfg }: LoadedSpec): ReadonlySet<string> =>
+export const replacedBy = ({ cfg }: Pick<LoadedSpec, "cfg">): ReadonlySet<string> =>
   new Set(cfg.constants.filter(({ kind }) => kind === "operator").map(({ name }) => name));
 
 /** Maximum length of a branch's text. */
@@ -72,7 +67,7 @@ const MAX_TEXT = 100;
 /** The branches of an action to name, and its source text. */
 interface BranchSource {
   readonly definition: Definition;
-  readonly source: (place: SourceRange) => string;
+  readonly source: LoadedSpec["source"];
 }
 
 /** Readable names for the branches of an action; two that start the same get more of their text. */
@@ -110,9 +105,7 @@ const cut = (long: string): string => {
   return text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT - 3)}...`;
 };
 
-type Source = (place: SourceRange) => string;
-
-const firstLine = (at: SourceRange, source: Source): string =>
+const firstLine = (at: SourceRange, source: LoadedSpec["source"]): string =>
   source({ ...at, endLine: at.line, endColumn: at.endLine === at.line ? at.endColumn : WHOLE_LINE });
 
 const WHOLE_LINE = 10_000;
@@ -122,7 +115,7 @@ const COMMENT = /^(?:(?:\\\/|\/\\|THEN|ELSE|\[\])\s*)*\\\*\s*(.*)$/;
 const BULLETS = /^(?:(?:\\\/|\/\\|THEN|ELSE|\[\])\s*)*$/;
 
 /** The first line of the comment directly before the branch. */
-const commentBefore = (at: SourceRange, source: Source): string | undefined => {
+const commentBefore = (at: SourceRange, source: LoadedSpec["source"]): string | undefined => {
   const before = source({ ...at, column: 1, endLine: at.line, endColumn: at.column - 1 });
   if (!BULLETS.test(before)) return undefined;
   let found: string | undefined;

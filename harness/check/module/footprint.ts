@@ -1,9 +1,9 @@
 import { isPoints, isWhole, type ItfValue, type LoggedValue } from "../../../traces/itf.ts";
+import type { TraceEvent } from "../../../traces/schema.ts";
 import { freshName } from "../../spec/scope.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actionContext.ts";
 import {
   argumentsOf,
-  isConjunction,
   type Application,
   type Expression,
   type SpecModel,
@@ -11,7 +11,8 @@ import {
 } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isStandardModule, originOf } from "../../spec/specModel.ts";
-import { CHECK, type ComposedEvent } from "../input/composition.ts";
+import { CHECK } from "../input/composition.ts";
+import { replacedBy } from "./coveragePlan.ts";
 
 /**
  * What an event reads and writes, as far as the text of its action shows it. Two events that do not touch the same part
@@ -53,29 +54,20 @@ const areApart = (left: Known, right: Known): boolean => {
 };
 
 /** Parts of the state whose values an event logs. */
-export const loggedParts = ({ state = {} }: ComposedEvent["event"]): readonly Omit<Access, "how">[] =>
-  Object.entries(state).flatMap(([variable, logged]) =>
-    isPoints(logged)
-      ? logged["#at"].flatMap(([point, value]) =>
-          isWhole(value) ? [{ variable, part: knownValue(point) }] : [],
-        )
-      : isWhole(logged)
-        ? [{ variable, part: null }]
-        : [],
-  );
+export const loggedParts = ({ state = {} }: TraceEvent): readonly Omit<Access, "how">[] =>
+  Object.entries(state).flatMap(([variable, logged]) => {
+    if (!isPoints(logged)) return isWhole(logged) ? [{ variable, part: null }] : [];
+    const points = logged["#at"].filter(([, value]) => isWhole(value));
+    return points.map(([point]) => ({ variable, part: knownValue(point) }));
+  });
 
 /** Reads the footprints of events from a spec. */
-export const createFootprints = (
-  spec: Pick<LoadedSpec, "model" | "shape" | "cfg">,
-): ((event: ComposedEvent["event"]) => Footprint) => {
-  const { model, shape, cfg } = spec;
-  const variables = model.variables.map(({ name }) => name);
-  const everything: Footprint = variables.map((variable) => ({ variable, part: null, how: "write" }));
-  const common = {
-    model,
-    variables: new Map(model.variables.map(({ uid, name }) => [uid, name])),
-    replaced: new Set(cfg.constants.flatMap(({ kind, name }) => (kind === "operator" ? [name] : []))),
-  };
+export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Footprint) => {
+  const { model, shape } = spec;
+  const names = model.variables.map(({ name }) => name);
+  const everything: Footprint = names.map((variable) => ({ variable, part: null, how: "write" }));
+  const variables = new Map(model.variables.map(({ uid, name }) => [uid, name]));
+  const common = { model, variables, replaced: replacedBy(spec) };
   return ({ action, args = {}, state = {} }) => {
     const occurrences = occurrencesOf(action, shape);
     const touched: Touched[] = [];
@@ -85,11 +77,8 @@ export const createFootprints = (
       if (error instanceof Unclear) return everything;
       throw error;
     }
-    if (
-      (occurrences.length === 0 && action !== CHECK) ||
-      Object.keys(state).some((name) => !variables.includes(name))
-    )
-      return everything;
+    if (occurrences.length === 0 && action !== CHECK) return everything;
+    if (Object.keys(state).some((name) => !names.includes(name))) return everything;
     for (const [variable, logged] of Object.entries(state)) {
       const parts = isPoints(logged) ? logged["#at"].map(([point]) => knownValue(point)) : [null];
       touched.push(...parts.map((part) => ({ variable, part, how: "read" }) as const));
@@ -178,7 +167,7 @@ const readAction = (
       part =
         parameter === undefined
           ? null
-          : (scope.get(parameter) ?? partsOf(parameter, { expression: body, scope }, reading));
+          : (scope.get(parameter) ?? partsOf(parameter, [{ expression: body, scope }], reading));
       scope.set(uid, part);
       if (parameter !== undefined) scope.set(parameter, part);
     }
@@ -202,16 +191,15 @@ const variableOf = (term: Term, { variables }: Reading): string | undefined => {
   return expression.kind === "apply" ? variables.get(expression.operator.uid) : undefined;
 };
 
+/** A body in which some symbols stand for expressions of the scope around it. */
+const inside = (body: Expression, meant: readonly Substitution[], scope: Scope): Term => {
+  const meanings = meant.map(({ uid, value }) => [uid, { expression: value, scope }] as const);
+  return { expression: body, scope: new Map([...scope, ...meanings]) };
+};
+
 /** The body of a definition of the spec, or of an INSTANCE; undefined for anything else. */
 const bodyOf = ({ expression, scope }: Term, reading: Reading): Term | undefined => {
-  const inside = (body: Expression, meant: readonly Substitution[]): Term => ({
-    expression: body,
-    scope: new Map([
-      ...scope,
-      ...meant.map(({ uid, value }) => [uid, { expression: value, scope }] as const),
-    ]),
-  });
-  if (expression.kind === "substitution") return inside(expression.body, expression.substitutions);
+  if (expression.kind === "substitution") return inside(expression.body, expression.substitutions, scope);
   if (expression.kind !== "apply") return undefined;
   if (reading.replaced.has(expression.operator.name)) throw new Unclear();
   const definition = reading.model.definitions.get(expression.operator.uid);
@@ -220,7 +208,7 @@ const bodyOf = ({ expression, scope }: Term, reading: Reading): Term | undefined
   reading.entered += 1;
   if (recursive || parameters.some(({ arity }) => arity > 0) || reading.entered > MOST_ENTERED)
     throw new Unclear();
-  return inside(body, argumentsOf(parameters, expression.operands));
+  return inside(body, argumentsOf(parameters, expression.operands), scope);
 };
 
 const definedBody = (term: Term, reading: Reading): Term | undefined =>
@@ -238,15 +226,12 @@ const known = (value: Term, reading: Reading): Known => {
   if (meaning !== undefined && !isTerm(meaning)) return meaning;
   if (isApplied(term, "$Tuple"))
     return new Map(operandsOf(term).map((part, index) => [String(index + 1), known(part, reading)]));
-  if (isApplied(term, "$RcdConstructor"))
+  if (isApplied(term, "$RcdConstructor")) {
+    const pairs = operandsOf(term).map((pair) => operandsOf(pair).map((part) => known(part, reading)));
     return new Map(
-      operandsOf(term).flatMap((pair) => {
-        const [name, field] = operandsOf(pair);
-        return name?.expression.kind === "string" && field !== undefined
-          ? [[name.expression.text, known(field, reading)] as const]
-          : [];
-      }),
+      pairs.flatMap(([name, field = null]) => (typeof name === "string" ? [[name, field]] : [])),
     );
+  }
   const [base, point] = operandsOf(term, ...SELECTORS);
   if (base !== undefined && point !== undefined) {
     const [whole, name] = [known(base, reading), known(point, reading)];
@@ -257,30 +242,31 @@ const known = (value: Term, reading: Reading): Known => {
 };
 
 /** What the conjuncts of a condition say of the parts of an element: `m.to = p`. */
-const partsOf = (element: string, condition: Term, reading: Reading): ReadonlyMap<string, Known> => {
-  const { expression, scope } = condition;
-  if (expression.kind !== "apply") return new Map();
-  if (isConjunction(expression))
-    return new Map(
-      expression.operands.flatMap((part) => [...partsOf(element, { expression: part, scope }, reading)]),
-    );
-  if (!isApplied(condition, "=")) {
+const partsOf = (
+  element: string,
+  conditions: readonly Term[],
+  reading: Reading,
+): ReadonlyMap<string, Known> => {
+  const parts = new Map<string, Known>();
+  const equate = (side: Term, value: Term): void => {
+    const [base, point] = operandsOf(meaningOf(side), ...SELECTORS);
+    if (base === undefined || point === undefined) return;
+    const { expression: whole } = meaningOf(base);
+    const name = known(point, reading);
+    if (whole.kind === "apply" && whole.operator.uid === element && typeof name === "string")
+      parts.set(name, known(value, reading));
+  };
+  const visit = (condition: Term): void => {
+    const [left, right] = operandsOf(condition, "=");
+    if (left !== undefined && right !== undefined) {
+      equate(left, right);
+      equate(right, left);
+    }
     const body = definedBody(condition, reading);
-    return body === undefined ? new Map() : partsOf(element, body, reading);
-  }
-  const sides = operandsOf(condition);
-  return new Map(
-    sides.flatMap((side, index) => {
-      const value = sides[1 - index];
-      const [base, point] = operandsOf(meaningOf(side), ...SELECTORS);
-      if (value === undefined || base === undefined || point === undefined) return [];
-      const { expression: whole } = meaningOf(base);
-      const name = known(point, reading);
-      return whole.kind === "apply" && whole.operator.uid === element && typeof name === "string"
-        ? [[name, known(value, reading)] as const]
-        : [];
-    }),
-  );
+    (body === undefined ? operandsOf(condition, "$ConjList", "\\land") : [body]).forEach(visit);
+  };
+  conditions.forEach(visit);
+  return parts;
 };
 
 /** A quantifier or a test looks into a set: if that is a variable (`mail`, `DOMAIN mail`), only some elements matter. */
@@ -292,20 +278,14 @@ const readSearch = (domain: Term, part: Known, reading: Reading): void => {
   else reading.touched.push({ variable, part, how: "read" });
 };
 
+/** Literals read nothing, and `@` is the old value of a part that is written. */
 const read = (value: Term, reading: Reading): void => {
-  const term = meaningOf(value);
-  const { expression, scope } = term;
-  // `@` is the old value of a part that is written.
-  if (expression.kind === "number" || expression.kind === "string" || expression.kind === "at") return;
+  const { expression, scope } = meaningOf(value);
   if (expression.kind === "operator" || expression.kind === "opaque") throw new Unclear();
   if (expression.kind === "let") read({ expression: expression.body, scope }, reading);
-  else if (expression.kind === "apply") readApplication(expression, scope, reading);
-  else readBody(bodyOf(term, reading), reading);
-};
-
-const readBody = (body: Term | undefined, reading: Reading): boolean => {
-  if (body !== undefined) read(body, reading);
-  return body !== undefined;
+  if (expression.kind === "substitution")
+    read(inside(expression.body, expression.substitutions, scope), reading);
+  if (expression.kind === "apply") readApplication(expression, scope, reading);
 };
 
 const readApplication = (expression: Application, scope: Scope, reading: Reading): void => {
@@ -319,15 +299,19 @@ const readApplication = (expression: Application, scope: Scope, reading: Reading
   if (operator.kind === "parameter" || varies) throw new Unclear();
   const term = { expression, scope };
   if (bound.length > 0) readBound(expression, scope, reading);
-  else if (!readPair(term, reading) && !readBody(definedBody(term, reading), reading))
-    for (const operand of operandsOf(term)) read(operand, reading);
+  else if (!readPair(term, reading)) {
+    const body = definedBody(term, reading);
+    for (const part of body === undefined ? operandsOf(term) : [body]) read(part, reading);
+  }
 };
 
 /** An assignment, a test for membership, or a part of a variable. */
 const readPair = (term: Term, reading: Reading): boolean => {
   const [first, second] = operandsOf(term);
   if (first === undefined || second === undefined) return false;
-  const target = isApplied(term, "=", "\\in") ? assigned(first, reading) : undefined;
+  // `x` of `x'` on the left of an assignment.
+  const [primed] = isApplied(term, "=", "\\in") ? operandsOf(meaningOf(first), "'") : [];
+  const target = primed && variableOf(primed, reading);
   if (target !== undefined) {
     if (isApplied(term, "=")) write(target, second, reading);
     else writeAll(target, second, reading);
@@ -379,18 +363,11 @@ const readBound = ({ operator, operands, bound }: Application, scope: Scope, rea
     for (const uid of uids) inner.set(uid, null);
     const [uid = ""] = uids;
     const isOne = operator.name === "$BoundedExists" && uids.length === 1 && !tuple;
-    const said = (condition: Term) => [...partsOf(uid, condition, reading)];
-    const part = isOne ? new Map(conditions.flatMap(said)) : null;
+    const part = isOne ? partsOf(uid, conditions, reading) : null;
     inner.set(uid, part);
     if (domain !== null) readSearch({ expression: domain, scope }, part, reading);
   }
   for (const condition of conditions) read(condition, reading);
-};
-
-/** `x` of `x'` on the left of an assignment. */
-const assigned = (target: Term, reading: Reading): string | undefined => {
-  const [variable] = operandsOf(meaningOf(target), "'");
-  return variable && variableOf(variable, reading);
 };
 
 const writeAll = (variable: string, value: Term, reading: Reading): void => {
@@ -450,7 +427,7 @@ const writeSome = (
   const [old, point] = rest === undefined ? [] : operandsOf(rest, "$FcnApply");
   const isSame = point?.expression.kind === "apply" && point.expression.operator.uid === uid;
   if (!condition || !changed || !old || !isSame || others.length + more.length > 0) return false;
-  const part = partsOf(uid, condition, reading);
+  const part = partsOf(uid, [condition], reading);
   inner.set(uid, part);
   write(variable, { ...old, scope }, reading);
   reading.touched.push({ variable, part, how: "write" });
@@ -481,12 +458,9 @@ const isCount = (value: Expression | undefined): boolean =>
 
 /** Strings and model values of the same name count as equal: the log does not always tell them apart. */
 const knownValue = (value: LoggedValue | null): Known => {
-  if (typeof value === "number" || typeof value === "string" || typeof value === "boolean")
-    return String(value);
   if (value === null) return null;
-  const tuple = Array.isArray(value)
-    ? (value as readonly ItfValue[])
-    : (value as Record<string, unknown>)["#tup"];
+  if (typeof value !== "object") return String(value);
+  const tuple: unknown = "#tup" in value ? value["#tup"] : value;
   if (Array.isArray(tuple))
     return new Map(tuple.map((part: ItfValue, index) => [String(index + 1), knownValue(part)]));
   const fields = Object.entries(value as Readonly<Record<string, ItfValue>>);

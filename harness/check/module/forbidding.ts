@@ -1,9 +1,9 @@
 import { isNever, waysOf, type Way } from "../../spec/actionContext.ts";
 import {
+  application,
   isConjunction,
   isDisjunction,
   type Application,
-  type Definition,
   type Expression,
   type Instanced,
   type Let,
@@ -17,7 +17,7 @@ import {
 } from "../../spec/printExpression.ts";
 import { bind, freshName } from "../../spec/scope.ts";
 import { comparedOperands } from "./distinctParts.ts";
-import { deniedGuard, failedGuard, type GuardContext } from "./guardTable.ts";
+import { failedGuard, type GuardContext } from "./guardTable.ts";
 
 /**
  * TLA+ text of the set of guards that forbid something in a state; empty when nothing does. Each element is `<<number,
@@ -36,6 +36,9 @@ const forbidsNothing = ({ text }: Forbidding): boolean => text === NOTHING.text;
 /** What forbids an expression, in a context. */
 type Question = (expression: Expression, context: GuardContext) => Forbidding;
 
+/** The same for its parts; null if it is one reason as a whole. */
+type PartsQuestion = (expression: Expression, context: GuardContext) => Forbidding | null;
+
 /**
  * The guards that forbid an action: none when every guard holds in some instance. A conjunction stops at its first
  * false part, as TLC does. Parts about the next state are assignments and forbid nothing here.
@@ -44,7 +47,7 @@ export const forbiddingGuards: Question = (expression, context) => {
   if (expression.level <= 1)
     return isOfNextState(expression, context) ? NOTHING : stateGuards(expression, context);
   if (expression.kind === "let" || expression.kind === "substitution")
-    return again(unwrapped(expression, context), forbiddingGuards) ?? NOTHING;
+    return askInside(expression, forbiddingGuards, context) ?? NOTHING;
   if (expression.kind !== "apply") return NOTHING;
   const { operator, operands } = expression;
   if (isConjunction(expression)) return firstOf(operands, forbiddingGuards, context);
@@ -52,7 +55,7 @@ export const forbiddingGuards: Question = (expression, context) => {
   if (operator.name === "$BoundedExists") return forbiddingExists(expression, context);
   return (
     forbiddingWays(expression, forbiddingGuards, context) ??
-    again(bodyOf(expression, context), forbiddingGuards) ??
+    askBody(expression, forbiddingGuards, context) ??
     NOTHING
   );
 };
@@ -61,7 +64,7 @@ export const forbiddingGuards: Question = (expression, context) => {
 export const stateGuards: Question = (expression, context) => {
   const parts = falseParts(expression, context);
   if (parts !== null) return parts;
-  const failed = failedGuard(expression, expression, context);
+  const failed = failedGuard({ at: expression.at }, expression, context);
   const text = `(IF ${printExpression(expression, context.scope)} THEN {} ELSE {${failed}})`;
   return { text, conjuncts: 1 };
 };
@@ -70,15 +73,15 @@ export const stateGuards: Question = (expression, context) => {
 export const deniedGuards: Question = (expression, context) => {
   const parts = trueParts(expression, context);
   if (parts !== null) return parts;
-  const failed = deniedGuard(expression, context);
+  const not = application({ kind: "builtin", uid: "\\lnot", name: "\\lnot" }, expression, [expression]);
+  const failed = failedGuard({ at: expression.at, denied: true }, not, context);
   const text = `(IF ${printExpression(expression, context.scope)} THEN {${failed}} ELSE {})`;
   return { text, conjuncts: 1 };
 };
 
-/** Null if the condition is one reason as a whole. */
-const falseParts = (expression: Expression, context: GuardContext): Forbidding | null => {
+const falseParts: PartsQuestion = (expression, context) => {
   if (expression.kind === "let" || expression.kind === "substitution")
-    return again(unwrapped(expression, context), stateGuards);
+    return askInside(expression, stateGuards, context);
   if (expression.kind !== "apply") return null;
   const { operator, operands } = expression;
   const [first] = operands;
@@ -89,20 +92,20 @@ const falseParts = (expression: Expression, context: GuardContext): Forbidding |
   if (operator.name === "$BoundedExists") return forbiddingGroup(expression, context);
   return (
     forbiddingWays(expression, stateGuards, context) ??
-    again(predicateBody(expression, context, COMPOSED), stateGuards)
+    askBody(expression, ifComposed(COMPOSED, stateGuards), context)
   );
 };
 
-const trueParts = (expression: Expression, context: GuardContext): Forbidding | null => {
+const trueParts: PartsQuestion = (expression, context) => {
   if (expression.kind === "let" || expression.kind === "substitution")
-    return again(unwrapped(expression, context), deniedGuards);
+    return askInside(expression, deniedGuards, context);
   if (expression.kind !== "apply") return null;
   const { operator, operands } = expression;
   const [first] = operands;
   if (operator.name === "\\lnot" && first !== undefined) return stateGuards(first, context);
   if (isDisjunction(expression)) return firstOf(operands, deniedGuards, context);
   if (operator.name === "$BoundedExists") return instances(expression, deniedGuards, context);
-  return again(predicateBody(expression, context, COMPOSED_DENIED), deniedGuards);
+  return askBody(expression, ifComposed(COMPOSED_DENIED, deniedGuards), context);
 };
 
 /**
@@ -157,49 +160,44 @@ const allForbidding = (alternatives: readonly Expression[], context: GuardContex
 };
 
 const forbiddingExists = (expression: Application, context: GuardContext): Forbidding => {
-  const [body] = expression.operands;
-  if (
-    body === undefined ||
-    expression.bound.some(({ domain }) => domain === null || isOfNextState(domain, context))
-  )
+  if (expression.bound.some(({ domain }) => domain === null || isOfNextState(domain, context)))
     return NOTHING;
-  const { text, inside } = belowBound(expression, context);
-  const inner = forbiddingGuards(body, inside);
-  const nothing = failedGuard(expression, { ...expression, operands: [] }, context);
+  const each = eachInstance(expression, forbiddingGuards, context);
+  if (each === null) return NOTHING;
+  const nothing = failedGuard({ at: expression.at }, { ...expression, operands: [] }, context);
   const name = context.table.localName();
   return {
-    text: `(LET ${name} == {${inner.text} : ${text}} IN IF ${name} = {} THEN {${nothing}} ELSE IF {} \\in ${name} THEN {} ELSE UNION ${name})`,
-    conjuncts: inner.conjuncts,
+    text: `(LET ${name} == ${each.text} IN IF ${name} = {} THEN {${nothing}} ELSE IF {} \\in ${name} THEN {} ELSE UNION ${name})`,
+    conjuncts: each.conjuncts,
   };
 };
 
 /** Each instance is a separate reason. */
 const instances = (expression: Application, ask: Question, context: GuardContext): Forbidding | null => {
-  const [body] = expression.operands;
-  if (body === undefined || expression.bound.some(({ domain }) => domain === null)) return null;
-  const { text, inside } = belowBound(expression, context);
-  const inner = ask(body, inside);
-  return { text: `UNION {${inner.text} : ${text}}`, conjuncts: inner.conjuncts };
+  const each = eachInstance(expression, ask, context);
+  return each && { ...each, text: `UNION ${each.text}` };
 };
 
 /** If no element fits, the reasons are those of each element. For an empty set, the reason is the whole expression. */
 const forbiddingGroup = (expression: Application, context: GuardContext): Forbidding | null => {
   const each = instances(expression, stateGuards, context);
   if (each === null) return null;
-  const itself = failedGuard(expression, expression, context);
+  const itself = failedGuard({ at: expression.at }, expression, context);
   const whole = printExpression(expression, context.scope);
   const name = context.table.localName();
   const parts = `(LET ${name} == ${each.text} IN IF ${name} = {} THEN {${itself}} ELSE ${name})`;
   return { ...each, text: `(IF ${whole} THEN {} ELSE ${parts})` };
 };
 
-/** The text of the symbols that a quantifier binds, and the context of its body. */
-const belowBound = ({ bound }: Application, context: GuardContext) => {
+/** A set of sets: what forbids the body of a quantifier for each value of its symbols. */
+const eachInstance = ({ operands: [body], bound }: Application, ask: Question, context: GuardContext) => {
+  if (body === undefined || bound.some(({ domain }) => domain === null)) return null;
   const { text, scope } = printBound(bound, context.scope);
   const symbols = bound.flatMap(({ uids }) =>
     uids.map((uid) => ({ uid, name: scope.model.parameters.get(uid)?.name ?? uid, text: freshName(uid) })),
   );
-  return { text, inside: { ...context, scope, bound: [...context.bound, ...symbols] } };
+  const inner = ask(body, { ...context, scope, bound: [...context.bound, ...symbols] });
+  return { ...inner, text: `{${inner.text} : ${text}}` };
 };
 
 /**
@@ -241,41 +239,28 @@ const withChoice = (way: Forbidding | null, choice: () => Forbidding, { table }:
   return `(LET ${name} == ${way.text} IN IF ${name} = {} THEN {} ELSE ${name} \\cup ${choice().text})`;
 };
 
-/** The inside of an expression, and its context. */
-interface Inside {
-  readonly expression: Expression;
-  readonly context: GuardContext;
-}
-
-const again = (inside: Inside | null, ask: Question): Forbidding | null =>
-  inside && ask(inside.expression, inside.context);
-
-/** The body of a LET or an INSTANCE; null if a name of the LET cannot be used elsewhere. */
-const unwrapped = (expression: Let | Instanced, context: GuardContext): Inside | null => {
-  const { body } = expression;
+/** Asks about the body of a LET or an INSTANCE; null if a name of the LET cannot be used elsewhere. */
+const askInside = (expression: Let | Instanced, ask: Question, context: GuardContext): Forbidding | null => {
   let { scope } = context;
   if (expression.kind === "substitution")
-    return { expression: body, context: { ...context, scope: substituted(expression, scope) } };
+    return ask(expression.body, { ...context, scope: substituted(expression, scope) });
   for (const uid of expression.definitions) {
     const meaning = letMeaning(uid, scope);
     if (meaning === null) return null;
     scope = bind(scope, [[uid, meaning.text]]);
   }
-  return { expression: body, context: { ...context, scope } };
+  return ask(expression.body, { ...context, scope });
 };
 
 /** A named predicate is expanded, so that the reason is its false part and not its name. */
-const predicateBody = (
-  expression: Application,
-  context: GuardContext,
-  composed: ReadonlySet<string>,
-): Inside | null => {
-  const body = bodyOf(expression, context);
-  if (body === null || body.expression.level > (context.ofStep === true ? 2 : 1)) return null;
-  const core = coreOf(body.expression);
-  const isComposed = core.kind === "apply" && composed.has(core.operator.name);
-  return isComposed || comparedOperands(core).length > 0 ? body : null;
-};
+const ifComposed =
+  (composed: ReadonlySet<string>, ask: Question): PartsQuestion =>
+  (body, context) => {
+    if (body.level > (context.ofStep === true ? 2 : 1)) return null;
+    const core = coreOf(body);
+    const isComposed = core.kind === "apply" && composed.has(core.operator.name);
+    return isComposed || comparedOperands(core).length > 0 ? ask(body, context) : null;
+  };
 
 const coreOf = (expression: Expression): Expression =>
   expression.kind === "let" || expression.kind === "substitution" ? coreOf(expression.body) : expression;
@@ -284,31 +269,18 @@ const coreOf = (expression: Expression): Expression =>
 const COMPOSED = new Set(["$ConjList", "\\land", "$BoundedForall", "$BoundedExists"]);
 const COMPOSED_DENIED = new Set([...COMPOSED, "$DisjList", "\\lor", "\\lnot"]);
 
-/** The body of an operator of the spec that can be expanded here; null for anything else. */
-const bodyOf = (expression: Application, context: GuardContext): Inside | null => {
-  const definition = inlinable(expression, context);
-  if (definition === null) return null;
-  const texts = expression.operands.map((operand) => printExpression(operand, context.scope));
-  const parameters = definition.parameters.map(({ uid, name }, index) => ({
-    uid,
-    name,
-    text: texts[index] ?? "",
-  }));
-  return {
-    expression: definition.body,
-    context: {
-      ...context,
-      scope: bodyScope(definition, texts, context.scope),
-      bound: [...context.bound, ...parameters],
-      inside: [...context.inside, definition.uid],
-    },
-  };
-};
-
-/** Not recursive, with value parameters only. */
-const inlinable = ({ operator }: Application, { scope, inside }: GuardContext): Definition | null => {
+/** Asks about the body of an operator of the spec that is not recursive and takes only values; null for anything else. */
+const askBody = ({ operator, operands }: Application, ask: PartsQuestion, context: GuardContext) => {
+  const { scope, bound, inside } = context;
   const definition = scope.model.definitions.get(operator.uid);
-  if (operator.kind !== "defined" || definition === undefined) return null;
-  if (definition.recursive || definition.body.kind === "opaque" || inside.includes(operator.uid)) return null;
-  return definition.parameters.every(({ arity }) => arity === 0) ? definition : null;
+  if (operator.kind !== "defined" || definition === undefined || inside.includes(operator.uid)) return null;
+  const { recursive, body, parameters } = definition;
+  if (recursive || body.kind === "opaque" || parameters.some(({ arity }) => arity > 0)) return null;
+  const texts = operands.map((operand) => printExpression(operand, scope));
+  return ask(body, {
+    ...context,
+    scope: bodyScope(definition, texts, scope),
+    bound: [...bound, ...parameters.map(({ uid, name }, index) => ({ uid, name, text: texts[index] ?? "" }))],
+    inside: [...inside, definition.uid],
+  });
 };

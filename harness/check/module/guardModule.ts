@@ -22,48 +22,34 @@ import {
 } from "./givenBinders.ts";
 import {
   createGuardTable,
-  domainGuard,
+  failedGuard,
   type BoundSymbol,
-  type Guard,
   type GuardContext,
   type GuardTable,
 } from "./guardTable.ts";
-import { PRINT_TAG } from "./printed.ts";
+import { printText } from "./printed.ts";
 import type { BatchTables } from "./tables.ts";
 
-/** Definitions that report which guards forbid the event after each trace's end, and the guards by number. */
-export interface GuardQuestions {
-  readonly lines: readonly string[];
-  readonly guards: readonly Guard[];
-  /** Conjunct of the state constraint that asks and prints. */
-  readonly report: string;
-}
+export type GuardQuestions = ReturnType<typeof guardQuestions>;
 
 /**
  * Asks, in the frontier states, why the next event's action is not enabled with its arguments. `Conf_F[tid]` is the
- * number of that event in the table of events.
+ * number of that event in the table of events. `report` is the conjunct of the state constraint that asks and prints.
  */
-export const guardQuestions = (spec: LoadedSpec, tables: BatchTables): GuardQuestions => {
+export const guardQuestions = (spec: LoadedSpec, { actions, parameters, constants }: BatchTables) => {
   const table = createGuardTable();
-  const { constants } = tables;
-  const definitions = tables.actions.flatMap((action, index) => {
-    const context = { spec, table, parameters: tables.parameters[index] ?? [], constants };
+  const lines: string[] = [];
+  const questions: string[] = [];
+  for (const [index, action] of actions.entries()) {
+    const context = { spec, table, parameters: parameters[index] ?? [], constants };
     const text = ifPrintable(() => actionGuards(action, context), null);
-    return text === null ? [] : [{ number: index + 1, text }];
-  });
-  const questions = definitions.map(
-    ({ number }) =>
-      `(IF Conf_E[Conf_F[Conf_tid]][1] = ${number} THEN Conf_Print(<<"${PRINT_TAG}", "guards", Conf_tid, ` +
-      `Conf_Guards${number}(Conf_A[Conf_E[Conf_F[Conf_tid]][2]])>>) ELSE TRUE)`,
-  );
-  return {
-    lines: [
-      ...definitions.map(({ number, text }) => `Conf_Guards${number}(Conf_a) == ${text}`),
-      ...propertyQuestions(spec, table),
-    ],
-    guards: table.guards,
-    report: questions.length === 0 ? "TRUE" : questions.join(" /\\ "),
-  };
+    if (text === null) continue;
+    const print = printText("guards", `Conf_Guards${index + 1}(Conf_A[Conf_E[Conf_F[Conf_tid]][2]])`);
+    lines.push(`Conf_Guards${index + 1}(Conf_a) == ${text}`);
+    questions.push(`(IF Conf_E[Conf_F[Conf_tid]][1] = ${index + 1} THEN ${print} ELSE TRUE)`);
+  }
+  lines.push(...propertyQuestions(spec, table));
+  return { lines, guards: table.guards, report: questions.join(" /\\ ") || "TRUE" };
 };
 
 /** An action with what its events give. */
@@ -85,11 +71,8 @@ const occurrenceGuards = (occurrence: ActionOccurrence, action: ActionGuards): s
   const symbols = definition.parameters.flatMap(({ uid, name }) =>
     args.flatMap(({ parameter, text }) => (parameter === name ? [{ uid, name, text }] : [])),
   );
-  const { model } = action.spec;
-  const scope = bind(
-    rootScope(model),
-    symbols.map(({ uid, text }) => [uid, text] as const),
-  );
+  const texts = symbols.map(({ uid, text }) => [uid, text] as const);
+  const scope = bind(rootScope(action.spec.model), texts);
   const context = { scope, table: action.table, bound: symbols, inside: [definition.uid], depth: 0 };
   const given = argumentConstraints(occurrence, action);
   const outside = outsideGuard(occurrence, action);
@@ -155,6 +138,7 @@ const forbiddingDomain = (
   { args, ...action }: ActionGuards & Pick<ActionOccurrence, "args">,
   instances: string,
 ): string => {
+  const { at } = domain;
   const { scope, group } = binder;
   const { table, spec, parameters } = action;
   const taken = takenBy(binder, args, parameters);
@@ -165,7 +149,7 @@ const forbiddingDomain = (
   const context = { scope, table, bound: boundAround(scope), inside: [], depth: -1 };
   const shown = large && shownSet(large, spec);
   const guard = (symbol: string, parameter: string | null, given: boolean): string =>
-    domainGuard(domain, { symbol, parameter: parameter ?? symbol, given }, context, shown);
+    failedGuard({ at, domain: { symbol, parameter: parameter ?? symbol, given } }, domain, context, shown);
   const nameOf = (uid: string): string => scope.model.parameters.get(uid)?.name ?? uid;
   const [first] = taken;
   const empty = first === undefined ? "" : guard(nameOf(first.uid), first.parameter, false);
@@ -208,7 +192,8 @@ const boundAround = ({ texts, model }: Scope): readonly BoundSymbol[] =>
  */
 const propertyQuestions = (spec: LoadedSpec, table: GuardTable): readonly string[] => {
   const { state, step } = propertiesOf(spec.cfg, spec.model);
-  const questions = [...state, ...step].map(({ name, text, expression }, index) => {
+  const definitions: string[] = [];
+  const broken = [...state, ...step].map(({ name, text, expression }, index) => {
     const ofStep = index >= state.length;
     const context = { scope: rootScope(spec.model), table, bound: [], inside: [], depth: 0, ofStep };
     const parts = ifPrintable(() => stateGuards(expression, context).text, null);
@@ -216,13 +201,8 @@ const propertyQuestions = (spec: LoadedSpec, table: GuardTable): readonly string
     // A property of states is evaluated in the next state.
     const after = (condition: string): string => (ofStep ? `(${condition})` : `(${condition})'`);
     const failed = parts === null ? "{}" : `IF Conf_own THEN ${after(operator)} ELSE {}`;
-    return {
-      definitions: parts === null ? [] : [`${operator} == ${parts}`],
-      broken: `(IF ${after(text)} THEN {} ELSE {<<${quote(name)}, ${failed}>>})`,
-    };
+    if (parts !== null) definitions.push(`${operator} == ${parts}`);
+    return `(IF ${after(text)} THEN {} ELSE {<<${quote(name)}, ${failed}>>})`;
   });
-  return [
-    ...questions.flatMap(({ definitions }) => definitions),
-    `Conf_Broken(Conf_own) == ${["{}", ...questions.map(({ broken }) => broken)].join(" \\cup ")}`,
-  ];
+  return [...definitions, `Conf_Broken(Conf_own) == ${["{}", ...broken].join(" \\cup ")}`];
 };

@@ -1,5 +1,5 @@
 import type { Scope } from "../../spec/scope.ts";
-import { application, usedIn, type Expression } from "../../spec/expression.ts";
+import { usedIn, type Expression } from "../../spec/expression.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { printExpression } from "../../spec/printExpression.ts";
 import { distinctParts } from "./distinctParts.ts";
@@ -69,27 +69,11 @@ export interface GuardContext {
   readonly ofStep?: boolean;
 }
 
-/** The tuple for a false conjunct: its number, and what `shown` (the conjunct, or a part of it) depends on. */
-export const failedGuard = (conjunct: Expression, shown: Expression, context: GuardContext): string =>
-  guardTuple({ at: conjunct.at }, shown, context);
-
-/** The same for a condition that is true and must not be. */
-export const deniedGuard = (condition: Expression, context: GuardContext): string => {
-  const not = application({ kind: "builtin", uid: "\\lnot", name: "\\lnot" }, condition, [condition]);
-  return guardTuple({ at: condition.at, denied: true }, not, context);
-};
-
 /**
- * The tuple for a set from which no value can be taken: the set and what it depends on. `text`: how to write the set.
+ * Adds a guard to the table. Returns the tuple that says it has failed: its number, and what `shown` (the condition, a
+ * part of it, or the set from which no value can be taken) depends on. `setText`: how to write that set.
  */
-export const domainGuard = (
-  set: Expression,
-  domain: TakenFrom,
-  context: GuardContext,
-  text?: string,
-): string => guardTuple({ at: set.at, domain }, set, context, text);
-
-const guardTuple = (
+export const failedGuard = (
   guard: Pick<Guard, "at" | "denied" | "domain">,
   shown: Expression,
   { scope, table, bound: around, depth, ofStep }: GuardContext,

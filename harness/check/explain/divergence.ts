@@ -11,15 +11,12 @@ import type { Evidence, Findings, ProbeExtent, Successor } from "./probeRun.ts";
 
 /** The divergence of a trace that cannot even begin; the initial state counts as event 0, at the header. */
 export const initialDivergence = ({ laws, trace }: SegmentResult): Divergence => {
-  const nothing = { action: null, args: {}, frontier: [], frontierStates: 0, enabled: [] };
-  if (laws.length > 0) {
-    const state = trace.start === undefined ? "every initial state" : "the state with which the log begins";
-    const why = laws.map((name): Why => ({ kind: "law", name }));
-    return { line: 1, event: 0, ...nothing, why, summary: `${state} violates ${laws.join(" or ")}` };
-  }
+  const start = { line: 1, event: 0, action: null, args: {}, frontier: [], frontierStates: 0, enabled: [] };
+  const state = trace.start === undefined ? "every initial state" : "the state with which the log begins";
+  if (laws.length > 0)
+    return { ...start, why: laws.map(law), summary: `${state} violates ${laws.join(" or ")}` };
   const message = "the spec has no initial state with these constants";
-  const why: readonly Why[] = [{ kind: "disabled", action: "Init", message }];
-  return { line: 1, event: 0, ...nothing, why, summary: message };
+  return { ...start, why: [{ kind: "disabled", action: "Init", message }], summary: message };
 };
 
 /** Reasons and frontier states shown per divergence. */
@@ -63,7 +60,7 @@ const divergence = (evidence: Evidence, why: readonly Why[]): Divergence => {
   const incomplete = incompleteOf(evidence, enabled.length + forbidden.length, isCut);
   const args = event.args ?? {};
   const modelValues = modelValuesIn([{ args }, ...enabled, ...forbidden], evidence.shape);
-  const found = {
+  return {
     line,
     also,
     event: event.seq,
@@ -76,13 +73,13 @@ const divergence = (evidence: Evidence, why: readonly Why[]): Divergence => {
     ...(forbidden.length > 0 && { forbidden }),
     ...(incomplete.length > 0 && { incomplete }),
     ...(modelValues.length > 0 && { modelValues }),
+    summary: summaryOf(event.action ?? "the step", why),
   };
-  return { ...found, summary: summaryOf(found) };
 };
 
 /** A candidate for the event's step, and how it differs from the log. */
 interface Miss {
-  readonly step: Pick<Successor, "broken">;
+  readonly broken: Successor["broken"];
   readonly leaves: readonly LeafDifference[];
 }
 
@@ -91,10 +88,13 @@ const reasonsAgainst = (evidence: Evidence): readonly Why[] | null => {
   const { located, shape } = evidence;
   const misses = evidence.successors
     .filter((successor) => isExpected(successor, evidence))
-    .map((step): Miss => ({ step, leaves: stateDifferences(located.event, step, shape) }));
-  const exact = misses.filter(({ leaves }) => leaves.length === 0).map(({ step }) => step);
-  if (exact.length > 0) return isForbidden(exact, evidence) ? propertiesAgainst(exact, evidence) : null;
-  const all = [...misses, ...standingStill(evidence)];
+    .map((step): Miss => ({ broken: step.broken, leaves: stateDifferences(located.event, step, shape) }));
+  const exact = misses.filter(({ leaves }) => leaves.length === 0);
+  if (exact.length > 0)
+    return evidence.laws.length > 0 || exact.every(isLawless) ? propertiesAgainst(exact, evidence) : null;
+  // An optional step may leave a state unchanged.
+  const still = located.optional === undefined ? [] : stillDifferences(evidence);
+  const all = [...misses, ...still.map((leaves) => ({ broken: [], leaves }))];
   // A step that a property forbids does not show what the spec expects.
   const [nearest] = all.toSorted(
     (left, right) =>
@@ -102,19 +102,9 @@ const reasonsAgainst = (evidence: Evidence): readonly Why[] | null => {
   );
   const disabled = misses.length === 0 ? withoutSuccessor(evidence) : [];
   if (nearest === undefined) return disabled;
-  const leaves = nearest.leaves.map((leaf): Why => ({
-    kind: "state",
-    ...leaf,
-    ...otherValues(leaf, all),
-  }));
-  return [...disabled, ...leaves, ...(isLawless(nearest) ? propertiesAgainst([nearest.step], evidence) : [])];
+  const leaves = nearest.leaves.map((leaf): Why => ({ kind: "state", ...leaf, ...otherValues(leaf, all) }));
+  return [...disabled, ...leaves, ...(isLawless(nearest) ? propertiesAgainst([nearest], evidence) : [])];
 };
-
-/** An optional step may leave a state unchanged. */
-const standingStill = (evidence: Evidence): readonly Miss[] =>
-  evidence.located.optional === undefined
-    ? []
-    : stillDifferences(evidence).map((leaves) => ({ step: { broken: [] }, leaves }));
 
 /** How the states before the event differ from the log. One without a difference was reached by silent steps. */
 const stillDifferences = (evidence: Evidence): readonly Miss["leaves"][] =>
@@ -126,10 +116,7 @@ const differencesAt = (state: readonly TlaValue[], { located, shape }: Evidence)
   stateDifferences(located.event, { before: state, after: state }, shape);
 
 /** The values in the same place in other steps that differ from the log only there. */
-const otherValues = (
-  { path, expected }: LeafDifference,
-  misses: readonly Miss[],
-): { readonly others?: readonly string[] } => {
+const otherValues = ({ path, expected }: LeafDifference, misses: readonly Miss[]) => {
   const values = misses.flatMap((miss) => {
     const [leaf, ...more] = miss.leaves;
     return leaf?.path === path && more.length === 0 && !isLawless(miss) ? [leaf.expected] : [];
@@ -142,13 +129,10 @@ const otherValues = (
 const repeatsState = (evidence: Evidence): boolean =>
   evidence.frontier.some((state) => differencesAt(state, evidence).length === 0);
 
-const isLawless = ({ step }: Miss): boolean => step.broken.length > 0;
-
-const isForbidden = (exact: readonly Miss["step"][], { laws }: Evidence): boolean =>
-  laws.length > 0 || exact.every(({ broken }) => broken.length > 0);
+const isLawless = ({ broken }: Miss): boolean => broken.length > 0;
 
 /** The properties that forbid some steps, with their false parts. */
-const propertiesAgainst = (steps: readonly Miss["step"][], evidence: Evidence): readonly Why[] => {
+const propertiesAgainst = (steps: readonly Miss[], evidence: Evidence): readonly Why[] => {
   const broken = steps.flatMap((step) => step.broken);
   // Sorted by name, because TLC enumerates sets in another order when the run has other traces.
   const names = new Set([...evidence.laws, ...broken.map(({ name }) => name).toSorted()]);
@@ -159,11 +143,12 @@ const propertiesAgainst = (steps: readonly Miss["step"][], evidence: Evidence): 
 };
 
 const withoutSuccessor = (evidence: Evidence): readonly Why[] => {
-  const violated = evidence.laws.map((name): Why => ({ kind: "law", name }));
-  return violated.length > 0 && !knowsSuccessors(evidence.asked)
-    ? violated
-    : [...violated, ...forbidden(evidence)];
+  const violated = evidence.laws.map(law);
+  if (violated.length > 0 && !knowsSuccessors(evidence.asked)) return violated;
+  return [...violated, ...forbidden(evidence)];
 };
+
+const law = (name: string): Why => ({ kind: "law", name });
 
 /** Whether TLC has answered which successors there are. */
 export const knowsSuccessors = ({ finished, depth }: ProbeExtent): boolean => finished && depth < 3;
@@ -192,7 +177,7 @@ const disabledMessage = (action: string, evidence: Evidence): string => {
 const MAX_INSTANCES = 4;
 const MAX_INSTANCE = 60;
 
-/** `; there is one with i = 1, and one with i = 2` */
+/** `; existing instances: i = 1; i = 2` */
 const instances = (texts: readonly string[]): string => {
   const shown = texts.filter((text) => text !== "");
   if (shown.length === 0) return "";
@@ -213,11 +198,8 @@ const incompleteOf = (evidence: Evidence, steps: number, isCut: boolean): readon
     const examined = `there are more than ${count} successors; ${count} were examined`;
     cut.push({ what: "successors", reason: examined });
   }
-  if (isCut || evidence.more.has("steps"))
-    cut.push({
-      what: "enabled",
-      reason: steps === 0 ? "there are too many" : `there are more than ${steps}`,
-    });
+  const tooMany = steps === 0 ? "there are too many" : `there are more than ${steps}`;
+  if (isCut || evidence.more.has("steps")) cut.push({ what: "enabled", reason: tooMany });
   return [...unasked.map((what) => ({ what, reason })), ...cut.filter(({ what }) => !unasked.includes(what))];
 };
 
@@ -251,21 +233,11 @@ const isExpected = (successor: Successor, evidence: Evidence): boolean => {
   });
 };
 
-const namedState = (
-  state: readonly TlaValue[],
-  { variables }: StateShape,
-): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    variables.flatMap((name, index) => {
-      const value = state[index];
-      return value === undefined ? [] : [[name, canonicalText(value)] as const];
-    }),
-  );
+const namedState = (state: readonly TlaValue[], { variables }: StateShape) =>
+  Object.fromEntries(state.map((value, index) => [variables[index] ?? "", canonicalText(value)]));
 
 /** A summary in one sentence. */
-const summaryOf = ({ action, why }: Pick<Divergence, "action" | "why">): string => {
-  const [first] = why;
-  const step = action ?? "the step";
+const summaryOf = (step: string, [first]: readonly Why[]): string => {
   if (first === undefined) return `${step} is not a step of the spec here`;
   switch (first.kind) {
     case "state":
@@ -292,7 +264,7 @@ const initialReasons = (evidence: Evidence, reasons: readonly Why[]): readonly W
   const laws = evidence.lawless.flatMap(({ state, property }) =>
     differencesAt(state, evidence).length === 0 ? [property] : [],
   );
-  if (laws.length > 0) return [...new Set(laws)].toSorted().map((name) => ({ kind: "law", name }));
+  if (laws.length > 0) return [...new Set(laws)].toSorted().map(law);
   const [nearest] = stillDifferences(evidence).toSorted((left, right) => left.length - right.length);
   const isNearer = reasons[0]?.kind !== "state" || (nearest?.length ?? 0) <= reasons.length;
   if (nearest === undefined || !(isNearer || namesInitialState(evidence))) return null;
@@ -306,19 +278,11 @@ const initialSummary = ([first]: readonly Why[], state: string): string => {
     : `${state} is different`;
 };
 
-/** The steps that were possible instead, without duplicates, in order of appearance. */
-interface EnabledSteps {
-  readonly enabled: readonly EnabledAction[];
-  /** Steps that only properties forbid; without the step of the event itself, which the reasons cover. */
-  readonly forbidden: readonly ForbiddenAction[];
-  /** Whether there are more. */
-  readonly isCut: boolean;
-}
-
 /** Maximum number of steps listed of each kind. */
 const MAX_STEPS = 1_000;
 
-export const enabledSteps = (evidence: Evidence): EnabledSteps => {
+/** The steps that were possible instead, without duplicates, in order of appearance. `isCut`: there are more. */
+export const enabledSteps = (evidence: Evidence) => {
   const allowed = new Map<string, EnabledAction>();
   const violating = new Map<string, ForbiddenAction>();
   for (const { probe: number, args, broken } of evidence.successors) {
@@ -326,14 +290,11 @@ export const enabledSteps = (evidence: Evidence): EnabledSteps => {
     if (probe?.leaf !== true) continue;
     const key = `${probe.name}(${args.map(canonicalText).join(", ")})`;
     const step = { action: probe.name, args: namedArguments(probe, args) };
-    const violates = broken.map(({ name }) => name);
-    if (violates.length === 0) allowed.set(key, step);
-    else
-      violating.set(key, {
-        ...step,
-        violates: [...new Set([...(violating.get(key)?.violates ?? []), ...violates])].toSorted(),
-      });
+    const names = [...(violating.get(key)?.violates ?? []), ...broken.map(({ name }) => name)];
+    if (broken.length === 0) allowed.set(key, step);
+    else violating.set(key, { ...step, violates: [...new Set(names)].toSorted() });
   }
+  // Steps that only properties forbid; without the step of the event itself, which the reasons cover.
   const forbidden = [...violating].filter(([key, step]) => !allowed.has(key) && !isEvent(step, evidence));
   return {
     enabled: [...allowed.values()].slice(0, MAX_STEPS),

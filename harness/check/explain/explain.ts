@@ -1,12 +1,10 @@
 import path from "node:path";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import type { Explanation, SegmentResult } from "../follow/follow.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
-import type { TypeClashes } from "../module/typeClashes.ts";
 import { divergenceOf, initialDivergence, knowsSuccessors } from "./divergence.ts";
-import { runProbe, type Findings } from "./probeRun.ts";
+import { runProbe, type AskingSession, type Findings } from "./probeRun.ts";
 import { repairTraces } from "./repairs/repairs.ts";
 import { untriedFor, type Untried } from "./repairs/untried.ts";
 
@@ -16,9 +14,7 @@ export interface Explained {
   readonly runs: number;
 }
 
-export interface ExplainSession extends TlcSession {
-  /** The values that had to be compared with care while the traces were followed. */
-  readonly clashes: TypeClashes;
+interface ExplainSession extends AskingSession {
   /** Whether to try repairs, which takes one more run; default: true. */
   readonly looksLike?: boolean;
   /** How much to ask about each trace; default: all. */
@@ -39,14 +35,13 @@ const firstDepth = ({ reasons = "all" }: ExplainSession): ProbeDepth => DEPTHS[r
 /** How much to ask about a trace that stopped, and TLC's answer. */
 interface Question {
   readonly stopped: SegmentResult;
-  /** Up to the event that could not happen. */
-  readonly trace: Trace;
   depth: ProbeDepth;
-  findings: Findings;
+  /** Absent for a trace that cannot even begin: nothing is asked about it. */
+  findings?: Findings;
   /** Whether the last run for it finished. */
   finished: boolean;
   /** Why less was asked than at first, or why the last run did not finish. */
-  obstacle: Untried | null;
+  obstacle?: Untried;
 }
 
 /**
@@ -58,23 +53,20 @@ export const explainTraces = async (
   spec: LoadedSpec,
   session: ExplainSession,
 ): Promise<Explained> => {
-  const questions = stopped.filter(({ matched }) => matched >= 0).map((trace) => questionOn(trace, session));
+  const depth = firstDepth(session);
+  const questions = stopped.map((one): Question => ({ stopped: one, depth, finished: false }));
   const runs = await ask(questions, spec, session);
   const explanations = new Map<Trace, Explanation>();
-  for (const trace of stopped) if (trace.matched < 0) explanations.set(trace.trace, withoutBeginning(trace));
   for (const question of questions)
     explanations.set(question.stopped.trace, explanationOf(question, spec, session));
   if (session.looksLike === false) return { explanations, runs };
   // For an initial state the expected values say everything.
-  const diverging = questions.filter(({ stopped: { trace } }) => {
-    const divergence = explanations.get(trace)?.divergence ?? null;
-    return divergence !== null && divergence.initial !== true;
+  const diverging = questions.flatMap((one) => {
+    const divergence = explanations.get(one.stopped.trace)?.divergence ?? null;
+    if (one.stopped.matched < 0 || divergence === null || divergence.initial === true) return [];
+    return [{ stopped: one.stopped, cautious: one.depth > depth }];
   });
-  const repairs = await repairTraces(
-    diverging.map(({ stopped, depth }) => ({ stopped, cautious: depth > firstDepth(session) })),
-    spec,
-    session,
-  );
+  const repairs = await repairTraces(diverging, spec, session);
   for (const [trace, { looksLike, obstacle }] of repairs.answers) {
     const known = explanations.get(trace);
     if (known === undefined || known.divergence === null) continue;
@@ -88,38 +80,15 @@ export const explainTraces = async (
   return { explanations, runs: runs + repairs.runs };
 };
 
-const questionOn = (stopped: SegmentResult, session: ExplainSession): Question => ({
-  stopped,
-  trace: { ...stopped.trace, events: stopped.trace.events.slice(0, stopped.matched + 1) },
-  depth: firstDepth(session),
-  findings: NOTHING_FOUND,
-  finished: false,
-  obstacle: null,
-});
-
-const NOTHING_FOUND: Findings = {
-  probes: [],
-  guards: [],
-  frontier: [],
-  boundReached: true,
-  successors: [],
-  failed: [],
-  lawless: [],
-  more: new Set(),
-};
-
-/** There are no questions about a trace that cannot even begin. */
-const withoutBeginning = (trace: SegmentResult): Explanation => ({
-  divergence: trace.ended === "rejected" ? initialDivergence(trace) : null,
-  boundReached: false,
-  answered: true,
-});
-
 const explanationOf = (
   { stopped, findings, depth, finished, obstacle }: Question,
   spec: LoadedSpec,
   session: ExplainSession,
 ): Explanation => {
+  if (findings === undefined) {
+    const divergence = stopped.ended === "rejected" ? initialDivergence(stopped) : null;
+    return { divergence, boundReached: false, answered: true };
+  }
   const unevaluated = depth > firstDepth(session) ? stopped.reason : undefined;
   const asked = { depth, finished, reason: obstacle?.reason ?? unevaluated ?? "it was not asked" };
   return {
@@ -139,7 +108,7 @@ const ask = async (
   session: ExplainSession,
 ): Promise<number> => {
   let runs = 0;
-  let open = questions;
+  let open: readonly Question[] = questions.filter(({ stopped }) => stopped.matched >= 0);
   const failed = new Set<Question>();
   while (open.length > 0 && runs < MAX_RUNS) {
     runs += 1;
@@ -148,16 +117,16 @@ const ask = async (
     // Questions about other actions are optional, and one of these may never end.
     const limit = Math.min(session.timeoutSeconds ?? Infinity, COURTESY_SECONDS);
     const timeoutSeconds = depths.includes(0) ? limit : session.timeoutSeconds;
-    const traces = open.map(({ trace }) => trace);
+    const traces = open.map(({ stopped }) => upToFailure(stopped));
     const run = await runProbe(traces, spec, { session: { ...session, runDir, timeoutSeconds }, depths });
     for (const [index, question] of open.entries()) {
-      question.findings = run.findings[index] ?? question.findings;
+      question.findings = run.findings[index];
       question.finished = run.outcome.kind === "finished";
     }
     if (run.outcome.kind === "finished") return runs;
     const obstacle = untriedFor(run.outcome);
     // A few failing traces are exceptions; more of them, or one that takes all the time, are the rule.
-    const culprit = open[run.culprit ?? -1];
+    const culprit = open[run.culprit?.index ?? -1];
     if (culprit !== undefined) failed.add(culprit);
     const rule = run.outcome.kind === "stopped" || failed.size > MAX_EXCEPTIONS;
     const next = askLess(open, culprit, rule);
@@ -168,6 +137,12 @@ const ask = async (
   }
   return runs;
 };
+
+/** The trace up to the event that could not happen. */
+const upToFailure = ({ trace, matched }: SegmentResult): Trace => ({
+  ...trace,
+  events: trace.events.slice(0, matched + 1),
+});
 
 /** Traces that may be asked less while the rest of the batch is still asked everything. */
 const MAX_EXCEPTIONS = 3;

@@ -1,39 +1,46 @@
-import type { SourceRange } from "../../tlc/messages.ts";
 import { fromItf, canonicalText, type TlaValue } from "../../spec/value.ts";
 import { readTlaValue } from "../../spec/valueParser.ts";
 import { cut, isCut } from "../../text.ts";
 import type { Why } from "../checkReport.ts";
 import type { FailedGuard } from "../module/printed.ts";
-import type { Evidence, FailedInState } from "./probeRun.ts";
+import type { Evidence } from "./probeRun.ts";
 import type { Guard, TakenFrom } from "../module/guardTable.ts";
-import { nearestElement, type NearestElement } from "./nearestElement.ts";
+import { nearestElement } from "./nearestElement.ts";
 
 /**
  * The guards that forbade the event, each with its source text and the values that made it false. First comes the one
  * whose instance got furthest, by the number of conjuncts that held; then by frontier state, then by line from below.
  */
-export const guardReasons = (evidence: Evidence): readonly Why[] =>
-  distinct(
-    failedGuards(evidence)
-      .toSorted(byNearness)
-      .map(({ guard, failed }) => guardReason(guard, failed, evidence)),
-  );
+export const guardReasons = (evidence: Evidence): readonly Why[] => {
+  const conditions = withGuards(evidence.failed, evidence)
+    .filter(({ guard }) => guard.outside !== true && guard.domain === undefined)
+    .toSorted(
+      (left, right) =>
+        right.guard.depth - left.guard.depth ||
+        left.failed.state - right.failed.state ||
+        right.guard.at.line - left.guard.at.line ||
+        byText(left.failed, right.failed),
+    );
+  return distinct(conditions.map(({ guard, failed }) => guardReason(guard, failed, evidence)));
+};
+
+/** What TLC printed of guards, each with its entry in the table. */
+const withGuards = <T extends FailedGuard>(all: readonly T[], { guards }: Pick<Evidence, "guards">) =>
+  all.flatMap((failed) => {
+    const guard = guards[failed.guard - 1];
+    return guard === undefined ? [] : [{ guard, failed }];
+  });
 
 const distinct = (reasons: readonly Why[]): readonly Why[] => [
   ...new Map(reasons.map((why) => [JSON.stringify(why), why])).values(),
 ];
 
 /** Instances of the action with arguments other than the event's: `name = value` texts of each. */
-export const otherInstances = ({ failed, guards }: Evidence): readonly string[] => {
-  const texts = failed.flatMap(({ guard: number, bound }) => {
-    const guard = guards[number - 1];
-    if (guard?.outside !== true) return [];
-    const named = guard.bound.flatMap((name, index) => {
-      const value = bound[index] ?? "";
-      return value === "" ? [] : [`${name} = ${value}`];
-    });
-    return [named.join(", ")];
-  });
+export const otherInstances = (evidence: Evidence): readonly string[] => {
+  const outside = withGuards(evidence.failed, evidence).filter(({ guard }) => guard.outside === true);
+  const texts = outside.map(({ guard, failed: { bound } }) =>
+    guard.bound.flatMap((name, index) => (bound[index] ? [`${name} = ${bound[index]}`] : [])).join(", "),
+  );
   return [...new Set(texts)];
 };
 
@@ -46,11 +53,9 @@ export const propertyReasons = (
   failed: readonly FailedGuard[],
   evidence: Pick<Evidence, "guards" | "spec">,
 ): readonly Why[] => {
-  const reasons = failed.toSorted(byText).flatMap((failure): readonly Why[] => {
-    const guard = evidence.guards[failure.guard - 1];
-    if (guard === undefined) return [];
+  const reasons = withGuards(failed.toSorted(byText), evidence).map(({ guard, failed: failure }): Why => {
     const of = guard.ofStep === true ? "step" : "state";
-    return [{ kind: "law", name, broken: { of, ...part(guard, failure, evidence) } }];
+    return { kind: "law", name, broken: { of, ...part(guard, failure, evidence) } };
   });
   return reasons.length === 0 ? [{ kind: "law", name }] : distinct(reasons).slice(0, MAX_PARTS);
 };
@@ -58,10 +63,9 @@ export const propertyReasons = (
 /** Sets that are empty, or lack the event's argument. */
 export const domainReasons = (evidence: Evidence): readonly Why[] =>
   distinct(
-    evidence.failed.toSorted(byText).flatMap((failed) => {
-      const guard = evidence.guards[failed.guard - 1];
-      return guard?.domain === undefined ? [] : [domainReason(guard, guard.domain, failed, evidence)];
-    }),
+    withGuards(evidence.failed.toSorted(byText), evidence).flatMap(({ guard, failed }) =>
+      guard.domain === undefined ? [] : [domainReason(guard, guard.domain, failed, evidence)],
+    ),
   );
 
 /** Sets may be as large as the set of all subsets. */
@@ -70,17 +74,15 @@ const MAX_SET = 5_000;
 const domainReason = (
   guard: Guard,
   { symbol, parameter, given }: TakenFrom,
-  failed: FailedInState,
+  failed: FailedGuard,
   evidence: Evidence,
 ): Why => {
   const { located, shape } = evidence;
   const { args, at, conjunct, values } = part(guard, failed, evidence);
   const [value = ""] = failed.values;
   const beside = Object.entries({ ...values, ...args }).filter(([text]) => text !== conjunct);
-  const where =
-    beside.length === 0
-      ? ""
-      : `, where ${beside.map(([name, text]) => `${name} = ${cut(text)}`).join(" and ")}`;
+  const named = beside.map(([name, text]) => `${name} = ${cut(text)}`);
+  const where = named.length === 0 ? "" : `, where ${named.join(" and ")}`;
   const logged = located.event.args?.[parameter];
   const taken = symbol === parameter ? symbol : `${parameter} (there ${symbol})`;
   const missing = given && logged !== undefined ? fromItf(logged, shape.modelValues) : null;
@@ -95,42 +97,18 @@ const domainReason = (
       ? `${taken} is taken from ${set}${where}`
       : `${cut(canonicalText(missing))} is not in ${from}, from which ${taken} is taken${where}`;
   const shown = Object.entries(values).map(([text, whole]) => [text, cut(whole, MAX_SET)] as const);
-  return {
-    kind: "disabled",
-    action: located.event.action ?? "",
-    message,
-    at,
-    values: Object.fromEntries(shown),
-  };
+  const action = located.event.action ?? "";
+  return { kind: "disabled", action, message, at, values: Object.fromEntries(shown) };
 };
 
 /** Only where the set itself cannot be shown as a whole. */
-const nearestIfLarge = (value: TlaValue, set: string): NearestElement | null =>
-  isCut(set) ? nearestElement(value, set) : null;
-
-interface Failure {
-  readonly guard: Guard;
-  readonly failed: FailedInState;
-}
-
-const failedGuards = ({ failed: all, guards }: Evidence): readonly Failure[] =>
-  all.flatMap((failed) => {
-    const guard = guards[failed.guard - 1];
-    const isCondition = guard?.outside !== true && guard?.domain === undefined;
-    return guard === undefined || !isCondition ? [] : [{ guard, failed }];
-  });
-
-const byNearness = (left: Failure, right: Failure): number =>
-  right.guard.depth - left.guard.depth ||
-  left.failed.state - right.failed.state ||
-  right.guard.at.line - left.guard.at.line ||
-  byText(left.failed, right.failed);
+const nearestIfLarge = (value: TlaValue, set: string) => (isCut(set) ? nearestElement(value, set) : null);
 
 /** TLC enumerates sets in another order when the run has other traces. */
 const byText = (left: FailedGuard, right: FailedGuard): number =>
   JSON.stringify(left) < JSON.stringify(right) ? -1 : 1;
 
-const guardReason = (guard: Guard, failed: FailedInState, evidence: Evidence): Why => {
+const guardReason = (guard: Guard, failed: FailedGuard, evidence: Evidence): Why => {
   const found = part(guard, failed, evidence);
   return {
     kind: "guard",
@@ -142,11 +120,7 @@ const guardReason = (guard: Guard, failed: FailedInState, evidence: Evidence): W
 };
 
 /** For `m \in mails`: the element that is nearly m. */
-const nearestOf = ({
-  conjunct,
-  values,
-  args,
-}: Pick<ReturnType<typeof part>, "conjunct" | "values" | "args">) => {
+const nearestOf = ({ conjunct, values, args }: ReturnType<typeof part>) => {
   const [left, right, more] = conjunct.split(/\s*\\in\s*/);
   const known = { ...args, ...values };
   const value = readTlaValue(known[left ?? ""] ?? left ?? "");
@@ -157,8 +131,7 @@ const nearestOf = ({
 };
 
 /** A false condition, and the values that make it false. */
-const part = (guard: Guard, failed: FailedGuard, { spec }: Pick<Evidence, "spec">) => {
-  const source = (place: SourceRange): string => spec.source(place);
+const part = (guard: Guard, failed: FailedGuard, { spec: { source } }: Pick<Evidence, "spec">) => {
   const bound = guard.bound.map((name, index) => [name, failed.bound[index] ?? ""] as const);
   const values = guard.parts.map((place, index) => [source(place), failed.values[index] ?? ""] as const);
   const { module, line, column } = guard.at;

@@ -1,15 +1,12 @@
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { outcomeOf, runGenerated } from "../../spec/runModule.ts";
-import type { GeneratedFiles } from "../../spec/writeModule.ts";
 import { actionsIn, type ActionOccurrence } from "../../spec/actionContext.ts";
 import { stateText, type TlaValue } from "../../spec/value.ts";
-import type { TlcOutcome } from "../../tlc/outcome.ts";
 import type { TlcSession } from "../../tlc/job.ts";
-import type { TypeClashes } from "../module/typeClashes.ts";
-import { culpritOf } from "../follow/runFollow.ts";
+import type { Risks } from "../module/typeClashes.ts";
+import { runOnTraces, type TraceRun } from "../follow/runFollow.ts";
 import type { Guard } from "../module/guardTable.ts";
-import { readPrinted, type FailedGuard, type Printed } from "../module/printed.ts";
+import type { FailedGuard, Printed } from "../module/printed.ts";
 import { writeProbeFiles, type ProbeDepth } from "../module/probeModule.ts";
 import type { ComposedEvent } from "../input/composition.ts";
 import type { StateShape } from "../module/demandedValue.ts";
@@ -55,23 +52,15 @@ export interface Evidence extends Findings {
   readonly spec: LoadedSpec;
 }
 
-export interface ProbeRun extends TraceRun {
-  /** By trace number, from 0. */
-  readonly findings: readonly Findings[];
-}
+/** For runs that ask about traces. `clashes`: the values that had to be compared with care while they were followed. */
+export type AskingSession = TlcSession & { readonly clashes: Risks };
 
 /** Follows each trace to its second-to-last event, and asks what could have come instead of the last one. */
 export const runProbe = async (
   traces: readonly Trace[],
   spec: LoadedSpec,
-  {
-    session,
-    depths,
-  }: {
-    readonly session: TlcSession & { readonly clashes: TypeClashes };
-    readonly depths: readonly ProbeDepth[];
-  },
-): Promise<ProbeRun> => {
+  { session, depths }: { readonly session: AskingSession; readonly depths: readonly ProbeDepth[] },
+): Promise<TraceRun & { readonly findings: readonly Findings[] }> => {
   const named = new Set(traces.flatMap(({ events }) => actionsIn(events.at(-1)?.event.action ?? "")));
   const probes = spec.shape.occurrences.filter(({ leaf, name }) => leaf || named.has(name));
   const { runDir, clashes } = session;
@@ -105,27 +94,4 @@ const createNotes = () => {
     boundReached: !isFinished || [...beyond].some((state) => !frontier.has(state)),
   });
   return { note, findings };
-};
-
-/** A run of a module that works on several traces. */
-export interface TraceRun {
-  readonly outcome: TlcOutcome;
-  /** The trace that TLC was working on when it stopped, by number from 0. */
-  readonly culprit: number | null;
-}
-
-export const runOnTraces = async (
-  files: GeneratedFiles,
-  spec: LoadedSpec,
-  session: TlcSession,
-  note: (printed: Printed) => void,
-): Promise<TraceRun> => {
-  let working: number | null = null;
-  const onUserLine = (line: string): void => {
-    const printed = readPrinted(line);
-    if (printed?.kind === "now") working = printed.trace - 1;
-    if (printed !== null) note(printed);
-  };
-  const outcome = outcomeOf(await runGenerated({ ...files, onUserLine }, spec, session), spec);
-  return { outcome, culprit: culpritOf(outcome)?.index ?? working };
 };

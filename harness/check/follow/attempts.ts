@@ -26,22 +26,16 @@ export const followSilently = async (
   const known = needed.followed.filter(
     ({ ended }) => ended === "accepted" || (ended === "rejected" && session.search === "quick"),
   );
-  const fit = new Map(known.map((one) => [one.trace, one]));
-  const open = traces.filter((trace) => !fit.has(trace));
+  const decided = new Map(known.map((one) => [one.trace, one]));
+  const open = traces.filter((trace) => !decided.has(trace));
   if (open.length === 0 || needed.problems.length > 0) return { ...needed, followed: known, aside: [] };
   const { orders, timeoutSeconds = Infinity } = session;
   const limited = { ...session, timeoutSeconds: timeoutSeconds / SHARE };
   const whole = await followNarrowly(open, spec, orders === undefined ? session : limited);
   const likeliest = new Map(needed.followed.map((one) => [one.trace, one]));
-  const all = new Map([
-    ...fit,
-    ...whole.followed.map((one) => [one.trace, orLikeliest(one, likeliest.get(one.trace))] as const),
-  ]);
-  return {
-    ...whole,
-    followed: traces.flatMap((trace) => all.get(trace) ?? []),
-    runs: needed.runs + whole.runs,
-  };
+  for (const one of whole.followed) decided.set(one.trace, orLikeliest(one, likeliest.get(one.trace)));
+  const followed = traces.flatMap((trace) => decided.get(trace) ?? []);
+  return { ...whole, followed, runs: needed.runs + whole.runs };
 };
 
 /** With silent steps, trying all orders can take hours: the search gets this part of the time limit. */
@@ -94,9 +88,8 @@ const followNarrowly = async (
 /** How far a search had got when it ran out of time says nothing: then a search that has tried less says more. */
 const orLikeliest = (one: SegmentResult, likeliest: SegmentResult | undefined): SegmentResult => {
   const { ended, reason } = one;
-  return ended === "unknown" && likeliest !== undefined
-    ? { ...likeliest, ended, ...(reason && { reason }) }
-    : one;
+  if (ended !== "unknown" || likeliest === undefined) return one;
+  return { ...likeliest, ended, ...(reason && { reason }) };
 };
 
 export const failedText = ({ trace, matched }: SegmentResult): string => {

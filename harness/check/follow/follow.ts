@@ -9,10 +9,8 @@ import type { Divergence } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import type { TypeClashes } from "../module/typeClashes.ts";
 import type { Mark } from "../module/marks.ts";
-import type { Printed } from "../module/printed.ts";
 import { silentSteps } from "../module/silentSteps.ts";
 import { countDue } from "../module/unanswered.ts";
-import { createPace } from "./pace.ts";
 import { runFollow, type FollowedTrace, type FollowRun, type FollowSession } from "./runFollow.ts";
 
 /** How far TLC could follow a trace. */
@@ -78,24 +76,19 @@ const PATIENCE = 3000;
 export const followBatch = async (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  { coverage: requested, ...session }: FollowSession,
+  session: FollowSession,
 ): Promise<FollowResult> => {
-  const { clashes } = session;
   const decided = new Map<Segment, SegmentResult>();
   const aside: Segment[] = [];
   // A search for an order has many states of each trace.
   let [runs, stops, patience] = [0, 0, session.orders === undefined ? PATIENCE : 5 * PATIENCE];
   let pending = traces;
-  let coverage = requested;
+  let { coverage } = session;
   while (pending.length > 0) {
     runs += 1;
     const runDir = path.join(session.runDir, `follow-${runs}`);
-    const run = await followTogether(pending, spec, {
-      ...session,
-      runDir,
-      patience: pending.length > 1 ? patience : Infinity,
-      ...(coverage && { coverage }),
-    });
+    const waits = pending.length > 1 ? patience : Infinity;
+    const run = await runFollow(pending, spec, { ...session, runDir, coverage }, waits);
     const { outcome } = run;
     // TLC may have rejected the rewritten actions: try again without coverage.
     if (outcome.kind === "input" && coverage !== undefined) {
@@ -107,7 +100,7 @@ export const followBatch = async (
     const blamed = tracesToBlame(run, stops < MAX_STOPS);
     if (run.hard.length > 0) patience *= 2;
     else if (blamed.length > 0) stops += 1;
-    const goOn = blamed.length > 0 || isClash(run, clashes);
+    const goOn = blamed.length > 0 || isClash(run, session.clashes);
     for (const one of settle(run, spec, goOn)) decided.set(one.trace, one);
     aside.push(...blamed.filter((trace) => !decided.has(trace)));
     pending = pending.filter((trace) => !decided.has(trace) && !blamed.includes(trace));
@@ -123,7 +116,7 @@ const inputProblems = (outcome: TlcOutcome, { specFile }: LoadedSpec): readonly 
 };
 
 /** Whether TLC may have stopped at values of different types, which are compared with care from now on. */
-const isClash = ({ outcome, culprit, traces }: TimedRun, { learn }: TypeClashes): boolean => {
+const isClash = ({ outcome, culprit, traces }: FollowRun, { learn }: TypeClashes): boolean => {
   const trace = traces[culprit?.index ?? -1]?.trace;
   if (outcome.kind !== "evaluation" || culprit === null || trace === undefined) return false;
   const counts = new Map(traces.map(({ trace: one, matched }) => [one, Math.max(0, matched)]));
@@ -132,7 +125,7 @@ const isClash = ({ outcome, culprit, traces }: TimedRun, { learn }: TypeClashes)
 
 /** Traces that held up others, or the one on which TLC ran out of time or memory, which may only happen a few times. */
 const tracesToBlame = (
-  { outcome, traces, culprit, hard }: TimedRun,
+  { outcome, traces, culprit, hard }: FollowRun,
   mayStarve: boolean,
 ): readonly Segment[] => {
   if (traces.length === 1 || outcome.kind !== "stopped") return [];
@@ -145,24 +138,23 @@ const tracesToBlame = (
 const settle = (run: FollowRun, spec: LoadedSpec, goOn: boolean): readonly SegmentResult[] => {
   const all = run.traces.map((trace) => followedSoFar(trace, run, spec));
   const arrived = all.filter(({ ended }) => ended === "accepted");
-  if (run.outcome.kind === "finished")
-    return all.map((one) => (arrived.includes(one) ? one : { ...one, ended: "rejected" }));
+  const othersAre = (changes: Partial<SegmentResult>): readonly SegmentResult[] =>
+    all.map((one) => (one.ended === "accepted" ? one : { ...one, ...changes }));
+  if (run.outcome.kind === "finished") return othersAre({ ended: "rejected" });
   if (goOn) return arrived;
   const failed = failedTrace(run, spec, all);
-  if (failed === undefined) {
-    const isInitial = run.outcome.kind === "evaluation" && run.traces.every(({ matched }) => matched < 0);
-    const reason = `${isInitial ? "no trace can begin: " : ""}${describe(run.outcome, spec)}`;
-    return all.map((one) => (arrived.includes(one) ? one : { ...one, reason }));
-  }
-  return [...arrived, failed];
+  if (failed !== undefined) return [...arrived, failed];
+  const isInitial = run.outcome.kind === "evaluation" && run.traces.every(({ matched }) => matched < 0);
+  return othersAre({ reason: `${isInitial ? "no trace can begin: " : ""}${describe(run.outcome, spec)}` });
 };
 
 const followedSoFar = (found: FollowedTrace, { outcome }: FollowRun, spec: LoadedSpec): SegmentResult => {
   const { trace, matched, cutAt, stuttering, ends, marks, broken, ...others } = found;
   // If the trace continues, all matching states count, and TLC has only seen all of them when it has finished.
+  const isFinished = outcome.kind === "finished";
+  const isOpen = trace.more === true && !isFinished;
   // Silent steps can lead to further states of an event after later events have matched.
-  const hasSilent = silentSteps(spec) !== undefined;
-  const isOpen = trace.more === true && outcome.kind !== "finished";
+  const hasAllMarks = found.narrowedAt === undefined && (isFinished || silentSteps(spec) === undefined);
   const names = broken.filter(({ event }) => event === matched + 1).map(({ name }) => name);
   return {
     ...{ ...others, trace, matched, broken },
@@ -175,10 +167,7 @@ const followedSoFar = (found: FollowedTrace, { outcome }: FollowRun, spec: Loade
         trace.events[event - 1]?.event.action === undefined,
     ),
     end: [...ends.values()],
-    marks:
-      found.narrowedAt === undefined && (outcome.kind === "finished" || !hasSilent)
-        ? marks.upTo(matched)
-        : [],
+    marks: hasAllMarks ? marks.upTo(matched) : [],
     sample: marks.sample,
     forbidden: broken.length > 0,
     laws: [...new Set(names)],
@@ -199,57 +188,9 @@ const failedTrace = (
   return { ...one, ended: event === one.matched + 1 ? "failed" : "unknown", reason: faultText(fault), fault };
 };
 
+/** Why a run did not finish. */
 const describe = (outcome: TlcOutcome, spec: LoadedSpec): string => {
-  switch (outcome.kind) {
-    case "finished":
-      return "";
-    case "violated":
-      return `TLC stopped at a violated ${outcome.what}: ${outcome.message}`;
-    case "evaluation":
-      return faultText(faultOf(outcome, spec));
-    case "stopped":
-      return outcome.message;
-    case "input":
-      return outcome.problems.map(({ message }) => message).join("; ");
-  }
-};
-
-interface TimedRun extends FollowRun {
-  /** Numbers, from 0, of the traces because of which the run was stopped early. */
-  readonly hard: readonly number[];
-}
-
-const LOOK_MILLISECONDS = 250;
-
-/**
- * Follows traces in one run, and stops it if some are so hard that the others would have to wait: after `patience`
- * milliseconds at the earliest.
- */
-const followTogether = async (
-  traces: readonly Segment[],
-  spec: LoadedSpec,
-  { patience, ...session }: FollowSession & { readonly patience: number },
-): Promise<TimedRun> => {
-  const pace = createPace(patience);
-  const due = traces.map(({ events }) => countDue(events));
-  const arrived = new Set<number>();
-  const early = new AbortController();
-  let hard: readonly number[] = [];
-  const timer = setInterval(() => {
-    hard = early.signal.aborted ? hard : pace.hard(performance.now()).filter((trace) => !arrived.has(trace));
-    if (hard.length > 0) early.abort();
-  }, LOOK_MILLISECONDS);
-  const onPrinted = (printed: Printed): void => {
-    const trace = printed.trace - 1;
-    if (printed.kind === "now") pace.note({ ...printed, trace }, performance.now());
-    if (printed.kind === "at" && printed.position > (due[trace] ?? 0)) arrived.add(trace);
-  };
-  const signal = AbortSignal.any([early.signal, ...(session.signal ? [session.signal] : [])]);
-  try {
-    const run = await runFollow(traces, spec, { ...session, signal, onPrinted });
-    const isEarly = run.outcome.kind === "stopped" && run.outcome.why === "aborted";
-    return { ...run, hard: isEarly && session.signal?.aborted !== true ? hard : [] };
-  } finally {
-    clearInterval(timer);
-  }
+  if (outcome.kind === "violated") return `TLC stopped at a violated ${outcome.what}: ${outcome.message}`;
+  if (outcome.kind === "evaluation") return faultText(faultOf(outcome, spec));
+  return outcome.kind === "stopped" ? outcome.message : "";
 };

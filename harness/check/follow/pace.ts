@@ -1,17 +1,4 @@
-/** Records how much of a TLC run each trace takes, to find those that hold up the others. */
-interface Pace {
-  /**
-   * TLC explores a state of a trace (by its number, from 0), and `position` is the next event. If TLC only reports the
-   * first state of an event, `found` is the number of states found so far; the new ones belong to the trace reported
-   * before.
-   */
-  readonly note: (
-    state: { readonly trace: number; readonly position: number; readonly found?: number },
-    now: number,
-  ) => void;
-  /** Traces that take far more states, or time, than there are events; `now` is in milliseconds, with any origin. */
-  readonly hard: (now: number) => readonly number[];
-}
+import type { Exploring } from "../module/printed.ts";
 
 /** A trace that follows its log takes about one state per event; from this many on the search spreads out. */
 const STATES_AN_EVENT = 5;
@@ -20,11 +7,19 @@ const WORTH_MILLISECONDS = 1000;
 /** TLC explores thousands of states per second: after this long it is stuck in a single step. */
 const SILENT_MILLISECONDS = 5000;
 
-/** No trace counts as hard before TLC has searched for this many milliseconds. */
-export const createPace = (patience: number): Pace => {
+/**
+ * Records how much of a TLC run each trace takes, to find those that hold up the others. No trace counts as hard before
+ * TLC has searched for this many milliseconds.
+ */
+export const createPace = (patience: number) => {
   const taken = new Map<number, { states: number; furthest: number }>();
   let [first, last, latest, total] = [Infinity, -Infinity, -1, 0];
-  const note: Pace["note"] = ({ trace, position, found }, now) => {
+  /**
+   * TLC explores a state of a trace (by its number, from 0), and `position` is the next event. If TLC only reports the
+   * first state of an event, `found` is the number of states found so far; the new ones belong to the trace reported
+   * before.
+   */
+  const note = ({ trace, position, found }: Omit<Exploring, "kind">, now: number): void => {
     const one = taken.get(trace) ?? { states: 0, furthest: 1 };
     taken.set(trace, one);
     one.furthest = Math.max(one.furthest, position);
@@ -36,7 +31,8 @@ export const createPace = (patience: number): Pace => {
     first = Math.min(first, now);
     [last, latest] = [now, trace];
   };
-  const hard: Pace["hard"] = (now) => {
+  /** Traces that take far more states, or time, than there are events; `now` is in milliseconds, with any origin. */
+  const hard = (now: number): readonly number[] => {
     const time = now - first;
     if (time < patience) return [];
     if (now - last > Math.max(patience, SILENT_MILLISECONDS)) return [latest];

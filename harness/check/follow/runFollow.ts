@@ -2,12 +2,10 @@ import type { TlcOutcome } from "../../tlc/outcome.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { outcomeOf, runGenerated } from "../../spec/runModule.ts";
+import { outcomeOf, runGenerated, type GeneratedRun } from "../../spec/runModule.ts";
 import { type TlaValue, stateText } from "../../spec/value.ts";
 import type { Segment } from "../input/composition.ts";
-import { writeBatchFiles } from "../module/batchFiles.ts";
-import type { CoveragePlan } from "../module/coveragePlan.ts";
-import type { Orders } from "../module/laneModule.ts";
+import { hasTrail, writeBatchFiles, type FollowOptions } from "../module/batchFiles.ts";
 import type { TypeClashes } from "../module/typeClashes.ts";
 import { createMarkKeeper, type MarkKeeper } from "../module/marks.ts";
 import { type Printed, readPrinted } from "../module/printed.ts";
@@ -19,22 +17,16 @@ import {
   type SilentStep,
 } from "../module/silentSteps.ts";
 import { createTrail, type EventBranches } from "../module/trail.ts";
+import { countDue } from "../module/unanswered.ts";
+import { createPace } from "./pace.ts";
 
-export interface FollowSession extends TlcSession {
+export interface FollowSession extends TlcSession, FollowOptions {
   /**
    * `quick`: silent steps only in front of events that need them, since whatever does not fit is followed again;
    * `thorough`: all of them at once, since it is known that nothing fits. Default: one after the other.
    */
   readonly search?: "quick" | "thorough";
   readonly clashes: TypeClashes;
-  readonly coverage?: CoveragePlan;
-  readonly orders?: Orders;
-  readonly onlyNeeded?: boolean;
-  /** Follow a trace in spite of properties that do not hold, but for this one if it is named, and say where (`broken`). */
-  readonly goesOn?: boolean | string;
-  /** From how many states TLC goes on at each depth; default: from all. Infinity: from all, which are known to be many. */
-  readonly width?: number;
-  readonly onPrinted?: (printed: Printed) => void;
 }
 
 /** What TLC has printed about one trace. */
@@ -70,62 +62,75 @@ export interface FollowedTrace extends Readonly<Progress> {
   readonly states: readonly number[];
 }
 
-/** What one run of TLC has found out about the traces that it followed. */
-export interface FollowRun {
+/** A run of a module that works on several traces. */
+export interface TraceRun {
   readonly outcome: TlcOutcome;
-  readonly traces: readonly FollowedTrace[];
   /** The trace that TLC was working on when it stopped, by number from 0, and the event, from 1. */
   readonly culprit: { readonly index: number; readonly event: number } | null;
 }
 
-/** Follows the given traces to their ends in one run. */
+/** What one run of TLC has found out about the traces that it followed. */
+export interface FollowRun extends TraceRun {
+  readonly traces: readonly FollowedTrace[];
+  /** Numbers, from 0, of the traces because of which the run was stopped early. */
+  readonly hard: readonly number[];
+}
+
+const LOOK_MILLISECONDS = 250;
+
+/**
+ * Follows the given traces to their ends in one run. Stops it if some are so hard that the others would have to wait:
+ * after `patience` milliseconds at the earliest.
+ */
 export const runFollow = async (
   segments: readonly Segment[],
   spec: LoadedSpec,
   session: FollowSession,
+  patience = Infinity,
 ): Promise<FollowRun> => {
-  const { coverage, orders } = session;
+  const { coverage, orders, width } = session;
   const isWide = segments.some((trace) => namesOnly(trace, spec));
-  const files = await writeBatchFiles(segments, spec, { ...session, isWide });
+  const files = await writeBatchFiles(segments, spec, session, isWide);
   const plan = silentSteps(spec);
   const states = createStateCounts(segments.length);
-  const isTraced = [coverage, plan, orders].some((one) => one !== undefined);
-  const trail = isTraced ? createTrail() : undefined;
-  // Long traces with silent steps need no list of their events.
-  const isWayUsed = coverage !== undefined || orders !== undefined;
+  const pace = createPace(patience);
+  const trail = hasTrail(spec, session) ? createTrail() : undefined;
   const traces = segments.map(beginTrace);
-  let working: FollowRun["culprit"] = null;
-  const onUserLine = (line: string): void => {
-    const printed = readPrinted(line);
-    if (printed === null) return;
-    const index = printed.trace - 1;
-    session.onPrinted?.(printed);
+  const long = width === Infinity || (isWide && width === undefined);
+  // A trail numbers the states in the order in which one worker explores them.
+  const workers = width === Infinity && trail === undefined && segments.length === 1 ? session.jobs : 1;
+  const early = new AbortController();
+  let hard: readonly number[] = [];
+  const timer = setInterval(() => {
+    if (hard.length === 0) hard = pace.hard(performance.now()).filter((index) => !hasArrived(traces[index]));
+    if (hard.length > 0) early.abort();
+  }, LOOK_MILLISECONDS);
+  const signal = AbortSignal.any([early.signal, ...(session.signal ? [session.signal] : [])]);
+  const running = runOnTraces({ ...files, long, workers }, spec, { ...session, signal }, (printed) => {
+    const trace = traces[printed.trace - 1];
+    if (printed.kind === "now") pace.note({ ...printed, trace: printed.trace - 1 }, performance.now());
     trail?.note(printed);
     states.note(printed);
-    if (printed.kind === "now") working = { index, event: printed.position };
-    const trace = traces[index];
     if (trace !== undefined) note(printed, trace, plan);
-  };
-  const isLong = session.width === Infinity || (isWide && session.width === undefined);
-  // A trail numbers the states in the order in which one worker explores them.
-  const workers = session.width === Infinity && !isTraced && segments.length === 1 ? session.jobs : 1;
-  const job = { ...files, onUserLine, long: isLong, workers };
-  const outcome = outcomeOf(await runGenerated(job, spec, session), spec);
-  return {
-    outcome,
-    traces: traces.map((trace, index) => {
-      const way = isWayUsed ? (trail?.events(index) ?? []) : [];
-      return {
-        ...trace,
-        branches: coverage === undefined ? [] : way,
-        took: orders === undefined ? [] : way.flatMap(({ taken, silent }) => (silent ? [] : taken)),
-        silent: readSilentSteps(trail?.silent(index) ?? [], plan),
-        states: states.of(index),
-      };
-    }),
-    culprit: culpritOf(outcome) ?? working,
-  };
+  });
+  const { outcome, culprit } = await running.finally(() => clearInterval(timer));
+  const isEarly = outcome.kind === "stopped" && outcome.why === "aborted" && session.signal?.aborted !== true;
+  const followed = traces.map((trace, index) => {
+    // Long traces with silent steps need no list of their events.
+    const way = coverage === undefined && orders === undefined ? [] : (trail?.events(index) ?? []);
+    return {
+      ...trace,
+      branches: coverage === undefined ? [] : way,
+      took: orders === undefined ? [] : way.flatMap(({ taken, silent }) => (silent ? [] : taken)),
+      silent: readSilentSteps(trail?.silent(index) ?? [], plan),
+      states: states.of(index),
+    };
+  });
+  return { outcome, culprit, traces: followed, hard: isEarly ? hard : [] };
 };
+
+const hasArrived = (one: Progress | undefined): boolean =>
+  one !== undefined && one.matched >= countDue(one.trace.events);
 
 const beginTrace = (trace: Segment): Progress => ({
   trace,
@@ -162,8 +167,25 @@ const namesOnly = ({ events }: Segment, spec: LoadedSpec): boolean =>
       parametersOf(action, spec).length > 0,
   );
 
+/** Runs a module that works on several traces, and hands on what it prints about them. */
+export const runOnTraces = async (
+  job: GeneratedRun,
+  spec: LoadedSpec,
+  session: TlcSession,
+  onPrinted: (printed: Printed) => void,
+): Promise<TraceRun> => {
+  let working: TraceRun["culprit"] = null;
+  const onUserLine = (line: string): void => {
+    const printed = readPrinted(line);
+    if (printed?.kind === "now") working = { index: printed.trace - 1, event: printed.position };
+    if (printed !== null) onPrinted(printed);
+  };
+  const outcome = outcomeOf(await runGenerated({ ...job, onUserLine }, spec, session), spec);
+  return { outcome, culprit: culpritOf(outcome) ?? working };
+};
+
 /** From the state that TLC prints when it gives up. */
-export const culpritOf = (outcome: TlcOutcome): FollowRun["culprit"] => {
+export const culpritOf = (outcome: TlcOutcome): TraceRun["culprit"] => {
   const last = outcome.kind === "evaluation" ? outcome.states.at(-1) : undefined;
   if (last === undefined) return null;
   const values = new Map(last.values);
@@ -172,18 +194,11 @@ export const culpritOf = (outcome: TlcOutcome): FollowRun["culprit"] => {
   return trace > 0 && event > 0 ? { index: trace - 1, event } : null;
 };
 
-/** Counts the states that TLC finds along the way. */
-interface StateCounts {
-  readonly note: (printed: Printed) => void;
-  /** The number of states of a trace (by number from 0) before each event, by its number from 1. */
-  readonly of: (trace: number) => readonly number[];
-}
-
 /**
- * TLC reports each state that it explores, or the total found so far whenever it comes to another event: the states
- * found since then come before the event that follows.
+ * Counts the states of each trace before each event. TLC reports each state that it explores, or the total found so far
+ * whenever it comes to another event: the states found since then come before the event that follows.
  */
-export const createStateCounts = (traces: number): StateCounts => {
+export const createStateCounts = (traces: number) => {
   const counts = Array.from({ length: traces }, (): number[] => [0]);
   let last: { readonly trace: number; readonly position: number; readonly found: number } | undefined;
   const add = (trace: number, position: number, more: number): void => {
@@ -194,14 +209,11 @@ export const createStateCounts = (traces: number): StateCounts => {
   const note = (printed: Printed): void => {
     if (printed.kind !== "now") return;
     const { trace, position, found } = printed;
-    if (found === undefined) {
-      add(trace, position, 1);
-      return;
-    }
+    if (found === undefined) add(trace, position, 1);
     // With several traces the number of initial states of each is unknown.
-    if (last === undefined) add(trace, position, traces === 1 ? found : 1);
+    else if (last === undefined) add(trace, position, traces === 1 ? found : 1);
     else add(last.trace, last.position + 1, found - last.found);
-    last = { trace, position, found };
+    if (found !== undefined) last = { trace, position, found };
   };
-  return { note, of: (trace) => counts[trace] ?? [] };
+  return { note, of: (trace: number): readonly number[] => counts[trace] ?? [] };
 };

@@ -4,7 +4,6 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { SegmentResult } from "./follow.ts";
 import { runFollow, type FollowSession } from "./runFollow.ts";
 import { type Segment, countWhole, type ComposedEvent } from "../input/composition.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import { fromMark, markBefore, readState } from "../module/marks.ts";
 import { canonicalText, type TlaValue } from "../../spec/value.ts";
 import { parametersOf } from "../../spec/actionContext.ts";
@@ -21,36 +20,18 @@ const COURTESY_SECONDS = 30;
 export const slowSearches = async (
   found: readonly SegmentResult[],
   spec: LoadedSpec,
-  session: Pick<FollowSession, "clashes"> & TlcSession,
+  session: FollowSession,
 ): Promise<{ readonly warnings: ReadonlyMap<Segment, Problem>; readonly runs: number }> => {
   const slow = found.toSorted((left, right) => sum(right.states) - sum(left.states)).slice(0, MOST_TRACES);
-  const places = slow.map(({ states }) => widePlace(states));
-  const sampled = slow.map((one, index) => one.sample?.((places[index] ?? 1) - 1)?.states.map(readState));
+  const sampled = slow.map((one) => one.sample?.(widePlace(one.states) - 1)?.states.map(readState));
   const isSampled = sampled.every((states) => states !== undefined);
+  const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, COURTESY_SECONDS);
+  const again = { ...session, runDir: path.join(session.runDir, "slow"), timeoutSeconds };
   const ends = isSampled
     ? sampled
-    : await statesAt(
-        slow.map((one, index) => upTo(one, places[index] ?? 1)),
-        spec,
-        session,
-      );
-  const warnings = slow.map((one, index) => {
-    const place = places[index] ?? 1;
-    return [one.trace, warningOf(one, { place, ends: ends[index] ?? [], spec })] as const;
-  });
-  return { warnings: new Map(warnings), runs: isSampled ? 0 : 1 };
-};
-
-/** The states in which some pieces of traces end. */
-const statesAt = async (
-  pieces: readonly Segment[],
-  spec: LoadedSpec,
-  session: Pick<FollowSession, "clashes"> & TlcSession,
-): Promise<readonly Ends[]> => {
-  const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, COURTESY_SECONDS);
-  const runDir = path.join(session.runDir, "slow");
-  const { traces } = await runFollow(pieces, spec, { ...session, runDir, timeoutSeconds });
-  return traces.map(({ ends }) => [...ends.values()]);
+    : (await runFollow(slow.map(upToWidePlace), spec, again)).traces.map((one) => [...one.ends.values()]);
+  const warnings = new Map(slow.map((one, index) => [one.trace, warningOf(one, ends[index] ?? [], spec)]));
+  return { warnings, runs: isSampled ? 0 : 1 };
 };
 
 export const sum = (states: readonly number[]): number => states.reduce((total, count) => total + count, 0);
@@ -61,10 +42,8 @@ const ENOUGH = 100;
 /** The first event before which there are many states, as a position from 1. */
 export const widePlace = (states: readonly number[]): number => {
   const many = Math.min(ENOUGH, Math.max(...states) / 2);
-  return Math.max(
-    1,
-    states.findIndex((count) => count >= many),
-  );
+  const place = states.findIndex((count) => count >= many);
+  return Math.max(1, place);
 };
 
 /** The event, from 1, after which the number of states grew by the largest factor. */
@@ -77,17 +56,16 @@ export const openingEvent = (states: readonly number[], place: number): number =
   return event;
 };
 
-/** The events before a place, starting from a mark, so that the run prints all states there. */
-const upTo = ({ trace, marks }: SegmentResult, place: number): Segment => {
+/** The events before the place with many states, starting from a mark, so that the run prints all states there. */
+const upToWidePlace = ({ trace, marks, states }: SegmentResult): Segment => {
+  const place = widePlace(states);
   const whole = { ...trace, events: trace.events.slice(0, place - 1), more: true };
   const mark = markBefore(marks, place - 2);
   return mark === undefined ? whole : fromMark(whole, mark);
 };
 
-const warningOf = (
-  { trace, matched, states }: SegmentResult,
-  { place, ends, spec }: { readonly place: number; readonly ends: Ends; readonly spec: LoadedSpec },
-): Problem => {
+const warningOf = ({ trace, matched, states }: SegmentResult, ends: Ends, spec: LoadedSpec): Problem => {
+  const place = widePlace(states);
   const events = countWhole(trace.events.slice(0, Math.max(0, matched)));
   const event = openingEvent(states, place);
   const located = trace.events[event - 1];

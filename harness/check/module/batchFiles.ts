@@ -2,12 +2,7 @@ import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf } from "../../spec/value.ts";
 import { createModelValueNames, valueText, type ModelValueNames } from "../../spec/moduleText.ts";
-import {
-  createRegisters,
-  type ConstantDefinition,
-  type GeneratedFiles,
-  type Registers,
-} from "../../spec/writeModule.ts";
+import { createRegisters, type ConstantDefinition, type GeneratedFiles } from "../../spec/writeModule.ts";
 import { branchRecorder } from "./branchRecorder.ts";
 import type { CoveragePlan } from "./coveragePlan.ts";
 import { trailRecorder } from "./trail.ts";
@@ -17,15 +12,15 @@ import { narrowRecorder } from "./narrowing.ts";
 import { neededSteps } from "./neededSteps.ts";
 import { silentSteps } from "./silentSteps.ts";
 import { writeFollower } from "./followModule.ts";
-import type { TypeClashes } from "./typeClashes.ts";
+import type { Risks } from "./typeClashes.ts";
 import { markRecorder, sampleRecorder } from "./marks.ts";
-import type { Recorder } from "./recorder.ts";
-import { buildTables, type BatchTables } from "./tables.ts";
+import { buildTables } from "./tables.ts";
 
-export interface BatchFileOptions {
+/** How traces are followed. */
+export interface FollowOptions {
   readonly runDir: string;
   /** Values to compare with care. */
-  readonly clashes: Pick<TypeClashes, "isRisky">;
+  readonly clashes: Risks;
   /** Record the branches that each step takes. */
   readonly coverage?: CoveragePlan;
   /** Follow the runs in other orders than that of their events, and record which. */
@@ -34,20 +29,24 @@ export interface BatchFileOptions {
   readonly onlyNeeded?: boolean;
   /** Properties forbid nothing, but for this one if it is named: it is only noted where they do not hold. */
   readonly goesOn?: boolean | string;
-  /** Many states may match: keep some of them before each event. */
-  readonly isWide: boolean;
-  /** Go on from only so many states at each depth; default: from all. */
+  /** From how many states TLC goes on at each depth; default: from all. Infinity: from all, which are known to be many. */
   readonly width?: number;
 }
 
-/** Writes the modules that follow some traces to their ends. */
+/** Whether the way to the last event is asked for (trail.ts). */
+export const hasTrail = (spec: LoadedSpec, { coverage, orders }: FollowOptions): boolean =>
+  [silentSteps(spec), coverage, orders].some((cause) => cause !== undefined);
+
+/** Writes the modules that follow some traces to their ends. `isWide`: many states may match, keep some of them. */
 export const writeBatchFiles = (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  options: BatchFileOptions,
+  options: FollowOptions,
+  isWide: boolean,
 ): Promise<GeneratedFiles> => {
-  const { runDir, clashes, orders, onlyNeeded = false, goesOn } = options;
+  const { runDir, clashes, coverage, orders, onlyNeeded = false, goesOn, width = Infinity } = options;
   const batch = startBatch(traces, spec, clashes);
+  const { registers, tables } = batch;
   const plan = silentSteps(spec, onlyNeeded);
   const next = orders === undefined ? "{Conf_T[Conf_tid][Conf_l]}" : "Conf_NextEvents";
   return writeFollower(spec, {
@@ -55,11 +54,15 @@ export const writeBatchFiles = (
     name: "Conf_Check",
     lines: [],
     silent: plan && { plan, path: true, needed: onlyNeeded ? next : undefined },
-    recorders: recordersFor(traces, spec, batch.registers, options),
+    recorders: [
+      ...(hasTrail(spec, options) ? [trailRecorder(registers)] : []),
+      ...(coverage === undefined ? [] : [branchRecorder(spec, coverage, registers, traces.length)]),
+      orders === undefined ? markRecorder(spec, traces) : laneRecorder(traces, spec, registers, orders),
+      ...(isWide && orders === undefined ? [sampleRecorder(spec, traces.length, registers)] : []),
+      ...(width === Infinity ? [] : [narrowRecorder(traces, width, registers)]),
+    ],
     data: [
-      ...(plan && onlyNeeded
-        ? [`Conf_Needed == ${neededSteps(eventsByNumber(traces, batch.tables), plan, spec)}`]
-        : []),
+      ...(plan && onlyNeeded ? [`Conf_Needed == ${neededSteps(tables.examples, plan, spec)}`] : []),
       ...(orders === undefined ? [] : laneData(traces, spec, orders)),
     ],
     fixed: orders === undefined ? [] : [LANE_MODULE],
@@ -69,47 +72,11 @@ export const writeBatchFiles = (
 /**
  * What every module that follows traces needs. `whole`: the same traces, if something was taken out of them.
  */
-export const startBatch = (
-  traces: readonly Segment[],
-  spec: LoadedSpec,
-  clashes: Pick<TypeClashes, "isRisky">,
-  whole = traces,
-) => {
+export const startBatch = (traces: readonly Segment[], spec: LoadedSpec, clashes: Risks, whole = traces) => {
   const names = createModelValueNames();
   const tables = buildTables(traces, spec, { names, clashes, whole });
   return { names, tables, constants: constantDefinitions(traces, spec, names), registers: createRegisters() };
 };
-
-/** What TLC prints on the way. */
-const recordersFor = (
-  traces: readonly Segment[],
-  spec: LoadedSpec,
-  registers: Registers,
-  { coverage, orders, isWide, width = Infinity }: BatchFileOptions,
-): readonly Recorder[] => [
-  ...([silentSteps(spec), coverage, orders].every((cause) => cause === undefined)
-    ? []
-    : [trailRecorder(registers)]),
-  ...(coverage === undefined ? [] : [branchRecorder(spec, coverage, { registers, traces: traces.length })]),
-  orders === undefined
-    ? markRecorder(spec, Math.max(0, ...traces.map(({ events }) => events.length)))
-    : laneRecorder(traces, spec, { registers, orders }),
-  ...(isWide && orders === undefined ? [sampleRecorder(spec, traces.length, registers)] : []),
-  ...(width === Infinity ? [] : [narrowRecorder(traces, width, registers)]),
-];
-
-/** The events by their numbers in the tables. */
-const eventsByNumber = (traces: readonly Segment[], tables: BatchTables): readonly LoggedEvent[] => {
-  const events: LoggedEvent[] = [];
-  for (const [index, numbers] of tables.traces.entries())
-    for (const [place, number] of numbers.entries()) {
-      const event = traces[index]?.events[place]?.event;
-      if (event !== undefined) events[number - 1] ??= event;
-    }
-  return events;
-};
-
-type LoggedEvent = Segment["events"][number]["event"];
 
 /** Constants set by the headers (the same for the whole batch), as definitions that replace those of the cfg. */
 export const constantDefinitions = (

@@ -1,10 +1,10 @@
 import { freshName } from "../../spec/scope.ts";
-import { occurrenceText, type ActionOccurrence, type Constraints } from "../../spec/actionContext.ts";
+import { occurrenceText, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { markedText } from "../../spec/piece.ts";
 import type { Registers } from "../../spec/writeModule.ts";
-import { PRINT_TAG } from "./printed.ts";
-import type { Recorder } from "./recorder.ts";
+import { printText } from "./printed.ts";
+import type { RecordedSteps, Recorder } from "./recorder.ts";
 import { standingStill, type CoveragePlan, type PlannedAction } from "./coveragePlan.ts";
 
 /**
@@ -14,44 +14,51 @@ import { standingStill, type CoveragePlan, type PlannedAction } from "./coverage
 export const branchRecorder = (
   spec: LoadedSpec,
   plan: CoveragePlan,
-  { registers, traces }: { readonly registers: Registers; readonly traces: number },
+  registers: Registers,
+  traces: number,
 ): Recorder => {
   const marks = Array.from({ length: plan.marks }, (_, index) => `Conf_k${index + 1}`);
-  const marked = createMarking(plan);
-  const still = standingStill(plan);
   registers.take("Conf_CouldBe", "<<0, {}>>", [traces]);
   return {
     variables: Object.fromEntries(marks.map((name) => [name, "0"])),
     definitions: [
       ...plan.actions.flatMap((action, index) => markedDefinition(action, index + 1, plan.marks)),
-      ...couldDefinition(marks, still),
+      ...couldDefinition(marks, standingStill(plan)),
     ],
     reached: "Conf_Could",
     now: marks,
     at: marks,
-    steps: {
-      of: (occurrence, given) => stepText(occurrence, given, { spec, marked }),
-      any: anyStep(spec.shape.occurrences, spec.behaviour.nextText, marked),
-      stutter: noted([still], plan.marks),
-    },
+    steps: markedSteps(spec, plan),
   };
 };
 
-type Marking = ReturnType<typeof createMarking>;
-
-/** `call`: the call of an action with the branches it takes; `none`: what a step records that is not an action. */
-const createMarking = (plan: CoveragePlan) => {
+/** The steps of the spec, with the branches that they take. */
+const markedSteps = ({ shape, behaviour }: LoadedSpec, plan: CoveragePlan): RecordedSteps => {
   const numbers = new Map(plan.actions.map(({ definition }, index) => [definition.uid, index + 1]));
+  // What a step records that is not an action.
   const none = noted([], plan.marks);
-  const call = ({ call: plain, definition, args, leaf }: ActionOccurrence): string => {
+  const markedCall = ({ call, definition, args, leaf }: ActionOccurrence): string => {
     const number = leaf ? (numbers.get(definition.uid) ?? 0) : 0;
     const action = plan.actions[number - 1];
-    if (action === undefined) return `${plain} /\\ ${none}`;
-    if (action.body === null) return `${plain} /\\ ${noted([action.first], plan.marks)}`;
+    if (action === undefined) return `${call} /\\ ${none}`;
+    if (action.body === null) return `${call} /\\ ${noted([action.first], plan.marks)}`;
     const texts = args.map(({ text }) => text);
     return `Conf_Branches${number}${texts.length === 0 ? "" : `(${texts.join(", ")})`}`;
   };
-  return { call, none };
+  /** An action that only combines others is replaced by them, unless it has parameters. */
+  const of: RecordedSteps["of"] = (occurrence, given) => {
+    if (occurrence.leaf || occurrence.definition.parameters.length > 0)
+      return occurrenceText({ ...occurrence, call: markedCall(occurrence) }, given);
+    const inside = shape.occurrences.filter(({ path }) => path.includes(occurrence.name));
+    return anyOf(inside, occurrenceText(occurrence, given));
+  };
+  /** A step of any of the actions; `rest` comes last, so that it only counts steps that match none of them. */
+  const anyOf = (occurrences: readonly ActionOccurrence[], rest: string): string => {
+    const steps = occurrences.filter(({ leaf }) => leaf).map((occurrence) => of(occurrence));
+    return `(${[...steps, `(${rest}) /\\ ${none}`].map((step) => `(${step})`).join(" \\/ ")})`;
+  };
+  const stutter = noted([standingStill(plan)], plan.marks);
+  return { of, any: anyOf(shape.occurrences, behaviour.nextText), stutter };
 };
 
 /** `Conf_k1' = 7 /\ Conf_k2' = 0` */
@@ -78,26 +85,6 @@ const markedDefinition = (
   return [`${head} == ${[text, ...idle].join(" /\\ ")}`];
 };
 
-/** An action that only combines others is replaced by them, unless it has parameters. */
-const stepText = (
-  occurrence: ActionOccurrence,
-  given: Constraints | undefined,
-  { spec, marked }: { readonly spec: LoadedSpec; readonly marked: Marking },
-): string => {
-  if (occurrence.leaf || occurrence.definition.parameters.length > 0)
-    return occurrenceText({ ...occurrence, call: marked.call(occurrence) }, given);
-  const inside = spec.shape.occurrences.filter(({ path }) => path.includes(occurrence.name));
-  return anyStep(inside, occurrenceText(occurrence, given), marked);
-};
-
-/** A step of any of the actions; `rest` comes last, so that it only counts steps that match none of them. */
-const anyStep = (occurrences: readonly ActionOccurrence[], rest: string, marked: Marking): string => {
-  const steps = occurrences
-    .filter(({ leaf }) => leaf)
-    .map((occurrence) => occurrenceText({ ...occurrence, call: marked.call(occurrence) }));
-  return `(${[...steps, `(${rest}) /\\ ${marked.none}`].map((step) => `(${step})`).join(" \\/ ")})`;
-};
-
 /** Prints each combination of branches once per event: a register per trace keeps those of the latest event. */
 const couldDefinition = (marks: readonly string[], still: number): readonly string[] => [
   `Conf_Could == IF ${marks[0] ?? ""} \\in {0, ${still}} THEN TRUE ELSE`,
@@ -105,5 +92,5 @@ const couldDefinition = (marks: readonly string[], still: number): readonly stri
   `      Conf_old == IF Conf_s[1] = Conf_l THEN Conf_s[2] ELSE {} Conf_new == <<${marks.join(", ")}>>`,
   "  IN IF Conf_new \\in Conf_old THEN TRUE ELSE",
   "     /\\ Conf_SetRegister(Conf_CouldBe[Conf_tid], <<Conf_l, Conf_old \\cup {Conf_new}>>)",
-  `     /\\ Conf_Print(<<"${PRINT_TAG}", "could", Conf_tid, Conf_l, ${marks.join(", ")}>>)`,
+  `     /\\ ${printText("could", "Conf_l", ...marks)}`,
 ];

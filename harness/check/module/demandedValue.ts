@@ -1,4 +1,11 @@
-import { CHANGES, isWhole, type ItfValue, type LoggedValue, isPoints } from "../../../traces/itf.ts";
+import {
+  CHANGES,
+  isWhole,
+  type ItfRecord,
+  type ItfValue,
+  type LoggedValue,
+  isPoints,
+} from "../../../traces/itf.ts";
 import {
   fromItf,
   canonicalText,
@@ -11,12 +18,13 @@ import {
   string,
   type TlaValue,
   differences,
+  entriesOf,
   type LeafDifference,
 } from "../../spec/value.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
 
 /** What the spec has instead of a logged value: after the step and, for changes, before it. */
-export interface SpecValues {
+interface SpecValues {
   readonly after: TlaValue | undefined;
   readonly before: TlaValue | undefined;
   readonly modelValues: ReadonlySet<string>;
@@ -43,18 +51,20 @@ export const demandedValue = (logged: LoggedValue, spec: SpecValues): TlaValue =
     const inner = { ...spec, after: valueAt(spec.after, key), before: valueAt(spec.before, key) };
     return [key, demandedValue(image, inner)] as const;
   });
-  return fn([...(all ? [] : entriesOf(spec.after)), ...known]);
+  return fn([...(all || spec.after === undefined ? [] : entriesOf(spec.after)), ...known]);
 };
 
 const sizeOf = (value: TlaValue): number =>
   value.kind === "set" ? value.elements.length : entriesOf(value).length;
 
+type Pairs = readonly (readonly [ItfValue, ItfValue])[];
+
 /** What an event logs of a change. */
-interface Change {
+export interface Change {
   readonly "#added"?: readonly ItfValue[];
   readonly "#removed"?: readonly ItfValue[];
   readonly "#appended"?: readonly ItfValue[];
-  readonly "#changed"?: readonly (readonly [ItfValue, ItfValue])[];
+  readonly "#changed"?: Pairs;
 }
 
 /** Null for a logged value that is not a change itself. */
@@ -71,8 +81,6 @@ const unknownBefore = (change: Change): TlaValue => {
 
 const REST = model("...");
 
-type Entries = readonly (readonly [TlaValue, TlaValue])[];
-
 const changedValue = (
   { "#appended": appended, "#changed": changed, "#added": added = [], "#removed": removed = [] }: Change,
   before: TlaValue,
@@ -82,64 +90,47 @@ const changedValue = (
     return seq([...(before.kind === "seq" ? before.elements : []), ...appended.map(read)]);
   if (changed !== undefined)
     return fn([...entriesOf(before), ...changed.map(([key, image]) => [read(key), read(image)] as const)]);
-  const items = { added: added.map(read), removed: removed.map(read) };
-  if (before.kind !== "set") return changedBag(entriesOf(before), items);
-  const kept = before.elements.filter((element) => items.removed.every((one) => !sameValue(one, element)));
-  return set([...kept, ...items.added]);
+  const [more, less] = [added.map(read), removed.map(read)];
+  if (before.kind !== "set") return changedBag(before, more, less);
+  return set([
+    ...before.elements.filter((element) => less.every((one) => !sameValue(one, element))),
+    ...more,
+  ]);
 };
 
 /** A bag is a function from its elements to their counts. */
-const changedBag = (
-  before: Entries,
-  { added, removed }: { readonly added: readonly TlaValue[]; readonly removed: readonly TlaValue[] },
-): TlaValue => {
-  const counts = new Map(before.map(([key, count]) => [canonicalText(key), { key, count: countOf(count) }]));
+const changedBag = (before: TlaValue, added: readonly TlaValue[], removed: readonly TlaValue[]): TlaValue => {
+  const counts = new Map<string, { key: TlaValue; count: number }>();
   const add = (key: TlaValue, more: number): void => {
     const text = canonicalText(key);
     counts.set(text, { key, count: (counts.get(text)?.count ?? 0) + more });
   };
+  for (const [key, count] of entriesOf(before)) add(key, count.kind === "int" ? count.value : 0);
   for (const key of added) add(key, 1);
   for (const key of removed) add(key, -1);
   return fn(
-    [...counts.values()].flatMap(({ key, count }) => (count === 0 ? [] : [[key, int(count)] as const])),
+    [...counts.values()].filter(({ count }) => count !== 0).map(({ key, count }) => [key, int(count)]),
   );
 };
 
-const countOf = (value: TlaValue): number => (value.kind === "int" ? value.value : 0);
-
-/** Returns the entries of a function, sequence or record, and an empty list for other values. */
-const entriesOf = (value: TlaValue | undefined): Entries => {
-  if (value?.kind === "function") return value.entries;
-  if (value?.kind === "seq") return value.elements.map((element, index) => [int(index + 1), element]);
-  return value?.kind === "record" ? value.fields.map(([name, field]) => [string(name), field]) : [];
-};
-
 /** The value of a function, sequence or record at a point; undefined outside its domain. */
-export const valueAt = (value: TlaValue | undefined, point: TlaValue): TlaValue | undefined =>
-  entriesOf(value).find(([key]) => sameValue(key, point))?.[1];
+const valueAt = (value: TlaValue | undefined, point: TlaValue): TlaValue | undefined =>
+  value && entriesOf(value).find(([key]) => sameValue(key, point))?.[1];
 
-type Entry = readonly [key: TlaValue, image: ItfValue];
+type Forms = Partial<{ "#at": Pairs; "#map": Pairs; "#tup": readonly ItfValue[] }>;
 
 /** A value with incomplete parts, as the entries of a function; `all`: it has no others. */
 export const loggedEntries = (
   logged: LoggedValue,
   read: (value: ItfValue) => TlaValue,
-): { readonly entries: readonly Entry[]; readonly all: boolean } => {
-  const listed = (items: readonly ItfValue[]): readonly Entry[] =>
-    items.map((item, index) => [int(index + 1), item]);
-  const paired = (pairs: readonly (readonly [ItfValue, ItfValue])[]): readonly Entry[] =>
-    pairs.map(([key, image]) => [read(key), image]);
-  if (Array.isArray(logged)) return { entries: listed(logged as readonly ItfValue[]), all: true };
-  const fields = new Map<string, unknown>(Object.entries(logged));
-  const content = fields.get("#at") ?? fields.get("#map");
-  if (content !== undefined)
-    return {
-      entries: paired(content as readonly (readonly [ItfValue, ItfValue])[]),
-      all: !fields.has("#at"),
-    };
-  const items = fields.get("#tup");
-  if (items !== undefined) return { entries: listed(items as readonly ItfValue[]), all: true };
-  return { entries: [...fields].map(([name, field]) => [string(name), field as ItfValue]), all: true };
+): { readonly entries: readonly (readonly [TlaValue, ItfValue])[]; readonly all: boolean } => {
+  const { "#at": points, "#map": pairs = points, "#tup": elements } = logged as Forms;
+  if (pairs !== undefined)
+    return { entries: pairs.map(([key, image]) => [read(key), image]), all: points === undefined };
+  const items = Array.isArray(logged) ? (logged as readonly ItfValue[]) : elements;
+  if (items !== undefined) return { entries: items.map((item, index) => [int(index + 1), item]), all: true };
+  const fields = Object.entries(logged as ItfRecord);
+  return { entries: fields.map(([name, field]) => [string(name), field]), all: true };
 };
 
 /** Whether a step has the arguments that an event gives. */
@@ -159,16 +150,10 @@ export interface StateShape {
   readonly modelValues: ReadonlySet<string>;
 }
 
-/** A step of the spec: the values of its variables, in order. */
-interface Step {
-  readonly before: readonly TlaValue[];
-  readonly after: readonly TlaValue[];
-}
-
-/** Where the logged post-state of an event differs from a step of the spec, leaf by leaf. */
+/** Where the logged post-state of an event differs from the states around a step of the spec, leaf by leaf. */
 export const stateDifferences = (
   event: TraceEvent,
-  { before, after: state }: Step,
+  { before, after: state }: Record<"before" | "after", readonly TlaValue[]>,
   { variables, modelValues }: StateShape,
 ): readonly LeafDifference[] =>
   Object.entries(event.state ?? {}).flatMap(([name, logged]) => {
@@ -188,17 +173,10 @@ const loggedDifferences = (
   if (!isPoints(logged)) return differences(path, spec.after, demandedValue(logged, spec));
   return logged["#at"].flatMap(([key, image]) => {
     const point = fromItf(key, spec.modelValues);
-    const [after, before] = [valueAt(spec.after, point), valueAt(spec.before, point)];
     const inner = `${path}[${canonicalText(point)}]`;
-    const known = { ...spec, before };
-    return after === undefined
-      ? [
-          {
-            path: inner,
-            expected: "absent",
-            logged: canonicalText(demandedValue(image, { ...known, after })),
-          },
-        ]
-      : loggedDifferences(inner, image, { ...known, after });
+    const after = valueAt(spec.after, point);
+    const there = { ...spec, after, before: valueAt(spec.before, point) };
+    if (after !== undefined) return loggedDifferences(inner, image, { ...there, after });
+    return [{ path: inner, expected: "absent", logged: canonicalText(demandedValue(image, there)) }];
   });
 };

@@ -1,5 +1,5 @@
 /** Numbers things from 1; equal ones, which have the same key, get the same number. */
-export const createNumbering = <T>(keyOf: (item: T) => string) => {
+export const createNumbering = <T = string>(keyOf: (item: T) => string = String) => {
   const numbers = new Map<string, number>();
   const items: T[] = [];
   const number = (item: T): number => {

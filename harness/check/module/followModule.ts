@@ -1,13 +1,13 @@
 import { occurrencesOf, occurrenceText } from "../../spec/actionContext.ts";
 import { propertiesOf, type Property } from "../../spec/properties.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { tupleText, type ModelValueNames } from "../../spec/moduleText.ts";
+import { tupleText } from "../../spec/moduleText.ts";
 import { quote } from "../../spec/value.ts";
 import {
   stateTuple,
   writeModule,
-  type ConstantDefinition,
   type GeneratedFiles,
+  type GeneratedModule,
   type Registers,
 } from "../../spec/writeModule.ts";
 import { SILENT_MODULE, silentLines, silentRecorder, type SilentOptions } from "./silentModule.ts";
@@ -18,44 +18,41 @@ import { initialText, saysInitial } from "./initialValues.ts";
 import { CHANGE } from "./patterns.ts";
 import { recorded, type RecordedSteps, type Recorder } from "./recorder.ts";
 import { OPTIONAL, type BatchTables } from "./tables.ts";
+import { tlaSet, truth, tuple } from "./tlaText.ts";
 
 /** The part that is the same for every spec; it explains the names used here. */
 const FOLLOWER_MODULE = "Conf_Follower";
 
 /** A module that follows the traces of a batch through the spec. */
-interface FollowerModule {
-  readonly runDir: string;
-  readonly name: string;
-  readonly names: ModelValueNames;
+interface FollowerModule extends Omit<GeneratedModule, "behaviour" | "view"> {
   readonly registers: Registers;
-  readonly constants: readonly ConstantDefinition[];
   readonly tables: BatchTables;
   readonly recorders: readonly Recorder[];
   readonly silent?: SilentOptions;
   /** Properties forbid nothing, but for this one if it is named: it is only printed where they do not hold. */
   readonly goesOn?: boolean | string;
-  /** Further definitions. */
-  readonly lines: readonly string[];
-  /** Operators of the module: by default it only follows the traces. */
+  /** The next-state relation: by default it only follows the traces. */
   readonly next?: string;
-  readonly constraint?: string;
-  readonly data?: readonly string[];
-  /** Further modules of this package. */
-  readonly fixed?: readonly string[];
 }
 
 export const writeFollower = (spec: LoadedSpec, module: FollowerModule): Promise<GeneratedFiles> => {
-  const { tables, silent, next = "Conf_Follow", data = [], fixed = [] } = module;
+  const { tables, registers, recorders, silent, next = "Conf_Follow", data = [], fixed = [] } = module;
   const isLate = module.constraint === undefined && looksLate(module);
-  const { lines, view } = followLines(spec, module, isLate);
+  const traces = tables.traces.length;
+  registers.take("Conf_Latest", "<<0, 0>>");
+  registers.take("Conf_Furthest", "<<0, 0>>", [traces]);
+  for (const name of ["Conf_Known", "Conf_Stuttered", "Conf_Begun"]) registers.take(name, "0", [traces]);
+  const notes = recorded([...recorders, ...(silent ? [silentRecorder(silent, registers, traces)] : [])]);
+  registers.take("Conf_LastIdle", notes.all("event").length === 0 ? "1" : "0");
+  registers.take("Conf_Idle", "<<1, {}, 0>>", [traces]);
   return writeModule(spec, {
     ...module,
-    lines: [...lines, ...module.lines],
+    lines: [...followLines(spec, module, notes, isLate), ...module.lines],
     data: [...traceData(tables), ...data],
     fixed: [FOLLOWER_MODULE, ...(silent === undefined ? [] : [SILENT_MODULE]), ...fixed],
     behaviour: { init: "Conf_Init", next },
     constraint: module.constraint ?? (isLate ? undefined : "Conf_Progress"),
-    view,
+    view: notes.initially.length > 0 ? "Conf_View" : undefined,
   });
 };
 
@@ -79,13 +76,11 @@ const traceData = (tables: BatchTables): readonly string[] => [
   ]),
   `Conf_R == ${tupleText(tables.events)}`,
   `Conf_E == [Conf_n \\in DOMAIN Conf_R |-> <<${eventParts(tables).join(", ")}>>]`,
-  `Conf_T == ${tupleText(tables.traces.map((numbers) => `<<${numbers.join(", ")}>>`))}`,
+  `Conf_T == ${tupleText(tables.traces.map(tuple))}`,
   `Conf_End == <<${tables.traces.map(({ length }, index) => length + 1 - (tables.unanswered[index] ?? 0)).join(", ")}>>`,
   ...(saysInitial(tables) ? [`Conf_First == ${tupleText(tables.firsts)}`] : []),
-  `Conf_GoesOn == {${tables.more.flatMap((more, index) => (more ? [index + 1] : [])).join(", ")}}`,
-  ...(isWhole(tables)
-    ? []
-    : [`Conf_Starts == ${tupleText(tables.starts.map((states) => tupleText(states)))}`]),
+  `Conf_GoesOn == ${tlaSet(tables.more.flatMap((more, index) => (more ? [index + 1] : [])))}`,
+  ...(isWhole(tables) ? [] : [`Conf_Starts == ${tupleText(tables.starts.map(tupleText))}`]),
 ];
 
 /** Whether all traces begin in the spec's initial states. */
@@ -112,65 +107,60 @@ export const withoutStateText = (tables: BatchTables): string =>
 /** `Conf_Take(event)` takes the step of an event, `Conf_Follow` the next step of any trace. */
 const followLines = (
   spec: LoadedSpec,
-  { tables, registers, recorders, silent, goesOn = false }: FollowerModule,
+  { tables, silent, registers, goesOn = false }: FollowerModule,
+  notes: ReturnType<typeof recorded>,
   isLate: boolean,
-) => {
-  const traces = tables.traces.length;
+): readonly string[] => {
+  const { all } = notes;
+  const [now, at] = [all("now"), all("at")];
   const isSilent = silent !== undefined;
-  registers.take("Conf_Latest", "<<0, 0>>");
-  registers.take("Conf_Furthest", "<<0, 0>>", [traces]);
-  for (const name of ["Conf_Known", "Conf_Stuttered", "Conf_Begun"]) registers.take(name, "0", [traces]);
-  const notes = recorded([...recorders, ...(isSilent ? [silentRecorder(silent, registers, traces)] : [])]);
-  registers.take("Conf_LastIdle", notes.event === undefined ? "1" : "0");
-  registers.take("Conf_Idle", "<<1, {}, 0>>", [traces]);
   const steps = notes.steps ?? { of: occurrenceText, any: `(${spec.behaviour.nextText})`, stutter: "TRUE" };
   const quiet = silent && silentLines(silent, steps.of);
-  const silentSteps = quiet?.steps.map((step) => `(${[...notes.silentStep, step].join(" /\\ ")})`) ?? [];
-  const identity = [...spec.model.variables.map(({ name }) => name), "Conf_tid", "Conf_l", ...notes.identity];
-  const lines = [
+  const silentSteps = quiet?.steps.map((step) => `(${[...all("silentStep"), step].join(" /\\ ")})`) ?? [];
+  const variables = spec.model.variables.map(({ name }) => name);
+  return [
     ...(notes.variables.length === 0 ? [] : [`VARIABLES ${notes.variables.join(", ")}`]),
-    ...notes.definitions,
+    ...all("definitions"),
     `Conf_Here == Conf_Text(${stateTuple(spec)})`,
     `Conf_There == Conf_Text(${stateTuple(spec, (name) => `${name}'`)})`,
-    `Conf_View == <<${identity.join(", ")}>>`,
+    `Conf_View == ${tuple([...variables, "Conf_tid", "Conf_l", ...all("identity")])}`,
     ...junction("Conf_Init", ["Conf_l = 1", `(${initialStates(spec, tables)})`, ...notes.initially]),
     ...stepDefinitions(spec, tables, steps),
     ...patternsDefinition(tables),
-    ...stutterLines(spec, tables, steps),
+    ...stutterLines(spec, tables, steps.stutter),
     ...(tables.optional ? spareLines(tables, isSilent) : []),
-    ...stepCases(spec, tables, { ...steps, isSilent }),
+    ...stepCases(spec, tables, steps.any, isSilent),
     ...propertyDefinitions(spec, { goesOn, registers }, isSilent),
     ...takeLines(spec, tables, isSilent),
     ...junction("Conf_Event", [
-      ...notes.eventStep,
+      ...all("eventStep"),
       // Bound, not passed: TLC would look the event up again at every use of the parameter.
-      notes.event ??
+      all("event").at(-1) ??
         "Conf_l' = Conf_Inc(Conf_l) /\\ \\E Conf_e \\in {Conf_E[Conf_T[Conf_tid][Conf_l]]} : Conf_Take(Conf_e)",
     ]),
     ...(quiet?.lines ?? []),
     ...junction("Conf_Working", [
-      ...notes.working,
-      notes.now.length === 0 ? "Conf_Turn" : `Conf_PrintNow(<<${notes.now.join(", ")}>>)`,
+      ...all("working"),
+      now.length === 0 ? "Conf_Turn" : `Conf_PrintNow(${tuple(now)})`,
     ]),
     // Of every state: whether properties allow it, and how far it follows the trace.
     ...junction("Conf_Progress", [
       "Conf_StateHolds",
-      ...notes.reached.map((text) => (isSilent ? `(IF Conf_quiet = 0 THEN ${text} ELSE TRUE)` : text)),
+      ...all("reached").map((text) => (isSilent ? `(IF Conf_quiet = 0 THEN ${text} ELSE TRUE)` : text)),
       ...(tables.more.includes(true) ? [`Conf_Part(${stateTuple(spec)})`] : []),
-      `(IF Conf_IsKnown THEN TRUE ELSE Conf_Reach(${notes.at.length === 0 ? "FALSE" : "TRUE"}, <<${notes.at.join(", ")}>>))`,
+      `(IF Conf_IsKnown THEN TRUE ELSE Conf_Reach(${truth(at.length > 0)}, ${tuple(at)}))`,
     ]),
     ...junction("Conf_Follow", [
       ...(isLate ? ["Conf_Progress"] : []),
       "~ Conf_IsOver",
       "Conf_Working",
       "Conf_tid' = Conf_tid",
-      ...notes.everyStep,
+      ...all("everyStep"),
       silent?.needed === undefined
         ? `(${["Conf_Event", ...silentSteps].join(" \\/ ")})`
         : `((Conf_Event /\\ Conf_Happens) \\/ (Conf_IsStuck /\\ (${silentSteps.join(" \\/ ")})))`,
     ]),
   ];
-  return { lines, view: notes.initially.length > 0 ? "Conf_View" : undefined };
 };
 
 /** A definition that is a list of conjuncts. */
@@ -181,7 +171,7 @@ const junction = (head: string, conjuncts: readonly string[], around = ""): read
 
 /** The spec's initial states for whole traces, otherwise those in which the previous piece ended. */
 const initialStates = (spec: LoadedSpec, tables: BatchTables): string => {
-  const { behaviour, model, cfg } = spec;
+  const { model, cfg } = spec;
   const all = "Conf_tid \\in DOMAIN Conf_T";
   const conditions = propertiesOf(cfg, model).initial.map(
     ({ name, text }) =>
@@ -189,9 +179,7 @@ const initialStates = (spec: LoadedSpec, tables: BatchTables): string => {
   );
   const init = initialText(spec, tables);
   // Which values are given depends on the trace.
-  const whole = saysInitial(tables)
-    ? `${all} /\\ ${init}${conditions.join("")}`
-    : `(${behaviour.init}) /\\ ${all}${conditions.join("")}`;
+  const whole = (saysInitial(tables) ? `${all} /\\ ${init}` : `${init} /\\ ${all}`) + conditions.join("");
   if (isWhole(tables)) return whole;
   const values = model.variables.map(({ name }, index) => `${name} = Conf_first[${index + 1}]`);
   const begun = `\\E Conf_m \\in DOMAIN Conf_Starts[Conf_tid] : \\E Conf_first \\in {Conf_Starts[Conf_tid][Conf_m]} : ${values.join(" /\\ ")}`;
@@ -234,7 +222,7 @@ const patternsDefinition = ({ variables, patterns }: BatchTables): readonly stri
 const stutterLines = (
   { model, behaviour }: LoadedSpec,
   tables: BatchTables,
-  { stutter }: RecordedSteps,
+  stutter: string,
 ): readonly string[] =>
   junction("Conf_Stutter(Conf_e)", [
     ...model.variables.map(({ name }) => variableUnchanged(name, tables, behaviour.outside.includes(name))),
@@ -265,7 +253,8 @@ const spareLines = (tables: BatchTables, isSilent: boolean): readonly string[] =
 const stepCases = (
   { shape }: LoadedSpec,
   { actions, parameters }: BatchTables,
-  { any, isSilent }: RecordedSteps & { readonly isSilent: boolean },
+  any: string,
+  isSilent: boolean,
 ): readonly string[] => {
   const cases = actions.map((action, index) => {
     const given = parameters[index]?.length === 0 ? "" : "(Conf_A[Conf_e[2]])";
@@ -309,12 +298,10 @@ const propertyDefinitions = (
     goesOn === false
       ? stateConditions(state, { model: spec.model, registers }, check)
       : { around: "", conjuncts: state.map(check) };
+  const ofSteps = step.map((property) => holds(property, "stepProperty", "Conf_quiet'", "<<>>"));
   return [
     ...junction("Conf_StateHolds", ["TRUE", ...conjuncts], around),
-    ...junction("Conf_StepHolds", [
-      "TRUE",
-      ...step.map((property) => holds(property, "stepProperty", "Conf_quiet'", "<<>>")),
-    ]),
+    ...junction("Conf_StepHolds", ["TRUE", ...ofSteps]),
   ];
 };
 
@@ -339,7 +326,7 @@ const takeLines = (spec: LoadedSpec, tables: BatchTables, isSilent: boolean): re
       ...(tables.patterns.some((texts) => texts.length > 0) ? ["Conf_Patterns(Conf_e)"] : []),
       ...(stepProperties(spec).length > 0 ? ["Conf_StepHolds"] : []),
       // The test is here, because TLC prepares the arguments of a call for every step.
-      `(IF Conf_Register(Conf_LastIdle) = 0 THEN TRUE ELSE Conf_IdleStep(Conf_Here, Conf_There, ${isSilent ? "FALSE" : "TRUE"}))`,
+      `(IF Conf_Register(Conf_LastIdle) = 0 THEN TRUE ELSE Conf_IdleStep(Conf_Here, Conf_There, ${truth(!isSilent)}))`,
     ]),
   ];
 };

@@ -16,7 +16,7 @@ export interface Given {
  * The binders of an occurrence, in which the event's arguments take the place of the sets that they come from: TLC would
  * try every element of `0..3600000`, and cannot do that with `Nat`. An argument that is not in its set leaves nothing.
  */
-export const givenBinders = (occurrence: ActionOccurrence, given: Given): readonly string[] =>
+const givenBinders = (occurrence: ActionOccurrence, given: Given): readonly string[] =>
   bindersWith(occurrence, given, ({ set, values }) =>
     values === null ? set : `(IF ${values.isGiven} THEN ${values.members} ELSE ${set})`,
   );

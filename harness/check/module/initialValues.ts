@@ -1,4 +1,3 @@
-import type { TraceEvent } from "../../../traces/schema.ts";
 import { ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
 import { occurrencesOf } from "../../spec/actionContext.ts";
 import { isConjunction, type Expression } from "../../spec/expression.ts";
@@ -7,6 +6,7 @@ import { membershipOf, type Membership } from "../../spec/membership.ts";
 import { bodyScope, callIn, printExpression, substituted } from "../../spec/printExpression.ts";
 import { CHECK, type Segment } from "../input/composition.ts";
 import type { LoggedValues } from "./loggedValues.ts";
+import { tuple } from "./tlaText.ts";
 
 /** The constants that the header sets, and what each trace says about its initial state. */
 interface InitialTables {
@@ -32,7 +32,7 @@ export const firstValues = (
   spec: LoadedSpec,
   { anyValue }: LoggedValues,
 ): string => {
-  const choices = initialChoices(spec, new Set());
+  const choices = initialChoices(spec);
   if (choices.length === 0) return `<<${FIRST.step}>>`;
   const variables = spec.model.variables.map(({ name }) => name);
   const [first] = events;
@@ -44,16 +44,13 @@ export const firstValues = (
   );
   const isInitial = first !== undefined && initial.includes(first);
   const known = isInitial ? initial : [first];
-  const state = Object.assign({}, ...known.map((one) => one?.event.state)) as NonNullable<
-    TraceEvent["state"]
-  >;
-  const isEither = first?.event.action === undefined && variables.every((name) => state[name] !== undefined);
+  const state = new Map(known.flatMap((one) => Object.entries(one?.event.state ?? {})));
+  const isEither = first?.event.action === undefined && variables.every((name) => state.has(name));
   const isAlone = (order?.lanes.length ?? 1) === 1;
-  const kind = isInitial ? FIRST.initial : isEither && isAlone ? FIRST.either : FIRST.step;
-  if (kind === FIRST.step) return `<<${FIRST.step}>>`;
-  const values = (names: readonly string[]): string =>
-    `<<${names.map((name) => anyValue(state[name])).join(", ")}>>`;
-  return `<<${kind}, ${values(choices.map(({ variable }) => variable))}, ${values(kind === FIRST.either ? variables : [])}>>`;
+  if (!isInitial && !(isEither && isAlone)) return `<<${FIRST.step}>>`;
+  const values = (names: readonly string[]): string => tuple(names.map((name) => anyValue(state.get(name))));
+  const chosen = values(choices.map(({ variable }) => variable));
+  return tuple(isInitial ? [FIRST.initial, chosen, "<<>>"] : [FIRST.either, chosen, values(variables)]);
 };
 
 /** Whether some first event gives values that Init would have to search. */
@@ -64,12 +61,9 @@ export const saysInitial = ({ firsts }: Pick<InitialTables, "firsts">): boolean 
  * The initial states of a spec. If there are many, the values that the first event gives take the place of the sets that
  * Init takes them from; a value that is not in its set leaves a few others, to show what is wrong.
  */
-export const initialText = (
-  { behaviour, ...spec }: LoadedSpec,
-  { constants, ...tables }: InitialTables,
-): string => {
-  const all = `(${behaviour.init})`;
-  const choices = initialChoices({ behaviour, ...spec }, constants);
+export const initialText = (spec: LoadedSpec, tables: InitialTables): string => {
+  const all = `(${spec.behaviour.init})`;
+  const choices = initialChoices(spec, tables.constants);
   if (choices.length === 0 || !saysInitial(tables)) return all;
   const size = choices
     .map((choice) => choice.size)
@@ -100,14 +94,14 @@ const isEndless = ({ size }: InitialChoice): boolean => size.includes("Conf_Many
 export const otherStart = (trace: Segment, matched: number, spec: LoadedSpec): string | undefined => {
   const [first] = trace.events;
   const isOpen = matched === 0 && trace.start === undefined && first?.event.action === undefined;
-  return isOpen && initialChoices(spec, new Set()).some(isEndless)
+  return isOpen && initialChoices(spec).some(isEndless)
     ? `${trace.file}:${first?.line ?? 1} is no initial state; it may be a step from one of endless others. Name the action of this event, or Init`
     : undefined;
 };
 
 const initialChoices = (
   { behaviour, model }: Pick<LoadedSpec, "behaviour" | "model">,
-  constants: ReadonlySet<string>,
+  constants: ReadonlySet<string> = new Set(),
 ): readonly InitialChoice[] => {
   const variables = new Set(model.variables.map(({ name }) => name));
   const choicesIn = (expression: Expression, scope: Scope): readonly InitialChoice[] => {

@@ -1,4 +1,3 @@
-import type { RunOrder } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { tupleText } from "../../spec/moduleText.ts";
 import type { Registers } from "../../spec/writeModule.ts";
@@ -7,6 +6,7 @@ import type { Recorder } from "./recorder.ts";
 import { clashesAll, clashesIn, directNeeds } from "./laneOrder.ts";
 import { createFootprints } from "./footprint.ts";
 import { silentSteps } from "./silentSteps.ts";
+import { tlaSet, truth, tuple } from "./tlaText.ts";
 import { countDue } from "./unanswered.ts";
 
 /** Explains the names used here. */
@@ -22,7 +22,8 @@ export type Orders = "first" | "apart" | "all" | "every";
 export const laneRecorder = (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  { registers, orders }: { readonly registers: Registers; readonly orders: Orders },
+  registers: Registers,
+  orders: Orders,
 ): Recorder => {
   registers.take("Conf_Served", "{}");
   // After silent steps a state with fewer calls may not be able to do the same.
@@ -61,46 +62,30 @@ export const laneData = (traces: readonly Segment[], spec: LoadedSpec, orders: O
   const footprint =
     orders === "every" || silentSteps(spec) !== undefined ? undefined : createFootprints(spec);
   const all = traces.map((trace) => lanesOf(trace, footprint, orders));
-  const table = (name: string, text: (one: Lanes) => string): string =>
+  const table = (name: string, text: (one: ReturnType<typeof lanesOf>) => string): string =>
     `${name} == ${tupleText(all.map(text))}`;
   return [
-    table("Conf_Lanes", ({ lanes }) => tupleText(lanes.map(numbersText))),
-    table("Conf_LaneOf", ({ laneOf }) => numbersText(laneOf)),
+    table("Conf_Lanes", ({ lanes }) => tupleText(lanes.map(tuple))),
+    table("Conf_LaneOf", ({ laneOf }) => tuple(laneOf)),
     table("Conf_Needs", ({ needs }) => tupleText(needs.map(placesText))),
     table("Conf_Clashes", ({ clashes }) => tupleText(clashes.map(placesText))),
-    table("Conf_TriesAll", ({ triesAll }) => (triesAll ? "TRUE" : "FALSE")),
-    `Conf_Due == ${numbersText(all.map(({ due }) => due))}`,
-    table("Conf_Looks", ({ looks }) => `{${looks.join(", ")}}`),
-    table("Conf_Joined", ({ joined }) => `{${joined.join(", ")}}`),
+    table("Conf_TriesAll", ({ triesAll }) => truth(triesAll)),
+    `Conf_Due == ${tuple(all.map(({ due }) => due))}`,
+    table("Conf_Looks", ({ looks }) => tlaSet(looks)),
+    table("Conf_Joined", ({ joined }) => tlaSet(joined)),
   ];
 };
 
-const numbersText = (numbers: readonly number[]): string => `<<${numbers.join(", ")}>>`;
-
-const placesText = (places: readonly Place[]): string => `{${places.map(numbersText).join(", ")}}`;
+const placesText = (places: readonly Place[]): string => tlaSet(places.map(tuple));
 
 type Place = readonly [lane: number, place: number];
 
-/** All numbers from 1. */
-interface Lanes {
-  readonly lanes: readonly (readonly number[])[];
-  readonly laneOf: readonly number[];
-  readonly needs: readonly (readonly Place[])[];
-  readonly clashes: readonly (readonly Place[])[];
-  readonly joined: readonly number[];
-  /** No event can be taken without trying the others. */
-  readonly triesAll: boolean;
-  /** How many lanes have events that must happen. */
-  readonly due: number;
-  /** Events that change nothing. */
-  readonly looks: readonly number[];
-}
-
+/** The order of one trace, with all numbers from 1. */
 const lanesOf = (
-  { events, order = NO_ORDER }: Segment,
+  { events, order = { lanes: [], needs: [] } }: Segment,
   footprint: ReturnType<typeof createFootprints> | undefined,
   orders: Orders,
-): Lanes => {
+) => {
   // The steps of each event of the log.
   const steps: number[][] = [[]];
   for (const [index, { goesOn }] of events.entries()) {
@@ -142,11 +127,12 @@ const lanesOf = (
           .map(([lane, place]) => endOf(order.lanes[lane]?.[place])),
       ),
     ),
+    /** No event can be taken without trying the others. */
     triesAll,
     joined: steps.flatMap((some) => some.slice(1)),
+    /** How many lanes have events that must happen. */
     due: lanes.filter((lane) => !lane.every(isUnanswered)).length,
+    /** Events that change nothing. */
     looks: looks.filter((number) => !isUnanswered(number)),
   };
 };
-
-const NO_ORDER: RunOrder = { lanes: [], needs: [] };

@@ -4,37 +4,25 @@ import { canHold } from "../../spec/comparable.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { valueText, type ModelValueNames } from "../../spec/moduleText.ts";
 import { fromItf, partsOf, readingsOf, set, type TlaValue } from "../../spec/value.ts";
-import { loggedEntries } from "./demandedValue.ts";
+import { changeIn, loggedEntries } from "./demandedValue.ts";
 import { endlessChoices } from "./endlessChoices.ts";
 import { allOf, carefulPattern, changePattern, isExact, pattern } from "./patterns.ts";
-import { argumentPlace, type TypeClashes } from "./typeClashes.ts";
+import { argumentPlace, type Risks } from "./typeClashes.ts";
+
+export type LoggedValues = ReturnType<typeof createLoggedValues>;
 
 /** Writes what events say about values, as text of the data module. */
-export interface LoggedValues {
-  /** For Conf_Fits: empty if the event gives no value. `isPutIn`: also for Conf_Values. */
-  readonly argument: (
-    action: string,
-    parameter: string,
-    value: ItfValue | undefined,
-    isPutIn: boolean,
-  ) => string;
-  /** For Conf_Values and Conf_Fits, of whatever type the spec has there. */
-  readonly anyValue: (logged: LoggedValue | undefined) => string;
-  /** The whole value if TLC can take it as it is; otherwise patterns. */
-  readonly variable: (name: string, logged: LoggedValue) => string | readonly string[];
-}
-
 export const createLoggedValues = (
-  spec: Pick<LoadedSpec, "modelValues" | "order" | "model" | "cfg" | "behaviour">,
+  spec: LoadedSpec,
   names: ModelValueNames,
-  {
-    isRisky,
-    constants = {},
-  }: Pick<TypeClashes, "isRisky"> & { readonly constants?: TraceHeader["constants"] },
-): LoggedValues => {
+  { isRisky }: Risks,
+  constants: TraceHeader["constants"] = {},
+) => {
   const { modelValues, order } = spec;
   const ranks = new Map(order.map((name, rank) => [name, rank]));
-  const letters = lettersOf(order, constants);
+  // The characters of which a spec can have sequences: it has them as names or strings, or makes them of numbers.
+  const known = [...order, ...JSON.stringify(constants).split('"'), ...DIGITS];
+  const letters = order.includes("SubSeq") ? null : new Set(known);
   // Such a variable must get its value before the action.
   const isChosen = endlessChoices(spec);
   const print = (value: TlaValue): string => valueText(value, names);
@@ -44,11 +32,9 @@ export const createLoggedValues = (
   /** All of these must fit. */
   const patternsOf = (logged: ItfValue, careful: boolean): readonly string[] => {
     if (isWhole(logged)) return [whole(read(logged), careful)];
-    const change = changePattern(logged, {
-      ...{ careful, print },
-      patternOf: (value) => whole(read(value), careful),
-    });
-    if (change !== null) return [change];
+    const change = changeIn(logged);
+    if (change !== null)
+      return [changePattern(change, careful, (value) => whole(read(value), careful), print)];
     if (typeof logged === "object" && "#size" in logged)
       return [pattern("size", String(Number(logged["#size"])))];
     const { entries, all } = loggedEntries(logged, read);
@@ -67,7 +53,9 @@ export const createLoggedValues = (
     return `<<${text}, {${values.map(print).join(", ")}}>>`;
   };
   return {
-    argument: (action, parameter, logged, isPutIn) => {
+    print,
+    /** For Conf_Fits: empty if the event gives no value. `isPutIn`: also for Conf_Values. */
+    argument: (action: string, parameter: string, logged: ItfValue | undefined, isPutIn: boolean): string => {
       if (logged === undefined) return "<<>>";
       const careful = isRisky(argumentPlace(action, parameter), logged);
       // Parameters with the same name have values of all types, and the text of a scalar is cheap.
@@ -75,9 +63,11 @@ export const createLoggedValues = (
       // An exact pattern contains the value.
       return isPutIn && isWhole(logged) && !isExact(text) ? withValues(text, logged) : `<<${text}>>`;
     },
-    anyValue: (logged) =>
+    /** For Conf_Values and Conf_Fits, of whatever type the spec has there. */
+    anyValue: (logged: LoggedValue | undefined): string =>
       logged === undefined || !isWhole(logged) ? "<<>>" : withValues(whole(read(logged), true), logged),
-    variable: (name, logged) => {
+    /** The whole value if TLC can take it as it is; otherwise patterns. */
+    variable: (name: string, logged: LoggedValue): string | readonly string[] => {
       const careful = isRisky(name, logged);
       if (careful || !isWhole(logged)) return patternsOf(logged, careful);
       const value = read(logged);
@@ -88,16 +78,6 @@ export const createLoggedValues = (
   };
 };
 
-/**
- * The characters of which a spec can have sequences: it has them as names or strings, or makes them of numbers. Null:
- * all.
- */
-const lettersOf = (
-  order: readonly string[],
-  constants: TraceHeader["constants"],
-): ReadonlySet<string> | null =>
-  order.includes("SubSeq") ? null : new Set([...order, ...JSON.stringify(constants).split('"'), ...DIGITS]);
-
 const DIGITS = Array.from({ length: 10 }, (_, digit) => String(digit));
 
 /** What a list of names (tla/nameOrder.ts) does not contain. */
@@ -106,6 +86,7 @@ const UNLISTED = /[^ !#-[\]-~]/u;
 /**
  * Whether TLC may take a part of a value for something else that the spec has: a string for the sequence of its
  * characters. A variable must not get such a value before the action is taken, which could then not tell them apart.
+ * `letters` is null if the spec can have all characters.
  */
 const isSpelled = (value: TlaValue, letters: ReadonlySet<string> | null): boolean => {
   if (value.kind === "string")

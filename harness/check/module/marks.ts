@@ -4,7 +4,7 @@ import type { TlaValue } from "../../spec/value.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stateTuple, type Registers } from "../../spec/writeModule.ts";
 import type { Recorder } from "./recorder.ts";
-import { PRINT_TAG, type Printed } from "./printed.ts";
+import { printText, type Printed } from "./printed.ts";
 import type { Segment } from "../input/composition.ts";
 
 /** All states that match the first `matched` events of a trace: later runs can start there. */
@@ -26,24 +26,24 @@ export const sampleRecorder = (spec: LoadedSpec, traces: number, registers: Regi
   return {
     definitions: [
       "Conf_Sample == \\E Conf_c \\in {Conf_Register(Conf_Sampled[Conf_tid])} :",
-      "  IF Conf_l = Conf_c[1] /\\ ~ Conf_Less(Conf_c[2], " + `${SAMPLE}) THEN TRUE ELSE`,
+      `  IF Conf_l = Conf_c[1] /\\ ~ Conf_Less(Conf_c[2], ${SAMPLE}) THEN TRUE ELSE`,
       "    /\\ Conf_SetRegister(Conf_Sampled[Conf_tid], <<Conf_l, IF Conf_l = Conf_c[1] THEN Conf_Inc(Conf_c[2]) ELSE 1>>)",
-      `    /\\ Conf_Print(<<"${PRINT_TAG}", "sample", Conf_tid, Conf_l, ${stateTuple(spec)}>>)`,
+      `    /\\ ${printText("sample", "Conf_l", stateTuple(spec))}`,
     ],
     working: "Conf_Sample",
   };
 };
 
-/** Records the reached states at regular intervals, in a module that follows traces of up to so many events. */
-export const markRecorder = (spec: LoadedSpec, longest: number): Recorder => {
+/** Records the reached states at regular intervals. */
+export const markRecorder = (spec: LoadedSpec, traces: readonly Segment[]): Recorder => {
+  const longest = Math.max(0, ...traces.map(({ events }) => events.length));
   const count = Math.floor((longest - 1) / SPACING);
   if (count < 1) return {};
   const places = Array.from({ length: count }, (_, index) => (index + 1) * SPACING + 1);
   return {
     definitions: [
       `Conf_Marks == {${places.join(", ")}}`,
-      "Conf_PrintMark == IF Conf_l \\in Conf_Marks " +
-        `THEN Conf_Print(<<"${PRINT_TAG}", "mark", Conf_tid, Conf_l, ${stateTuple(spec)}>>) ELSE TRUE`,
+      `Conf_PrintMark == IF Conf_l \\in Conf_Marks THEN ${printText("mark", "Conf_l", stateTuple(spec))} ELSE TRUE`,
     ],
     reached: "Conf_PrintMark",
   };

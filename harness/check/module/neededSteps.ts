@@ -1,26 +1,25 @@
+import type { TraceEvent } from "../../../traces/schema.ts";
 import type { ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
-import type { ComposedEvent } from "../input/composition.ts";
 import { remembered } from "./distinct.ts";
 import { createFootprints, footprintText, mayClash, type Access, type Footprint } from "./footprint.ts";
 import type { SilentPlan } from "./silentSteps.ts";
-
-type LoggedEvent = ComposedEvent["event"];
+import { tuple } from "./tlaText.ts";
 
 /**
  * A silent step need not be tried before an event with which it has nothing to do: it can happen later just as well. This
  * says, as a TLA+ text, which ones can matter to each event, directly or through others: for each silent action the
  * arguments with which it can. `events` are those of the tables, by their numbers from 1.
  */
-export const neededSteps = (events: readonly LoggedEvent[], plan: SilentPlan, spec: LoadedSpec): string => {
+export const neededSteps = (events: readonly TraceEvent[], plan: SilentPlan, spec: LoadedSpec): string => {
   const rowOf = rows.get(spec) ?? createRows(plan, spec);
   rows.set(spec, rowOf);
   return tupleText(events.map(rowOf));
 };
 
 /** The search for an order asks about the same events several times. */
-const rows = new WeakMap<LoadedSpec, (event: LoggedEvent) => string>();
+const rows = new WeakMap<LoadedSpec, (event: TraceEvent) => string>();
 
 /** Arguments that a silent step must have, by their place, to matter to something. */
 type Arguments = ReadonlyMap<number, string>;
@@ -51,11 +50,11 @@ const createRows = ({ occurrences }: SilentPlan, spec: LoadedSpec) => {
     (footprint: Footprint) => rowText(mattering(footprint, steps, clashesWith)),
     footprintText,
   );
-  return (event: LoggedEvent): string => rowOf(footprintOf(event));
+  return (event: TraceEvent): string => rowOf(footprintOf(event));
 };
 
 /** A silent step as an event would log it. */
-const silentEvent = ({ name, args }: ActionOccurrence, given: Arguments): LoggedEvent => {
+const silentEvent = ({ name, args }: ActionOccurrence, given: Arguments): TraceEvent => {
   const values = args.flatMap(({ parameter, constant }, index) => {
     const value = given.get(index) ?? (constant ? `${OPEN}${index}` : undefined);
     return value === undefined ? [] : [[parameter, value] as const];
@@ -69,12 +68,12 @@ const OPEN = "\u0000";
 /** More ways than this are as good as all. */
 const MOST = 200;
 
-/** For each silent step the arguments with which it can matter to an event; null: with any. */
+/** For each silent step the arguments with which it can matter to an event. */
 const mattering = (
   event: Footprint,
   steps: readonly SilentStep[],
   clashesWith: (touched: Touched) => readonly Clash[],
-): readonly (readonly Arguments[] | null)[] => {
+): readonly (readonly Arguments[])[] => {
   const ways = steps.map(() => new Map<string, Arguments>());
   const touched = new Map(touchedBy(event));
   let count = 0;
@@ -84,7 +83,7 @@ const mattering = (
       if (ways[index]?.has(key) !== false) continue;
       ways[index].set(key, given);
       count += 1;
-      if (count > MOST) return steps.map(() => null);
+      if (count > MOST) return steps.map(() => [ANY]);
       for (const [text, own] of steps[index]?.(given) ?? []) touched.set(text, own);
     }
   return ways.map((known) => [...known.values()]);
@@ -132,12 +131,9 @@ const meet = (left: Access["part"], right: Access["part"]): Arguments | null => 
 const PLAIN = /^\w+$/;
 
 /** `<<ways of the first silent step, ...>>`; a way is `<<<<place of an argument, its possible texts>>, ...>>`. */
-const rowText = (row: readonly (readonly Arguments[] | null)[]): string =>
-  listText(row, (ways) => listText(ways ?? [ANY], (given) => listText([...given], argumentText)));
+const rowText = (row: readonly (readonly Arguments[])[]): string =>
+  tuple(row.map((ways) => tuple(ways.map((given) => tuple([...given].map(argumentText))))));
 
 /** Model values and strings of the same name look different. */
 const argumentText = ([index, value]: readonly [number, string]): string =>
   `<<${index + 1}, {${stringLiteral(value)}, ${stringLiteral(JSON.stringify(value))}}>>`;
-
-const listText = <T>(items: readonly T[], text: (item: T) => string): string =>
-  `<<${items.map(text).join(", ")}>>`;

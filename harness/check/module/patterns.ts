@@ -1,6 +1,7 @@
-import type { ItfValue, LoggedValue } from "../../../traces/itf.ts";
-import type { TlaValue } from "../../spec/value.ts";
-import { changeIn } from "./demandedValue.ts";
+import type { ItfValue } from "../../../traces/itf.ts";
+import { entriesOf, int, seq, string, type TlaValue } from "../../spec/value.ts";
+import type { Change } from "./demandedValue.ts";
+import { tlaSet, truth, tuple } from "./tlaText.ts";
 
 // A pattern describes a value, as data of a generated module: `Conf_Is(v, p)` compares a value of the spec with it
 // (Conf_Lib.tla). Nothing else compares what a log says with what the spec has.
@@ -36,7 +37,7 @@ export const CHANGE = /<<1[2-5], /;
 
 /** Of a kind, with its parts. */
 export const pattern = (kind: keyof typeof KIND, ...parts: readonly string[]): string =>
-  tuple([String(KIND[kind]), ...parts]);
+  tuple([KIND[kind], ...parts]);
 
 export const isExact = (text: string): boolean => text.startsWith(`<<${KIND.exact}, `);
 
@@ -45,12 +46,8 @@ export const allOf = (patterns: readonly string[]): string => {
   return patterns.length === 1 && only !== undefined ? only : pattern("all", tuple(patterns));
 };
 
-const tuple = (parts: readonly string[]): string => `<<${parts.join(", ")}>>`;
-
-const tlaSet = (elements: readonly string[]): string => `{${elements.join(", ")}}`;
-
 /** Prints a value for a generated module. */
-export type PrintValue = (value: TlaValue) => string;
+type PrintValue = (value: TlaValue) => string;
 
 /**
  * For values that may be compared with another type, or that TLC cannot even hold. TLC stops when it compares values of
@@ -77,22 +74,15 @@ export const carefulPattern = (value: TlaValue, print: PrintValue): string => {
     case "seq":
       return pattern("sequence", parts(value.elements));
     case "record":
-      return functionPattern(
-        value.fields.map(([name, field]) => [{ kind: "string", value: name }, field]),
-        print,
-      );
-    case "function":
-      return value.entries.every(([key]) => hasOneText(key))
-        ? functionPattern(value.entries, print)
-        : pattern("function", parts(value.entries.map((entry) => ({ kind: "seq", elements: entry }))));
+    case "function": {
+      const entries = entriesOf(value);
+      if (!entries.every(([key]) => hasOneText(key))) return pattern("function", parts(entries.map(seq)));
+      // Its arguments are known by their texts.
+      const keys = entries.flatMap(([key]) => textsOf(key, print));
+      const images = entries.map(([key, image]) => tuple([print(key), carefulPattern(image, print)]));
+      return pattern("functionOfTexts", tlaSet(keys), tuple(images));
+    }
   }
-};
-
-/** For arguments that are known by their texts. */
-const functionPattern = (entries: readonly (readonly [TlaValue, TlaValue])[], print: PrintValue): string => {
-  const keys = entries.flatMap(([key]) => textsOf(key, print));
-  const images = entries.map(([key, image]) => tuple([print(key), carefulPattern(image, print)]));
-  return pattern("functionOfTexts", tlaSet(keys), tuple(images));
 };
 
 const hasOneText = (value: TlaValue): boolean =>
@@ -103,21 +93,17 @@ const SCALARS: ReadonlySet<TlaValue["kind"]> = new Set(["int", "bool", "string"]
 /** The text of a value without parts; two if it may be a model value or a string. */
 const textsOf = (value: TlaValue, print: PrintValue): readonly string[] => {
   const isEither = value.kind === "model" && value.orString === true;
-  const meanings = isEither ? [value, { kind: "string", value: value.name } as const] : [value];
+  const meanings = isEither ? [value, string(value.name)] : [value];
   return meanings.map((meaning) => `Conf_Text(${print(meaning)})`);
 };
 
-interface Change {
-  readonly careful: boolean;
-  readonly patternOf: (value: ItfValue) => string;
-  readonly print: PrintValue;
-}
-
-/** For a value that a log describes by what has changed; null for any other. */
-export const changePattern = (logged: LoggedValue, { careful, patternOf, print }: Change): string | null => {
-  const logs = changeIn(logged);
-  if (logs === null) return null;
-  const { "#appended": appended, "#changed": changed, "#added": added = [], "#removed": removed = [] } = logs;
+/** For a value that a log describes by what has changed. */
+export const changePattern = (
+  { "#appended": appended, "#changed": changed, "#added": added = [], "#removed": removed = [] }: Change,
+  careful: boolean,
+  patternOf: (value: ItfValue) => string,
+  print: PrintValue,
+): string => {
   const change = (kind: "appended" | "items" | "changed", parts: readonly string[]): string =>
     pattern(kind, tuple(parts), truth(careful));
   if (appended !== undefined) return change("appended", appended.map(patternOf));
@@ -129,11 +115,9 @@ export const changePattern = (logged: LoggedValue, { careful, patternOf, print }
   const [more, less] = [added.map(patternOf), removed.map(patternOf)];
   const parts = [...new Set([...more, ...less])].map((item) => {
     const difference = count(more, item) - count(less, item);
-    return tuple([item, truth(more.includes(item)), print({ kind: "int", value: difference })]);
+    return tuple([item, truth(more.includes(item)), print(int(difference))]);
   });
   return change("items", parts);
 };
-
-const truth = (value: boolean): string => (value ? "TRUE" : "FALSE");
 
 const count = (all: readonly string[], item: string): number => all.filter((one) => one === item).length;

@@ -1,17 +1,16 @@
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { type ActionOccurrence, occurrenceText } from "../../spec/actionContext.ts";
-import type { GeneratedFiles, Registers } from "../../spec/writeModule.ts";
+import type { Registers } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import { loggedDefinitions } from "../input/names.ts";
 import { startBatch } from "./batchFiles.ts";
 import { writeFollower } from "./followModule.ts";
 import { bindersWith } from "./givenBinders.ts";
 import { guardQuestions, type GuardQuestions } from "./guardModule.ts";
-import type { Guard } from "./guardTable.ts";
-import { PRINT_TAG } from "./printed.ts";
+import { printText } from "./printed.ts";
 import { silentSteps } from "./silentSteps.ts";
 import type { BatchTables } from "./tables.ts";
-import type { TypeClashes } from "./typeClashes.ts";
+import type { Risks } from "./typeClashes.ts";
 
 /**
  * What to ask about a trace, from everything to almost nothing, because TLC may fail to evaluate some of it: 0
@@ -19,34 +18,27 @@ import type { TypeClashes } from "./typeClashes.ts";
  */
 export type ProbeDepth = 0 | 1 | 2 | 3;
 
-/** A module that asks, and the guards by number, as TLC prints them. */
-interface ProbeFiles extends GeneratedFiles {
-  readonly guards: readonly Guard[];
-  /** Definitions of the spec that the traces log: their values follow those of the variables in every state. */
-  readonly definitions: readonly string[];
-}
-
 /**
  * Writes the modules that follow each trace up to its second-to-last event, and ask there which steps the probes allow
- * and, depending on the depth (one per trace), what forbids the last event.
+ * and, depending on the depth (one per trace), what forbids the last event. TLC prints the `guards` by number, and in
+ * every state the values of the `definitions` that the traces log after those of the variables.
  */
 export const writeProbeFiles = async (
   traces: readonly Segment[],
   spec: LoadedSpec,
   { runDir, clashes, probes, depths }: ProbeOptions,
-): Promise<ProbeFiles> => {
+) => {
   const batch = startBatch(traces.map(withoutLastState), spec, clashes, traces);
   const numbers = batch.tables.traces;
   const tables = { ...batch.tables, traces: numbers.map((events) => events.slice(0, -1)) };
-  const asksGuards = depths.some((depth) => depth <= 1);
-  const questions = asksGuards ? guardQuestions(spec, tables) : { lines: [], guards: [], report: "TRUE" };
+  const questions = depths.some((depth) => depth <= 1) ? guardQuestions(spec, tables) : undefined;
   const plan = silentSteps(spec);
   const definitions = loggedDefinitions(traces, spec);
   const files = await writeFollower(spec, {
     ...{ ...batch, runDir, tables, recorders: [] },
     name: "Conf_Explain",
     silent: plan && { plan, path: false },
-    lines: probeLines(spec, { tables, probes, depths, questions, definitions, maxSilent: plan?.max ?? null }),
+    lines: probeLines(spec, { tables, probes, depths, questions, definitions }),
     next: "Conf_FollowOrProbe",
     constraint: "Conf_Report",
     fixed: ["Conf_Budget"],
@@ -55,31 +47,27 @@ export const writeProbeFiles = async (
       ...budgetData(traces.length, probes.length, batch.registers),
     ],
   });
-  return { ...files, guards: questions.guards, definitions };
+  return { ...files, guards: questions?.guards ?? [], definitions };
 };
 
 interface ProbeOptions {
   readonly runDir: string;
   /** Values to compare with care. */
-  readonly clashes: Pick<TypeClashes, "isRisky">;
+  readonly clashes: Risks;
   readonly probes: readonly ActionOccurrence[];
   readonly depths: readonly ProbeDepth[];
 }
 
 /** The logged state of the last event is compared with the successors outside of TLC, which might stop at it. */
-const withoutLastState = (trace: Segment): Segment => ({
-  ...trace,
-  events: trace.events.map((located, index) => {
-    if (index < trace.events.length - 1) return located;
-    return { ...located, event: { ...located.event, state: {} } };
-  }),
-});
+const withoutLastState = (trace: Segment): Segment => {
+  const last = trace.events.slice(-1).map((one) => ({ ...one, event: { ...one.event, state: {} } }));
+  return { ...trace, events: [...trace.events.slice(0, -1), ...last] };
+};
 
-interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths">, Pick<ProbeFiles, "definitions"> {
+interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths"> {
   readonly tables: BatchTables;
-  readonly questions: GuardQuestions;
-  /** Silent steps allowed before one event, null if none are declared. */
-  readonly maxSilent: number | null;
+  readonly definitions: readonly string[];
+  readonly questions: GuardQuestions | undefined;
 }
 
 /**
@@ -89,13 +77,12 @@ interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths">, Pick<Pro
  */
 const probeLines = (
   spec: LoadedSpec,
-  { tables, probes, depths, questions, definitions, maxSilent }: ProbeRequest,
+  { tables, probes, depths, questions, definitions }: ProbeRequest,
 ): readonly string[] => {
   const values = [...spec.model.variables.map(({ name }) => name), ...definitions];
   // Properties cost time.
-  const broken = depths.some((depth) => depth <= 1)
-    ? "IF Conf_Asks(1) THEN Conf_Broken(Conf_own) ELSE {}"
-    : "{}";
+  const broken = questions === undefined ? "{}" : "IF Conf_Asks(1) THEN Conf_Broken(Conf_own) ELSE {}";
+  const maxSilent = silentSteps(spec)?.max;
   return [
     `Conf_Now == <<${values.join(", ")}>>`,
     `Conf_Then == <<${values.map((name) => `(${name})'`).join(", ")}>>`,
@@ -103,7 +90,7 @@ const probeLines = (
     "Conf_Wanted == Conf_E[Conf_F[Conf_tid]][1]",
     "Conf_Asks(Conf_d) == ~ Conf_Less(Conf_d, Conf_D[Conf_tid])",
     "Conf_AtEnd == Conf_l = Conf_Inc(Conf_Len(Conf_T[Conf_tid]))",
-    ...questions.lines,
+    ...(questions?.lines ?? []),
     `Conf_BrokenIfAsked(Conf_own) == ${broken}`,
     ...probes.map((probe, index) => probeDefinition(probe, index + 1, tables)),
     "Conf_Probes == /\\ Conf_AtEnd",
@@ -112,18 +99,18 @@ const probeLines = (
     "  /\\ Conf_tid' = Conf_tid",
     `  /\\ (FALSE ${probes.map((_, index) => `\\/ Conf_Probe${index + 1}`).join(" ")})`,
     ...followOrProbe(maxSilent),
-    `Conf_AskGuards == ${questions.report}`,
+    `Conf_AskGuards == ${questions?.report ?? "TRUE"}`,
     "Conf_Report == /\\ Conf_StateHolds",
     "  /\\ (IF Conf_AtEnd",
     `      THEN ${beyondBound(maxSilent)}`,
-    `           Conf_Print(<<"${PRINT_TAG}", "frontier", Conf_tid, Conf_Now>>) /\\ (IF Conf_Asks(1) THEN Conf_AskGuards ELSE TRUE)`,
+    `           ${printText("frontier", "Conf_Now")} /\\ (IF Conf_Asks(1) THEN Conf_AskGuards ELSE TRUE)`,
     "      ELSE TRUE)",
   ];
 };
 
 /** Silent steps may follow the last matched event, because another event was to come; and one beyond the bound. */
-const followOrProbe = (maxSilent: number | null): readonly string[] =>
-  maxSilent === null
+const followOrProbe = (maxSilent: number | undefined): readonly string[] =>
+  maxSilent === undefined
     ? ["Conf_FollowOrProbe == Conf_Follow \\/ Conf_Probes"]
     : [
         `Conf_Beyond == Conf_AtEnd /\\ Conf_tid' = Conf_tid /\\ Conf_Silent(${maxSilent + 1})`,
@@ -131,10 +118,10 @@ const followOrProbe = (maxSilent: number | null): readonly string[] =>
       ];
 
 /** Prints a state beyond the bound, to show whether the bound cut anything off, and does not follow it. */
-const beyondBound = (maxSilent: number | null): string =>
-  maxSilent === null
+const beyondBound = (maxSilent: number | undefined): string =>
+  maxSilent === undefined
     ? ""
-    : `IF Conf_Less(${maxSilent}, Conf_quiet) THEN Conf_Print(<<"${PRINT_TAG}", "beyond", Conf_tid, Conf_Now>>) /\\ FALSE ELSE`;
+    : `IF Conf_Less(${maxSilent}, Conf_quiet) THEN ${printText("beyond", "Conf_Now")} /\\ FALSE ELSE`;
 
 const probeDefinition = (
   probe: ActionOccurrence,
@@ -154,10 +141,8 @@ const probeDefinition = (
     const asked = values === null ? others : `(IF ${values.isGiven} THEN ${values.members} ELSE ${others})`;
     return `(IF ${isLarge} THEN ${asked} ELSE ${set})`;
   });
-  const step = occurrenceText(
-    { ...probe, after: [...probe.after, printed] },
-    { first: [], last: [], binders },
-  );
+  const after = [...probe.after, printed];
+  const step = occurrenceText({ ...probe, after }, { first: [], last: [], binders });
   const nothing = `<<${given.parameters.map(() => "<<>>").join(", ")}>>`;
   const logged = `IF Conf_Wanted = ${named + 1} THEN Conf_A[Conf_E[Conf_F[Conf_tid]][2]] ELSE ${nothing}`;
   return `Conf_Probe${number} == (${asked}) /\\ \\E Conf_a \\in {${named < 0 ? nothing : logged}} : (${step})`;
@@ -169,7 +154,7 @@ const printSuccessor = (number: number, args: string, own: string): string =>
   `IF Conf_s \\/ Conf_MayBeNew(Conf_tid, ${number}, Conf_x) ` +
   `THEN \\E Conf_w \\in {Conf_BrokenIfAsked(${own})} : ` +
   `IF Conf_IsNewStep(Conf_tid, ${number}, <<Conf_x, Conf_w = {}>>) \\/ Conf_s ` +
-  `THEN Conf_Print(<<"${PRINT_TAG}", "next", Conf_tid, ${number}, ${args}, Conf_Now, Conf_Then, Conf_w>>) ELSE TRUE ELSE TRUE`;
+  `THEN ${printText("next", number, args, "Conf_Now", "Conf_Then", "Conf_w")} ELSE TRUE ELSE TRUE`;
 
 /** Whether the event in question is of this step's action; one that names no action may be any. */
 const ownStep = ({ name, leaf }: ActionOccurrence, actions: readonly string[]): string => {
@@ -178,23 +163,15 @@ const ownStep = ({ name, leaf }: ActionOccurrence, actions: readonly string[]): 
   return leaf ? `(${named} \\/ Conf_Wanted = 0)` : `(${named})`;
 };
 
-/** How many successors to print per trace. Conf_Budget.tla explains what is counted, and how. */
-interface SuccessorBudget {
-  readonly each: number;
-  readonly first: number;
-  readonly last: number;
-}
-
 /** Limits per trace and per run: the other traces of a run only matter beyond them. */
 const MOST_OF_TRACE = 6_000;
 const LEAST_OF_TRACE = 500;
 const MOST_IN_RUN = 300_000;
 
-export const successorBudget = (traces: number, probes: number): SuccessorBudget => {
-  const most = Math.max(
-    LEAST_OF_TRACE,
-    Math.min(MOST_OF_TRACE, Math.floor(MOST_IN_RUN / Math.max(1, traces))),
-  );
+/** How many successors to print per trace. Conf_Budget.tla explains what is counted, and how. */
+export const successorBudget = (traces: number, probes: number) => {
+  const share = Math.floor(MOST_IN_RUN / Math.max(1, traces));
+  const most = Math.max(LEAST_OF_TRACE, Math.min(MOST_OF_TRACE, share));
   const each = Math.max(20, Math.floor(most / 4 / Math.max(1, probes)));
   return { each, first: Math.floor(most / 2), last: Math.floor((most * 3) / 4) };
 };

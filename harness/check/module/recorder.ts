@@ -37,22 +37,13 @@ export interface RecordedSteps {
 
 /** What all of them record, in their order. */
 export const recorded = (recorders: readonly Recorder[]) => {
-  const all = <Key extends keyof Recorder>(key: Key): readonly NonNullable<Recorder[Key]>[] =>
-    recorders.flatMap(({ [key]: own }) => (own === undefined ? [] : [own as NonNullable<Recorder[Key]>]));
-  const variables = all("variables").flatMap((own) => Object.entries(own));
+  const all = (key: Exclude<keyof Recorder, "variables" | "steps">): readonly string[] =>
+    recorders.flatMap((recorder) => recorder[key] ?? []);
+  const variables = recorders.flatMap((recorder) => Object.entries(recorder.variables ?? {}));
   return {
+    all,
     variables: variables.map(([name]) => name),
     initially: [...variables.map(([name, value]) => `${name} = ${value}`), ...all("initially")],
-    identity: all("identity").flat(),
-    definitions: all("definitions").flat(),
-    working: all("working"),
-    everyStep: all("everyStep"),
-    eventStep: all("eventStep"),
-    silentStep: all("silentStep"),
-    reached: all("reached"),
-    now: all("now").flat(),
-    at: all("at").flat(),
-    steps: all("steps").at(-1),
-    event: all("event").at(-1),
+    steps: recorders.findLast(({ steps }) => steps !== undefined)?.steps,
   };
 };

@@ -17,10 +17,6 @@ export interface SilentOptions {
   readonly needed?: string;
 }
 
-/** An explicit bound is part of the claim: what lies beyond it does not matter. */
-const asksBeyond = ({ plan, path, needed }: SilentOptions): boolean =>
-  path && !plan.given && needed === undefined;
-
 export const silentRecorder = (
   { path, needed }: SilentOptions,
   registers: Registers,
@@ -43,11 +39,7 @@ export const silentRecorder = (
 };
 
 /** Defines the silent steps; their texts are the alternatives to an event. */
-export const silentLines = (
-  options: SilentOptions,
-  step: RecordedSteps["of"],
-): { readonly lines: readonly string[]; readonly steps: readonly string[] } => {
-  const { plan, needed } = options;
+export const silentLines = ({ plan, path, needed }: SilentOptions, step: RecordedSteps["of"]) => {
   const alternatives = plan.occurrences.map((occurrence, index) => {
     const args = occurrence.args.map(({ text }) => text).join(", ");
     const via = `Conf_via' = <<${index + 1}, <<${args}>>>>`;
@@ -56,6 +48,8 @@ export const silentLines = (
     const first = needed === undefined ? [] : [`Conf_MayHelp(${index + 1}, <<${fixed}>>)`];
     return `(${step({ ...occurrence, after: [...occurrence.after, via] }, { first, last: [] })})`;
   });
+  // An explicit bound is part of the claim: what lies beyond it does not matter.
+  const asksBeyond = path && !plan.given && needed === undefined;
   return {
     lines: [
       ...(needed === undefined ? [] : mayHelpLines(needed)),
@@ -68,7 +62,7 @@ export const silentLines = (
       "Conf_Silent(Conf_n) == Conf_Less(Conf_quiet, Conf_n) /\\ Conf_Quietly",
       "Conf_Cut(Conf_n) == Conf_MayCut(Conf_n) /\\ Conf_Quietly /\\ Conf_CutOff",
     ],
-    steps: [`Conf_Silent(${plan.max})`, ...(asksBeyond(options) ? [`Conf_Cut(${plan.max})`] : [])],
+    steps: [`Conf_Silent(${plan.max})`, ...(asksBeyond ? [`Conf_Cut(${plan.max})`] : [])],
   };
 };
 

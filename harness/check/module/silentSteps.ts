@@ -7,7 +7,7 @@ import type { Trace } from "../../../traces/trace.ts";
 import type { Divergence, SilentReport } from "../checkReport.ts";
 
 /** Default limit of silent steps before one event. */
-export const DEFAULT_MAX_SILENT = 3;
+const DEFAULT_MAX_SILENT = 3;
 const MOST_NEEDED = 10;
 /** More silent steps than this before one event are not a useful bound. */
 export const MAX_SILENT_STEPS = 1000;
@@ -138,10 +138,7 @@ export interface SeenCircle {
   readonly actions: readonly string[];
 }
 
-export const circlesSeen = ({
-  trace,
-  circles,
-}: Pick<SilentFacts, "trace" | "circles">): readonly SeenCircle[] =>
+export const circlesSeen = ({ trace, circles }: Omit<SilentFacts, "silent">): readonly SeenCircle[] =>
   circles.flatMap(({ before, actions }) => {
     const located = trace.events[before - 1];
     if (located === undefined) return [];
@@ -149,31 +146,25 @@ export const circlesSeen = ({
     return [{ file, line, event: event.seq, actions }];
   });
 
-/** All cycles found in one trace. */
-export interface CirclesOfTrace {
-  readonly file: string;
-  readonly circles: readonly SeenCircle[];
-}
-
 /**
  * One warning (CFG063) for each set of silent actions that can form a cycle, at the first event where it was found. A
  * cycle with all the actions of a smaller one is left out.
  */
-export const circleWarnings = (all: readonly CirclesOfTrace[]): readonly Problem[] => {
-  const seen = all.flatMap(({ file, circles }) => circles.map((circle) => ({ file, circle })));
-  const shown: typeof seen = [];
-  for (const one of seen.toSorted((left, right) => left.circle.actions.length - right.circle.actions.length))
-    if (!shown.some(({ circle }) => circle.actions.every((name) => one.circle.actions.includes(name))))
-      shown.push(one);
-  return shown.slice(0, MAX_CIRCLES).map(({ file, circle }) => circleWarning(file, circle));
+export const circleWarnings = (
+  all: readonly { readonly file: string; readonly circles: readonly SeenCircle[] }[],
+): readonly Problem[] => {
+  const seen = all.flatMap(({ file, circles }) => circles.map((one) => ({ ...one, file: one.file ?? file })));
+  const shown: SeenCircle[] = [];
+  for (const one of seen.toSorted((left, right) => left.actions.length - right.actions.length))
+    if (!shown.some(({ actions }) => actions.every((name) => one.actions.includes(name)))) shown.push(one);
+  return shown.slice(0, MAX_CIRCLES).map(circleWarning);
 };
 
-const circleWarning = (trace: string, { file = trace, line, event, actions }: SeenCircle): Problem => {
-  const [only, ...others] = actions;
+const circleWarning = ({ file, line, event, actions }: SeenCircle): Problem => {
   const what =
-    others.length === 0
-      ? `the silent action ${only ?? ""} can lead back to where it started`
-      : `the silent actions ${actions.join(", ")} can form a cycle`;
+    actions.length > 1
+      ? `the silent actions ${actions.join(", ")} can form a cycle`
+      : `the silent action ${actions.join()} can lead back to where it started`;
   return {
     code: "CFG063",
     file,

@@ -1,14 +1,14 @@
 import type { LoggedValue } from "../../../traces/itf.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
-import type { Trace } from "../../../traces/trace.ts";
 import { occurrencesOf, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText, type ModelValueNames } from "../../spec/moduleText.ts";
+import type { ModelValueNames } from "../../spec/moduleText.ts";
 import type { ComposedEvent, Segment } from "../input/composition.ts";
 import { createNumbering, remembered } from "./distinct.ts";
 import { isPutIn } from "./givenBinders.ts";
 import { firstValues } from "./initialValues.ts";
-import type { TypeClashes } from "./typeClashes.ts";
+import { tuple } from "./tlaText.ts";
+import type { Risks } from "./typeClashes.ts";
 import { countDue } from "./unanswered.ts";
 import { createLoggedValues, type LoggedValues } from "./loggedValues.ts";
 
@@ -33,6 +33,8 @@ export interface BatchTables {
   readonly cells: readonly (readonly string[])[];
   /** `<<action, arguments, cell of each variable>>`, all of them numbers: each tuple costs SANY time, too. */
   readonly events: readonly string[];
+  /** For each of them the first event of the traces that it stands for. */
+  readonly examples: readonly TraceEvent[];
   /** Whether some events are optional; then each has one more number at its end, see OPTIONAL. */
   readonly optional: boolean;
   /** Per trace the numbers of its events, from 1. */
@@ -54,7 +56,7 @@ export const OPTIONAL = { no: 0, atOnce: 1, afterSilent: 2 } as const;
 
 interface TableOptions {
   readonly names: ModelValueNames;
-  readonly clashes: Pick<TypeClashes, "isRisky">;
+  readonly clashes: Risks;
   /** The same traces, if something was taken out of them. */
   readonly whole?: readonly Segment[];
 }
@@ -66,73 +68,53 @@ export const buildTables = (
   { names, clashes, whole = traces }: TableOptions,
 ): BatchTables => {
   const { constants } = traces[0]?.header ?? {};
-  const patterns = createLoggedValues(spec, names, { ...clashes, constants });
+  const values = createLoggedValues(spec, names, clashes, constants);
+  const { actions, parameters, variables, own } = usedNames(traces, spec);
+  const [args, events] = [createNumbering(), createNumbering()];
+  const columns = variables.map((name) => createColumn(name, values, own.includes(name)));
+  const vectorOf = ["", ...actions].map((action, number) => {
+    const occurrences = occurrencesOf(action, spec.shape);
+    const given = parameters[number - 1] ?? [];
+    const putIn = given.filter((name) => occurrences.some((occurrence) => isPutIn(occurrence, name)));
+    return remembered((logged: TraceEvent["args"]) => {
+      const texts = given.map((name) => values.argument(action, name, logged?.[name], putIn.includes(name)));
+      return args.number(tuple(texts));
+    });
+  });
+  const optional = traces.some((trace) => trace.events.some((one) => one.optional !== undefined));
+  const examples: TraceEvent[] = [];
+  const numberOf = ({ event, optional: may }: ComposedEvent): number => {
+    const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
+    const cells = columns.map((column) => column.number(event.state?.[column.name]));
+    const vector = vectorOf[action]?.(event.args) ?? 0;
+    const number = events.number(
+      tuple([action, vector, ...cells, ...(optional ? [optionalNumber(may)] : [])]),
+    );
+    examples[number - 1] ??= event;
+    return number;
+  };
   return {
-    ...eventTables(traces, spec, patterns),
+    ...{ actions, variables, parameters, optional, examples },
+    traces: traces.map((trace) => trace.events.map(numberOf)),
+    args: args.items,
+    events: events.items,
+    whole: columns.map((column) => column.whole.items),
+    patterns: columns.map((column) => column.patterns.items),
+    cells: columns.map((column) => column.cells.items),
     constants: new Set(Object.keys(constants ?? {})),
-    starts: traces.map(({ start = [] }) =>
-      start.map((state) => `<<${state.map((value) => valueText(value, names)).join(", ")}>>`),
-    ),
-    firsts: whole.map((trace) => firstValues(trace, spec, patterns)),
-    unanswered: traces.map(({ events }) => events.length - countDue(events)),
+    starts: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(values.print)))),
+    firsts: whole.map((trace) => firstValues(trace, spec, values)),
+    unanswered: traces.map((trace) => trace.events.length - countDue(trace.events)),
     more: traces.map(({ more }) => more === true),
   };
 };
-
-const eventTables = (all: readonly Segment[], spec: LoadedSpec, patterns: LoggedValues) => {
-  const used = usedNames(all);
-  const actions = [...used.actions];
-  const parameters = actions.map((action) =>
-    parametersOf(action, spec).filter((name) => used.args.has(`${action} ${name}`)),
-  );
-  const own = spec.model.variables.map(({ name }) => name).filter((name) => used.variables.has(name));
-  // Any other names in events are definitions (names.ts).
-  const variables = [...own, ...[...used.variables].filter((name) => !own.includes(name)).toSorted()];
-  const [args, events] = [createTexts(), createTexts()];
-  const columns = variables.map((name) => createColumn(name, patterns, own.includes(name)));
-
-  const vectorOf = ["", ...actions].map((action, number) => {
-    const occurrences = occurrencesOf(action, spec.shape);
-    const given = (parameters[number - 1] ?? []).map((name) => ({
-      name,
-      whole: occurrences.some((occurrence) => isPutIn(occurrence, name)),
-    }));
-    return remembered((logged: TraceEvent["args"]) => {
-      const texts = given.map(({ name, whole }) => patterns.argument(action, name, logged?.[name], whole));
-      return args.number(`<<${texts.join(", ")}>>`);
-    });
-  });
-  const vector = (event: TraceEvent, action: number): number => vectorOf[action]?.(event.args) ?? 0;
-  const optional = all.some((trace) => trace.events.some((one) => one.optional !== undefined));
-  const event = ({ event: logged, optional: may }: ComposedEvent): number => {
-    const action = logged.action === undefined ? 0 : actions.indexOf(logged.action) + 1;
-    const cells = variables.map((variable, index) => columns[index]?.number(logged.state?.[variable]));
-    const numbers = [action, vector(logged, action), ...cells, ...(optional ? [optionalNumber(may)] : [])];
-    return events.number(`<<${numbers.join(", ")}>>`);
-  };
-  const traces = all.map((trace) => trace.events.map(event));
-  return {
-    actions,
-    variables,
-    parameters,
-    args: args.items,
-    whole: columns.map(({ whole }) => whole.items),
-    patterns: columns.map(({ patterns: used }) => used.items),
-    cells: columns.map(({ cells }) => cells.items),
-    events: events.items,
-    optional,
-    traces,
-  };
-};
-
-const createTexts = () => createNumbering<string>(String);
 
 const optionalNumber = (may: ComposedEvent["optional"]): number =>
   may === undefined ? OPTIONAL.no : may.afterSilent ? OPTIONAL.afterSilent : OPTIONAL.atOnce;
 
 /** What events say about one variable, or about one definition, to which no value can be assigned. */
 const createColumn = (name: string, { variable: textsOf }: LoggedValues, isVariable: boolean) => {
-  const [whole, patterns, cells] = [createTexts(), createTexts(), createTexts()];
+  const [whole, patterns, cells] = [createNumbering(), createNumbering(), createNumbering()];
   const cell = (logged: LoggedValue | undefined): string => {
     if (logged === undefined) return "<<0, <<>>>>";
     const texts = textsOf(name, logged);
@@ -140,23 +122,27 @@ const createColumn = (name: string, { variable: textsOf }: LoggedValues, isVaria
     const all = typeof texts === "string" ? [`<<1, ${texts}>>`] : texts;
     return `<<0, <<${all.map(patterns.number).join(", ")}>>>>`;
   };
-  return {
-    whole,
-    patterns,
-    cells,
-    number: remembered((logged: LoggedValue | undefined) => cells.number(cell(logged))),
-  };
+  const number = remembered((logged: LoggedValue | undefined) => cells.number(cell(logged)));
+  return { name, whole, patterns, cells, number };
 };
 
-const usedNames = (traces: readonly Trace[]) => {
-  const actions = new Set<string>();
+/** What the events name. `own`: those of the variables that are not definitions. */
+const usedNames = (traces: readonly Segment[], spec: LoadedSpec) => {
+  const named = new Set<string>();
   const args = new Set<string>();
-  const variables = new Set<string>();
+  const logged = new Set<string>();
   for (const { events } of traces)
     for (const { event } of events) {
-      if (event.action !== undefined) actions.add(event.action);
+      if (event.action !== undefined) named.add(event.action);
       for (const name of Object.keys(event.args ?? {})) args.add(`${event.action ?? ""} ${name}`);
-      for (const variable of Object.keys(event.state ?? {})) variables.add(variable);
+      for (const variable of Object.keys(event.state ?? {})) logged.add(variable);
     }
-  return { actions, args, variables };
+  const actions = [...named];
+  const parameters = actions.map((one) =>
+    parametersOf(one, spec).filter((name) => args.has(`${one} ${name}`)),
+  );
+  const own = spec.model.variables.map(({ name }) => name).filter((name) => logged.has(name));
+  // Any other names in events are definitions (names.ts).
+  const variables = [...own, ...[...logged].filter((name) => !own.includes(name)).toSorted()];
+  return { actions, parameters, variables, own };
 };

@@ -13,30 +13,17 @@ export interface EventBranches {
   readonly silent?: true;
 }
 
-/** A step that no event logs, as TLC printed it (silentSteps.ts). */
-export interface TrailStep {
-  /** Number of the event that follows it, from 1. */
-  readonly before: number;
-  readonly step: string;
-}
-
-/** For each state the one it was first reached from, and by which branches. All by number: there may be millions. */
-interface States {
-  readonly from: number[];
-  readonly by: number[];
-  /** The silent step that led to it; absent for events. */
-  readonly via: Map<number, number>;
-}
-
 /**
  * Collects the output of a run with coverage, or with silent steps. Lines come in the order in which TLC explores states:
  * a state is numbered before its successors are explored.
  */
 export const createTrail = () => {
-  const states: States = { from: [], by: [], via: new Map() };
+  // For each state the one it was first reached from, by which branches, and by which silent step if not by an event.
+  // All by number: there may be millions.
+  const states = { from: [] as number[], by: [] as number[], via: new Map<number, number>() };
   // There are few combinations of branches and few silent steps, so each is kept once.
   const ways = createNumbering((branches: readonly number[]) => branches.join(" "));
-  const steps = createNumbering<string>(String);
+  const steps = createNumbering();
   const ends = new Map<number, { readonly from: number; readonly by: number }>();
   const possible = new Map<string, Set<number>>();
   const note = (printed: Printed): void => {
@@ -55,46 +42,35 @@ export const createTrail = () => {
       possible.set(key, new Set([...(possible.get(key) ?? []), ...(printed.numbers ?? [])]));
     }
   };
+  /** The steps from the initial state on. `event`: the number of the event that a step is, or that follows it. */
+  const wayOf = (trace: number) => {
+    const way: { readonly by: number; readonly via: number | undefined }[] = [];
+    let state = ends.get(trace);
+    let via: number | undefined;
+    while (state !== undefined && state.from > 0) {
+      way.push({ by: state.by, via });
+      via = states.via.get(state.from);
+      const from: number = states.from[state.from] ?? 0;
+      // Follows earlier states only: a spec may print lines like ours.
+      state = from < state.from ? { from, by: states.by[state.from] ?? 0 } : undefined;
+    }
+    let event = 1;
+    return way.reverse().map((step) => ({ ...step, event: step.via === undefined ? event++ : event }));
+  };
   /** The matched events of a trace (by number from 0), in order, and the silent steps between them. */
   const events = (trace: number): readonly EventBranches[] =>
-    wayTo(ends.get(trace), states).map(({ by, via, event }) => {
+    wayOf(trace).map(({ by, via, event }) => {
       const taken = (ways.items[by - 1] ?? []).filter((branch) => branch > 0);
       if (via !== undefined) return { taken, possible: taken, silent: true };
       const all = possible.get(`${trace}:${event}`) ?? [];
       return { taken, possible: [...all].filter((branch) => branch > 0) };
     });
-  const silent = (trace: number): readonly TrailStep[] =>
-    wayTo(ends.get(trace), states).flatMap(({ via, event }) =>
+  /** The steps that no event logs, as TLC printed them (silentSteps.ts); `before`: the event that follows, from 1. */
+  const silent = (trace: number) =>
+    wayOf(trace).flatMap(({ via, event }) =>
       via === undefined ? [] : [{ before: event, step: steps.items[via - 1] ?? "" }],
     );
   return { note, events, silent };
-};
-
-/** `event`: the number of the event that the step is, or that follows it. */
-interface WayStep {
-  readonly by: number;
-  readonly via: number | undefined;
-  readonly event: number;
-}
-
-/**
- * Back to the initial state, which has no predecessor. Follows earlier states only: a spec may print lines like ours.
- */
-const wayTo = (
-  end: { readonly from: number; readonly by: number } | undefined,
-  states: States,
-): readonly WayStep[] => {
-  const way: Omit<WayStep, "event">[] = [];
-  let state = end;
-  let via: number | undefined;
-  while (state !== undefined && state.from > 0) {
-    way.push({ by: state.by, via });
-    via = states.via.get(state.from);
-    const from: number = states.from[state.from] ?? 0;
-    state = from < state.from ? { from, by: states.by[state.from] ?? 0 } : undefined;
-  }
-  let event = 1;
-  return way.reverse().map((step) => ({ ...step, event: step.via === undefined ? event++ : event }));
 };
 
 /**

@@ -3,20 +3,23 @@ import type { TraceEvent } from "../../../traces/schema.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import { fromItf, type TlaValue } from "../../spec/value.ts";
 
+export interface Risks {
+  /** Whether a logged value must be compared with care; `place` is a variable, or `Action(parameter)`. */
+  readonly isRisky: (place: string, logged: LoggedValue) => boolean;
+}
+
 /**
  * TLC stops when it compares values of different types. Until that happens it compares exactly, which is fast; then
  * values of the types that may have caused it are compared with care (patterns.ts).
  */
-export interface TypeClashes {
-  /** Whether a logged value must be compared with care; `place` is a variable, or `Action(parameter)`. */
-  readonly isRisky: (place: string, logged: LoggedValue) => boolean;
+export interface TypeClashes extends Risks {
   /** Learns from an event that TLC could not evaluate; false if comparing with care would not help. */
   readonly learn: (failure: FailedEvent) => boolean;
 }
 
 /** Compares nothing with care, and everything. */
-export const NO_CLASHES: Pick<TypeClashes, "isRisky"> = { isRisky: () => false };
-export const ALL_CLASH: Pick<TypeClashes, "isRisky"> = { isRisky: () => true };
+export const NO_CLASHES: Risks = { isRisky: () => false };
+export const ALL_CLASH: Risks = { isRisky: () => true };
 
 interface FailedEvent {
   readonly trace: Trace;
@@ -28,8 +31,10 @@ interface FailedEvent {
 
 export const createTypeClashes = (modelValues: ReadonlySet<string>): TypeClashes => {
   const risky = new Set<string>();
-  const typesIn = (event: TraceEvent): readonly string[] =>
-    placesOf(event).flatMap(([place, logged]) => typesOf(place, logged, modelValues));
+  const typesIn = ({ action = "", args = {}, state = {} }: TraceEvent): readonly string[] => [
+    ...Object.entries(args).flatMap(([name, one]) => typesOf(argumentPlace(action, name), one, modelValues)),
+    ...Object.entries(state).flatMap(([name, one]) => typesOf(name, one, modelValues)),
+  ];
   return {
     isRisky: (place, logged) =>
       risky.size > 0 && typesOf(place, logged, modelValues).some((type) => risky.has(type)),
@@ -43,16 +48,6 @@ export const createTypeClashes = (modelValues: ReadonlySet<string>): TypeClashes
     },
   };
 };
-
-/** The values of an event, with their places. */
-const placesOf = ({
-  action = "",
-  args = {},
-  state = {},
-}: TraceEvent): readonly (readonly [string, LoggedValue])[] => [
-  ...Object.entries(args).map(([name, value]) => [argumentPlace(action, name), value] as const),
-  ...Object.entries(state),
-];
 
 export const argumentPlace = (action: string, parameter: string): string => `${action}(${parameter})`;
 

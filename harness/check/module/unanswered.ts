@@ -12,13 +12,12 @@ export const setUnansweredApart = (segment: Segment): Segment => {
   const referred = new Set(order.needs.flat());
   // Composed events have several steps, lanes name whole events.
   const steps = events.flatMap((step, index) => (step.goesOn === true ? [] : [index]));
-  const isFree = (place: number, lane: readonly number[]): boolean =>
-    lane.at(-1) === place && !referred.has(place) && mayBeNothing(events[steps[place] ?? -1]);
+  const stepAt = (place: number): ComposedEvent | undefined => events[steps[place] ?? -1];
   const needs = order.needs.map((before) => [...before]);
   const free: number[] = [];
   const others = order.lanes.flatMap((lane) => {
     const last = lane.at(-1) ?? -1;
-    if (!isFree(last, lane)) return [lane];
+    if (referred.has(last) || !mayBeNothing(stepAt(last))) return [lane];
     free.push(last);
     const before = lane.slice(0, -1);
     needs[last]?.push(...before.slice(-1));
@@ -27,12 +26,16 @@ export const setUnansweredApart = (segment: Segment): Segment => {
   const apart = new Set(free.flatMap((place) => steps[place] ?? []));
   // The one that began first comes first.
   for (const [index, place] of free.sort((left, right) => left - right).entries()) {
-    const equal = free.slice(0, index).findLast((other) => isAlike(events, steps, [other, place]));
+    const equal = free
+      .slice(0, index)
+      .findLast((other) => callText(stepAt(other)) === callText(stepAt(place)));
     if (equal !== undefined && knowsAll({ lanes: others, needs }, equal, place)) needs[place]?.push(equal);
   }
   return {
     ...segment,
-    events: events.map((step, index) => (apart.has(index) ? unansweredStep(step) : step)),
+    events: events.map((step, index) =>
+      apart.has(index) ? { ...step, unanswered: true, optional: undefined } : step,
+    ),
     order: { lanes: [...others, ...free.map((place) => [place])], needs },
   };
 };
@@ -41,22 +44,10 @@ export const setUnansweredApart = (segment: Segment): Segment => {
 const mayBeNothing = (step: ComposedEvent | undefined): boolean =>
   step !== undefined && isOpen(step.event) && step.part === undefined;
 
-const unansweredStep = (step: ComposedEvent): ComposedEvent => {
-  const whole = { ...step, unanswered: true } as const;
-  delete (whole as { optional?: unknown }).optional;
-  return whole;
-};
-
-const isAlike = (
-  events: readonly ComposedEvent[],
-  steps: readonly number[],
-  places: readonly [number, number],
-): boolean => {
-  const [left, right] = places.map((place) => {
-    const { action, args, state, received } = events[steps[place] ?? -1]?.event ?? {};
-    return JSON.stringify([action, args, state, received]);
-  });
-  return left === right;
+/** Equal for calls that are alike. */
+const callText = (step: ComposedEvent | undefined): string => {
+  const { action, args, state, received } = step?.event ?? {};
+  return JSON.stringify([action, args, state, received]);
 };
 
 /** Whether an event comes after all that another one needs. */

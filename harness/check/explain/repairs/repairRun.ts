@@ -1,21 +1,21 @@
 import { type Edit, TAKE, type Variant } from "./variant.ts";
 import type { Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { stateTuple, type GeneratedFiles } from "../../../spec/writeModule.ts";
+import { stateTuple } from "../../../spec/writeModule.ts";
 import { tupleText } from "../../../spec/moduleText.ts";
-import { type TlaValue, canonicalText, fromItf } from "../../../spec/value.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
+import type { TlaValue } from "../../../spec/value.ts";
 import { startBatch } from "../../module/batchFiles.ts";
 import { withoutLarge } from "../../module/givenBinders.ts";
 import { withoutStateText, writeFollower } from "../../module/followModule.ts";
 import type { Recorder } from "../../module/recorder.ts";
 import { silentSteps, type SilentPlan } from "../../module/silentSteps.ts";
 import { occurrenceText, type ActionOccurrence } from "../../../spec/actionContext.ts";
-import { PRINT_TAG, readStep } from "../../module/printed.ts";
+import { printText, readStep } from "../../module/printed.ts";
 import { createNumbering } from "../../module/distinct.ts";
-import { runOnTraces, type TraceRun } from "../probeRun.ts";
+import { runOnTraces } from "../../follow/runFollow.ts";
+import type { AskingSession } from "../probeRun.ts";
 import type { BatchTables } from "../../module/tables.ts";
-import type { TypeClashes } from "../../module/typeClashes.ts";
+import { tuple } from "../../module/tlaText.ts";
 import type { EnabledAction } from "../../checkReport.ts";
 
 /** A trace to try edits on; `failed` is the index of the event that could not happen. */
@@ -36,19 +36,29 @@ export interface RepairedTrace {
   readonly found: TlaValue;
 }
 
-export interface RepairRun extends TraceRun {
-  /** By trace number, from 0. */
-  readonly repaired: readonly (readonly RepairedTrace[])[];
-}
-
-/** Tries all variants of all traces in one run. */
+/** Tries all variants of all traces in one run. `repaired` is by trace number, from 0. */
 export const runRepairs = async (
   repairs: readonly RepairTrace[],
   spec: LoadedSpec,
-  session: TlcSession & { readonly clashes: Pick<TypeClashes, "isRisky"> },
-): Promise<RepairRun> => {
+  session: AskingSession,
+) => {
   const tables = repairTables(repairs);
-  const files = await writeRepairFiles(repairs, tables.lines, spec, session);
+  const traces = repairs.map(({ trace }) => trace);
+  const batch = startBatch(traces, spec, session.clashes);
+  const plan = silentSteps(spec);
+  batch.registers.take("Conf_TryStates", "0", [traces.length]);
+  batch.registers.take("Conf_TryBest", `Conf_Offset(Conf_TryK[Conf_n], ${FEW})`, [traces.length]);
+  const files = await writeFollower(spec, {
+    ...batch,
+    runDir: session.runDir,
+    name: "Conf_Hypotheses",
+    recorders: [VARIANT],
+    silent: plan && { plan, path: false },
+    lines: [...repairLines(spec, batch.tables), ...paths(plan), ...resultLines()],
+    next: "Conf_TryRepair",
+    constraint: "Conf_TryRepairs",
+    data: tables.lines,
+  });
   const repaired = repairs.map((): RepairedTrace[] => []);
   const run = await runOnTraces(files, spec, session, (printed) => {
     if (printed.kind !== "looks") return;
@@ -60,30 +70,6 @@ export const runRepairs = async (
       repaired[trace]?.push({ edit: variant.edit, reached, whole, found: printed.found });
   });
   return { ...run, repaired };
-};
-
-const writeRepairFiles = (
-  repairs: readonly RepairTrace[],
-  data: readonly string[],
-  spec: LoadedSpec,
-  { runDir, clashes }: { readonly runDir: string; readonly clashes: Pick<TypeClashes, "isRisky"> },
-): Promise<GeneratedFiles> => {
-  const traces = repairs.map(({ trace }) => trace);
-  const batch = startBatch(traces, spec, clashes);
-  const plan = silentSteps(spec);
-  batch.registers.take("Conf_TryStates", "0", [traces.length]);
-  batch.registers.take("Conf_TryBest", `Conf_Offset(Conf_TryK[Conf_n], ${FEW})`, [traces.length]);
-  return writeFollower(spec, {
-    ...batch,
-    runDir,
-    name: "Conf_Hypotheses",
-    recorders: [VARIANT],
-    silent: plan && { plan, path: false },
-    lines: repairLines(spec, batch.tables, plan),
-    next: "Conf_TryRepair",
-    constraint: "Conf_TryRepairs",
-    data,
-  });
 };
 
 /** States that all variants of one trace may have together; anything beyond is not reported. */
@@ -107,11 +93,7 @@ const VARIANT: Recorder = {
  * The part that tries edits. `Conf_TryRepair` follows each trace up to its failed event. Variants branch off on the
  * way, so that the events before an edit are followed once. A variant that stops matching has no further state.
  */
-const repairLines = (
-  spec: LoadedSpec,
-  tables: BatchTables,
-  silent: SilentPlan | undefined,
-): readonly string[] => [
+const repairLines = (spec: LoadedSpec, tables: BatchTables): readonly string[] => [
   `Conf_TryThen == ${stateTuple(spec, (name) => `${name}'`)}`,
   `Conf_TryBlank(Conf_e) == ${withoutStateText(tables)}`,
   ...wildDefinition(spec, tables),
@@ -125,8 +107,6 @@ const repairLines = (
   `       /\\ Conf_TryWild(Conf_e[1], Conf_m = ${TAKE.otherArguments}, Conf_m = ${TAKE.otherAction})`,
   "       /\\ Conf_Patterns(Conf_e)",
   "       /\\ Conf_StepHolds",
-  ...paths(silent),
-  ...resultLines(),
 ];
 
 /** How variants branch off and continue, through the items of their splice and then along the trace. */
@@ -168,7 +148,7 @@ const paths = (silent: SilentPlan | undefined): readonly string[] => {
 
 /** A constraint that reports each variant that arrives, or gets as far as any other of its trace, and counts states. */
 const resultLines = (): readonly string[] => {
-  const report = `Conf_Print(<<"${PRINT_TAG}", "looks", Conf_tid, Conf_variant, Conf_l, Conf_found>>)`;
+  const report = printText("looks", "Conf_variant", "Conf_l", "Conf_found");
   return [
     "Conf_TrySpent == LET Conf_r == Conf_TryStates[Conf_tid] IN",
     `  Conf_Less(Conf_Register(Conf_r), ${STATE_BUDGET}) /\\ Conf_SetRegister(Conf_r, Conf_Inc(Conf_Register(Conf_r)))`,
@@ -182,14 +162,16 @@ const resultLines = (): readonly string[] => {
 };
 
 /** A step of action number Conf_c (`own`), or of another one (`other`), which records what it is. */
-const wildDefinition = (
-  spec: LoadedSpec,
-  { actions, constants }: Pick<BatchTables, "actions" | "constants">,
-): readonly string[] => [
+const wildDefinition = (spec: LoadedSpec, { actions, constants }: BatchTables): readonly string[] => [
   "Conf_TryWild(Conf_c, Conf_own, Conf_other) == FALSE",
   ...spec.shape.occurrences.flatMap((occurrence, index) => {
     const when = wanted(occurrence, actions.indexOf(occurrence.name) + 1);
-    return when === null ? [] : [`  \\/ ((${when}) /\\ (${notedStep(occurrence, index + 1, constants)}))`];
+    if (when === null) return [];
+    const args = tuple(occurrence.args.map(({ text }) => text));
+    const after = [...occurrence.after, `Conf_found' = <<${index + 1}, ${args}>>`];
+    const binders = withoutLarge(occurrence, constants);
+    const step = occurrenceText({ ...occurrence, after }, { first: [], last: [], binders });
+    return [`  \\/ ((${when}) /\\ (${step}))`];
   }),
 ];
 
@@ -197,17 +179,6 @@ const wanted = ({ leaf }: ActionOccurrence, number: number): string | null => {
   if (number === 0) return leaf ? "Conf_other" : null;
   const own = `Conf_own /\\ Conf_c = ${number}`;
   return leaf ? `(${own}) \\/ (Conf_other /\\ Conf_c # ${number})` : own;
-};
-
-const notedStep = (
-  occurrence: ActionOccurrence,
-  number: number,
-  constants: BatchTables["constants"],
-): string => {
-  const args = occurrence.args.map(({ text }) => text).join(", ");
-  const after = [...occurrence.after, `Conf_found' = <<${number}, <<${args}>>>>`];
-  const binders = withoutLarge(occurrence, constants);
-  return occurrenceText({ ...occurrence, after }, { first: [], last: [], binders });
 };
 
 /** Events that a variant follows after the failed one; getting that far is as good as reaching the end. */
@@ -221,7 +192,7 @@ export const HORIZON = 100;
  * `Conf_TryN`: the end; `Conf_TryZ`: the offset from a position to the number of its menu.
  */
 export const repairTables = (repairs: readonly RepairTrace[]) => {
-  const [variants, menus] = [createNumbering<string>(String), createNumbering<string>(String)];
+  const [variants, menus] = [createNumbering(), createNumbering()];
   const known = repairs.map(() => new Map<number, Variant>());
   const bases = repairs.map(({ failed, variants: own }) =>
     Math.min(failed, ...own.map(({ start }) => start)),
@@ -235,9 +206,9 @@ export const repairTables = (repairs: readonly RepairTrace[]) => {
         known[trace]?.set(number, variant);
         return number;
       });
-      return menus.number(`<<${menu.join(", ")}>>`);
+      return menus.number(tuple(menu));
     });
-    return `<<${numbers.join(", ")}>>`;
+    return tuple(numbers);
   };
   const perTrace = repairs.map(menusOf);
   const last = repairs.map(({ trace, failed }) => Math.min(trace.events.length, failed + 1 + HORIZON));
@@ -268,15 +239,3 @@ export const stepOf = (found: TlaValue, { shape }: LoadedSpec): readonly Enabled
   const step = readStep(found, shape.occurrences);
   return step === null ? [] : [step];
 };
-
-/** Each step once, in a fixed order. */
-export const distinct = (steps: readonly EnabledAction[]): readonly EnabledAction[] =>
-  [...new Map(steps.map((step) => [stepKey(step), step]))]
-    .toSorted(([left], [right]) => (left < right ? -1 : 1))
-    .map(([, step]) => step);
-
-/** Equal for equal steps. */
-export const stepKey = ({ action, args }: EnabledAction): string =>
-  `${action}(${Object.entries(args)
-    .map(([name, value]) => `${name}=${canonicalText(fromItf(value, new Set()))}`)
-    .join()})`;

@@ -1,38 +1,24 @@
 import path from "node:path";
-import type { LocatedEvent, Trace } from "../../../../traces/trace.ts";
+import type { Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { seq } from "../../../spec/value.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
+import { canonicalText, fromItf, seq } from "../../../spec/value.ts";
 import type { LooksLike, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../follow/follow.ts";
 import { grouped } from "../../module/distinct.ts";
-import { ALL_CLASH, type TypeClashes } from "../../module/typeClashes.ts";
-import { variantsOf, type Askable, type RepairEvent, type Edit } from "./variant.ts";
+import { ALL_CLASH } from "../../module/typeClashes.ts";
+import type { AskingSession } from "../probeRun.ts";
+import { eventKey, variantsOf, type Edit, type Move } from "./variant.ts";
 import { untriedFor, type Untried } from "./untried.ts";
-import {
-  runRepairs,
-  type RepairedTrace,
-  type RepairTrace,
-  HORIZON,
-  distinct,
-  stepKey,
-  stepOf,
-} from "./repairRun.ts";
-import type { Segment } from "../../input/composition.ts";
+import { runRepairs, type RepairedTrace, type RepairTrace, HORIZON, stepOf } from "./repairRun.ts";
+import type { ComposedEvent, Segment } from "../../input/composition.ts";
 import { agrees, stateDifferences } from "../../module/demandedValue.ts";
-import { isRepeat, looksLikeText } from "./looksLikeText.ts";
+import { choicesText, elsewhereText, leavesText, moveText } from "./looksLikeText.ts";
 
 /** A diverging trace, and what is known of the states before the event. */
-export interface Diverging {
+interface Diverging {
   readonly stopped: SegmentResult;
   /** TLC could not evaluate, or not in time, what else could have happened. */
   readonly cautious: boolean;
-}
-
-/** What diverging traces look like; `runs` counts the JVMs. */
-export interface Hypotheses {
-  readonly answers: ReadonlyMap<Trace, RepairAnswer>;
-  readonly runs: number;
 }
 
 /** What a trace looks like, or why repairs could not be tried on it. */
@@ -43,27 +29,23 @@ interface RepairAnswer {
 
 /**
  * Tries repairs on each diverging trace, all traces in one TLC run. This is optional: if TLC fails to evaluate
- * something or takes too long, the next run asks less about those traces, and finally nothing.
+ * something or takes too long, the next run asks less about those traces, and finally nothing. `runs` counts the JVMs.
  */
 export const repairTraces = async (
   diverging: readonly Diverging[],
   spec: LoadedSpec,
-  session: TlcSession & { readonly clashes: TypeClashes },
-): Promise<Hypotheses> => {
+  session: AskingSession,
+) => {
   const answers = new Map<Trace, RepairAnswer>();
-  const askable = diverging.filter(
-    ({ stopped: { matched, trace } }) => matched >= 0 && matched < trace.events.length,
-  );
   let runs = 0;
-  for (let from = 0; from < askable.length; from += MAX_TRACES) {
-    const questions = askable.slice(from, from + MAX_TRACES).map(questionOn);
+  for (let from = 0; from < diverging.length; from += MAX_TRACES) {
+    const some = diverging.slice(from, from + MAX_TRACES);
+    const questions = some.map(({ stopped, cautious }): RepairQuestion => ({
+      stopped,
+      depth: cautious ? 1 : 0,
+    }));
     const runDir = path.join(session.runDir, `suspects-${1 + from / MAX_TRACES}`);
-    runs += await ask(questions, spec, { ...session, runDir });
-    for (const { stopped, repaired, obstacle } of questions)
-      answers.set(
-        stopped.trace,
-        repaired === null ? { obstacle } : { looksLike: looksLikeOf(stopped, repaired, spec) },
-      );
+    runs += await ask(questions, spec, { ...session, runDir }, answers);
   }
   return { answers, runs };
 };
@@ -80,26 +62,18 @@ type Depth = 0 | 1 | 2 | 3;
 
 const NONE = 3;
 
-/** A trace, how much to ask about it, and TLC's answer. */
+/** A trace, and how much to ask about it. */
 interface RepairQuestion {
   readonly stopped: SegmentResult;
   depth: Depth;
-  repaired: readonly RepairedTrace[] | null;
-  /** Why the last TLC run for it gave no answer. */
-  obstacle: Untried;
 }
 
-const questionOn = ({ stopped, cautious }: Diverging): RepairQuestion => ({
-  stopped,
-  depth: cautious ? 1 : 0,
-  repaired: null,
-  obstacle: { reason: "it was not asked", passing: true },
-});
-
+/** Puts into `answers` what the last run for each trace has shown, and returns the number of runs. */
 const ask = async (
   questions: readonly RepairQuestion[],
   spec: LoadedSpec,
-  session: TlcSession & { readonly clashes: Pick<TypeClashes, "isRisky"> },
+  session: AskingSession,
+  answers: Map<Trace, RepairAnswer>,
 ): Promise<number> => {
   let open = questions;
   let stopped = false;
@@ -111,17 +85,19 @@ const ask = async (
     const runDir = path.join(session.runDir, String(runs));
     const run = await runRepairs(repairs, spec, { ...session, clashes, runDir, timeoutSeconds });
     if (run.outcome.kind === "finished") {
-      for (const [index, question] of open.entries())
-        question.repaired = [...(run.repaired[index] ?? []), ...lastDropped(question.stopped)];
+      for (const [index, { stopped: one }] of open.entries()) {
+        const repaired = [...(run.repaired[index] ?? []), ...lastDropped(one)];
+        answers.set(one.trace, { looksLike: looksLikeOf(one, repaired, spec) });
+      }
       return runs;
     }
-    for (const question of open) question.obstacle = untriedFor(run.outcome);
+    for (const question of open) answers.set(question.stopped.trace, { obstacle: untriedFor(run.outcome) });
     // An event that is tried at another place may meet values of another type there.
     if (run.outcome.kind === "evaluation" && clashes !== ALL_CLASH) {
       clashes = ALL_CLASH;
       continue;
     }
-    const culprit = open[run.culprit ?? -1];
+    const culprit = open[run.culprit?.index ?? -1];
     if (culprit === undefined || (stopped && run.outcome.kind === "stopped")) return runs;
     stopped = run.outcome.kind === "stopped";
     culprit.depth = stopped && culprit.depth === 0 ? 1 : culprit.depth < 2 ? 2 : NONE;
@@ -139,21 +115,10 @@ const lastDropped = ({ trace: { events }, matched }: SegmentResult): readonly Re
     : [];
 
 const repairOf = ({ stopped: { trace, matched: failed }, depth }: RepairQuestion): RepairTrace => {
-  const can: Askable = { asLogged: depth < 2, anyStep: depth < 1 };
   const events = trace.events.slice(0, failed + 2 + HORIZON);
-  return {
-    trace: { ...trace, events },
-    failed,
-    variants: variantsOf({ events: events.map(described), failed, can }),
-  };
+  const variants = variantsOf({ events, failed, asLogged: depth < 2, anyStep: depth < 1 });
+  return { trace: { ...trace, events }, failed, variants };
 };
-
-const described = ({ event: { action, args, state } }: LocatedEvent): RepairEvent => ({
-  key: JSON.stringify([action, args, state]),
-  hasAction: action !== undefined,
-  hasArgs: Object.keys(args ?? {}).length > 0,
-  hasState: Object.keys(state ?? {}).length > 0,
-});
 
 /** Maximum number of hypotheses per trace, and of choices in one of them. */
 const MAX_HYPOTHESES = 8;
@@ -165,17 +130,16 @@ const MAX_OTHERS = 20;
  * best of every kind before the second best of any.
  */
 export const looksLikeOf = (
-  followed: SegmentResult,
+  { trace, matched }: SegmentResult,
   repaired: readonly RepairedTrace[],
   spec: LoadedSpec,
 ): readonly LooksLike[] => {
   const furthest = Math.max(...repaired.map(({ reached }) => reached));
   const complete = repaired.some(({ whole }) => whole);
   const best = repaired.filter(
-    ({ whole, reached, edit }) =>
-      (complete ? whole : reached === furthest) && isOfWholeEvents(edit, followed.trace),
+    ({ whole, reached, edit }) => (complete ? whole : reached === furthest) && isOfWholeEvents(edit, trace),
   );
-  const context = { followed, spec };
+  const context = { trace, matched, spec };
   const all = [
     // A variant may end in several states.
     ...perEvent(best, "drop").map(([first]) => extra(first, context)),
@@ -191,11 +155,12 @@ export const looksLikeOf = (
 };
 
 /** Whether an edit changes whole events as logged, not one of several steps of an event. */
-const isOfWholeEvents = (edit: Edit, { events }: Segment): boolean => {
+const isOfWholeEvents = (edit: Edit, trace: Segment): boolean => {
+  const { events } = trace;
   if (edit.kind === "value") return true;
   const place = edit.kind === "move" ? edit.to : edit.at;
   if ((edit.kind === "move" || edit.kind === "insert") && events[place - 1]?.goesOn === true) return false;
-  const { part, goesOn, line, file } = eventAt(events, edit.at);
+  const { part, goesOn, line, file } = eventAt(trace, edit.at);
   if (edit.kind === "insert" || part === undefined) return true;
   const others = events.filter((one, index) => one.line === line && one.file === file && index !== edit.at);
   return goesOn !== true && others.every(({ optional }) => optional !== undefined && edit.kind !== "move");
@@ -207,19 +172,12 @@ const byRank = (left: Ranked, right: Ranked): number =>
 
 /** The best of each kind, then the second best of each: if little is logged, one kind could fill the list. */
 const eachKindFirst = (sorted: readonly Ranked[]): readonly Ranked[] => {
-  const seen = new Map<LooksLike["kind"], number>();
-  const turns = sorted.map((one) => {
-    const turn = seen.get(one.looks.kind) ?? 0;
-    seen.set(one.looks.kind, turn + 1);
-    return { one, turn };
-  });
-  return turns.toSorted((left, right) => left.turn - right.turn).map(({ one }) => one);
+  const kinds = grouped(sorted, ({ looks }) => looks.kind);
+  const turns = new Map(kinds.flatMap((same) => same.map((one, turn) => [one, turn] as const)));
+  return sorted.toSorted((left, right) => (turns.get(left) ?? 0) - (turns.get(right) ?? 0));
 };
 
-interface Context {
-  readonly followed: SegmentResult;
-  readonly spec: LoadedSpec;
-}
+type Context = Pick<SegmentResult, "trace" | "matched"> & { readonly spec: LoadedSpec };
 
 interface Ranked {
   readonly looks: LooksLike;
@@ -242,51 +200,39 @@ const RANKS = [
 
 const ranked = (
   { edit, reached }: RepairedTrace,
-  { followed: { trace, matched }, spec }: Context,
-  hypothesis: {
-    readonly rank: (typeof RANKS)[number];
-    readonly looks: Omit<LooksLike, "event" | "line" | "rest" | "whole" | "text">;
-  },
+  { trace, matched }: Context,
+  rank: (typeof RANKS)[number],
+  { text, ...hypothesis }: Omit<LooksLike, "event" | "line" | "rest" | "whole">,
 ): Ranked => {
-  const located = eventAt(trace.events, edit.at);
-  const looks = {
-    ...hypothesis.looks,
-    event: located.event.seq,
-    line: located.line,
-    rest: Math.max(0, reached - matched - 1),
-    // Later pieces of a long trace were not tried.
-    whole: trace.more !== true && reached >= trace.events.length,
-  };
-  return {
-    looks: {
-      ...looks,
-      text: looksLikeText(looks, { edit, events: trace.events, modelValues: spec.modelValues }),
-    },
-    rank: RANKS.indexOf(hypothesis.rank),
-    distance: Math.abs(matched - edit.at),
-  };
+  const { event, line } = eventAt(trace, edit.at);
+  const rest = Math.max(0, reached - matched - 1);
+  // Later pieces of a long trace were not tried.
+  const whole = trace.more !== true && reached >= trace.events.length;
+  const looks = { ...hypothesis, event: event.seq, line, rest, whole, text };
+  return { looks, rank: RANKS.indexOf(rank), distance: Math.abs(matched - edit.at) };
 };
 
-const eventAt = <T extends LocatedEvent>(events: readonly T[], at: number): T => {
+const eventAt = ({ events }: Segment, at: number): ComposedEvent => {
   const located = events[at];
   if (located === undefined) throw new Error("an edit outside of its trace");
   return located;
 };
 
+/** The number by which people know the event at an index. */
+const seqAt = ({ trace }: Context, at: number): number => eventAt(trace, at).event.seq;
+
 const extra = (one: RepairedTrace, context: Context): Ranked => {
-  const { events } = context.followed.trace;
-  const { at } = one.edit;
-  return ranked(one, context, { rank: isRepeat(events, at) ? "repeat" : "extra", looks: { kind: "extra" } });
+  const [own, before] = [eventAt(context.trace, one.edit.at), context.trace.events[one.edit.at - 1]];
+  const isRepeat = before !== undefined && own.line !== before.line && eventKey(own) === eventKey(before);
+  const text = `event ${own.event.seq} ${isRepeat ? `repeats event ${before.event.seq}` : "is one too many"}`;
+  return ranked(one, context, isRepeat ? "repeat" : "extra", { kind: "extra", text });
 };
 
-type Move = Extract<Edit, { kind: "move" }>;
 type RepairedByMove = RepairedTrace & { readonly edit: Move };
 
 /** For each event and direction the move over the fewest events. */
 const shortestMoves = (repaired: readonly RepairedTrace[]): readonly RepairedByMove[] => {
-  const moves = repaired.flatMap((variant) =>
-    variant.edit.kind === "move" ? [{ ...variant, edit: variant.edit }] : [],
-  );
+  const moves = repaired.filter((one): one is RepairedByMove => one.edit.kind === "move");
   return grouped(moves, ({ edit }) => `${edit.at} ${isLate(edit)}`).map((same) =>
     same.reduce((shortest, move) => (passed(move.edit) < passed(shortest.edit) ? move : shortest)),
   );
@@ -300,13 +246,10 @@ const passed = (edit: Move): number => (isLate(edit) ? edit.at - edit.to : edit.
 
 const misplaced = (one: RepairedByMove, context: Context): Ranked => {
   const { edit } = one;
-  const other = isLate(edit) ? edit.to : edit.to - 1;
-  return ranked(one, context, {
-    rank: passed(edit) === 1 ? "swap" : "move",
-    looks: {
-      kind: isLate(edit) ? "late" : "early",
-      events: [eventAt(context.followed.trace.events, other).event.seq],
-    },
+  return ranked(one, context, passed(edit) === 1 ? "swap" : "move", {
+    kind: isLate(edit) ? "late" : "early",
+    events: [seqAt(context, isLate(edit) ? edit.to : edit.to - 1)],
+    text: moveText(edit, (at) => seqAt(context, at)),
   });
 };
 
@@ -317,79 +260,85 @@ const perEvent = (repaired: readonly RepairedTrace[], kind: Edit["kind"]) =>
     ({ edit }) => edit.at,
   );
 
+/** Edits of one event. */
+type OfEvent = readonly [RepairedTrace, ...RepairedTrace[]];
+
 /** Of the states that the event can lead to, the one that differs least from the log. */
-const wrongValue = (some: readonly RepairedTrace[], context: Context): readonly Ranked[] => {
-  const { spec, followed } = context;
+const wrongValue = (some: OfEvent, context: Context): readonly Ranked[] => {
+  const { spec, trace } = context;
+  const { event } = eventAt(trace, some[0].edit.at);
   const shape = { variables: spec.model.variables.map(({ name }) => name), modelValues: spec.modelValues };
   const [nearest] = some
     .flatMap((one) => {
-      const { event } = eventAt(followed.trace.events, one.edit.at);
       const after = one.found.kind === "seq" ? one.found.elements : [];
       const leaves = stateDifferences(event, { before: [], after }, shape);
-      return leaves.length === 0 ? [] : [{ one, leaves }];
+      return leaves.length === 0 ? [] : [{ one, leaves, key: JSON.stringify(leaves) }];
     })
-    .toSorted(
-      (left, right) =>
-        left.leaves.length - right.leaves.length ||
-        (leavesKey(left.leaves) < leavesKey(right.leaves) ? -1 : 1),
-    );
+    .toSorted((left, right) => left.leaves.length - right.leaves.length || (left.key < right.key ? -1 : 1));
   if (nearest === undefined) return [];
   const { one, leaves } = nearest;
-  const { action } = eventAt(followed.trace.events, one.edit.at).event;
   // Without an action any step would do, and its result is only close to the log if little is wrong.
-  const rank = action !== undefined || leaves.length === 1 ? "value" : "anyValue";
-  return [ranked(one, context, { rank, looks: { kind: "value", leaves } })];
+  const rank = event.action !== undefined || leaves.length === 1 ? "value" : "anyValue";
+  const text = `event ${event.seq} logs a wrong value: ${leavesText(leaves)}`;
+  return [ranked(one, context, rank, { kind: "value", leaves, text })];
 };
 
-const leavesKey = (leaves: LooksLike["leaves"]): string => JSON.stringify(leaves);
-
-const otherStep = (
-  [first, ...more]: readonly [RepairedTrace, ...RepairedTrace[]],
-  context: Context,
-): readonly Ranked[] => {
-  const { event, checks } = eventAt(context.followed.trace.events, first.edit.at);
-  if (checks !== undefined) return [];
+const otherStep = (some: OfEvent, context: Context): readonly Ranked[] => {
+  const [first] = some;
+  const { event, checks } = eventAt(context.trace, first.edit.at);
+  const steps = stepsFound(some, context)
+    .map(({ step }) => step)
+    .filter(({ action, args }) => action !== event.action || !agrees(args, event.args ?? {}, context.spec));
+  if (checks !== undefined || steps.length === 0) return [];
   const kind = first.edit.kind === "argument" ? "argument" : "action";
-  const steps = distinct([first, ...more].flatMap(({ found }) => stepOf(found, context.spec)));
-  const [step, ...others] = steps.filter(
-    ({ action, args }) => action !== event.action || !agrees(args, event.args ?? {}, context.spec),
-  );
-  if (step === undefined) return [];
-  return [ranked(first, context, { rank: kind, looks: { kind, ...step, others: further(others) } })];
+  const { fields, named } = choices(steps, context);
+  const wrong = kind === "argument" ? "wrong arguments" : "the wrong action";
+  const text = `event ${event.seq} has ${wrong}: ${named} in its place`;
+  return [ranked(first, context, kind, { kind, ...fields, text })];
 };
 
-const further = (others: readonly EnabledAction[]): readonly EnabledAction[] | undefined =>
-  others.length === 0 ? undefined : others.slice(0, MAX_OTHERS);
+/** Steps that would all fit, as the fields of a hypothesis and as words. */
+const choices = (steps: readonly EnabledAction[], { spec }: Context) => {
+  const shown = steps.slice(0, 1 + MAX_OTHERS);
+  const fields = { ...shown[0], others: shown.length > 1 ? shown.slice(1) : undefined };
+  return { fields, named: choicesText(shown, spec.modelValues) };
+};
 
 /**
  * Steps that could be missing before the same event are grouped; each counts at the place nearest to the divergence.
  */
-const missing = (repaired: readonly RepairedTrace[], context: Context): readonly Ranked[] =>
-  grouped(insertions(repaired, context), ({ by }) => by.edit.at).map(([first, ...others]) => {
+const missing = (repaired: readonly RepairedTrace[], context: Context): readonly Ranked[] => {
+  const insertions = repaired
+    .filter(({ edit }) => edit.kind === "insert")
+    .toSorted((left, right) => right.edit.at - left.edit.at);
+  return grouped(stepsFound(insertions, context), ({ by }) => by.edit.at).map((same) => {
+    const [{ by, places }] = same;
     // Other places are those where every one of the steps fits.
-    const elsewhere = first.places
-      .slice(1)
-      .filter((place) => others.every(({ places }) => places.includes(place)))
-      .map((place) => eventAt(context.followed.trace.events, place).event.seq);
-    const looks = {
-      kind: "missing" as const,
-      ...first.step,
-      others: further(others.map(({ step }) => step)),
-      events: elsewhere.length === 0 ? undefined : elsewhere,
-    };
-    return ranked(first.by, context, { rank: "missing", looks });
+    const elsewhere = places.slice(1).filter((place) => same.every((one) => one.places.includes(place)));
+    const events = elsewhere.map((place) => seqAt(context, place));
+    const steps = same.map(({ step }) => step);
+    const { fields, named } = choices(steps, context);
+    const text = `an event is missing before event ${seqAt(context, by.edit.at)}${elsewhereText(events)}: ${named}`;
+    const looks = { ...fields, events: events.length === 0 ? undefined : events, text };
+    return ranked(by, context, "missing", { kind: "missing", ...looks });
   });
+};
 
 /**
- * The steps that could be missing. `places`: indexes of the events before which it could come, from the divergence
- * backwards; `by`: the insertion at the first of them.
+ * The steps that some edits have found, each once, in a fixed order. `places`: indexes of the events at which it was
+ * found; `by`: the edit at the first of them.
  */
-const insertions = (repaired: readonly RepairedTrace[], { spec }: Context) => {
-  const steps = repaired
-    .filter(({ edit }) => edit.kind === "insert")
-    .toSorted((left, right) => right.edit.at - left.edit.at)
-    .flatMap((by) => stepOf(by.found, spec).map((step) => ({ step, by, key: stepKey(step) })));
+const stepsFound = (repaired: readonly RepairedTrace[], { spec }: Context) => {
+  const steps = repaired.flatMap((by) =>
+    stepOf(by.found, spec).map((step) => ({ step, by, key: stepKey(step) })),
+  );
   return grouped(steps, ({ key }) => key)
     .toSorted(([left], [right]) => (left.key < right.key ? -1 : 1))
     .map((same) => ({ ...same[0], places: [...new Set(same.map(({ by }) => by.edit.at))] }));
 };
+
+/** Equal for equal steps. */
+const stepKey = ({ action, args }: EnabledAction): string =>
+  `${action}(${Object.entries(args)
+    .map(([name, value]) => `${name}=${canonicalText(fromItf(value, new Set()))}`)
+    .join()})`;

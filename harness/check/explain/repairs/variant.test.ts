@@ -1,11 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import type { TraceEvent } from "../../../../traces/schema.ts";
 import { TAKE, variantsOf, WINDOW, type Repair, type Variant } from "./variant.ts";
 
-const repair = (keys: string, failed: number, can: Partial<Repair["can"]> = {}): Repair => ({
-  events: Array.from(keys, (key) => ({ key, hasAction: true, hasArgs: true, hasState: true })),
+type Askable = Partial<Pick<Repair, "asLogged" | "anyStep">>;
+
+const located = (event: Omit<TraceEvent, "seq">) => ({ line: 2, event: { seq: 1, ...event } });
+
+const repair = (keys: string, failed: number, can: Askable = {}): Repair => ({
+  events: Array.from(keys, (action) => located({ action, args: { n: 1 }, state: { x: 1 } })),
   failed,
-  can: { asLogged: true, anyStep: true, ...can },
+  ...{ asLogged: true, anyStep: true, ...can },
 });
 
 /** The events of the trace as a variant takes them, with a mark on those not taken as logged. */
@@ -17,7 +22,7 @@ const path = (keys: string, { start, items, next }: Variant): string => {
   return keys.slice(0, start) + spliced.join("") + keys.slice(next);
 };
 
-const paths = (keys: string, failed: number, can: Partial<Repair["can"]> = {}): readonly string[] =>
+const paths = (keys: string, failed: number, can: Askable = {}): readonly string[] =>
   variantsOf(repair(keys, failed, can)).map((variant) => path(keys, variant));
 
 describe("repairs to try", () => {
@@ -42,18 +47,18 @@ describe("repairs to try", () => {
   });
 
   test("an event without arguments, state or action has none that could be wrong", () => {
-    const events = [{ key: "a", hasAction: true, hasArgs: false, hasState: false }];
+    const events = [located({ action: "a", args: {}, state: {} })];
     const can = { asLogged: true, anyStep: true };
-    const kinds = variantsOf({ events, failed: 0, can }).map(({ edit }) => edit.kind);
+    const kinds = variantsOf({ events, failed: 0, ...can }).map(({ edit }) => edit.kind);
     expect(kinds).toEqual(["drop", "action", "insert"]);
-    const one = { key: "a", hasAction: false, hasArgs: false, hasState: false };
-    expect(variantsOf({ events: [one], failed: 0, can }).map(({ edit }) => edit.kind)).toEqual([
+    const one = located({});
+    expect(variantsOf({ events: [one], failed: 0, ...can }).map(({ edit }) => edit.kind)).toEqual([
       "drop",
       "insert",
     ]);
-    const logged = { events: [{ ...one, hasState: true }], failed: 0 };
+    const logged = { events: [located({ state: { x: 1 } })], failed: 0 };
     const kindsOf = (anyStep: boolean) =>
-      variantsOf({ ...logged, can: { ...can, anyStep } }).map(({ edit }) => edit.kind);
+      variantsOf({ ...logged, ...can, anyStep }).map(({ edit }) => edit.kind);
     expect(kindsOf(true)).toEqual(["drop", "value", "insert"]);
     expect(kindsOf(false)).toEqual(["drop"]);
   });

@@ -1,3 +1,5 @@
+import type { LocatedEvent } from "../../../../traces/trace.ts";
+
 /** A possible mistake in a trace, as the edit that would repair it; positions are indexes of its events, from 0. */
 export type Edit =
   /** The event should not be there. */
@@ -12,6 +14,8 @@ export type Edit =
   | { readonly kind: "argument"; readonly at: number }
   /** The event is another action. */
   | { readonly kind: "action"; readonly at: number };
+
+export type Move = Extract<Edit, { kind: "move" }>;
 
 /** How to take an event inside a splice; the generated module uses these numbers. */
 export const TAKE = { asLogged: 0, withoutState: 1, otherArguments: 2, otherAction: 3, anyStep: 4 } as const;
@@ -28,25 +32,12 @@ export interface Variant {
 
 /** The trace to repair. */
 export interface Repair {
-  readonly events: readonly RepairEvent[];
+  readonly events: readonly LocatedEvent[];
   /** Index of the event that could not happen. */
   readonly failed: number;
-  readonly can: Askable;
-}
-
-export interface RepairEvent {
-  /** Equal for equal events. */
-  readonly key: string;
-  readonly hasAction: boolean;
-  readonly hasArgs: boolean;
-  readonly hasState: boolean;
-}
-
-/** What TLC can evaluate. */
-export interface Askable {
-  /** The failed event as logged, at another place. */
+  /** Whether TLC can evaluate the failed event as logged, at another place. */
   readonly asLogged: boolean;
-  /** Unknown steps; there may be many, and some that cannot be evaluated. */
+  /** Whether it can evaluate unknown steps; there may be many, and some that cannot be evaluated. */
   readonly anyStep: boolean;
 }
 
@@ -55,48 +46,51 @@ export const WINDOW = 10;
 
 /** Every edit to try on a trace, each only once. */
 export const variantsOf = (repair: Repair): readonly Variant[] => {
-  const { failed, can, events } = repair;
-  const first = can.asLogged ? Math.max(0, failed - WINDOW) : failed;
-  const places = Array.from({ length: failed - first + 1 }, (_, index) => failed - index);
-  const valued = (at: number): boolean =>
-    events[at]?.hasState === true &&
-    // Nothing else is known about an event that names no action.
-    (events[at].hasAction || can.anyStep);
-  return [
-    ...(can.asLogged ? moves(repair, places.slice(1)) : []),
-    ...places.flatMap((at) => dropped(repair, at)),
-    ...places.filter(valued).map((at) => changed("value", at)),
-    ...(can.anyStep ? places.flatMap((at) => otherwise(events[at], at)) : []),
-    ...(can.anyStep ? places.map(inserted) : []),
+  const { events, failed, asLogged, anyStep } = repair;
+  const places = range(asLogged ? Math.max(0, failed - WINDOW) : failed, failed + 1).toReversed();
+  const having = (field: "args" | "state", at: number): boolean =>
+    Object.keys(events[at]?.event[field] ?? {}).length > 0;
+  const isNamed = (at: number): boolean => events[at]?.event.action !== undefined;
+  // Nothing else is known about an event that names no action.
+  const valued = places.filter((at) => having("state", at) && (isNamed(at) || anyStep));
+  const otherwise = (at: number): readonly Variant[] => [
+    ...(having("args", at) ? [changed("argument", at)] : []),
+    changed("action", at),
   ];
+  return [
+    ...(asLogged ? moves(repair, places.slice(1)) : []),
+    ...places.flatMap((at) => dropped(repair, at)),
+    ...valued.map((at) => changed("value", at)),
+    ...(anyStep ? places.filter(isNamed).flatMap(otherwise) : []),
+    ...(anyStep ? places.map((at) => changed("insert", at)) : []),
+  ];
+};
+
+/** Equal for events that say the same. */
+export const eventKey = (located: LocatedEvent | undefined): string | undefined => {
+  const event = located?.event;
+  return event && JSON.stringify([event.action, event.args, event.state]);
 };
 
 /** In a run of equal events the last one represents all. */
 const dropped = ({ events, failed }: Repair, at: number): readonly Variant[] =>
-  at < failed && events[at]?.key === events[at + 1]?.key
+  at < failed && eventKey(events[at]) === eventKey(events[at + 1])
     ? []
     : [{ edit: { kind: "drop", at }, start: at, items: [], next: at + 1 }];
 
-const moves = (repair: Repair, before: readonly number[]): readonly Variant[] => {
-  const { failed, events } = repair;
-  const later = Array.from({ length: WINDOW }, (_, index) => failed + 2 + index).filter(
-    (to) => to <= events.length,
-  );
+const moves = ({ failed, events }: Repair, before: readonly number[]): readonly Variant[] => {
+  const later = range(failed + 2, failed + 2 + WINDOW).filter((to) => to <= events.length);
   return [
-    ...before.map((to) => ({ at: failed, to })),
-    ...later.map((to) => ({ at: failed, to })),
-    ...before.slice(1).map((at) => ({ at, to: failed + 1 })),
-    ...before.slice(1).map((at) => ({ at: at + 1, to: at })),
-  ].flatMap((move) => moved(repair, move));
+    ...[...before, ...later].flatMap((to) => moved(events, failed, to)),
+    ...before.slice(1).flatMap((at) => moved(events, at, failed + 1)),
+    ...before.slice(1).flatMap((at) => moved(events, at + 1, at)),
+  ];
 };
 
 /** Moving an event past an equal one is the same as a shorter move. */
-const moved = (
-  { events }: Repair,
-  { at, to }: { readonly at: number; readonly to: number },
-): readonly Variant[] => {
+const moved = (events: Repair["events"], at: number, to: number): readonly Variant[] => {
   const passed = to < at ? to : to - 1;
-  if (events[at]?.key === events[passed]?.key) return [];
+  if (eventKey(events[at]) === eventKey(events[passed])) return [];
   const edit = { kind: "move", at, to } as const;
   return to < at
     ? [{ edit, start: to, items: [logged(at), ...range(to, at).map(logged)], next: at + 1 }]
@@ -108,27 +102,17 @@ const logged = (at: number) => ({ at, take: TAKE.asLogged });
 const range = (from: number, to: number): readonly number[] =>
   Array.from({ length: to - from }, (_, index) => from + index);
 
-const otherwise = (event: RepairEvent | undefined, at: number): readonly Variant[] =>
-  event?.hasAction === true
-    ? [...(event.hasArgs ? [changed("argument", at)] : []), changed("action", at)]
-    : [];
-
-const changed = (kind: "value" | "argument" | "action", at: number): Variant => ({
+/** An unknown step before an event, or in its place. */
+const changed = (kind: keyof typeof CHANGED, at: number): Variant => ({
   edit: { kind, at },
   start: at,
   items: [{ at, take: CHANGED[kind] }],
-  next: at + 1,
+  next: kind === "insert" ? at : at + 1,
 });
 
 const CHANGED = {
+  insert: TAKE.anyStep,
   value: TAKE.withoutState,
   argument: TAKE.otherArguments,
   action: TAKE.otherAction,
 } as const;
-
-const inserted = (at: number): Variant => ({
-  edit: { kind: "insert", at },
-  start: at,
-  items: [{ at, take: TAKE.anyStep }],
-  next: at,
-});

@@ -1,6 +1,7 @@
 import { canonicalText, partsOf, type TlaValue } from "../spec/value.ts";
 import {
   edgesFrom,
+  labelOf,
   stepNumber,
   type GraphLabel,
   type StateGraph,
@@ -19,6 +20,12 @@ export const createForbiddenSteps = (graph: StateGraph) => {
   const steps = chosenSteps?.steps ?? [];
   const labelNumbers = new Map(labels.map(({ text }, label) => [text, label]));
   const labelNumberOf = steps.map((step) => labelNumbers.get(withoutChosen(step).text) ?? -1);
+  // Which arguments a step outside the model has chosen is not known: it may be any whole label that agrees with it.
+  const mayBe = labels.map(({ text, chosen }, label) => {
+    const agrees = (other: number): boolean =>
+      withoutChosen({ ...labelOf(graph, other), chosen }).text === text;
+    return chosen === undefined ? [label] : [label, ...whole.filter(agrees)];
+  });
   const heldSteps = createHeldSteps(steps);
   // By step: the last state in which the spec has it.
   const stamps = new Int32Array(labels.length + steps.length);
@@ -33,7 +40,7 @@ export const createForbiddenSteps = (graph: StateGraph) => {
       stamps[step] = stamp;
     };
     for (const edge of edgesFrom(graph, state)) note(stepNumber(graph, edge));
-    for (const label of graph.cutLabels(state)) note(label);
+    for (const label of graph.cutLabels(state)) for (const step of mayBe[label] ?? NONE) note(step);
     return count;
   };
   /** A label with chosen arguments is only marked where one of its steps leaves the model. */

@@ -1,4 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs";
+import { errorCode } from "../../files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SUITE_BYTES, READ_FORMATS, SUITE_FORMAT, type Suite, type SuiteSource } from "./suite.ts";
@@ -7,7 +8,7 @@ import { createIntList } from "../graph/intTables.ts";
 import { stateDigests } from "../graph/stateDigest.ts";
 import {
   indexGraph,
-  stepTables,
+  askedTable,
   type StateGraph,
   type GraphLabel,
   graphLabel,
@@ -78,7 +79,7 @@ const readText = (file: string): Result<string> => {
       closeSync(descriptor);
     }
   } catch (error) {
-    return unreadable(error instanceof Error && "code" in error ? String(error.code) : "unknown");
+    return unreadable(errorCode(error) ?? "unknown");
   }
 };
 
@@ -142,7 +143,7 @@ const graphOf = (draft: SuiteDraft, end: number): StateGraph => {
     initial: draft.initial.map(({ id, line }) => lookUp(stateNumbers, id, line)),
     labels,
     chosenSteps: steps.length === 0 ? undefined : { steps, byEdge: byEdge.toArray() },
-    askedSteps: stepTables(asked, Int32Array.from(asked.keys())).askedSteps,
+    askedSteps: askedTable(asked, Int32Array.from(asked.keys())),
     from: from.toArray(),
     to: to.toArray(),
     label: label.toArray(),

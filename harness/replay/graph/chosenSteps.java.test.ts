@@ -84,6 +84,26 @@ describe.skipIf(!toolchain.ok)("arguments that the spec takes from the state", (
     expect(readPath(graph, `${stepOf(graph, first).text} > Receive`)).toEqual({ ok: true, value: way });
   });
 
+  it("make the same step as equal arguments that the spec takes from constants", async () => {
+    const { spec, session } = await post("Twice");
+    const opened = await openGraph(spec, session, {});
+    if (!opened.ok) throw new Error(JSON.stringify(opened.problems));
+    const { graph } = opened.value;
+    const head = { name: "Twice", command: "none", sources: [], actions: [], modelValues: [] };
+    expect(graphContent({ head, graph }, root).ok).toBe(true);
+    const forbidden: string[] = [];
+    for (let state = 0; state < graph.states; state += 1)
+      createForbiddenSteps(graph).each(state, (step) =>
+        forbidden.push(`${lastOf(graph, state)}: ${labelOf(graph, step).text}`),
+      );
+    expect(forbidden.sort()).toEqual([
+      "0: Pick(n = 2)",
+      "0: Pick(n = 3)",
+      "1: Pick(n = 1)",
+      "1: Pick(n = 3)",
+    ]);
+  });
+
   it("may be chosen inside an action: then they are no part of its name", async () => {
     const { spec, session } = await post("Inbox");
     const store = openGraphStore(path.join(root, "cache"));

@@ -200,20 +200,40 @@ export const withoutChosen = ({ action, args, chosen = [] }: GraphLabel): GraphL
 const without = (args: GraphLabel["args"], names: readonly string[]): GraphLabel["args"] =>
   Object.fromEntries(Object.entries(args).filter(([name]) => !names.includes(name)));
 
-/** The steps of edges that say more than their labels. `byEdge`: a place in `steps`, or -1. */
+const withoutOwn = ({ action, args, chosen, own = [] }: GraphLabel): GraphLabel =>
+  graphLabel(action, without(args, own), chosen);
+
+/**
+ * The steps of edges that say more than their labels, and the labels of the edges. `byEdge`: a place in `steps`, or -1.
+ * A spec may take the same arguments from the state in one place, and from constants in another. An implementation
+ * cannot tell these steps apart, so both get the label of the second.
+ */
 export const stepTables = (
   steps: readonly GraphLabel[],
   byEdge: Int32Array,
-): Pick<StateGraph, "chosenSteps" | "askedSteps"> => {
-  const tableOf = (some: readonly (GraphLabel | undefined)[]): ChosenSteps | undefined =>
-    some.every((step) => step === undefined) ? undefined : distinctSteps(some, byEdge);
-  const withoutOwn = ({ action, args, chosen, own = [] }: GraphLabel): GraphLabel =>
-    graphLabel(action, without(args, own), chosen);
+  { labels, label }: Pick<StateGraph, "labels" | "label">,
+): Pick<StateGraph, "chosenSteps" | "askedSteps" | "label"> => {
+  const whole = new Map(labels.flatMap(({ text, chosen }, number) => (chosen ? [] : [[text, number]])));
+  const twins = steps.map((step) => whole.get(withoutOwn(step).text));
+  const others = steps.map((step, place) =>
+    twins[place] === undefined ? step.chosen && withoutOwn(step) : undefined,
+  );
   return {
-    chosenSteps: tableOf(steps.map((step) => step.chosen && withoutOwn(step))),
-    askedSteps: tableOf(steps.map((step) => step.own && step)),
+    label: label.map((number, edge) => twins[endOf(byEdge, edge)] ?? number),
+    chosenSteps: tableOf(others, byEdge),
+    askedSteps: askedTable(steps, byEdge),
   };
 };
+
+/** The steps in which an action chooses something itself. */
+export const askedTable = (steps: readonly GraphLabel[], byEdge: Int32Array): ChosenSteps | undefined =>
+  tableOf(
+    steps.map((step) => step.own && step),
+    byEdge,
+  );
+
+const tableOf = (some: readonly (GraphLabel | undefined)[], byEdge: Int32Array): ChosenSteps | undefined =>
+  some.every((step) => step === undefined) ? undefined : distinctSteps(some, byEdge);
 
 /** Equal steps once, by text: their numbers depend on the model alone. `found`: by edge, a place in `steps` or -1. */
 export const distinctSteps = (steps: readonly (GraphLabel | undefined)[], found: Int32Array): ChosenSteps => {

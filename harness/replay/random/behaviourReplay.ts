@@ -175,8 +175,7 @@ export const chainOf = (behaviour: SimulatedBehaviour, { labels, numbers }: Inst
     labels,
     from: Int32Array.from(chosen, (_, step) => step),
     to: Int32Array.from(chosen, (_, step) => step + 1),
-    label,
-    ...stepTables(steps, Int32Array.from(steps.keys())),
+    ...stepTables(steps, Int32Array.from(steps.keys()), { labels, label }),
     beyond: 0,
     cutLabels: (state) => {
       const all = (possible[state] ?? []).map((instance) => numbers[instance] ?? -1);

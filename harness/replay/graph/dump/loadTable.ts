@@ -113,7 +113,7 @@ const finishGraph = (draft: Draft, isPart: boolean, chosen?: ChosenSteps): Table
     beyond: seen.length - order.length,
     initial: numbersUpTo(order.length).filter((number) => draft.initial.at(at(order, number)) === 1),
     ...edges,
-    ...(chosen && stepTables(chosen.steps, byEdge)),
+    ...(chosen && stepTables(chosen.steps, byEdge, { labels, label: edges.label })),
     ...cutTable(left, order.length),
     unexplored: isPart ? order.map((state) => (state >= explored ? 1 : 0)) : null,
     values,

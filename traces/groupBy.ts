@@ -1,6 +1,6 @@
 /** The items that have each key, in the order given. `Map.groupBy` does this from Node 21 on. */
-export const groupBy = <Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> => {
-  const groups = new Map<Key, Item[]>();
+export const groupBy = <Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key) => {
+  const groups = new Map<Key, [Item, ...Item[]]>();
   for (const item of items) {
     const key = keyOf(item);
     const group = groups.get(key);

@@ -1,3 +1,4 @@
+import { errorCode } from "../files.ts";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { Trace } from "../../traces/trace.ts";
 import type { SpecFiles, TraceReport } from "../check/checkReport.ts";
@@ -140,10 +141,7 @@ export const flagsOf = <Option extends string>(
 ): Flags => Object.fromEntries(names.map((name) => [flagOf(name), options[name]]));
 
 /** The system's code, such as ENOSPC, or else the message. */
-export const reasonOf = (error: unknown): string =>
-  error instanceof Error && "code" in error && typeof error.code === "string"
-    ? error.code
-    : thrownText(error);
+export const reasonOf = (error: unknown): string => errorCode(error) ?? thrownText(error);
 
 /** Null in place of an error whose reason does not matter. */
 export const orNull = <T>(act: () => T): T | null => {

@@ -7,7 +7,7 @@ import type { TraceEvent } from "../../traces/schema.ts";
 import type { Trace } from "../../traces/trace.ts";
 import type { EnabledAction, TraceReport } from "../check/checkReport.ts";
 import { stepText } from "../check/explain/repairs/looksLikeText.ts";
-import { createFile, makeFolder } from "../files.ts";
+import { createFile, errorCode, makeFolder } from "../files.ts";
 import { relativeImport } from "../replay/emit/writeSuite.ts";
 import { parametersOf } from "../spec/actionContext.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
@@ -52,7 +52,7 @@ export const saveTrace = async (request: SaveRequest): Promise<Result<readonly s
     for (const [name, content] of contents) await createFile(name, content);
     return success(files);
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
+    const code = errorCode(error) ?? "unknown";
     return failure({ code: "USE002", message: `${file} cannot be written (${code})` });
   }
 };

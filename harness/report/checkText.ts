@@ -2,7 +2,7 @@ import { fromItf, canonicalText } from "../spec/value.ts";
 import type { CheckReport, SilentReport, TraceReport, Why } from "../check/checkReport.ts";
 import type { ChecksReport } from "./report.ts";
 import { distinctProblems } from "../../traces/problem.ts";
-import { grouped } from "../check/module/distinct.ts";
+import { grouped } from "../distinct.ts";
 import { coverageLines } from "./coverageText.ts";
 import { divergenceLines, falsePartText, stepText, waitingLines } from "./divergenceText.ts";
 import { strictWarnings } from "../verdict.ts";

@@ -7,7 +7,7 @@ import type {
   WaitingEvent,
   Why,
 } from "../check/checkReport.ts";
-import { grouped } from "../check/module/distinct.ts";
+import { grouped } from "../distinct.ts";
 import { counted, cut, cutApart, listed } from "../text.ts";
 import { asLines, equations, type Lines, placeText } from "./lines.ts";
 import { formLines } from "./writtenForm.ts";

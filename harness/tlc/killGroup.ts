@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { errorCode } from "../files.ts";
 
 /** Errors if the process group no longer exists (macOS: EPERM for a zombie). */
 const GONE: readonly unknown[] = ["ESRCH", "EPERM"];
@@ -13,6 +14,6 @@ export const killGroup = (pid: number | undefined, signal: NodeJS.Signals): void
   try {
     process.kill(-pid, signal);
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && GONE.includes(error.code))) throw error;
+    if (!GONE.includes(errorCode(error))) throw error;
   }
 };

@@ -3,7 +3,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { BrokenLaw } from "../checkReport.ts";
 import { expandTrace, type Segment } from "../input/composition.ts";
 import type { SegmentResult } from "../follow/follow.ts";
-import { grouped } from "../module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import { stepProperties } from "../module/followModule.ts";
 import { createFixed } from "../module/laneOrder.ts";
 import { followIn, type SearchSession } from "./findOrders.ts";

@@ -9,7 +9,7 @@ import { expandTrace, type Segment } from "../input/composition.ts";
 import { followSilently } from "../follow/attempts.ts";
 import type { FollowResult, SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
-import { grouped } from "../module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
 import { createCertainty, createFixed, readyEvents } from "../module/laneOrder.ts";
 import { createFootprints } from "../module/footprint.ts";

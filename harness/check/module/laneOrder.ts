@@ -1,5 +1,5 @@
 import type { RunOrder, Trace } from "../../../traces/trace.ts";
-import { createNumbering } from "./distinct.ts";
+import { createNumbering } from "../../distinct.ts";
 import {
   canClash,
   footprintText,

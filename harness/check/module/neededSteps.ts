@@ -2,7 +2,7 @@ import type { TraceEvent } from "../../../traces/schema.ts";
 import type { ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
-import { remembered } from "./distinct.ts";
+import { remembered } from "../../distinct.ts";
 import { createFootprints, footprintText, mayClash, type Access, type Footprint } from "./footprint.ts";
 import type { SilentPlan } from "./silentSteps.ts";
 import { tuple } from "./tlaText.ts";

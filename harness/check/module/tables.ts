@@ -4,7 +4,7 @@ import { occurrencesOf, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { ModelValueNames } from "../../spec/moduleText.ts";
 import type { ComposedEvent, Segment } from "../input/composition.ts";
-import { createNumbering, remembered } from "./distinct.ts";
+import { createNumbering, remembered } from "../../distinct.ts";
 import { isPutIn } from "./givenBinders.ts";
 import { firstValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";

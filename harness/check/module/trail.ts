@@ -1,4 +1,4 @@
-import { createNumbering } from "./distinct.ts";
+import { createNumbering } from "../../distinct.ts";
 import type { Printed } from "./printed.ts";
 import type { Registers } from "../../spec/writeModule.ts";
 import type { Recorder } from "./recorder.ts";

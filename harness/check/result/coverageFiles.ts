@@ -5,8 +5,8 @@ import * as Schema from "@effect/schema/Schema";
 import { setTimeout as wait } from "node:timers/promises";
 import { createHash } from "node:crypto";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { replaceFile, sha256OfFile } from "../../files.ts";
-import { grouped } from "../module/distinct.ts";
+import { errorCode, replaceFile, sha256OfFile } from "../../files.ts";
+import { grouped } from "../../distinct.ts";
 import { totals } from "./coverage.ts";
 import type { BranchPlace, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -163,8 +163,7 @@ const isSame = async (one: string, other: string): Promise<boolean> => {
   return text != null && otherText != null && text.equals(otherText);
 };
 
-const reasonOf = (error: unknown): string =>
-  error instanceof Error && "code" in error ? String(error.code) : "unknown";
+const reasonOf = (error: unknown): string => errorCode(error) ?? "unknown";
 
 const problem = (code: string, file: string, [message, repair]: readonly [string, string]): Problem => ({
   code,

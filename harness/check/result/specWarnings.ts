@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { propertiesOf, type OtherPart } from "../../spec/properties.ts";
 import { isStandardModule } from "../../spec/specModel.ts";
 import { cut, listed } from "../../text.ts";
-import { grouped } from "../module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 
 /** Parts of the cfg that a trace check leaves out or cannot judge, and invariants that the cfg does not name. */
 export const specWarnings = (spec: LoadedSpec): readonly Problem[] => [

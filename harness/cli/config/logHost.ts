@@ -1,17 +1,13 @@
-import { workerData, type MessagePort } from "node:worker_threads";
+import { workerData } from "node:worker_threads";
 import { linesOf, startGuarded, type ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
+import type { Channel } from "../../replay/driverFile/thread.ts";
 
 // The thread that talks to the program that reads logs: `fromLog` is synchronous, and waits for it.
-
-export interface LogHostStart extends ProgramStart {
-  /** Counts what has been posted. */
-  readonly posted: Int32Array;
-}
 
 /** A line that the program wrote, or why there will be no more. */
 export type Heard = { readonly line: string } | { readonly end: string };
 
-const { posted, port, ...program } = workerData as LogHostStart & { readonly port: MessagePort };
+const { posted, port, ...program } = workerData as ProgramStart & Channel;
 
 const post = (heard: Heard): void => {
   port.postMessage(heard);

@@ -1,8 +1,7 @@
-import { receiveMessageOnPort } from "node:worker_threads";
 import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
 import type { ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
 import { DEFAULT_TIMEOUT, startThread } from "../../replay/driverFile/thread.ts";
-import type { Heard, LogHostStart } from "./logHost.ts";
+import type { Heard } from "./logHost.ts";
 
 /**
  * `fromLog` as a program in any language. It gets each record as a line of JSON, `{"file":..,"line":..,"record":..}`, and
@@ -19,22 +18,12 @@ const running = new Map<string, () => void>();
 const startProgram = (program: ProgramStart): FromLog => {
   const name = JSON.stringify([program.folder, program.command]);
   running.get(name)?.();
-  const posted = new Int32Array(new SharedArrayBuffer(4));
   // Python would keep its answers until it ends.
-  const start: LogHostStart = { ...program, posted, environment: { PYTHONUNBUFFERED: "1" } };
-  const { port, worker } = startThread("logHost", start, import.meta.url);
+  const start: ProgramStart = { ...program, environment: { PYTHONUNBUFFERED: "1" } };
+  const { port, worker, receive } = startThread("logHost", start, import.meta.url);
   running.set(name, () => void worker.terminate());
   let over: string | undefined;
-  const heard = (): Heard => {
-    const until = performance.now() + DEFAULT_TIMEOUT;
-    for (;;) {
-      const count = Atomics.load(posted, 0);
-      const message = receiveMessageOnPort(port)?.message as Heard | undefined;
-      if (message !== undefined) return message;
-      if (performance.now() > until) return { end: SILENT };
-      Atomics.wait(posted, 0, count, DEFAULT_TIMEOUT);
-    }
-  };
+  const heard = (): Heard => (receive(DEFAULT_TIMEOUT) as Heard | undefined) ?? { end: SILENT };
   return (record, { file, line, isLast }) => {
     if (over === undefined)
       port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));

@@ -198,7 +198,7 @@ const STATEFUL = { needed: ["start", "perform", "project"], optional: ["load", "
 /** What is wrong with the shape of a driver, in words; null when nothing is. */
 const shapeProblem = (driver: unknown): string | null => {
   if (!hasFields(driver)) return "the default export is not an object";
-  const kind = new Map(Object.entries(driver)).get("kind") ?? "immutable";
+  const kind = driver["kind"] ?? "immutable";
   if (kind !== "immutable" && kind !== "stateful")
     return `kind is ${typeof kind === "string" ? `"${kind}"` : typeof kind}; it is "immutable" or "stateful"`;
   const { needed, optional } = kind === "stateful" ? STATEFUL : IMMUTABLE;

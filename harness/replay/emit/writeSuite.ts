@@ -14,15 +14,16 @@ import {
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import {
+  errorCode,
   fileStart,
-  makeFolder,
   isMissing,
-  replaceFiles,
-  sha256OfFile,
+  makeFolder,
   packageFile,
   packageRoot,
+  replaceFiles,
+  sha256OfFile,
 } from "../../files.ts";
-import { grouped } from "../../check/module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import { specVersion } from "../../check/result/coverageFiles.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { compareTexts, stateDigests, variablesOf } from "../graph/stateDigest.ts";
@@ -87,7 +88,7 @@ export const writeFiles = async (
         });
     await replaceFiles(files);
   } catch (error) {
-    const reason = error instanceof Error && "code" in error ? String(error.code) : "unknown";
+    const reason = errorCode(error) ?? "unknown";
     return failure({
       code: "RPL009",
       file: folder,

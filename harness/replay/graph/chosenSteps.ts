@@ -1,6 +1,6 @@
 import { appendFileSync, createReadStream, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { createNumbering } from "../../check/module/distinct.ts";
+import { createNumbering } from "../../distinct.ts";
 import { PRINT_TAG } from "../../check/module/printed.ts";
 import { DotSyntaxError } from "./dump/readDump.ts";
 import { chosenTuple, printedStep, stepParts, type ActionInstance } from "./instances.ts";

@@ -1,6 +1,7 @@
 import { rm, mkdir } from "node:fs/promises";
 import path from "node:path";
 import { existsSync, readdirSync, renameSync } from "node:fs";
+import { errorCode } from "../../files.ts";
 import type { Checkpoints } from "../../tlc/job.ts";
 
 /** A folder for an unfinished search that a later run can resume. */
@@ -68,7 +69,7 @@ const isAlive = (pid: number): boolean => {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return error instanceof Error && "code" in error && error.code === "EPERM";
+    return errorCode(error) === "EPERM";
   }
 };
 

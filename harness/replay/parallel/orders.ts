@@ -1,4 +1,4 @@
-import { remembered } from "../../check/module/distinct.ts";
+import { remembered } from "../../distinct.ts";
 import { isSameAction, isShown, projectionDifferences } from "../compare.ts";
 import type { ReplayDriver, SystemAnswer } from "../driver.ts";
 import { isPerformed } from "../forbidden.ts";

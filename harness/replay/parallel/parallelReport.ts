@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { grouped } from "../../check/module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import { canonicalText, type LeafDifference } from "../../spec/value.ts";
 import { counted } from "../../text.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Trace, LocatedEvent } from "../../../traces/trace.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
-import { remembered } from "../../check/module/distinct.ts";
+import { remembered } from "../../distinct.ts";
 import type { Subject } from "../cases/case.ts";
 import type { ModelValues } from "../../spec/value.ts";
 import { behaviourOf, type Behaviour, mapped } from "./behaviour.ts";

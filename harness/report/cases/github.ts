@@ -1,5 +1,5 @@
 import { inRepository } from "./shownPath.ts";
-import { grouped } from "../../check/module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import { asText } from "../lines.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { causes, type Case, type Cases, type Place } from "./case.ts";

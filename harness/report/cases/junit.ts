@@ -1,4 +1,4 @@
-import { grouped } from "../../check/module/distinct.ts";
+import { grouped } from "../../distinct.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { type Case, type Cases, numbered } from "./case.ts";
 

@@ -4,7 +4,7 @@ import { deflateRaw } from "node:zlib";
 import path from "node:path";
 import type { PageData, PageEntry, PageRun, PageSpec, PlacedLine } from "./pageData.ts";
 import type { CheckReport, SpecFiles } from "../../check/checkReport.ts";
-import { remembered } from "../../check/module/distinct.ts";
+import { remembered } from "../../distinct.ts";
 import { packageFile, packageVersion } from "../../files.ts";
 import { counted } from "../../text.ts";
 import { overallVerdict, strictVerdicts, type Verdict } from "../../verdict.ts";

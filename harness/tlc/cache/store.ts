@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { isMissing, makeFolder } from "../../files.ts";
+import { errorCode, isMissing, makeFolder } from "../../files.ts";
 import { thrownText } from "../../text.ts";
 
 /**
@@ -137,7 +137,7 @@ const readEntry = (file: string, maxBytes: number): string | null | undefined =>
     }
   } catch (error) {
     if (isMissing(error)) return undefined;
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
+    const code = errorCode(error);
     // A link, a socket, or a pipe without a writer.
     if (code === "ELOOP" || code === "ENXIO" || code === "EISDIR") return null;
     throw error;

@@ -11,7 +11,7 @@ import type { Recorder } from "../../module/recorder.ts";
 import { silentSteps, type SilentPlan } from "../../module/silentSteps.ts";
 import { occurrenceText, type ActionOccurrence } from "../../../spec/actionContext.ts";
 import { printText, readStep } from "../../module/printed.ts";
-import { createNumbering } from "../../module/distinct.ts";
+import { createNumbering } from "../../../distinct.ts";
 import { runOnTraces } from "../../follow/runFollow.ts";
 import type { AskingSession } from "../probeRun.ts";
 import type { BatchTables } from "../../module/tables.ts";

@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { canonicalText, fromItf, seq } from "../../../spec/value.ts";
 import type { LooksLike, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../follow/follow.ts";
-import { grouped } from "../../module/distinct.ts";
+import { grouped } from "../../../distinct.ts";
 import { ALL_CLASH } from "../../module/typeClashes.ts";
 import type { AskingSession } from "../probeRun.ts";
 import { eventKey, variantsOf, type Edit, type Move } from "./variant.ts";

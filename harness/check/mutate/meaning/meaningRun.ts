@@ -11,7 +11,7 @@ import { canonicalText } from "../../../spec/value.ts";
 import { parseTlaValue } from "../../../spec/valueParser.ts";
 import type { Trace } from "../../../../traces/trace.ts";
 import { constantDefinitions } from "../../module/batchFiles.ts";
-import { createNumbering, remembered } from "../../module/distinct.ts";
+import { createNumbering, remembered } from "../../../distinct.ts";
 import { silentSteps } from "../../module/silentSteps.ts";
 import { writeFollower } from "../../module/followModule.ts";
 import { NO_CLASHES } from "../../module/typeClashes.ts";

@@ -1,3 +1,5 @@
+import { groupBy } from "../traces/groupBy.ts";
+
 /** Numbers things from 1; equal ones, which have the same key, get the same number. */
 export const createNumbering = <T = string>(keyOf: (item: T) => string = String) => {
   const numbers = new Map<string, number>();
@@ -28,12 +30,6 @@ export const remembered = <T, R>(
 };
 
 /** Things with the same key together, in the order of their first ones; no group is empty. */
-export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): readonly [T, ...T[]][] => {
-  const groups = new Map<unknown, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
-};
+export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): readonly [T, ...T[]][] => [
+  ...groupBy(items, keyOf).values(),
+];

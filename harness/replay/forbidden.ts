@@ -1,7 +1,7 @@
 import { actionText, edgesFrom, endOf, labelOf } from "./graph/stateGraph.ts";
 import { isSameAction, isShown, projectionDifferences } from "./compare.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import type { Deviation, SpecState, ForbiddenStep, Performed, SpecAction, TakenStep } from "./driver.ts";
+import type { Deviation, SpecState, ForbiddenStep, Performed, SpecAction, SpecStep, TakenStep } from "./driver.ts";
 import { judgePerformed, valuesText, type Engine, type ReplayPoint } from "./judge.ts";
 import type { ReplayWhy } from "./replayReport.ts";
 
@@ -28,11 +28,12 @@ export const judgeForbidden = <World>(
 ): readonly ForbiddenOutcome[] => {
   const { driver, graph } = engine;
   const { world, before, label } = question;
-  const step = { ...labelOf(graph, label), before };
+  const { action, args, chosen, own, text } = labelOf(graph, label);
+  const step = { action, args, chosen, own, before };
   const judged = (performed: Performed<World>): readonly ForbiddenOutcome[] => {
     if (performed.kind === "refused") return NOTHING;
     if (performed.kind === "taken") return judgeTaken(engine, question, performed);
-    const reason = `the spec has no ${step.text} here, and it must be refused; ${performed.reason}`;
+    const reason = `the spec has no ${text} here, and it must be refused; ${performed.reason}`;
     return [{ kind: "forbidden", why: { kind: "forbidden", reason, paths: [], failed: true } }];
   };
   return driver.outcomes === undefined
@@ -54,17 +55,7 @@ const judgeTaken = <World>(
   const other = isFree ? otherStep(engine, question, performed) : "unknown";
   if (other === "allowed") return NOTHING;
   const { action, args } = isOther ? performed : asked;
-  let shown: SpecState | undefined;
-  // The state after the step is computed on demand: most forbidden steps are forbidden only by a budget.
-  const taken: ForbiddenStep = {
-    step: { action, args, before },
-    get actual() {
-      return (shown ??= driver.project(performed.world));
-    },
-    get changes() {
-      return projectionDifferences(before, taken.actual);
-    },
-  };
+  const taken = new TakenAnyway({ action, args, before }, () => driver.project(performed.world));
   const deviation = performed.deviation ?? driver.deviations.find(({ allows }) => allows?.(taken) === true);
   if (deviation !== undefined) return [{ kind: "excused", deviation }];
   const reason = driver.exempt?.(action, args, before) ?? null;
@@ -73,6 +64,26 @@ const judgeTaken = <World>(
   const why = isOther && other !== "unknown" ? wrongWhy(asked.text, performed, other) : null;
   return [{ kind: "forbidden", why: why ?? whyOf(taken, asked.text, performed.claims) }];
 };
+
+/**
+ * The state after the step is computed on demand: most forbidden steps are forbidden only by a budget. A class, because
+ * an object with getters of its own takes as long to make as the step.
+ */
+class TakenAnyway implements ForbiddenStep {
+  readonly step: SpecStep;
+  readonly #project: () => SpecState;
+  #shown?: SpecState;
+  constructor(step: SpecStep, project: () => SpecState) {
+    this.step = step;
+    this.#project = project;
+  }
+  get actual() {
+    return (this.#shown ??= this.#project());
+  }
+  get changes() {
+    return projectionDifferences(this.step.before, this.actual);
+  }
+}
 
 /** What was done instead: nothing visible or a step of the spec, no such step, or where it differs from the nearest. */
 type OtherStep = "allowed" | "unknown" | readonly LeafDifference[];

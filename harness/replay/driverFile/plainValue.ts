@@ -154,25 +154,23 @@ const frozen = (value: ItfValue): ItfValue => {
 };
 
 /** A state, or arguments, as a driver sees them. */
-export const plainState = (state: SpecState): PlainState =>
-  Object.freeze(Object.fromEntries([...state].map(([name, value]) => [name, toPlain(value)])));
+export const plainState = (state: SpecState): PlainState => {
+  if (state !== latest.state) {
+    const entries = Array.from(state, ([name, value]) => [name, toPlain(value)] as const);
+    latest = { state, plain: Object.freeze(Object.fromEntries(entries)) };
+  }
+  return latest.plain;
+};
+
+/** All forbidden steps of a state are asked for one after the other. */
+let latest: { readonly state?: SpecState; readonly plain: PlainState } = { plain: {} };
 
 /** Each step of a graph has the same arguments wherever it is taken. */
 export const plainArgs = once((args: SpecStep["args"]) => plainState(new Map(Object.entries(args))));
 
-/** Most drivers use only the action and its arguments: the rest is computed on demand. */
-export const plainStep = ({ action, args, before, after }: SpecStep): PlainStep => {
-  const known: { args?: PlainState; before?: PlainState; after?: PlainState | null } = {};
-  return {
-    action,
-    get args() {
-      return (known.args ??= plainArgs(args));
-    },
-    get before() {
-      return (known.before ??= plainState(before));
-    },
-    get after() {
-      return (known.after ??= after === undefined ? null : plainState(after));
-    },
-  };
-};
+export const plainStep = ({ action, args, before, after }: SpecStep): PlainStep => ({
+  action,
+  args: plainArgs(args),
+  before: plainState(before),
+  after: after === undefined ? null : plainState(after),
+});

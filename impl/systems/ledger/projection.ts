@@ -82,7 +82,13 @@ export const messageValue = (message: LedgerMessage, numbers: Numbers): Value =>
 export const nodeValue = (ledger: LedgerState, numbers: Numbers): Value => {
   const { fsm, term, status, session, retries, quorum, snapshotTerm, log } = ledger;
   return {
-    ...{ fsm, term, status, session, retries, quorum, snapshotTerm },
+    fsm,
+    term,
+    status,
+    session,
+    retries,
+    quorum,
+    snapshotTerm,
     leader: numbers(ledger.leader),
     source: numbers(ledger.source),
     lsns: {

@@ -164,6 +164,21 @@ describe.skipIf(!toolchain.ok)("the main job in someone else's project", () => {
     ]);
   });
 
+  it("tries first what caught a bug last time, and takes nothing on trust", async () => {
+    const blind = DRIVER.replace("press(lamp, mutant)", "press(lamp)");
+    const caught = async (changes: Readonly<Record<string, string>>) => {
+      const { targets } = report(await conformance(project("again", changes), "--json"));
+      return targets[0]?.selfTest.mutants?.[0]?.caughtBy;
+    };
+    const unrecorded = {
+      "conformance.config.ts": CONFIG.replace(" MORE", "").replace("lamp, mutant", "lamp"),
+    };
+    expect(await caught({ "driver.mjs": blind })).toBe("trace");
+    expect(await caught({})).toBe("trace");
+    expect(await caught({ "driver.mjs": blind, ...unrecorded })).toBe(null);
+    expect(await caught(unrecorded)).toBe("replay");
+  });
+
   it("catches bugs that crash a program, each alone, and goes on with the next", async () => {
     const program = `
 import os, tla

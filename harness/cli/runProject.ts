@@ -340,26 +340,37 @@ interface MutantTrial extends MutantInput {
   readonly problems: Problem[];
 }
 
+/** What may reveal a bug, fastest first: a step that it takes wrongly, a recorded trace, a forbidden step that it takes. */
+const WAYS: readonly ((project: Project, trial: MutantTrial) => Promise<void>)[] = [
+  (project, trial) => showOnGraphs(project, { ...trial, graphs: trial.graphs.slice(0, 1) }),
+  (project, trial) => showByTraces(project, trial),
+  (project, trial) => showOnGraphs(project, { ...trial, graphs: trial.graphs.slice(1) }),
+  (project, trial) => showOnGraphs(project, trial, true),
+];
+
 /**
- * Looks for something that reveals each deliberate bug, fastest first: a step of the spec that it takes wrongly, a
- * recorded trace, and a forbidden step that it takes.
+ * Looks for something that reveals each deliberate bug. A way that does not takes longest, so the one that did last time
+ * is tried first.
  */
 const tryMutants = async (project: Project, input: MutantInput): Promise<TriedMutants> => {
   const declared = Object.entries(project.mutants);
   if (declared.length === 0) return NOT_TRIED;
-  const { all, seed, graphs, session } = input;
+  const { all, seed, session } = input;
   const every = all ? 1 : Math.ceil(declared.length / TRIED);
   const tried = declared.filter((_, index) => (index + seed) % every === 0);
   const shown: MutantTrial["shown"] = new Map();
   const open = (): readonly string[] => tried.flatMap(([name]) => (shown.has(name) ? [] : [name]));
   const trial: MutantTrial = { ...input, open, shown, problems: [] };
-  const ways = [
-    () => showOnGraphs(project, { ...trial, graphs: graphs.slice(0, 1) }),
-    () => showByTraces(project, trial),
-    () => showOnGraphs(project, { ...trial, graphs: graphs.slice(1) }),
-    () => showOnGraphs(project, trial, true),
-  ];
-  for (const way of ways) if (open().length > 0 && !isStopped(session)) await way();
+  const hint = session.cache?.hint<[string, number][]>(path.resolve(project.file ?? ""), project.name);
+  const [last, next] = [new Map(hint?.last), new Map(hint?.last)];
+  for (const isFirstTry of [true, false])
+    for (const [number, way] of WAYS.entries()) {
+      const due = open().filter((name) => (last.get(name) === number) === isFirstTry);
+      if (due.length === 0 || isStopped(session)) continue;
+      await way(project, { ...trial, open: () => due.filter((name) => !shown.has(name)) });
+      for (const name of due) if (shown.has(name)) next.set(name, number);
+    }
+  hint?.keep([...next]);
   // When the run was stopped, the others were not tried, or not in every way.
   const judged = isStopped(session) ? tried.filter(([name]) => shown.has(name)) : tried;
   const mutants = judged.map(([name, description]) => ({

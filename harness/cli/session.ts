@@ -194,6 +194,11 @@ export const openResultCache = async (toolchain: Toolchain, env: Environment) =>
         work: () => graphs.work(key),
       };
     },
+    /** What an earlier run has noted on where to look first. It may be out of date. */
+    hint: <T>(...about: readonly unknown[]) => ({
+      last: verdicts.get(digestOf("hint", ...about), (payload) => payload as T),
+      keep: (value: T): void => verdicts.put(digestOf("hint", ...about), value),
+    }),
     /** Removes what exceeds the limits; returns the warnings. */
     close: (): readonly Problem[] => {
       for (const store of [verdicts, specs]) store.close();

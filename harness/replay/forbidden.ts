@@ -1,7 +1,15 @@
 import { actionText, edgesFrom, endOf, labelOf } from "./graph/stateGraph.ts";
 import { isSameAction, isShown, projectionDifferences } from "./compare.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import type { Deviation, SpecState, ForbiddenStep, Performed, SpecAction, SpecStep, TakenStep } from "./driver.ts";
+import type {
+  Deviation,
+  SpecState,
+  ForbiddenStep,
+  Performed,
+  SpecAction,
+  SpecStep,
+  TakenStep,
+} from "./driver.ts";
 import { judgePerformed, valuesText, type Engine, type ReplayPoint } from "./judge.ts";
 import type { ReplayWhy } from "./replayReport.ts";
 

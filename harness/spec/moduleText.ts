@@ -72,6 +72,9 @@ const decodeText = (text: string): string =>
     Buffer.from(codes, "hex").swap16().toString("utf16le"),
   );
 
+/** Whether a text may contain such strings. */
+export const hasEncoded = (text: string): boolean => text.includes("Conf_u");
+
 /** The literal of a string in a text that is otherwise copied into a generated module. */
 export const stringLiteral = (text: string): string => quote(encodeText(text));
 

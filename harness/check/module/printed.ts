@@ -1,7 +1,7 @@
 import { readTlaValue } from "../../spec/valueParser.ts";
 import { seq, toItf, type TlaValue } from "../../spec/value.ts";
 import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import { decodeStrings } from "../../spec/moduleText.ts";
+import { decodeStrings, hasEncoded } from "../../spec/moduleText.ts";
 
 /** First word of every line that a generated module prints. */
 export const PRINT_TAG = "Conf";
@@ -122,7 +122,7 @@ const readFrequent = ([, kind, first, second, rest = ""]: RegExpExecArray): Prin
 export const printedValue = (line: string): TlaValue | null => {
   const text = readTlaValue(line);
   const value = text?.kind === "string" ? readTlaValue(text.value) : null;
-  return value && decodeStrings(value);
+  return value !== null && hasEncoded(line) ? decodeStrings(value) : value;
 };
 
 /** Reads `<<number of the occurrence, <<arguments>>>>`; null for anything else. */

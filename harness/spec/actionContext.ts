@@ -259,8 +259,6 @@ export interface Constraints {
   readonly last: readonly string[];
   /** The binders, if arguments take the place of sets that TLC would search for them. */
   readonly binders?: readonly string[];
-  /** For each binder, those of the first that need no binder further in. */
-  readonly early?: readonly (readonly string[])[];
 }
 
 /** The conjuncts of one occurrence of an action, with its binders. */
@@ -275,8 +273,7 @@ export const occurrenceText = (
   const rest = [...given.first, ...before.slice(outside.at(-1)), call, ...after, ...given.last];
   return texts.reduceRight((inner, text, index) => {
     const step = `\\E ${text} : (${inner})`;
-    const early = given.early?.[index - 1] ?? [];
-    const guards = [...early, ...before.slice(outside[index - 1] ?? 0, outside[index])];
+    const guards = before.slice(outside[index - 1] ?? 0, outside[index]);
     return guards.length === 0 ? step : joined([...guards, step]);
   }, joined(rest));
 };

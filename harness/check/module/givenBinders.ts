@@ -16,10 +16,27 @@ export interface Given {
  * The binders of an occurrence, in which the event's arguments take the place of the sets that they come from: TLC would
  * try every element of `0..3600000`, and cannot do that with `Nat`. An argument that is not in its set leaves nothing.
  */
-const givenBinders = (occurrence: ActionOccurrence, given: Given): readonly string[] =>
-  bindersWith(occurrence, given, ({ set, values }) =>
+const givenBinders = (occurrence: ActionOccurrence, given: Given): readonly string[] => {
+  const isSingle = occurrence.binders.flatMap(({ names }) => names).length < 2;
+  const binders = occurrence.binders.map((binder) =>
+    isSingle ? binder : { ...binder, text: fittingText(binder, occurrence, given) },
+  );
+  return bindersWith({ ...occurrence, binders }, given, ({ set, values }) =>
     values === null ? set : `(IF ${values.isGiven} THEN ${values.members} ELSE ${set})`,
   );
+};
+
+/** Each symbol only from the elements that fit its argument: TLC would try all combinations of several symbols. */
+const fittingText = (binder: Binder, { args }: ActionOccurrence, { parameters }: Given): string => {
+  const { group, scope } = binder;
+  if (group.tuple || group.domain === null) return binder.text;
+  const set = printExpression(group.domain, scope);
+  const from = (position: number | null): string =>
+    position === null ? set : `{Conf_v \\in (${set}) : Conf_Fits(Conf_v, Conf_a[${position}])}`;
+  return takenBy(binder, args, parameters)
+    .map(({ name, position }) => `${name} \\in (${from(position)})`)
+    .join(", ");
+};
 
 /** The same where all elements of small sets are of interest. */
 export const givenIfLarge = (occurrence: ActionOccurrence, given: Given): readonly string[] =>
@@ -40,7 +57,8 @@ export const withoutLarge = (
 
 /**
  * A parameter for which an event gives no value stays existential. A name, or a tuple of names, is compared first, which
- * leaves few instances of the action. Any other argument, such as `m.term`, may only be defined where the guards of the action hold.
+ * leaves few instances of the action. Any other argument, such as `m.term`, may only be defined where the guards of the
+ * action hold.
  */
 export const argumentConstraints = (occurrence: ActionOccurrence, known: Given): Constraints => {
   const { args } = occurrence;
@@ -53,9 +71,6 @@ export const argumentConstraints = (occurrence: ActionOccurrence, known: Given):
     first: given.filter(isName).map(text),
     last: given.filter((argument) => !isName(argument)).map(text),
     binders: givenBinders(occurrence, known),
-    early: occurrence.binders.map(({ names }) =>
-      given.filter((argument) => names.includes(bareText(argument))).map(text),
-    ),
   };
 };
 

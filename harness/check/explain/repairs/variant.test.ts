@@ -42,6 +42,16 @@ describe("repairs to try", () => {
     expect(paths("abcd", 2, { asLogged: false, anyStep: false })).toEqual(["abd", "abc~d"]);
   });
 
+  test("calls are not moved, and only the one that does not fit may be another step", () => {
+    const calls = repair("abcd", 2);
+    const events = calls.events.map(({ event }, began) => located({ ...event, began, ended: 9 }));
+    expect(variantsOf({ ...calls, events }).map((variant) => path("abcd", variant))).toEqual([
+      ...["abd", "acd", "bcd"],
+      ...["abc~d", "ab~cd", "a~bcd"],
+      ...["abc(d", "abc!d", "ab?cd"],
+    ]);
+  });
+
   test("without unknown steps", () => {
     expect(paths("abc", 1, { anyStep: false })).toEqual(["bac", "acb", "ac", "bc", "ab~c", "a~bc"]);
   });

@@ -1,3 +1,4 @@
+import { isOperation } from "../../../../traces/times.ts";
 import type { LocatedEvent } from "../../../../traces/trace.ts";
 
 /** A possible mistake in a trace, as the edit that would repair it; positions are indexes of its events, from 0. */
@@ -57,12 +58,15 @@ export const variantsOf = (repair: Repair): readonly Variant[] => {
     ...(having("args", at) ? [changed("argument", at)] : []),
     changed("action", at),
   ];
+  // Calls were tried in every order. And where they may overlap, an unknown step explains nearly anything further back.
+  const areCalls = places.some((at) => isOperation(events[at]?.event ?? { seq: 0 }));
+  const guessed = areCalls ? [failed] : places;
   return [
-    ...(asLogged ? moves(repair, places.slice(1)) : []),
+    ...(asLogged && !areCalls ? moves(repair, places.slice(1)) : []),
     ...places.flatMap((at) => dropped(repair, at)),
     ...valued.map((at) => changed("value", at)),
-    ...(anyStep ? places.filter(isNamed).flatMap(otherwise) : []),
-    ...(anyStep ? places.map((at) => changed("insert", at)) : []),
+    ...(anyStep ? guessed.filter(isNamed).flatMap(otherwise) : []),
+    ...(anyStep ? guessed.map((at) => changed("insert", at)) : []),
   ];
 };
 

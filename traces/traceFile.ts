@@ -58,9 +58,15 @@ export const scanTraceFile = async (file: string, options?: EventOptions): Promi
       yield chunk;
     }
   }
+  const isShort = (): boolean => !isPacked && bytes <= SHORT_FILE;
+  const decodedEvents: LocatedEvent[] = [];
+  const onEvent = (located: LocatedEvent): void => {
+    if (isShort()) decodedEvents.push(located);
+    options?.onEvent?.(located);
+  };
   const read = await readRegularFile(
     file,
-    (source) => decodeEvents(file, keep(source), options),
+    (source) => decodeEvents(file, keep(source), { ...options, onEvent }),
     (chunk) => {
       isPacked ||= bytes === 0 && isGzip(chunk);
       hash.update(chunk);
@@ -77,8 +83,9 @@ export const scanTraceFile = async (file: string, options?: EventOptions): Promi
     ...decoded.value,
     digest: hash.digest("hex"),
     read: () => {
+      if (isShort()) return listCursor(decodedEvents);
       const end = decoded.value.gap?.line ?? Infinity;
-      const events = eventsIn(isKept() ? text : savedChunks(piecesOf(file, stamp)), end, bytes <= SHORT_FILE);
+      const events = eventsIn(isKept() ? text : savedChunks(piecesOf(file, stamp)), end);
       return { next: async () => (await events.next()).value };
     },
   });
@@ -94,15 +101,13 @@ export const listCursor = (events: readonly LocatedEvent[]): EventCursor => {
 async function* eventsIn(
   text: Iterable<Buffer> | AsyncIterable<Buffer>,
   end: number,
-  isShort: boolean,
 ): AsyncGenerator<LocatedEvent, undefined> {
   let hasHeader = false;
   for await (const lines of linesIn(text, Infinity))
     for (const { number, bytes } of lines) {
       if (number >= end) return;
       if (isBlank(bytes)) continue;
-      const located = new RawEvent(number, bytes);
-      if (hasHeader) yield isShort ? { line: number, event: located.event } : located;
+      if (hasHeader) yield new RawEvent(number, bytes);
       hasHeader = true;
     }
 }

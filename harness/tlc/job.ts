@@ -87,8 +87,6 @@ export const tlcProgram = (job: TlcJob, scratch: string): readonly string[] => [
 /** Those that the server of the distributed mode does not know. */
 const ownOptions = (job: TlcJob): readonly string[] => [
   ...["-workers", String(job.workers)],
-  // One set of fingerprints: to count those of several, as TLCGet("distinct") does, TLC wakes other threads.
-  ...(job.workers === 1 && job.checkpoints === undefined ? ["-fpbits", "0"] : []),
   ...(job.toolchain.jar.noGenerateSpecTE === true ? ["-noGenerateSpecTE"] : []),
   ...(job.coverage === true ? ["-coverage", COVERAGE_MINUTES] : []),
   ...(job.dump === undefined ? [] : ["-dump", "dot,actionlabels", path.resolve(job.dump)]),

@@ -66,13 +66,16 @@ interface TlcJava {
   readonly classPath?: readonly string[];
 }
 
+/** TLC would wake a second thread to add up two numbers, each time that a module asks for `TLCGet("distinct")`. */
+const NO_HELPERS = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0";
+
 /** Java's options for TLC, its class path last. */
 export const tlcJavaArguments = (java: TlcJava, scratch: string): readonly string[] => [
   "-XX:+UseParallelGC",
   `-Xmx${Math.max(1, Math.floor(java.memoryMiB))}m`,
   // TLC evaluates recursive operators and long lists of conjuncts by recursion; the default stack is full at about 500.
   "-Xss32m",
-  ...(java.short ? ["-XX:TieredStopAtLevel=1"] : []),
+  ...(java.short ? ["-XX:TieredStopAtLevel=1", NO_HELPERS] : []),
   ...commonJavaArguments(scratch),
   ...["-cp", classPathOf(java.toolchain.jar.path, java.classPath)],
 ];

@@ -4,7 +4,8 @@ import { traceProblem } from "../../../traces/codes.ts";
 import { isLook, isRecorded, joinCalls } from "../../../traces/calls.ts";
 import { hasClocks, isOperation, rangeOf } from "../../../traces/times.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/trace.ts";
-import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/traceFile.ts";
+import { listCursor, scanTraceFile, SHORT_FILE, type EventCursor } from "../../../traces/traceFile.ts";
+import { fileSize } from "../../files.ts";
 import { unfoldNext } from "../../spec/actions.ts";
 import { NOTHING_DECLARED, type Declarations } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -63,7 +64,9 @@ export const fileSource = async (
   spec: LoadedSpec,
   { ahead, signal }: { readonly ahead?: Promise<Result<TraceSource>>; readonly signal?: AbortSignal } = {},
 ): Promise<Result<TraceSource | null>> => {
-  const log = await readAsLog(file, spec);
+  // To read a short file takes hardly longer than to look whether it is a trace.
+  const early = ahead ?? (isShort(file) ? scanSource(file, spec.declarations) : undefined);
+  const log = (await early)?.ok === true ? undefined : await readAsLog(file, spec);
   if (log !== undefined) {
     if (!log.ok) return log;
     const [run, ...others] = log.value;
@@ -80,9 +83,9 @@ export const fileSource = async (
     seen.overlap ||= overlaps(located);
     if (unknown.length < MAX_PROBLEMS) unknown.push(...unknownEventNames({ file }, located, spec));
   };
-  const scanned = await (ahead ?? scanSource(file, spec.declarations, look));
+  const scanned = await (early ?? scanSource(file, spec.declarations, look));
   if (!scanned.ok) return scanned;
-  if (ahead !== undefined) await eachEvent(scanned.value, look);
+  if (early !== undefined) await eachEvent(scanned.value, look);
   const { header, gap, events, digest } = scanned.value;
   if (gap !== undefined && events === 0) {
     const trace = await readTrace(file);
@@ -95,6 +98,12 @@ export const fileSource = async (
   if (problems.length > 0) return failure(...problems);
   const isPlain = !seen.overlap && !(seen.looks && isRecorded({ header }));
   return success(isPlain ? scanned.value : null);
+};
+
+/** A pipe has no size. */
+export const isShort = (file: string): boolean => {
+  const size = fileSize(file);
+  return size > 0 && size <= SHORT_FILE;
 };
 
 /** Equal times and vector clocks leave the order open. */

@@ -22,18 +22,16 @@ export const createScanAhead = (files: readonly string[]): ScanAhead => {
   let stopped = false;
   const readAll = async (): Promise<void> => {
     // Also load the code that judges the traces.
-    const [{ scanSource }, { SHORT_FILE }] = await Promise.all([
+    const [{ isShort, scanSource }] = await Promise.all([
       import("../input/source.ts"),
-      import("../../../traces/traceFile.ts"),
       import("./batches.ts"),
     ]);
     let bytes = 0;
     for (const file of files) {
       if (stopped || bytes > MOST_BYTES) return;
-      const size = fileSize(file);
       // Longer files would have to be decoded again for their names.
-      if (size === 0 || size > SHORT_FILE) continue;
-      bytes += size;
+      if (!isShort(file)) continue;
+      bytes += fileSize(file);
       const scan = scanSource(file, NOTHING_DECLARED);
       scans.set(file, scan);
       await scan;

@@ -42,6 +42,13 @@ describe.skipIf(!hasJava)("tla-conformance debug", () => {
     expect((await readFile(path.join(folder, "lock.ndjson"), "utf8")).split("\n")).toHaveLength(6);
   });
 
+  test("takes calls that overlap in the order that gets furthest", () => {
+    const ran = debug(["register/wrong.edn", "--config", "register/conformance.config.mjs"], "back\n");
+    expect(ran.stdout, ran.stderr).toContain("wrong.edn, line 18: Read(v = 2) does not fit");
+    // The write that explains this read never got an answer.
+    expect(ran.stdout).toMatch(/event 8 of 9, .* line 16: Read\(v = 3\)/u);
+  });
+
   test("ends before the prompt where there is nothing to explore", () => {
     const ran = debug(["missing.ndjson"], "steps\n");
     expect(ran.status).toBe(65);

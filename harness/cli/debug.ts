@@ -62,10 +62,12 @@ export const openDebugger = (
 ): Promise<Result<OpenDebugger>> =>
   attempt(async () => {
     const { project, session, spec } = await openProject("debug", options, context, { purpose: "traces" });
-    const trace = orFail(await readRun(file, spec));
     const verdicts = session.cache?.verdicts(spec, { coverage: false });
-    const judged = checkReport(await judge([file], spec, { ...session, verdicts }));
+    const { reordered, ...found } = await judge([file], spec, { ...session, verdicts });
     session.cache?.close();
+    // Calls that overlap come in the order that fits, or else in the one that gets furthest.
+    const trace = reordered.get(file) ?? orFail(await readRun(file, spec));
+    const judged = checkReport(found);
     const [report] = judged.traces;
     if (report === undefined) throw failed(...judged.errors);
     const debugging = new Debugger({ trace, report }, spec, {

@@ -15,7 +15,10 @@ export interface Problem {
   readonly repair?: string;
 }
 
-/** Either a value or the problems that prevented it. Bugs throw; problems caused by the user are returned. */
+/**
+ * Either a value or the problems that prevented it. Bugs throw; problems caused by the user are returned. Only inside a
+ * command does the first one end it (harness/cli/command.ts).
+ */
 export type Result<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly Problem[] };
 

@@ -95,7 +95,7 @@ const tracesOfNodes = async (
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
   for (const [node, own] of groupBy(entries, ({ event }) => event?.node)) {
-    const read = await tracesOf(own, { file: node ?? own[0]?.place.file ?? "", spec, ids, constants });
+    const read = await tracesOf(own, { file: node ?? own[0].place.file ?? "", spec, ids, constants });
     if (!read.ok) return read;
     traces.push(...read.value);
   }

@@ -239,7 +239,10 @@ const namesOnly = async (bench: Bench, toolchain: Toolchain, participants: numbe
 /** The log that etcd's Raft library publishes, with all invariants of its spec on both sides. */
 const publishedLog = async (bench: Bench, toolchain: Toolchain, lines: number): Promise<void> => {
   const published = publishedFolder();
-  if (published === null) return bench.print("etcd's published log: not measured, because that needs Go");
+  if (published === null) {
+    bench.print("etcd's published log: not measured, because that needs Go");
+    return;
+  }
   const { log, traceSpec } = writePublished(published, path.join(bench.folder, "etcd"), lines);
   const { report, seconds } = await check(bench, "etcd", [log, "--config", PUBLISHED_PROJECT]);
   bench.promise(report.verdict === "conforms", "etcd's published log conforms");

@@ -142,7 +142,7 @@ interface PrintedLine {
 
 /** Reads one or two states as numbers. Most lines repeat those of another trace: each distinct text is parsed once. */
 const createStateReader = (): ((text: string) => readonly number[]) => {
-  const { number } = createNumbering<string>(String);
+  const { number } = createNumbering(String);
   return remembered((text: string) => readStates(text).map(number), String);
 };
 

@@ -63,8 +63,9 @@ test.skipIf(!hasGo)(
 
 test.skipIf(!hasGo)(
   "the log that the library publishes conforms to its end, but not with an entry that nobody sent",
-  () => {
-    const lines = readFileSync(path.join(publishedFolder() ?? "", "example.ndjson"), "utf8").split("\n");
+  async () => {
+    const published = path.join((await publishedFolder()) ?? "", "example.ndjson");
+    const lines = readFileSync(published, "utf8").split("\n");
     const judge = (records: readonly string[]) => {
       writeFileSync(path.join(runs, "published.log"), records.join("\n"));
       return tool(["check", path.join(runs, "published.log"), "--config", "published.config.mjs"]);

@@ -238,7 +238,7 @@ const namesOnly = async (bench: Bench, toolchain: Toolchain, participants: numbe
 
 /** The log that etcd's Raft library publishes, with all invariants of its spec on both sides. */
 const publishedLog = async (bench: Bench, toolchain: Toolchain, lines: number): Promise<void> => {
-  const published = publishedFolder();
+  const published = await publishedFolder();
   if (published === null) {
     bench.print("etcd's published log: not measured, because that needs Go");
     return;

@@ -1,7 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { packageFile } from "../../harness/files.ts";
+import { runProgram } from "../../harness/tlc/program.ts";
 
 const EXAMPLE = packageFile("docs", "example", "etcd");
 
@@ -9,9 +9,9 @@ const EXAMPLE = packageFile("docs", "example", "etcd");
 export const PUBLISHED_PROJECT = path.join(EXAMPLE, "published.config.mjs");
 
 /** The folder with the library's spec, trace spec and log. Go downloads it; null without Go. */
-export const publishedFolder = (): string | null => {
+export const publishedFolder = async (): Promise<string | null> => {
   const args = ["mod", "download", "-json", "go.etcd.io/raft/v3"];
-  const { status, stdout } = spawnSync("go", args, { cwd: EXAMPLE, encoding: "utf8" });
+  const { status, stdout } = await runProgram({ file: "go", args, cwd: EXAMPLE });
   return status === 0 ? path.join((JSON.parse(stdout) as { Dir: string }).Dir, "tla") : null;
 };
 

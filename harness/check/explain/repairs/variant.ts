@@ -59,10 +59,10 @@ export const variantsOf = (repair: Repair): readonly Variant[] => {
     changed("action", at),
   ];
   // Calls were tried in every order. And where they may overlap, an unknown step explains nearly anything further back.
-  const areCalls = places.some((at) => isOperation(events[at]?.event ?? { seq: 0 }));
-  const guessed = areCalls ? [failed] : places;
+  const isCall = isOperation(events[failed]?.event ?? { seq: 0 });
+  const guessed = isCall ? [failed] : places;
   return [
-    ...(asLogged && !areCalls ? moves(repair, places.slice(1)) : []),
+    ...(asLogged && !isCall ? moves(repair, places.slice(1)) : []),
     ...places.flatMap((at) => dropped(repair, at)),
     ...valued.map((at) => changed("value", at)),
     ...(anyStep ? guessed.filter(isNamed).flatMap(otherwise) : []),

@@ -105,6 +105,7 @@ const main = async () => {
     metafile: true,
     // Names stay, for the stack traces in bug reports.
     minifyWhitespace: isPackage,
+    minifySyntax: isPackage,
     // Bundled CommonJS packages ask for Node's own modules with require.
     banner: {
       js: 'import { createRequire as createRequireHere } from "node:module"; const require = createRequireHere(import.meta.url);',

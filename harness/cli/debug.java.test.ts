@@ -43,7 +43,9 @@ describe.skipIf(!hasJava)("tla-conformance debug", () => {
   });
 
   test("takes calls that overlap in the order that gets furthest", () => {
-    const ran = debug(["register/wrong.edn", "--config", "register/conformance.config.mjs"], "back\n");
+    // Its project file imports this package.
+    const at = (name: string): string => packageFile("docs", "example", "register", name);
+    const ran = debug([at("wrong.edn"), "--config", at("conformance.config.mjs")], "back\n");
     expect(ran.stdout, ran.stderr).toContain("wrong.edn, line 18: Read(v = 2) does not fit");
     // The write that explains this read never got an answer.
     expect(ran.stdout).toMatch(/event 8 of 9, .* line 16: Read\(v = 3\)/u);

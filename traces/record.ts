@@ -1,4 +1,3 @@
-/* eslint max-params: ['error', 4] -- most callers of `step` need three */
 import { attempt, openOutput, reasonOf, warn, WRITER, type Output } from "./recordFile.ts";
 import { callFields, eventLine, fieldsOf, gapLine } from "./recordLine.ts";
 import type { ActionOf, Loggable, Part, SpecTypes } from "./specTypes.ts";

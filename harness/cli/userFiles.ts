@@ -40,11 +40,13 @@ export const readJudged = async (
 export const expanded = async (patterns: readonly string[]): Promise<readonly string[]> => {
   const isPattern = (text: string): boolean => /[*?{[]/.test(text) && !existsSync(text);
   if (!patterns.some(isPattern)) return patterns;
-  const { glob } = await import("tinyglobby");
+  const globbing = await import("tinyglobby");
   const files = await Promise.all(
     patterns.map(async (pattern) => {
       if (!isPattern(pattern)) return [pattern];
-      const own = await glob(pattern.replaceAll(path.sep, "/"), { absolute: path.isAbsolute(pattern) });
+      const own = await globbing.glob(pattern.replaceAll(path.sep, "/"), {
+        absolute: path.isAbsolute(pattern),
+      });
       return own.length === 0 ? [pattern] : own.toSorted();
     }),
   );

@@ -24,7 +24,7 @@ const sourceOf = (trace: Trace): TraceSource => ({
   read: () => listCursor(trace.events),
 });
 
-// eslint-disable-next-line @typescript-eslint/require-await -- a source that has everything at once
+// oxlint-disable-next-line typescript/require-await -- a source that has everything at once
 async function* oneByOne(sources: readonly TraceSource[]): AsyncGenerator<TraceSource> {
   yield* sources;
 }

@@ -157,7 +157,7 @@ const write = async (text: string): Promise<void> => {
     area.value = text;
     document.body.append(area);
     area.select();
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- there is no other way without the clipboard
+    // oxlint-disable-next-line typescript/no-deprecated -- there is no other way without the clipboard
     document.execCommand("copy");
     area.remove();
   }

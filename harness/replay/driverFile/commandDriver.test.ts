@@ -144,7 +144,7 @@ describe("a driver in another language", () => {
     );
   });
 
-  it("gives up when the program fails everywhere", async () => {
+  it("gives up when the program fails everywhere", { tags: "nightly" }, async () => {
     const starts = path.join(root, "starts.txt");
     const count = `import { appendFileSync } from "node:fs"; appendFileSync(${JSON.stringify(starts)}, "x");`;
     const odd = 'if (step.action !== "Inc" || state.n > 0) process.exit(3);';

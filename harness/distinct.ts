@@ -29,6 +29,18 @@ export const remembered = <T, R>(
   };
 };
 
+/** Computes the result for an object only once, and keeps it as long as the object lives. */
+export const once = <Given extends object, Made>(make: (given: Given) => Made) => {
+  const known = new WeakMap<Given, Made>();
+  return (given: Given): Made => {
+    const before = known.get(given);
+    if (before !== undefined) return before;
+    const made = make(given);
+    known.set(given, made);
+    return made;
+  };
+};
+
 /** Things with the same key together, in the order of their first ones; no group is empty. */
 export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): readonly [T, ...T[]][] => [
   ...groupBy(items, keyOf).values(),

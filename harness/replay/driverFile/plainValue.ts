@@ -14,6 +14,7 @@ import {
   type ModelValues,
   type TlaValue,
 } from "../../spec/value.ts";
+import { once } from "../../distinct.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
 import type { PlainState, PlainStep } from "./userDriver.ts";
 
@@ -131,18 +132,6 @@ const fail = ({ name, path }: Conversion, what: string): never => {
 };
 
 const cut = (text: string): string => (text.length > 120 ? `${text.slice(0, 120)}...` : text);
-
-/** Makes the plain form of each object only once. */
-const once = <Given extends object, Plain>(make: (given: Given) => Plain) => {
-  const known = new WeakMap<Given, Plain>();
-  return (given: Given): Plain => {
-    const before = known.get(given);
-    if (before !== undefined) return before;
-    const made = make(given);
-    known.set(given, made);
-    return made;
-  };
-};
 
 /** Frozen, because many states share the graph's values. */
 export const toPlain = once((value: TlaValue) => frozen(toItf(value)));

@@ -1,4 +1,5 @@
 import { hash, createHash } from "node:crypto";
+import { once } from "../../distinct.ts";
 import { canonicalText, type TlaValue } from "../../spec/value.ts";
 import type { StateGraph } from "./stateGraph.ts";
 
@@ -8,14 +9,7 @@ import type { StateGraph } from "./stateGraph.ts";
  */
 export const stateDigests = (graph: StateGraph): readonly string[] => {
   // States share most of their values.
-  const texts = new WeakMap<TlaValue, string>();
-  const textOf = (value: TlaValue): string => {
-    const known = texts.get(value);
-    if (known !== undefined) return known;
-    const text = canonicalText(value);
-    texts.set(value, text);
-    return text;
-  };
+  const textOf = once((value: TlaValue) => canonicalText(value));
   return Array.from({ length: graph.states }, (_, state) => {
     const values = graph.stateOf(state);
     let text = "";

@@ -66,8 +66,8 @@ const download = async (cache: JarCache): Promise<Result<Jar>> => {
     code: "JAR001",
     message: `there is no TLC (tla2tools.jar) on this machine and it could not be fetched: ${reasons.join("; ")}`,
     repair:
-      `Download tla2tools.jar 1.7.4 from the releases of github.com/tlaplus/tlaplus on a machine that reaches it, copy ` +
-      `it here and set TLA2TOOLS_JAR=/path/to/tla2tools.jar; or install Maven (mvn), which fetches it by itself.`,
+      `Download tla2tools.jar 1.7.4 from the releases of github.com/tlaplus/tlaplus on another machine, copy it here, ` +
+      `and set TLA2TOOLS_JAR=/path/to/tla2tools.jar. Or install Maven (mvn): this tool then uses it to download TLC.`,
   });
 };
 

@@ -122,6 +122,21 @@ describe("the recorder", () => {
     );
   });
 
+  it("writes the values of a call as those of a step", () => {
+    const value = fc.oneof(fc.string({ unit: "binary" }), fc.maxSafeInteger(), fc.integer(), fc.anything());
+    fc.assert(
+      fc.property(fc.dictionary(fc.string(), value, { maxKeys: 3 }), (fields) => {
+        const trace = recorder({ keep: 0 });
+        trace.step("Put", fields, fields);
+        trace.begin().end("Put", fields, fields);
+        trace.close();
+        const [, step, call] = lines() as readonly Readonly<Record<string, unknown>>[];
+        for (const name of ["args", "state", "gap"]) expect(call?.[name]).toEqual(step?.[name]);
+      }),
+      { numRuns: 300 },
+    );
+  });
+
   it("keeps some earlier files, which a check of the folder leaves out", () => {
     for (let run = 1; run <= 5; run += 1) {
       const trace = recorder({ keep: 2, purpose: String(run) });

@@ -57,29 +57,31 @@ export const openOutput = (file: string, { maxBytes, keep }: FileOptions): Outpu
     close,
     write: (line) => {
       if (isOver) return;
-      const bytes = Buffer.from(`${line}\n`);
       try {
-        writeWhole(place, bytes);
+        written += writeWhole(place, `${line}\n`);
       } catch (error) {
         end(reasonOf(error));
         return;
       }
-      written += bytes.length;
       if (place.isFile && written >= maxBytes) end(`the file has reached its limit of ${maxBytes} bytes`);
     },
   };
 };
 
-const writeWhole = ({ descriptor }: RecordTarget, bytes: Buffer): void => {
-  for (let [done, waited] = [0, 0]; done < bytes.length;) {
+/** Returns the number of bytes. */
+const writeWhole = ({ descriptor }: RecordTarget, text: string): number => {
+  const size = Buffer.byteLength(text);
+  for (let [done, waited] = [0, 0]; done < size;) {
     try {
-      done += writeSync(descriptor, bytes, done);
+      // A buffer for each line would keep the garbage collector busy.
+      done += done === 0 ? writeSync(descriptor, text) : writeSync(descriptor, Buffer.from(text), done);
     } catch (error) {
       if (codeOf(error) !== "EAGAIN" || waited >= MOST_WAITED_MS) throw error;
       waited += 10;
       waitMs(10);
     }
   }
+  return size;
 };
 
 /** For whoever reads a pipe: then the program goes on without a recording. */

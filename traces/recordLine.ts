@@ -33,9 +33,21 @@ export const callFields = (node?: string, action?: string, args?: object, state?
   limited(
     (node === undefined ? "" : `,"node":${quoted(node)}`) +
       (action === undefined ? "" : `,"action":${quoted(action)}`) +
-      (args ? `,"args":${JSON.stringify(fieldsOf(args))}` : "") +
-      (state ? `,"state":${JSON.stringify(fieldsOf(state))}` : ""),
+      (args ? `,"args":${fieldsText(args)}` : "") +
+      (state ? `,"state":${fieldsText(state)}` : ""),
   );
+
+/** Most fields are words and numbers: for these, JSON.stringify takes longer to start than to work. */
+const fieldsText = (fields: object): string => {
+  let text = "";
+  for (const name of Object.keys(fields)) {
+    const value = (fields as Readonly<Record<string, unknown>>)[name];
+    const isPlain = typeof value === "string" || (typeof value === "number" && isInt32(value));
+    if (!isPlain) return JSON.stringify(fieldsOf(fields));
+    text += `${text === "" ? "" : ","}${quoted(name)}:${typeof value === "string" ? quoted(value) : value}`;
+  }
+  return `{${text}}`;
+};
 
 const quoted = (name: string): string => (/^\w*$/.test(name) ? `"${name}"` : JSON.stringify(name));
 

@@ -27,11 +27,13 @@ Conf_Less(a, b) == a < b
 Conf_Upto(n) == 1..n
 Conf_Register(n) == TLCGet(n)
 Conf_SetRegister(n, v) == TLCSet(n, v)
-\* Numbers of registers. If the spec had a variable of the name of a parameter here, TLC would not take the result for a
-\* constant, and would calculate it again and again.
-Conf_Row(Conf_first, Conf_many) == [Conf_n \in 1..Conf_many |-> Conf_first + Conf_n - 1]
+\* If the spec had a variable of the name of a parameter here, TLC would not take the result for a constant, and would
+\* calculate it again and again. A function on 1..n as a tuple: otherwise TLC compares an argument with each in turn.
+Conf_Table(Conf_f) == Conf_f \o <<>>
+\* Numbers of registers.
+Conf_Row(Conf_first, Conf_many) == Conf_Table([Conf_n \in 1..Conf_many |-> Conf_first + Conf_n - 1])
 Conf_Rows(Conf_first, Conf_many, Conf_columns) ==
-  [Conf_n \in 1..Conf_many |-> Conf_Row(Conf_first + (Conf_n - 1) * Conf_columns, Conf_columns)]
+  Conf_Table([Conf_n \in 1..Conf_many |-> Conf_Row(Conf_first + (Conf_n - 1) * Conf_columns, Conf_columns)])
 
 (***************************************************************************)
 (* Values.                                                                 *)

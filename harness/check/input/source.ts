@@ -198,7 +198,7 @@ const isSurelyTrace = (file: string, { declarations = NOTHING_DECLARED }: Spec):
 /** The same spec, but where files of Quint name all choices, those that an action makes itself are arguments, too. */
 export const withItfChoices = async (files: readonly string[], spec: LoadedSpec): Promise<LoadedSpec> => {
   for (const file of files)
-    if (isItfFile(file) || (!isSurelyTrace(file, spec) && isItfStart((await firstText(file)) ?? "")))
+    if (isItfFile(file) || (!file.endsWith(".ndjson") && isItfStart((await firstText(file)) ?? "")))
       return { ...spec, shape: unfoldNext(spec.behaviour.next, spec.model, true) };
   return spec;
 };

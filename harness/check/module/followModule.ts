@@ -75,7 +75,7 @@ const traceData = (tables: BatchTables): readonly string[] => [
     `Conf_C${index + 1} == ${tupleText(tables.cells[index] ?? [])}`,
   ]),
   `Conf_R == ${tupleText(tables.events)}`,
-  `Conf_E == [Conf_n \\in DOMAIN Conf_R |-> <<${eventParts(tables).join(", ")}>>]`,
+  `Conf_E == Conf_Table([Conf_n \\in DOMAIN Conf_R |-> <<${eventParts(tables).join(", ")}>>])`,
   `Conf_T == ${tupleText(tables.traces.map(tuple))}`,
   `Conf_End == <<${tables.traces.map(({ length }, index) => length + 1 - (tables.unanswered[index] ?? 0)).join(", ")}>>`,
   ...(saysInitial(tables) ? [`Conf_First == ${tupleText(tables.firsts)}`] : []),

@@ -11,6 +11,7 @@ import {
 } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isStandardModule, originOf } from "../../spec/specModel.ts";
+import { remembered } from "../../distinct.ts";
 import { CHECK } from "../input/composition.ts";
 import { replacedBy } from "./coveragePlan.ts";
 
@@ -68,17 +69,21 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
   const everything: Footprint = names.map((variable) => ({ variable, part: null, how: "write" }));
   const variables = new Map(model.variables.map(({ uid, name }) => [uid, name]));
   const common = { model, variables, replaced: replacedBy(spec) };
-  return ({ action, args = {}, state = {} }) => {
+  /** Null if it may be anything. */
+  const touchedBy = remembered(({ action, args = {} }: Pick<TraceEvent, "action" | "args">) => {
     const occurrences = occurrencesOf(action, shape);
     const touched: Touched[] = [];
     try {
       for (const occurrence of occurrences) readAction(occurrence, args, { ...common, touched, entered: 0 });
     } catch (error) {
-      if (error instanceof Unclear) return everything;
+      if (error instanceof Unclear) return null;
       throw error;
     }
-    if (occurrences.length === 0 && action !== CHECK) return everything;
-    if (Object.keys(state).some((name) => !names.includes(name))) return everything;
+    return occurrences.length === 0 && action !== CHECK ? null : touched;
+  });
+  return ({ action, args, state = {} }) => {
+    const touched = touchedBy({ action, args })?.slice();
+    if (touched === undefined || Object.keys(state).some((name) => !names.includes(name))) return everything;
     for (const [variable, logged] of Object.entries(state)) {
       const parts = isPoints(logged) ? logged["#at"].map(([point]) => knownValue(point)) : [null];
       touched.push(...parts.map((part) => ({ variable, part, how: "read" }) as const));

@@ -68,7 +68,7 @@ export const laneData = (traces: readonly Segment[], spec: LoadedSpec, orders: O
     table("Conf_Lanes", ({ lanes }) => tupleText(lanes.map(tuple))),
     table("Conf_LaneOf", ({ laneOf }) => tuple(laneOf)),
     table("Conf_Needs", ({ needs }) => tupleText(needs.map(placesText))),
-    table("Conf_Clashes", ({ clashes }) => tupleText(clashes.map(placesText))),
+    table("Conf_Clashes", ({ clashes, triesAll }) => tupleText(triesAll ? [] : clashes.map(placesText))),
     table("Conf_TriesAll", ({ triesAll }) => truth(triesAll)),
     `Conf_Due == ${tuple(all.map(({ due }) => due))}`,
     table("Conf_Looks", ({ looks }) => tlaSet(looks)),

@@ -435,6 +435,17 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
     });
   }, 120_000);
 
+  test("of calls that wait, only the next ones are named", async () => {
+    const call = (p: number, action: string, began: number) => ({
+      ...{ node: `c${p}`, action, args: { p: 1 } },
+      ...{ began, ended: began + 1 },
+    });
+    const late = [3, 4, 5].map((p) => call(p, "Make", 4));
+    const run = [log(1, [call(1, "Return", 0), call(2, "Return", 0), call(1, "Make", 2), ...late])];
+    const [trace] = (await judged([run], "all")).traces;
+    expect(trace).toMatchObject({ divergence: { line: 2 }, waiting: [{ line: 3 }] });
+  }, 120_000);
+
   test(
     "a run that breaks a property is judged to its end",
     { tags: "nightly", timeout: 120_000 },

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { isOperation } from "../../../traces/times.ts";
 import type { LocatedEvent, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { judgeInOrder, type MeteredSession } from "./inOrder.ts";
@@ -77,8 +78,13 @@ const nextOf = (run: Trace, { trace, places }: OrderedRun, stopped: number): rea
   const before = places.slice(0, stopped);
   const taken = new Set(before);
   const heads = new Set(lanes.flatMap((lane) => lane.find((one) => !taken.has(one)) ?? []));
+  const isReady = (place: number): boolean =>
+    taken.has(place) || (heads.has(place) && (needs[place] ?? []).every((one) => taken.has(one)));
+  // A client that comes much later has nothing to do with it.
+  const isLate = (place: number): boolean =>
+    isOperation(run.events[place]?.event ?? { seq: 0 }) && !(needs[place] ?? []).every(isReady);
   return places
-    .filter((place) => heads.has(place) && !isUnanswered(run, place))
+    .filter((place) => heads.has(place) && !isUnanswered(run, place) && !isLate(place))
     .flatMap((place) => {
       const events = inOrder(run.events, [...before, place]);
       const located = events.at(-1);

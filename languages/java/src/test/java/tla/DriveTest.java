@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Phaser;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -134,16 +134,17 @@ class DriveTest {
     for (int request = 0; request < requests; request++) {
       lines[request] = START + together(ADD, ADD) + "]}";
     }
-    List<String> answers = Conversations.talk(new CounterDriver(9), lines);
-    assertEquals(3 * requests, answers.size());
-    Map<String, Long> last =
-        answers.stream()
-            .filter(answer -> answer.startsWith("{\"seq\":3,"))
-            .collect(Collectors.groupingBy(answer -> answer, Collectors.counting()));
     String right = "{\"seq\":3,\"state\":{\"count\":2}}";
     String lost = "{\"seq\":3,\"state\":{\"count\":1}}";
-    assertEquals(Set.of(right, lost), last.keySet());
-    assertEquals("{\"seq\":2}", answers.get(1));
+    Set<String> last = new HashSet<>();
+    // On a busy machine, two threads seldom run at the same moment.
+    for (int round = 0; round < 50 && last.size() < 2; round++) {
+      List<String> answers = Conversations.talk(new CounterDriver(9), lines);
+      assertEquals(3 * requests, answers.size());
+      assertEquals("{\"seq\":2}", answers.get(1));
+      answers.stream().filter(answer -> answer.startsWith("{\"seq\":3,")).forEach(last::add);
+    }
+    assertEquals(Set.of(right, lost), last);
   }
 
   @Test

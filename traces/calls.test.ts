@@ -1,13 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { joinCalls } from "./calls.ts";
 import type { TraceEvent } from "./schema.ts";
+import type { Trace } from "./trace.ts";
 
-const joined = (events: readonly Omit<TraceEvent, "seq">[], recorder = "tla-conformance/record") =>
-  joinCalls({
-    file: "run.ndjson",
-    header: { format: "tla-trace", version: 1, spec: "Queue", producer: { name: recorder } },
-    events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
-  }).events.map(({ line, event: { action, began, ended, at } }) => [line, action, began, ended, at]);
+const traceOf = (events: readonly Omit<TraceEvent, "seq">[], recorder = "tla-conformance/record"): Trace => ({
+  file: "run.ndjson",
+  header: { format: "tla-trace", version: 1, spec: "Queue", producer: { name: recorder } },
+  events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+});
+
+const joined = (...given: Parameters<typeof traceOf>) =>
+  joinCalls(traceOf(...given)).events.map(({ line, event: { action, began, ended, at } }) => [
+    line,
+    action,
+    began,
+    ended,
+    at,
+  ]);
 
 describe("joinCalls", () => {
   it("makes one event of the two lines of a call, and drops one that had no effect", () => {
@@ -22,6 +31,15 @@ describe("joinCalls", () => {
       [4, "Full", 1, 3, undefined],
       [5, "Put", 4, undefined, undefined],
     ]);
+  });
+
+  it("keeps the arguments that were asked for, unless the answer has others or names another action", () => {
+    const asked = { id: "a", action: "Put", args: { key: 1, value: 1 }, began: 1 };
+    const argsAfter = (answer: Omit<TraceEvent, "seq">) =>
+      joinCalls(traceOf([asked, { id: "a", ended: 2, ...answer }])).events[0]?.event.args;
+    expect(argsAfter({ action: "Put", args: { value: 2, old: 0 } })).toEqual({ key: 1, value: 2, old: 0 });
+    expect(argsAfter({ action: "Put" })).toEqual(asked.args);
+    expect(argsAfter({ action: "Full" })).toBeUndefined();
   });
 
   it("puts steps between the lines around them, where a recorder has written all of them", () => {

@@ -26,13 +26,17 @@ export const joinCalls = (given: Trace): Trace => {
     const asked = timed[answers.get(index) ?? -1];
     if (asked === undefined) return answered.has(index) ? [] : [located];
     if (!hasEffect(located.event)) return [];
-    const { began } = asked.event;
-    return [
-      { ...located, also: [asked.line], event: { ...located.event, ...(began !== undefined && { began }) } },
-    ];
+    return [{ ...located, also: [asked.line], event: answerTo(asked.event, located.event) }];
   });
   return { ...trace, events };
 };
+
+/** Arguments that the answer does not repeat are those that were asked for, unless it was another action. */
+const answerTo = ({ action, args, began }: TraceEvent, answer: TraceEvent): TraceEvent => ({
+  ...answer,
+  ...(began !== undefined && { began }),
+  ...(args !== undefined && action === answer.action && { args: { ...args, ...answer.args } }),
+});
 
 /** The recorder writes a call without an action if it only looks, such as a read: no step can explain what it saw. */
 export const isLook = ({ ended, action, state }: TraceEvent): boolean =>

@@ -75,7 +75,7 @@ export interface TraceRecorder<Spec extends SpecTypes = SpecTypes> {
 
 /** A call that has begun. Only the first function that is called counts. */
 export interface TraceCall<Spec extends SpecTypes = SpecTypes> {
-  /** Says what the call was, with what came back; without arguments it is what was asked for. */
+  /** Says what the call was, with what came back. What is left out is as it was asked for. */
   readonly end: <Action extends ActionOf<Spec>>(
     action?: Action,
     args?: LoggedArgs<Spec["actions"][Action]>,
@@ -261,8 +261,8 @@ const beginCall = (
   };
   return {
     end: (action, args, state) => {
-      if (action !== undefined) answer(action, () => callFields(node, action, args, state));
-      else if (state !== undefined) answer(asked, () => callFields(node, asked, askedArgs, state));
+      if (action !== undefined || args !== undefined || state !== undefined)
+        answer(action ?? asked, () => callFields(node, action ?? asked, args, state));
       else if (asking !== undefined) answer(asked, () => asking ?? "");
     },
     hadNoEffect: () => {

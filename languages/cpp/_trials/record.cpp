@@ -22,6 +22,7 @@ int main() {
       trace.begin("Acquire", {{"c", "d"}}).had_no_effect();
       trace.begin().end({}, {}, {{"holder", "a"}});
       trace.begin("Acquire", {{"c", "f"}}).end({}, {}, {{"holder", "f"}});
+      trace.begin("Acquire", {{"c", "x"}}).end({}, {{"c", "g"}});
       const tla::Call open = trace.begin("Acquire", {{"c", "e"}});
     }
   }

@@ -37,6 +37,7 @@ func main() {
 		trace.Begin("Acquire", client("d")).HadNoEffect()
 		trace.Begin("", nil).EndAs("", nil, tla.Values{"holder": "a"})
 		trace.Begin("Acquire", client("f")).EndAs("", nil, tla.Values{"holder": "f"})
+		trace.Begin("Acquire", client("x")).EndAs("", client("g"), nil)
 		trace.Begin("Acquire", client("e"))
 	}
 	trace.Close()

@@ -27,6 +27,7 @@ class Main {
       trace.begin("Acquire", Map.of("c", "d")).hadNoEffect();
       trace.begin().end(null, null, () -> Map.of("holder", "a"));
       trace.begin("Acquire", Map.of("c", "f")).end(null, null, () -> Map.of("holder", "f"));
+      trace.begin("Acquire", Map.of("c", "x")).end(null, Map.of("c", "g"));
       trace.begin("Acquire", Map.of("c", "e"));
     }
     trace.close();

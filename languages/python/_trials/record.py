@@ -19,6 +19,7 @@ if "CALLS" in os.environ:
     trace.begin("Acquire", {"c": "d"}).had_no_effect()
     trace.begin().end(state={"holder": "a"})
     trace.begin("Acquire", {"c": "f"}).end(state={"holder": "f"})
+    trace.begin("Acquire", {"c": "x"}).end(args={"c": "g"})
     trace.begin("Acquire", {"c": "e"})
 trace.close()
 print("after", flush=True)

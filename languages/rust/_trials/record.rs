@@ -31,6 +31,8 @@ fn main() {
         trace.begin("", &[]).end_as("", &[], &[("holder", &"a")]);
         let asked = trace.begin("Acquire", &[("c", &"f")]);
         asked.end_as("", &[], &[("holder", &"f")]);
+        let asked = trace.begin("Acquire", &[("c", &"x")]);
+        asked.end_as("", &[("c", &"g")], &[]);
         drop(trace.begin("Acquire", &[("c", &"e")]));
     }
     drop(trace);

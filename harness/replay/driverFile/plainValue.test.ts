@@ -87,11 +87,16 @@ describe("fromPlain", () => {
     expect(read(Object.create(null))).toEqual(seq([]));
   });
 
+  it("takes a number beyond TLC's range for a name, so that it differs from what the spec has", () => {
+    expect(read(2 ** 32 - 1)).toEqual(model("4294967295"));
+    expect(read(-(2n ** 40n))).toEqual(model("-1099511627776"));
+    expect(read({ "#bigint": "18446744073709551615" })).toEqual(model("18446744073709551615"));
+  });
+
   it("says what is not a value, and where", () => {
     expect(refusal({ queue: [1, undefined] })).toBe("x.queue[1] is undefined, which is not a TLA+ value");
     expect(refusal({ a: null })).toBe("x.a is null, and TLA+ has no null");
-    expect(refusal(1.5)).toBe("x is 1.5, which is not a 32-bit integer");
-    expect(refusal([2n ** 40n])).toContain("x[0] is 1099511627776");
+    expect(refusal(1.5)).toBe("x is 1.5, which is not an integer");
     expect(refusal(Number.NaN)).toContain("NaN");
     expect(refusal(Promise.resolve(1))).toContain("x is a promise");
     expect(refusal(new Date())).toContain("class Date");

@@ -82,8 +82,8 @@ const fromObject = (value: object, at: Conversion): TlaValue => {
       if (first === "#tup") return seq(convertAll(elements, at));
       if (first === "#map" && elements.every(isPair)) return mapped(elements, at);
     }
-    if (first === "#bigint" && typeof content === "string" && /^-?\d{1,10}$/.test(content))
-      return integer(Number(content), at);
+    if (first === "#bigint" && typeof content === "string" && /^-?\d{1,100}$/.test(content))
+      return integer(BigInt(content), at);
     return fail(at, `has a malformed ${first} (ITF: #set, #map, #tup, #bigint)`);
   }
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -117,10 +117,10 @@ const isPair = (value: unknown): value is readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;
 
 const integer = (value: number | bigint, at: Conversion): TlaValue => {
-  const number = Number(value);
-  return Number.isInteger(number) && number >= LEAST && number <= MOST
-    ? int(number)
-    : fail(at, `is ${String(value)}, which is not a 32-bit integer`);
+  if (typeof value === "number" && !Number.isInteger(value))
+    return fail(at, `is ${value}, which is not an integer`);
+  // A counter that has wrapped around is a difference: as a name, it is equal to nothing that TLC can compute.
+  return value >= LEAST && value <= MOST ? int(Number(value)) : model(String(BigInt(value)));
 };
 
 const fail = ({ name, path }: Conversion, what: string): never => {

@@ -32,9 +32,18 @@ const checkedEvents = (returned: unknown, text: string): readonly LogEvent[] | s
   const events = (Array.isArray(returned) ? (returned as readonly unknown[]) : [returned]).filter(Boolean);
   const other = events.find((event) => typeof event !== "object");
   return other === undefined
-    ? (roundedNumber(text, events as readonly LogEvent[]) ?? (events as readonly LogEvent[]))
+    ? (roundedNumber(text, events as readonly LogEvent[]) ??
+        (events as readonly LogEvent[]).map(withoutNulls))
     : `fromLog returned ${excerpt(other)}, not an event such as { action: "Acquire" }`;
 };
+
+/** Go and Python write null for a field that has no value. An action that is null is a name that was not found. */
+export const withoutNulls = <Event extends LogEvent>(event: Event): Event =>
+  Object.values(event).includes(null)
+    ? (Object.fromEntries(
+        Object.entries(event).filter(([name, value]) => value !== null || name === "action"),
+      ) as Event)
+    : event;
 
 /** Arguments alone are those of an action that the spec does not have. */
 export const isStep = ({ action, args, state, before }: LogEvent): boolean =>

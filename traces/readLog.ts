@@ -142,7 +142,7 @@ const badRecord = (place: Pick<LogPlace, "file" | "line">, reason: string): Prob
   code: "CFG073",
   ...place,
   message: `a record cannot be turned into an event: ${reason}`,
-  repair: "Have it return nothing for records that are no step.",
+  repair: "For records that are no step, a function returns nothing, and a program answers null.",
 });
 
 /** Each record with its place. Those before it are only kept for functions that take a place. */

@@ -1,4 +1,4 @@
-import { fieldFault } from "./fromLog.ts";
+import { fieldFault, withoutNulls } from "./fromLog.ts";
 import { groupBy } from "./groupBy.ts";
 import type { FromLog, FromRun, LogLine, RunEvent, StoryLine } from "./logEvent.ts";
 import { logRecords } from "./logRecords.ts";
@@ -83,7 +83,7 @@ const tracesOfNodes = async (
   spec: string,
 ): Promise<Result<readonly Trace[]>> => {
   const entries: LogEntry[] = [];
-  for (const { file, line, also, ...event } of events) {
+  for (const { file, line, also, ...event } of events.map(withoutNulls)) {
     const fault = fieldFault(event);
     if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });
     entries.push({ place: { file, line, also }, event });

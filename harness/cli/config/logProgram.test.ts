@@ -59,6 +59,22 @@ it("says at which line a program fails, and how", async () => {
   });
 });
 
+it("refuses lines that answer no record", async () => {
+  const event = 'console.log(JSON.stringify({ action: "Acquire" }));';
+  for (const line of [1, 3]) {
+    const twice = program(`twice${line}.cjs`, `${event} if (line === ${line}) ${event}`);
+    expect(await read(LOG, twice)).toMatchObject({
+      problems: [{ code: "CFG073", message: expect.stringMatching(/more lines than it got/) as unknown }],
+    });
+  }
+});
+
+it("takes null for a field that is left out", async () => {
+  const answer = 'console.log(JSON.stringify({ action: "Stop", args: null, state: null, order: null }));';
+  const traces = await read(LOG, program("nulls.cjs", answer));
+  expect(traces.ok && traces.value[0]?.events[0]?.event).toEqual({ seq: 1, action: "Stop" });
+});
+
 it.skipIf(spawnSync("python3", ["--version"]).status !== 0)("runs the program of docs/logs.md", async () => {
   const page = readFileSync(packageFile("docs", "logs.md"), "utf8");
   const [, code = ""] = /```python\n([^]*?)```/.exec(page) ?? [];

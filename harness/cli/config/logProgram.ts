@@ -1,6 +1,6 @@
-import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
+import type { FromLog, LogEvent, LogPlace } from "../../../traces/logEvent.ts";
 import type { ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
-import { DEFAULT_TIMEOUT, startThread } from "../../replay/driverFile/thread.ts";
+import { DEFAULT_TIMEOUT, STARTING_MS, startThread } from "../../replay/driverFile/thread.ts";
 import type { Heard } from "./logHost.ts";
 
 /**
@@ -23,20 +23,40 @@ const startProgram = (program: ProgramStart): FromLog => {
   const { port, worker, receive } = startThread("logHost", start, import.meta.url);
   running.set(name, () => void worker.terminate());
   let over: string | undefined;
-  const heard = (): Heard => (receive(DEFAULT_TIMEOUT) as Heard | undefined) ?? { end: SILENT };
-  return (record, { file, line, isLast }) => {
-    if (over === undefined)
-      port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));
-    const answer = over === undefined ? heard() : { end: over };
-    if ("end" in answer) {
-      over = answer.end;
-      throw new ProgramError(`${program.command.join(" ")}: ${over}`);
-    }
+  const end = (reason: string): never => {
+    over ??= reason;
+    throw new ProgramError(`${program.command.join(" ")}: ${over}`);
+  };
+  /** A line too many would be taken for the next answer, and the last records would be lost. */
+  const refuseMore = (wait: number): void => {
+    const more = receive(wait) as Heard | undefined;
+    if (more === undefined) return;
+    if ("line" in more)
+      end(`it wrote more lines than it got records: ${more.line.slice(0, 200)}. ${ONE_LINE}`);
+    else over = more.end;
+  };
+  let asked: LogPlace | undefined;
+  return (record, place) => {
+    const { file, line, isLast } = place;
+    refuseMore(0);
+    if (over !== undefined) end(over);
+    port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));
+    const limit = asked === undefined ? STARTING_MS : DEFAULT_TIMEOUT;
+    const silent = { end: `did not answer within ${limit / 1000} s. ${ONE_LINE}` };
+    const answer = (receive(limit) as Heard | undefined) ?? silent;
+    if ("end" in answer) return end(answer.end);
+    // The parts of a record have its place.
+    if (isLast && place !== asked) refuseMore(LATE_MS);
+    asked = place;
     return eventIn(answer.line);
   };
 };
 
-const SILENT = `did not answer within ${DEFAULT_TIMEOUT / 1000} s. It must write a line for each record, null if it is no step, and flush its output after it`;
+const ONE_LINE =
+  "It must write one line for each record, with a list if that is several steps, and flush its output after it";
+
+/** How long a line too many is waited for at the end of a log. */
+const LATE_MS = 20;
 
 const eventIn = (line: string): LogEvent | readonly LogEvent[] | null => {
   try {

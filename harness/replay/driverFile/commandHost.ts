@@ -1,6 +1,6 @@
 import { workerData } from "node:worker_threads";
 import { linesOf, startGuarded, type ProgramStart } from "./guardedProgram.ts";
-import type { Channel } from "./thread.ts";
+import { STARTING_MS, type Channel } from "./thread.ts";
 
 // The thread that talks to a driver in another language (docs/replay.md). The engine is synchronous, and says in advance
 // which steps it will probably need. This thread sends them to the program in large requests, and keeps the answers.
@@ -54,8 +54,6 @@ const { timeout, posted, port, ...programStart } = workerData as CommandStart & 
 
 const FIRST_LINE = JSON.stringify({ protocol: "tla-driver", version: 1 });
 
-/** A program may have to be compiled first. */
-const STARTING_MS = 120_000;
 const MOST_PRINTED = 20;
 /** Steps of one request: few for a slow program, so that each answer comes in time. */
 const MOST_STEPS = 512;

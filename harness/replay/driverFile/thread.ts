@@ -4,6 +4,9 @@ import { packageFile } from "../../files.ts";
 /** Milliseconds for one answer of a driver, unless it says otherwise. */
 export const DEFAULT_TIMEOUT = 10_000;
 
+/** For the first answer of a program: it may have to be compiled. */
+export const STARTING_MS = 120_000;
+
 /** What such a thread has in its `workerData`, besides what it was started with. */
 export interface Channel {
   readonly port: MessagePort;

@@ -191,7 +191,8 @@ const tracesOf = async (path: string): Promise<Result<readonly string[]>> => {
   }
 };
 
-const LOG = /\.(log|jsonl|edn)$/;
+/** What is read of a folder without traces. */
+export const LOG = /\.(log|jsonl|edn)$/;
 
 /** What a check leaves in the folder of its run. */
 const VERDICTS = "verdicts.ndjson";

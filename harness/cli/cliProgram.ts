@@ -112,7 +112,7 @@ const runAgain = async (options: CommonOptions, run: Run): Promise<void> => {
   if (!isWorker()) return superviseCommand(options);
   const progress = createProgress(process.stderr);
   let failed: ReadonlySet<string> = new Set();
-  return repeatCommand(async () => {
+  return repeatCommand(options, async () => {
     const result = await run({ env: process.env, progress: progress.show, signal: interruption, failed });
     failed = failedTraces(result.json);
     progress.clear();

@@ -1,11 +1,12 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { watch } from "chokidar";
 import { findConfig } from "./config/project.ts";
 import { interruption } from "./cliInterrupt.ts";
 import { orNull, type CommonOptions } from "./options.ts";
+import { inputsOf, isIn, isInput, type Input } from "./watchedInputs.ts";
 
 // `--watch`: one process watches the files, another one runs the command again and again, which keeps its code
 // and its Java warm.
@@ -16,8 +17,8 @@ const WORKER = "TLA_CONFORMANCE_WORKER";
 /** Whether this process is the one that runs the command. */
 export const isWorker = (): boolean => process.env[WORKER] !== undefined;
 
-/** Files that can change a result. */
-const WATCHED = /\.(?:tla|cfg|ndjson|json|[cm]?[jt]s)$/;
+/** Files that can change a result wherever they are: specs, traces, and programs of the languages that have drivers. */
+const WATCHED = /\.(?:tla|cfg|ndjson|json|[cm]?[jt]s|go|rs|py|sh|java|class|[ch](?:pp|xx|c|h)?)$/;
 const CODE = /\.(?:json|[cm]?[jt]s)$/;
 const IGNORED = new Set(["node_modules", "runs", "states", ".git"]);
 
@@ -30,11 +31,6 @@ const SETTLE_MS = 30;
 export const superviseCommand = async (options: CommonOptions): Promise<never> => {
   const config = options.config ?? findConfig(process.cwd());
   const root = config === null ? process.cwd() : path.dirname(path.resolve(config));
-  // Files that the command line names may be anywhere, and logs have any name.
-  const named = process.argv
-    .slice(3)
-    .filter((word) => existsSync(word))
-    .map((word) => path.resolve(word));
   const written = [options.outDir, ...(options.reporter ?? []).map(({ file }) => file)].flatMap((file) =>
     file === undefined ? [] : [path.resolve(file)],
   );
@@ -44,13 +40,20 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
       .relative(root, file)
       .split(path.sep)
       .some((part) => IGNORED.has(part));
-  const watcher = watch([root, ...named], { ignored, ignoreInitial: true });
+  const watcher = watch(root, { ignored, ignoreInitial: true });
+  const known = new Set([root]);
+  let inputs: readonly Input[] = [];
   const isChanged = createChangeCheck();
-  const worker = createWorker();
+  const worker = createWorker((read) => {
+    inputs = read;
+    const outside = read.map(({ place }) => place).filter((place) => !known.has(place) && !isIn(root, place));
+    for (const place of outside) known.add(place);
+    watcher.add(outside);
+  });
   const changes = new Set<string>();
   let timer: NodeJS.Timeout | undefined;
   watcher.on("all", (_, file) => {
-    if (!(WATCHED.test(file) || named.includes(path.resolve(file))) || !isChanged(file)) return;
+    if (!(WATCHED.test(file) || inputs.some((input) => isInput(file, input))) || !isChanged(file)) return;
     changes.add(path.relative(process.cwd(), file));
     clearTimeout(timer);
     timer = setTimeout(() => {
@@ -77,7 +80,7 @@ const createChangeCheck = (): ((file: string) => boolean) => {
   };
 };
 
-const createWorker = () => {
+const createWorker = (onDone: (inputs: readonly Input[]) => void) => {
   let isBusy = true;
   let wanted: readonly string[] = [];
   const start = (): ChildProcess => {
@@ -86,8 +89,9 @@ const createWorker = () => {
     });
     isBusy = true;
     wanted = [];
-    child.on("message", () => {
+    child.on("message", (inputs: readonly Input[]) => {
       isBusy = false;
+      onDone(inputs);
       process.stderr.write("watching the files; Ctrl-C ends\n");
       if (wanted.length > 0) again(wanted);
     });
@@ -115,12 +119,13 @@ const createWorker = () => {
 };
 
 /** In the other process: runs the command for the first time, and whenever it is told to. */
-export const repeatCommand = async (run: () => Promise<void>): Promise<never> => {
+export const repeatCommand = async (options: CommonOptions, run: () => Promise<void>): Promise<never> => {
   process.once("disconnect", () => process.exit(0));
   for (;;) {
     await run();
+    const inputs = await inputsOf(options, process.argv.slice(2));
     const again = new Promise((resolve) => process.once("message", resolve));
-    process.send?.("done");
+    process.send?.(inputs);
     await again;
   }
 };

@@ -208,6 +208,11 @@ export const TRACE_CODES = {
     "a warning: the project file merges logs, so all that were named are one run",
     "If they are runs of their own, name their folders.",
   ),
+  TRC071: code(
+    "times that order nothing",
+    "a warning: the calls of several logs have times, and nobody has said how far their clocks may be apart",
+    'Set `skew` in the project file to these milliseconds: "skew": 0 for processes on one machine.',
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",

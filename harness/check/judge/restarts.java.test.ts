@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { recordTrace } from "../../../traces/record.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
 import { inFolder, KEPT_SPECS, sessionIn, toolchain, reportOn } from "../fixtures/judge.ts";
-import { restartsBefore } from "./restarts.ts";
+import { restartsBefore, unusedTimes } from "./restarts.ts";
 import { declare } from "../input/declare.ts";
 import { findRuns } from "../input/mergedRuns.ts";
 
@@ -68,4 +68,14 @@ describe.skipIf(!toolchain.ok)("a run in which a program is restarted", () => {
         { code: "TRC065", repair: expect.stringContaining("--merge") as unknown },
       ]);
     }));
+});
+
+it("warns of times that nobody compares, unless the calls are those of one program", () => {
+  const warningsFor = (...files: readonly string[]) =>
+    unusedTimes({
+      ...{ file: "run", header: { format: "tla-trace", version: 1, spec: "Disk" } },
+      events: files.map((file) => ({ file, line: 2, event: { seq: 1, action: "Save", began: 1, ended: 2 } })),
+    }).map(({ code }) => code);
+  expect(warningsFor("a.ndjson", "b.ndjson")).toEqual(["TRC071"]);
+  expect(warningsFor("a.ndjson.1", "a.ndjson")).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { traceProblem } from "../../../traces/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { rotatedLogs } from "../../../traces/rotatedLogs.ts";
-import { rangeOf, type Range } from "../../../traces/times.ts";
+import { isOperation, rangeOf, type Range } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import { earlierStarts, type MergedRun } from "../input/mergedRuns.ts";
 
@@ -35,6 +35,14 @@ export const restartsIn = ({ files }: MergedRun): readonly Problem[] =>
         "If each was a run of its own, remove the earlier files. If they were copied and emptied (logrotate's copytruncate), lines may be missing between them.",
     };
   });
+
+/** Without `skew`, a call may come before one of another log that had ended long before. */
+export const unusedTimes = ({ file: run, events }: Trace): readonly Problem[] => {
+  const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
+  const { length } = rotatedLogs([...files]).logs;
+  const message = `the times of calls in ${length} logs were not compared: any of them may have come first`;
+  return length < 2 ? [] : [traceProblem("TRC071", { file: run }, message)];
+};
 
 /** Nothing says whether some files are one log, whose order would be known. */
 export const unclearLogs = ({ file: run, events }: Trace): readonly Problem[] => {

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { isRecorded } from "../../../traces/calls.ts";
 import { traceProblem } from "../../../traces/codes.ts";
 import { isOpen } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
@@ -10,7 +11,7 @@ import type { JudgedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { findBrokenLaws } from "./brokenLaws.ts";
 import { findMisfits, findOrders } from "./findOrders.ts";
 import { judgeInOrder, type JudgeSession, type MeteredSession } from "./inOrder.ts";
-import { restartsIn, unclearLogs } from "./restarts.ts";
+import { restartsIn, unclearLogs, unusedTimes } from "./restarts.ts";
 import { findStops } from "./stops.ts";
 
 export interface RunSession extends JudgeSession {
@@ -34,8 +35,12 @@ export const judgeRuns = async (
   const traces = [...runs.filter((run) => "events" in run), ...read.traces];
   const metered = { ...session, meter: createMeter() };
   const judged = await (everyOrder ? judgeEveryOrder : judgeAnyOrder)(traces, spec, metered);
+  // Who writes times by hand may know that the clocks say nothing; the recorders write them unasked.
+  const isDoubted = (trace: Trace): boolean =>
+    isRecorded(trace) || judged.reordered.get(trace.file)?.undecided !== undefined;
   const wrong = new Set(judged.traces.filter(isWrong).map(({ file }) => file));
   const restarts = logs.filter((run) => wrong.has(runName(run))).flatMap(restartsIn);
+  const untimed = spec.declarations?.skew === undefined ? read.traces.filter(isDoubted) : [];
   const known = new Map<string, Partial<TraceReport>>();
   for (const { file, story, events } of read.traces) {
     const run = logs.find((one) => isCalled(one, file));
@@ -48,7 +53,12 @@ export const judgeRuns = async (
     traces: judged.traces.map((trace) => withReport(trace, known.get(trace.file) ?? {})),
     report: {
       ...judged.report,
-      warnings: [...judged.report.warnings, ...restarts, ...read.traces.flatMap(unclearLogs)],
+      warnings: [
+        ...judged.report.warnings,
+        ...restarts,
+        ...read.traces.flatMap(unclearLogs),
+        ...untimed.flatMap(unusedTimes),
+      ],
       errors: [...read.problems, ...judged.report.errors],
     },
   };

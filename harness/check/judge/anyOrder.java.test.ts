@@ -435,6 +435,19 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
     });
   }, 120_000);
 
+  test("calls that share nothing but an invariant are ordered together", async () => {
+    const adds = [1, 2, 3, 4, 5, 6].map((n) => ({ action: "Add", began: 2 * n, ended: 2 * n + 1 }));
+    // The board is 6 between the last two, and nobody may have the tool then.
+    const withTake = (ended: number) => [
+      log(1, [...adds, { action: "Take", args: { p: 1 }, began: 0, ended }]),
+    ];
+    for (const [ended, verdict] of [
+      [12.5, "conforms"],
+      [10.5, "diverges"],
+    ] as const)
+      expect((await judged([withTake(ended)], "all")).traces).toMatchObject([{ verdict }]);
+  }, 120_000);
+
   test("of calls that wait, only the next ones are named", async () => {
     const call = (p: number, action: string, began: number) => ({
       ...{ node: `c${p}`, action, args: { p: 1 } },

@@ -5,14 +5,15 @@ import type { LocatedEvent, RunOrder, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { inParallel, type TlcSession } from "../../tlc/job.ts";
 import { constantsKey } from "../input/batching.ts";
-import { expandTrace, type Segment } from "../input/composition.ts";
+import { expandEvent, expandTrace, type Segment } from "../input/composition.ts";
 import { followSilently } from "../follow/attempts.ts";
 import type { FollowResult, SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
 import { grouped } from "../../distinct.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
 import { createCertainty, createFixed, readyEvents } from "../module/laneOrder.ts";
-import { createFootprints } from "../module/footprint.ts";
+import { createFootprints, type Footprint } from "../module/footprint.ts";
+import { independentParts, interleaved } from "../module/independentParts.ts";
 import { inOtherOrder, otherOrders } from "../input/otherOrders.ts";
 import { setUnansweredApart } from "../module/unanswered.ts";
 import type { Orders } from "../module/laneModule.ts";
@@ -45,6 +46,8 @@ export interface OrderedRun {
   readonly places: readonly number[];
   /** How many of them happened, if no order leads further. */
   readonly stopped?: number;
+  /** The places of those that cannot go on, if the others have nothing to do with them. */
+  readonly among?: readonly number[];
 }
 
 /**
@@ -56,16 +59,21 @@ export const findOrders = async (
   spec: LoadedSpec,
   session: SearchSession,
 ): Promise<ReadonlyMap<Trace, OrderedRun>> => {
-  const segmentOf = (trace: Trace): Segment => setUnansweredApart(expandTrace(trace, spec.declarations));
-  const runs = traces.filter(hasOrders).map((trace) => ({ trace, segment: segmentOf(trace) }));
   const isSilent = (spec.declarations?.silent.length ?? 0) > 0;
   const footprint = isSilent ? null : createFootprints(spec);
+  const inParts = await findInParts(isSilent ? [] : traces.filter(hasOrders), spec, session);
+  const whole = traces.filter((trace) => hasOrders(trace) && !inParts.has(trace));
+  const runs = whole.map((trace) => ({ trace, segment: segmentOf(trace, spec) }));
   const tried = new Map<Trace, Tried>();
   for (const orders of ["first", "apart", "all"] as const) {
     const open = runs.filter((run) => isWorthTrying(orders, run.segment, tried.get(run.trace), isSilent));
     // A habit is quickly tried: most runs fit in one of them.
     const ways = (orders === "first" ? open : []).flatMap(({ trace }) =>
-      habitsOf(trace).map((places) => ({ trace, places, segment: segmentOf(inOtherOrder(trace, places)) })),
+      habitsOf(trace).map((places) => ({
+        trace,
+        places,
+        segment: segmentOf(inOtherOrder(trace, places), spec),
+      })),
     );
     const segments = [...open, ...ways].map(({ segment }) => segment);
     const all = await search(segments, orders, spec, session);
@@ -76,7 +84,75 @@ export const findOrders = async (
       tried.set(trace, { orders, found, taken, culprit: culpritOf(trace, found, taken, footprint) });
     }
   }
-  return new Map(runs.map(({ trace }) => [trace, ordered(trace, tried.get(trace))]));
+  return new Map([...inParts, ...whole.map((trace) => [trace, ordered(trace, tried.get(trace))] as const)]);
+};
+
+const segmentOf = (trace: Trace, spec: LoadedSpec): Segment =>
+  setUnansweredApart(expandTrace(trace, spec.declarations));
+
+/** The runs that can be decided by searching each of their independent parts alone. */
+const findInParts = async (
+  traces: readonly Trace[],
+  spec: LoadedSpec,
+  given: SearchSession,
+): Promise<ReadonlyMap<Trace, OrderedRun>> => {
+  const session = { ...given, runDir: path.join(given.runDir, "parts") };
+  const footprint = createFootprints(spec);
+  const footprintOf = (located: LocatedEvent): Footprint =>
+    expandEvent(located, spec.declarations).flatMap(({ event }) => footprint(event));
+  const runs = traces.map((trace) => ({
+    trace,
+    parts: independentParts(trace, footprintOf).map((part) => ({
+      ...part,
+      segment: segmentOf(part.trace, spec),
+    })),
+  }));
+  const segments = runs.flatMap(({ parts }) => parts.map(({ segment }) => segment));
+  const all = await search(segments, "apart", spec, session);
+  const decided = new Map<Trace, OrderedRun>();
+  const fitting = new Map<Segment, readonly [Trace, OrderedRun]>();
+  for (const { trace, parts } of runs) {
+    const results = parts.map(({ places, segment }) => ({ places, found: all.get(segment) }));
+    const run = joinedParts(trace, results);
+    if (run === undefined) continue;
+    if (run.stopped !== undefined || run.trace.undecided !== undefined) decided.set(trace, run);
+    else fitting.set(expandTrace(run.trace, spec.declarations), [trace, run]);
+  }
+  // A property or the initial state may tie the parts together: then another order may have to be found.
+  const followed = await search([...fitting.keys()], undefined, spec, session);
+  for (const [segment, [trace, run]] of fitting)
+    if (followed.get(segment)?.ended === "accepted") decided.set(trace, run);
+  return decided;
+};
+
+/** A run in the orders that were found for its parts; undefined if only a search through all of it can tell. */
+const joinedParts = (
+  trace: Trace,
+  results: readonly { readonly places: readonly number[]; readonly found: SegmentResult | undefined }[],
+): OrderedRun | undefined => {
+  const { order } = trace;
+  if (order === undefined || results.length === 0) return undefined;
+  const parts = results.map(({ places, found }) => ({
+    ...{ places, found },
+    own: placesOf(found).flatMap((place) => places[place] ?? []),
+  }));
+  const taken = interleaved(
+    order,
+    parts.map(({ own }) => own),
+  );
+  const done = new Set(taken);
+  const ready = readyEvents(order, done).filter((place) => !isUnanswered(trace, place));
+  const ended = parts.filter(({ own }) => own.every((place) => done.has(place)));
+  for (const { places, found } of ended) {
+    const culprit = ready.find((place) => places.includes(place));
+    // A property may only be broken because the other parts are missing.
+    if (found?.ended === "rejected" && found.forbidden !== true && culprit !== undefined)
+      return { ...ordered(trace, { found, taken, culprit }), among: places };
+  }
+  const isFitting = ended.filter(({ found }) => found?.ended === "accepted").length === parts.length;
+  // What was too much for a part is too much for the whole.
+  const { found } = (isFitting ? parts[0] : parts.find((part) => part.found?.ended === "unknown")) ?? {};
+  return found && ordered(trace, { found, taken });
 };
 
 /** For some habits of the processes of a run, the events that stand at each place. */
@@ -174,9 +250,10 @@ const hasFewOrders = (order: RunOrder | undefined): boolean => {
 /** Events that TLC gets at once. */
 const MOST_EVENTS = 20_000;
 
+/** Without `orders`, the events are followed as they stand. */
 const search = async (
   segments: readonly Segment[],
-  orders: Orders,
+  orders: Orders | undefined,
   spec: LoadedSpec,
   session: SearchSession,
 ): Promise<ReadonlyMap<Segment, SegmentResult>> => {
@@ -189,7 +266,7 @@ const search = async (
     for (const [index, one] of aside.entries()) await follow([one], `${folder}-${index + 1}`);
   };
   await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) =>
-    follow(batch, `orders-${orders}-${index + 1}`),
+    follow(batch, `orders-${orders ?? "found"}-${index + 1}`),
   );
   return found;
 };

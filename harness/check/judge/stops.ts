@@ -73,18 +73,19 @@ const missBy = (why: WaitingEvent["why"]): number =>
   why.length > 0 && why.every(({ kind }) => kind === "state") ? why.length : Infinity;
 
 /** The next event of each process; the first one is that of the order that was found. */
-const nextOf = (run: Trace, { trace, places }: OrderedRun, stopped: number): readonly Next[] => {
+const nextOf = (run: Trace, { trace, places, among }: OrderedRun, stopped: number): readonly Next[] => {
   const { lanes = [], needs = [] } = run.order ?? {};
   const before = places.slice(0, stopped);
   const taken = new Set(before);
   const heads = new Set(lanes.flatMap((lane) => lane.find((one) => !taken.has(one)) ?? []));
+  const isConcerned = (place: number): boolean => heads.has(place) && among?.includes(place) !== false;
   const isReady = (place: number): boolean =>
     taken.has(place) || (heads.has(place) && (needs[place] ?? []).every((one) => taken.has(one)));
   // A client that comes much later has nothing to do with it.
   const isLate = (place: number): boolean =>
     isOperation(run.events[place]?.event ?? { seq: 0 }) && !(needs[place] ?? []).every(isReady);
   return places
-    .filter((place) => heads.has(place) && !isUnanswered(run, place) && !isLate(place))
+    .filter((place) => isConcerned(place) && !isUnanswered(run, place) && !isLate(place))
     .flatMap((place) => {
       const events = inOrder(run.events, [...before, place]);
       const located = events.at(-1);

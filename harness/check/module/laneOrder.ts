@@ -141,7 +141,7 @@ export const createFixed = (order: RunOrder | undefined): ((place: number) => bo
  * `pasts`: for each event how many events of each lane come before it. Those that it needs have smaller numbers.
  * `placeOf`: where an event stands in its lane.
  */
-const pastsOf = ({ lanes, needs }: RunOrder) => {
+export const pastsOf = ({ lanes, needs }: RunOrder) => {
   const places = new Map(
     lanes.flatMap((events, lane) => events.map((event, index) => [event, { lane, index }] as const)),
   );

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { endOfValue, excerpt, scanJson } from "./jsonValue.ts";
+import { endOfValue, excerpt, isObject, scanJson } from "./jsonValue.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import type { LogRecord } from "./logRecords.ts";
 import { nearestName, type Problem } from "./problem.ts";
@@ -11,29 +11,36 @@ export const eventsFrom = (
   fromLog: FromLog,
   place: LogPlace,
 ): readonly LogEvent[] | string => {
-  const read = (part: unknown): readonly LogEvent[] | string => {
-    const called = callProject(fromLog, withGuards(part, text), place);
-    return called.ok ? checkedEvents(called.value, text) : called.reason;
+  const read = (part: unknown, isLast = place.isLast): readonly LogEvent[] | string => {
+    const called = callProject(fromLog, part, isLast === place.isLast ? place : { ...place, isLast });
+    return called.ok ? checkedEvents(called.value) : called.reason;
   };
-  const whole = read(value);
+  const exact = (events: readonly LogEvent[] | string): readonly LogEvent[] | string =>
+    typeof events === "string" ? events : (roundedNumber(text, events) ?? events);
+  const guarded = withGuards(value, text);
+  const whole = exact(read(guarded));
   if (broken !== undefined) return typeof whole === "string" ? [] : whole;
-  const isRead = typeof whole !== "string" && whole.some((event) => isStep(event) && !isHollow(event));
-  if (parts === undefined || isRead) return whole;
+  if (parts === undefined) return whole;
+  const isList = Array.isArray(value) && parts.length > 0 && parts.every(isObject);
+  // A step that any last record would get does not show that the function knows lists.
+  if (hasStep(whole) && !(isList && place.isLast && !hasStep(read(guarded, false)))) return whole;
   const events: LogEvent[] = [];
-  for (const part of parts) {
-    const more = read(part);
-    if (typeof more === "string") return whole;
+  for (const [index, part] of (Array.isArray(guarded) ? (guarded as unknown[]) : parts).entries()) {
+    const more = read(part, place.isLast && index === parts.length - 1);
+    if (typeof more === "string") return hasStep(events) || (isList && !hasStep(whole)) ? more : whole;
     events.push(...more);
   }
-  return events;
+  return hasStep(whole) && !hasStep(events) ? whole : exact(events);
 };
 
-const checkedEvents = (returned: unknown, text: string): readonly LogEvent[] | string => {
+const hasStep = (events: readonly LogEvent[] | string): boolean =>
+  typeof events !== "string" && events.some((event) => isStep(event) && !isHollow(event));
+
+const checkedEvents = (returned: unknown): readonly LogEvent[] | string => {
   const events = (Array.isArray(returned) ? (returned as readonly unknown[]) : [returned]).filter(Boolean);
   const other = events.find((event) => typeof event !== "object");
   return other === undefined
-    ? (roundedNumber(text, events as readonly LogEvent[]) ??
-        (events as readonly LogEvent[]).map(withoutNulls))
+    ? (events as readonly LogEvent[]).map(withoutNulls)
     : `fromLog returned ${excerpt(other)}, not an event such as { action: "Acquire" }`;
 };
 
@@ -139,16 +146,15 @@ const refuse = (name: string): never => {
 const roundedNumber = (text: string, events: readonly LogEvent[]): string | undefined => {
   if (!/\d{16}/.test(text)) return undefined;
   const numbers = [...text.matchAll(NUMBER)].flatMap(([, number]) => number ?? []);
+  const used = new Set(events.flatMap((event) => textOf(event).match(/\d{16,}/g) ?? []));
   const rounded = numbers.find((number) => {
     const kept = String(BigInt(Number(number)));
-    return kept !== number && events.some((event) => isIn(kept, event));
+    return kept !== number && used.has(kept.replace("-", ""));
   });
   return rounded && `JavaScript rounds its number ${rounded}; log it as text`;
 };
 
 const NUMBER = /"(?:[^"\\]|\\.)*"|(-?\d{16,300})(?![\d.eE])/g;
 
-const isIn = (number: string, event: LogEvent): boolean =>
-  inspect({ ...event, at: undefined, order: undefined }, { depth: null, maxArrayLength: null }).includes(
-    number,
-  );
+const textOf = (event: LogEvent): string =>
+  inspect({ ...event, at: undefined, order: undefined }, { depth: null, maxArrayLength: null });

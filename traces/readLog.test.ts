@@ -271,6 +271,27 @@ describe("a log", () => {
   });
 });
 
+describe("a list on one line", () => {
+  const actionsIn = async (text: string, fromLog: FromLog): Promise<unknown> => {
+    const trace = await read(text, fromLog);
+    return trace.ok ? trace.value.events.map(({ event }) => event.action) : trace.problems[0]?.message;
+  };
+
+  it("has only one last element", async () => {
+    const fromLog: FromLog = (record, { isLast }) => [
+      { action: (record as Line).did },
+      ...(isLast ? [{ action: "Stop" }] : []),
+    ];
+    expect(await actionsIn('[{"did":"A"},{"did":"B"}]', fromLog)).toEqual(["A", "B", "Stop"]);
+  });
+
+  it("is not left out because of one element", async () => {
+    const fromLog: FromLog = (record) => ({ action: (record as Line).did?.trim() });
+    expect(await actionsIn('{"did":"A"}\n[{"did":"B"},{"did":1}]', fromLog)).toMatch(/not a function/);
+    expect(await actionsIn('{"did":"A"}\n[{"did":"B","n":1,"n":2}]', fromLog)).toEqual(["A", "B"]);
+  });
+});
+
 describe("a log of several runs", () => {
   const tests: FromLog = (record, { file, line, earlier, isLast }) => {
     const [, run] = /^run (\w+)/.exec(String(record)) ?? [];

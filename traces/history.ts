@@ -1,5 +1,6 @@
-import { parseEDNString } from "edn-data";
+import { createOperationReader, type Operation } from "./historyRecords.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
+import { atEndOfLog, type OpenCall } from "./openCalls.ts";
 
 /** What a client asked for, and what it was answered. */
 export interface HistoryCall {
@@ -8,10 +9,14 @@ export interface HistoryCall {
   /** The `:value` with which it began, and that of its answer; undefined if there was none. Keywords are texts, nil is null. */
   readonly asked: unknown;
   readonly answer: unknown;
+  /** The `:error` with which it ended; undefined if there was none. */
+  readonly error: unknown;
 }
 
 /** What a call means in the spec: an event without times, or nothing if it says nothing. */
 type Meaning = (call: HistoryCall) => LogEvent | undefined | null | false;
+
+type Meanings = Readonly<Record<string, Meaning>>;
 
 /**
  * Reads histories of calls as Jepsen writes them: `history.edn`, `history.txt`, its log, or the same as JSON. For each `:f` it
@@ -23,91 +28,69 @@ type Meaning = (call: HistoryCall) => LogEvent | undefined | null | false;
  *       write: ({ asked }) => ({ action: "Write", args: { v: asked } }),
  *     })
  */
-export const fromHistory = (
-  calls: Readonly<Record<string, Meaning>>,
-  failed: Readonly<Record<string, Meaning>> = {},
-): FromLog => {
+export const fromHistory = (calls: Meanings, failed: Meanings = {}): FromLog => {
   // A log is one list of earlier records.
-  const logs = new WeakMap<object, { readonly open: Map<string, Operation>; count: number }>();
-  const eventOf = (begun: Operation, end?: Operation): readonly LogEvent[] => {
-    const { process, f, value: asked, place: began } = begun;
-    const isAnswered = end !== undefined && end.type !== "info";
-    const meaning = end?.type === "fail" ? failed[f] : calls[f];
-    if (calls[f] === undefined && failed[f] === undefined)
-      throw new Error(`nothing says what the calls of ${f} mean`);
-    const event = meaning?.({ process, asked, answer: isAnswered ? end.value : undefined });
-    if (!event) return [];
-    return [{ node: process, ...event, began, ...(isAnswered && { ended: end.place }) }];
-  };
-  return (record: unknown, { earlier, isLast }: LogPlace): readonly LogEvent[] => {
-    const log = logs.get(earlier) ?? { open: new Map<string, Operation>(), count: 0 };
-    logs.set(earlier, log);
-    const { open } = log;
-    const events: LogEvent[] = [];
-    for (const read of operationsIn(record)) {
-      const { process, type, f } = read;
-      const begun = open.get(process);
-      // What nobody has called is something that Jepsen did to the system.
-      if (begun === undefined && type === "info") continue;
-      // Not the line: a whole history may be on one.
-      const operation = { ...read, place: (log.count += 1) };
-      if (type === "invoke") {
-        if (begun !== undefined) throw new Error(`${process} calls ${f} before it has an answer`);
-        open.set(process, operation);
-      } else {
-        if (begun === undefined) throw new Error(`${process} has an answer, but has not called ${f}`);
-        open.delete(process);
-        events.push(...eventOf(begun, operation));
-      }
+  const logs = new WeakMap<object, ReturnType<typeof createHistory>>();
+  return (record: unknown, { earlier, line }: LogPlace): readonly LogEvent[] => {
+    let history = logs.get(earlier);
+    if (history === undefined) {
+      history = createHistory(calls, failed);
+      logs.set(earlier, history);
+      atEndOfLog(earlier, history.takeOpen);
     }
-    return isLast ? [...events, ...[...open.values()].flatMap((begun) => eventOf(begun))] : events;
+    return history.read(record, line);
   };
 };
 
-interface Operation {
-  readonly process: string;
-  readonly type: "invoke" | "ok" | "fail" | "info";
-  readonly f: string;
-  readonly value: unknown;
-  /** Its number in the history. */
+interface Placed extends Operation {
+  readonly line: number;
+  /** Its number in the history. Not the line: a whole history may be on one. */
   readonly place: number;
 }
 
-/** `0  :invoke  :read  nil`, as in history.txt, and behind other text in Jepsen's own log. */
-const TEXT = /(?:^|\s)(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
+const LOST: LogEvent = { lost: true };
 
-type Read = Omit<Operation, "place">;
-
-const operationsIn = (record: unknown): readonly Read[] => {
-  if (typeof record !== "string") return operationOf(record);
-  const text = record.trim();
-  // One operation a line, also where the whole history is a vector.
-  if (/^\[?\s*(#[\w.]+\s*)?\{/.test(text)) {
-    return [valueOf(`[${text.replace(/^\[|\}\s*\]$/g, (end) => (end === "[" ? "" : "}"))}]`)]
-      .flat()
-      .flatMap(operationOf);
-  }
-  const [, process, type, f, value = ""] = TEXT.exec(text) ?? [];
-  return operationOf({ process, type, f, value: valueOf(value) });
+const createHistory = (calls: Meanings, failed: Meanings) => {
+  const operationsIn = createOperationReader();
+  const open = new Map<string, Placed>();
+  let count = 0;
+  /** Until something may be lost, a line without its other half is a mistake. */
+  let isWhole = true;
+  const hasMeaning = (f: string): boolean => Object.hasOwn(calls, f) || Object.hasOwn(failed, f);
+  const eventOf = (begun: Placed, end?: Placed): readonly LogEvent[] => {
+    const { process, f, value: asked, place: began } = begun;
+    if (!hasMeaning(f)) throw new Error(`nothing says what the calls of ${f} mean`);
+    const isAnswered = end !== undefined && end.type !== "info";
+    const meaning = end?.type === "fail" ? failed[f] : calls[f];
+    const event = meaning?.({
+      process,
+      asked,
+      answer: isAnswered ? end.value : undefined,
+      error: end?.error,
+    });
+    return event ? [{ node: process, ...event, began, ...(isAnswered && { ended: end.place }) }] : [];
+  };
+  const add = (operation: Operation, line: number): readonly LogEvent[] => {
+    const { process, type, f } = operation;
+    const begun = open.get(process);
+    // What Jepsen did to the system is no call.
+    if (begun === undefined && (type === "info" || (process === "nemesis" && !hasMeaning(f)))) return [];
+    const placed = { ...operation, line, place: (count += 1) };
+    if (type === "invoke") open.set(process, placed);
+    else open.delete(process);
+    if (type === "invoke" && begun === undefined) return [];
+    if (type !== "invoke" && begun?.f === f) return eventOf(begun, placed);
+    if (!isWhole) return [...(begun ? eventOf(begun) : []), LOST];
+    if (type === "invoke") throw new Error(`${process} calls ${f} before it has an answer`);
+    throw new Error(`${process} has an answer, but has not called ${f}`);
+  };
+  const read = (record: unknown, line: number): readonly LogEvent[] =>
+    operationsIn(record).flatMap((found) => {
+      if (typeof found !== "string") return add(found, line);
+      isWhole = false;
+      return found === "lost" ? [LOST] : [];
+    });
+  const takeOpen = (): readonly OpenCall[] =>
+    [...open.values()].flatMap((begun) => eventOf(begun).map((event) => ({ line: begun.line, event })));
+  return { read, takeOpen };
 };
-
-/** Lines that say something else are left out. */
-const operationOf = (record: unknown): readonly Read[] => {
-  if (typeof record !== "object" || record === null) return [];
-  const { process, type, f, value } = record as Readonly<Record<string, unknown>>;
-  return isText(process) &&
-    isText(f) &&
-    (type === "invoke" || type === "ok" || type === "fail" || type === "info")
-    ? [{ process: String(process), type, f: String(f), value }]
-    : [];
-};
-
-const isText = (value: unknown): value is string | number =>
-  typeof value === "string" || typeof value === "number";
-
-/** EDN. A vector is a list, a keyword a text. Tags say only of which class a record is. */
-const valueOf = (text: string): unknown =>
-  parseEDNString(text.replace(/#[a-z][\w.]*\s*(?=\{)/g, ""), {
-    ...{ mapAs: "object", setAs: "set", listAs: "array" },
-    ...{ keywordAs: "string", symbolAs: "string", charAs: "string" },
-  });

@@ -1,4 +1,5 @@
-import { endOfValue } from "./jsonValue.ts";
+import { ednLineAt, isEdnMapAt } from "./edn.ts";
+import { endOfValue, isObject } from "./jsonValue.ts";
 
 /** One record of a log. */
 export interface LogRecord {
@@ -16,7 +17,8 @@ export interface LogRecord {
 
 /**
  * The records of a log that begins with the line `first`. The text may change its form from line to line: JSON values, one
- * a line, several on a line, or one over several lines, also as a list; anything else is a line of text.
+ * a line, several on a line, or one over several lines, also as a list; anything else is a line of text. An
+ * operation of a history in EDN is one text, however many lines it has.
  */
 export function* logRecords(printed: string, first = 1): Generator<LogRecord> {
   // The colours of a terminal would stand between the words.
@@ -93,6 +95,11 @@ const recordsAt = (text: string, at: number, line: number, content: string): Fou
     const parts = Array.isArray(value) ? { parts: value as readonly unknown[] } : {};
     return { records: [{ line, value, text: content, ...parts }], end: at };
   }
+  const last = endOfOperation(text, at);
+  if (last !== undefined) {
+    const lines = text.slice(at, last).trimEnd();
+    return { records: [{ line, value: lines, text: lines }], end: last };
+  }
   let start = endOfMatch(START, text, at);
   if (start === undefined) return asText();
   const records: LogRecord[] = [];
@@ -108,6 +115,22 @@ const recordsAt = (text: string, at: number, line: number, content: string): Fou
     start = next;
   }
 };
+
+/** Behind the last line of an operation that begins in this line and goes on in others. */
+const endOfOperation = (text: string, at: number): number | undefined => {
+  if (!isEdnMapAt(text, at)) return undefined;
+  const first = text.slice(at, endOfLine(text, at));
+  if (FLAT_MAP.test(first) || ednLineAt(first, 0).end !== undefined) return undefined;
+  // After a map that was torn, all the rest of the log would be read.
+  const { values, end } = ednLineAt(text.slice(at, at + first.length + MOST_OF_OPERATION), 0);
+  const isOperation = values.some((value) => isObject(value) && "process" in value && "type" in value);
+  return end !== undefined && isOperation ? endOfLine(text, at + end) : undefined;
+};
+
+/** Most operations are such: they need not be read twice. */
+const FLAT_MAP = /^[^{}";\\]*\{[^{}";\\]*\}\s*$/;
+
+const MOST_OF_OPERATION = 1024 * 1024;
 
 const endOfMatch = (pattern: RegExp, text: string, from: number): number | undefined => {
   pattern.lastIndex = from;

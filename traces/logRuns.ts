@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { withOpenAtGap, withOpenLast } from "./callsAtGap.ts";
 import { decodeTrace } from "./decode.ts";
 import { isStep, orderOf, type Order } from "./fromLog.ts";
 import { TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "./itf.ts";
@@ -15,6 +16,8 @@ export interface LogEntry {
   readonly event?: LogEvent;
   readonly lost?: string;
 }
+
+export const LOST_HERE = "fromLog says that records are lost here";
 
 interface EntryPlace extends FurtherLines {
   readonly line: number;
@@ -54,7 +57,10 @@ const traceOf = async (
   { name, constants, entries }: LogRun,
   { file, spec }: { readonly file: string; readonly spec: string },
 ): Promise<Result<readonly Trace[]>> => {
-  const steps = entries.filter(({ event }) => event === undefined || isStep(event));
+  const steps = withOpenAtGap(
+    entries.filter(({ event, lost }) => event === undefined || lost !== undefined || isStep(event)),
+    isGap,
+  );
   if (steps.length === 0) return success([]);
   const header = {
     format: TRACE_FORMAT,
@@ -79,14 +85,17 @@ const traceOf = async (
   // Where records are sorted, a lost one comes first, whenever it happened.
   const isSorted = entries.some(({ event }) => event?.order !== undefined || event?.clock !== undefined);
   return success([
-    {
+    withOpenLast({
       ...trace,
       ...(name !== undefined && { run: name }),
       ...located(trace),
       ...(late && !isSorted && { late: located(late) }),
-    },
+    }),
   ]);
 };
+
+const isGap = ({ event, lost }: LogEntry): boolean =>
+  lost !== undefined || "gap" in JSON.parse(lineOrGap({ ...event, seq: 1 }));
 
 const LINES_AT_ONCE = 1000;
 
@@ -140,11 +149,19 @@ export const runsIn = (
   const problems: Problem[] = [];
   const refuse = createRefusal(file, problems);
   let name: string | undefined;
+  // Where calls name their runs, these are side by side, and a lost record may be one of any. The first is enough.
+  const isSideBySide = entries.some(({ event }) => event?.run !== undefined && event.began !== undefined);
+  let lost: LogEntry | undefined;
   for (const entry of entries) {
     const { event = {} } = entry;
+    if (isSideBySide && (entry.lost !== undefined || event.lost === true) && !isStep(event)) {
+      if (lost === undefined) for (const run of runs.values()) run.entries.push(entry);
+      lost ??= entry;
+      continue;
+    }
     const isNamed = event.run !== undefined;
     if (isNamed) name = String(event.run);
-    const run: OpenRun = runs.get(name) ?? { entries: [] };
+    const run: OpenRun = runs.get(name) ?? { entries: lost ? [lost] : [] };
     runs.set(name, run);
     const saysMore = Object.keys(event).some((key) => key !== "run" && key !== "constants");
     // A record that only names a run is its beginning; other logs name it in each record.

@@ -1,10 +1,13 @@
 import { traceProblem } from "./codes.ts";
-import { eventsFrom, fieldFault, isHollow, isStep } from "./fromLog.ts";
+import { ednLineAt, isEdnMapAt } from "./edn.ts";
+import { eventsFrom, fieldFault, isHollow, isStep, withoutNulls } from "./fromLog.ts";
 import { isObject } from "./jsonValue.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import { hasObject, isEndOfObject, logRecords, tornInside, type LogRecord } from "./logRecords.ts";
-import { tracesOf, type LogEntry } from "./logRuns.ts";
+import { LOST_HERE, tracesOf, type LogEntry } from "./logRuns.ts";
+import { takeOpenCalls } from "./openCalls.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
+import { callProject } from "./projectCall.ts";
 import { readRegularFile, unchanged } from "./regularFile.ts";
 import { encodingFault } from "./savedText.ts";
 import { wholeLines, type OpenLines } from "./splitLines.ts";
@@ -130,7 +133,11 @@ const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Tra
     candidates.push(...candidatesIn(record, events, log.forms));
   }
   log.lines += text.split("\n").length - 1;
-  const entries = candidates.flatMap(({ counts, ...entry }) => (counts?.(log.forms) === false ? [] : entry));
+  const open = log.goesOn ? success([]) : openCallsIn(log);
+  if (!open.ok) return open;
+  const entries = [...candidates, ...open.value]
+    .flatMap(({ counts, ...entry }) => (counts?.(log.forms) === false ? [] : entry))
+    .toSorted((left, right) => (open.value.length === 0 ? 0 : left.place.line - right.place.line));
   const lost = candidates.find((candidate) => candidate.lost !== undefined);
   // A log of which nothing could be read is not one with a gap.
   return log.goesOn || lost?.lost === undefined || entries.some(({ event }) => event && isStep(event))
@@ -138,7 +145,18 @@ const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Tra
     : failure(traceProblem("TRC018", { file: log.file, ...lost.place }, lost.lost));
 };
 
-const badRecord = (place: Pick<LogPlace, "file" | "line">, reason: string): Problem => ({
+/** The calls that have no answer at the end of a log. */
+const openCallsIn = ({ file, earlier }: OpenLog): Result<readonly Candidate[]> => {
+  const open = callProject(takeOpenCalls, earlier);
+  if (!open.ok) return failure(badRecord({ file }, `a call has no answer: ${open.reason}`));
+  for (const { line, event } of open.value) {
+    const fault = fieldFault(event);
+    if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });
+  }
+  return success(open.value.map(({ line, event }) => ({ place: { line }, event: withoutNulls(event) })));
+};
+
+const badRecord = (place: Pick<Problem, "file" | "line">, reason: string): Problem => ({
   code: "CFG073",
   ...place,
   message: `a record cannot be turned into an event: ${reason}`,
@@ -210,9 +228,7 @@ const candidatesIn = (
     ...events.flatMap((event): readonly Candidate[] => {
       const counts = isEmpty(event) ? has("no event") : isTorn && isStep(event) ? isPlainText : undefined;
       const found = { place: { line }, event, counts };
-      return event.lost === true
-        ? [{ place: { line }, lost: "fromLog says that records are lost here" }, found]
-        : [found];
+      return event.lost === true ? [{ place: { line }, lost: LOST_HERE }, found] : [found];
     }),
   ];
 };
@@ -233,7 +249,7 @@ const lostIn = (record: LogRecord, isEvent: boolean): readonly Candidate[] => {
   if (torn !== undefined) return [lost(torn, has("record"))];
   return textsIn(record).flatMap(([form, text]) => {
     const reason = tornInside(text);
-    return reason === undefined ? [] : [lost(reason, has(form))];
+    return reason === undefined || isEdn(text) ? [] : [lost(reason, has(form))];
   });
 };
 
@@ -241,8 +257,11 @@ const lostIn = (record: LogRecord, isEvent: boolean): readonly Candidate[] => {
 const tornPart = ({ value, broken }: LogRecord): string | undefined => {
   if (typeof value !== "string") return undefined;
   if (broken !== undefined) return value.includes("\0") ? broken : tornInside(value) && broken;
-  return isEndOfObject(value) ? "its beginning is missing" : undefined;
+  return isEndOfObject(value) && !isEdn(value) ? "its beginning is missing" : undefined;
 };
+
+/** Its brackets are not those of JSON: `\}` is a character. */
+const isEdn = (text: string): boolean => isEdnMapAt(text, 0) && ednLineAt(text, 0).end !== undefined;
 
 const formsOf = (record: LogRecord): readonly Form[] => {
   const inside = textsIn(record).flatMap(([form, text]) => (hasObject(text) ? [form] : []));

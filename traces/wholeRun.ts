@@ -2,7 +2,8 @@ import { fieldFault, withoutNulls } from "./fromLog.ts";
 import { groupBy } from "./groupBy.ts";
 import type { FromLog, FromRun, LogLine, RunEvent, StoryLine } from "./logEvent.ts";
 import { logRecords } from "./logRecords.ts";
-import { constantsIn, createRefusal, tracesOf, type LogEntry } from "./logRuns.ts";
+import { constantsIn, createRefusal, LOST_HERE, tracesOf, type LogEntry } from "./logRuns.ts";
+import { takeOpenCalls } from "./openCalls.ts";
 import { allOf, failure, success, type Problem, type Result } from "./problem.ts";
 import { callProject } from "./projectCall.ts";
 import { readLogText } from "./readLog.ts";
@@ -68,7 +69,10 @@ const keptOf = async (log: readonly string[], fromLog: FromLog): Promise<Result<
       if (fromLog.length > 1) earlier.push(value);
     }
   }
-  return success(kept);
+  const file = log.at(-1) ?? "";
+  const open = callProject(takeOpenCalls, earlier);
+  if (!open.ok) return failure(failed("fromLog", open.reason, { file }));
+  return success([...kept, ...open.value.map(({ line, event }) => ({ ...event, file, line }))]);
 };
 
 const failed = (name: "fromLog" | "fromRun", reason: string, place: Partial<LogLine>): Problem => ({
@@ -86,7 +90,8 @@ const tracesOfNodes = async (
   for (const { file, line, also, ...event } of events.map(withoutNulls)) {
     const fault = fieldFault(event);
     if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });
-    entries.push({ place: { file, line, also }, event });
+    const lost = event.lost === true ? { lost: LOST_HERE } : {};
+    entries.push({ place: { file, line, also }, event, ...lost });
   }
   const problems: Problem[] = [];
   const hasRuns = events.some(({ run }) => run !== undefined);

@@ -9,6 +9,6 @@ export default {
       write: ({ asked }) => ({ action: "Write", args: { v: asked } }),
       cas: ({ asked: [old, next] }) => ({ action: "Swap", args: { old, new: next } }),
     },
-    { cas: ({ asked: [old] }) => ({ action: "SwapFails", args: { old } }) },
+    { cas: ({ asked: [old], error }) => !error && { action: "SwapFails", args: { old } } },
   ),
 };

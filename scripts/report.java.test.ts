@@ -160,6 +160,29 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(wrong).toEqual([]);
   });
 
+  test("keeps the texts of many clients in view, and opens where the search ended", async () => {
+    const calls = Array.from({ length: 30 }, (_, index) => ({
+      ...{ node: `c${index + 10}`, action: `Call${index}` },
+      ...{ began: index + 1, ended: index + 1.5 },
+    }));
+    const events = [{ node: "c0", action: "Early", began: 0 }, ...calls];
+    writeFileSync(file("many.html"), await madeReport([{ name: "many.edn", events, matched: 29 }]));
+    const { page, wrong } = await openReport(browser, file("many.html"), "#/run/0");
+    await expectSelected(page, "30 Call28");
+    expect(await page.locator(".bar.failed").textContent()).toBe("? Call28");
+    const middleOf = async (selector: string): Promise<number> => {
+      const { x = NaN, width = 0 } = (await page.locator(selector).boundingBox()) ?? {};
+      return x + width / 2;
+    };
+    const edge = 2 * (await middleOf(".lanes"));
+    for (const selector of [".bar.open span", ".row.selected .number", '.dot[r="7"]']) {
+      expect(await middleOf(selector), selector).toBeGreaterThan(0);
+      expect(await middleOf(selector), selector).toBeLessThan(edge);
+    }
+    expect(await middleOf('.heads [title="c38"]')).toBeCloseTo(await middleOf('.dot[r="7"]'), 0);
+    expect(wrong).toEqual([]);
+  });
+
   test("takes nothing in a trace for markup or script", async () => {
     const evil = `</script><script>alert(1)</script><img src="x" onerror="alert(2)">`;
     const judged: Judged = {

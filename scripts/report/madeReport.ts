@@ -13,6 +13,8 @@ export interface Judged {
   /** The log from which the events were made, one of each line from the second on. */
   readonly log?: readonly string[];
   readonly story?: readonly StoryLine[];
+  /** So many events match, and the run is inconclusive. */
+  readonly matched?: number;
   readonly failed?: { readonly event: number; readonly action: string; readonly conjunct: string };
 }
 
@@ -20,9 +22,11 @@ const SPEC = "---- MODULE Made ----\nGo(n) ==\n    /\\ ready\n    /\\ done' = TR
 
 /** The HTML report of a check with these results. */
 export const madeReport = async (judged: readonly Judged[]): Promise<string> => {
-  const traces = judged.map(({ name, events, failed, story }): TraceReport => {
+  const traces = judged.map(({ name, events, failed, story, ...more }): TraceReport => {
     const matched = (failed?.event ?? events.length + 1) - 1;
     const report = { file: name, events: events.length, matched, ...(story && { story }) };
+    if (more.matched !== undefined)
+      return { ...report, matched: more.matched, verdict: "inconclusive", reason: "no time was left" };
     if (failed === undefined) return { ...report, verdict: "conforms" };
     const { event, action, conjunct } = failed;
     const at = { module: "Made", line: 3, column: 8 };

@@ -7,7 +7,7 @@ import type { RunParts } from "./picture.ts";
 
 interface CallsProps {
   readonly parts: RunParts;
-  /** The event that failed. */
+  /** The event that failed, or at which the search ended. */
   readonly failed: number;
   readonly selected: number;
   readonly linkTo: (index: number) => string;
@@ -17,13 +17,12 @@ interface CallsProps {
 export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
   // What is inconclusive may have an order that nobody has tried.
   const isWrong = parts.trace?.verdict === "diverges";
-  const picture = useMemo(() => (isWrong ? callsAround(parts.run.events, failed) : null), [parts, failed]);
+  const picture = useMemo(
+    () => (parts.trace ? callsAround(parts.run.events, failed) : null),
+    [parts, failed],
+  );
   const box = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    const { current } = box;
-    const bar = current?.querySelector<HTMLElement>(".bar.failed");
-    if (current && bar) current.scrollLeft = bar.offsetLeft + bar.offsetWidth / 2 - current.clientWidth / 2;
-  }, [picture]);
+  useLayoutEffect(() => showFailed(box.current), [picture]);
   if (picture === null) return null;
   const { bars, lines, columns, earlier, others } = picture;
   const own = bars.find(({ kind }) => kind === "failed");
@@ -32,7 +31,7 @@ export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
     ...(others > 0 ? [`${others} more that overlap with it`] : []),
   ];
   return (
-    <section class="calls" aria-label="Calls">
+    <section class={isWrong ? "calls" : "calls undecided"} aria-label="Calls">
       <Explanation parts={parts} failed={failed} />
       <div
         class="clients"
@@ -55,10 +54,12 @@ export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
               style={{ ...columnsOf(bar), gridRow: bar.line + 1 }}
               href={linkTo(bar.index)}
               aria-current={bar.index === selected ? "true" : undefined}
-              title={`${cut(parts.textOf(bar.index))}: ${meaningOf(bar, seq)}`}
+              title={`${cut(parts.textOf(bar.index))}: ${meaningOf(bar, seq, isWrong)}`}
             >
-              <b>{bar.kind === "failed" ? "✕" : bar.kind === "taken" ? seq : ""}</b> {text}
-              {bar.isOpen ? " …" : ""}
+              <span>
+                <b>{{ failed: isWrong ? "✕" : "?", taken: seq, other: "" }[bar.kind]}</b> {text}
+                {bar.isOpen ? " …" : ""}
+              </span>
             </a>
           );
         })}
@@ -67,7 +68,7 @@ export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
         {lines.some((client) => client !== "") ? "A line for each client, and a" : "A"} bar for each call,
         from its beginning to its end (…: it had no answer). Only their order counts, not how long they took.
         The numbers are the order in which the spec takes them; what is dashed was not taken. What touches the
-        strip overlaps with the call that failed.
+        strip overlaps with {ownText(isWrong)}.
         {leftOut.length === 0 ? "" : ` Not shown: ${leftOut.join(" and ")}. The list below has all.`}
       </p>
     </section>
@@ -76,20 +77,38 @@ export const Calls = ({ parts, failed, selected, linkTo }: CallsProps) => {
 
 const MOST_TEXT = 40;
 
+/** Brings the call that failed to the middle. The texts of bars that begin further left stay beside the names. */
+const showFailed = (box: HTMLElement | null): void => {
+  const bar = box?.querySelector<HTMLElement>(".bar.failed");
+  if (!box || !bar) return;
+  box.style.setProperty("--names", `${box.querySelector<HTMLElement>(".client")?.offsetWidth ?? 0}px`);
+  box.scrollLeft = bar.offsetLeft + bar.offsetWidth / 2 - box.clientWidth / 2;
+  box.scrollTop = bar.offsetTop - box.clientHeight / 2;
+};
+
+const ownText = (isWrong: boolean): string =>
+  isWrong ? "the call that failed" : "the call at which the search ended";
+
 /** The first column has the names of the clients. */
 const columnsOf = ({ from, to }: CallBar) => ({ gridColumn: `${from + 2} / ${to + 2}` });
 
 /** What the picture shows, in words. */
-const meaningOf = ({ kind, overlaps, isOpen }: CallBar, seq: number): string =>
+const meaningOf = ({ kind, overlaps, isOpen }: CallBar, seq: number, isWrong: boolean): string =>
   [
-    kind === "failed" ? "cannot be explained" : kind === "taken" ? `taken as number ${seq}` : "not taken",
-    ...(overlaps ? ["overlaps with the call that failed"] : []),
+    {
+      failed: isWrong ? "cannot be explained" : "not explained yet",
+      taken: `taken as number ${seq}`,
+      other: "not taken",
+    }[kind],
+    ...(overlaps ? [`overlaps with ${ownText(isWrong)}`] : []),
     ...(isOpen ? ["had no answer"] : []),
   ].join(", ");
 
 /** What is wrong, and the state in which it is. */
 const Explanation = ({ parts, failed }: Pick<CallsProps, "parts" | "failed">) => {
-  const divergence = parts.trace?.divergence;
+  if (parts.trace?.verdict !== "diverges")
+    return <h2>The search for an order of the calls ended at {cut(parts.textOf(failed))}</h2>;
+  const { divergence } = parts.trace;
   const [state] = divergence?.frontier ?? [];
   const [why] = divergence?.why ?? [];
   const others = (divergence?.frontierStates ?? 1) > 1 ? `, one of ${divergence?.frontierStates}` : "";

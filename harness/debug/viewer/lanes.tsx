@@ -25,7 +25,9 @@ export const Lanes = (props: LanesProps) => {
   const { events, rows, rowOf, lanes } = picture;
   const [box, view] = useView();
   const row = rowOf[selected] ?? 0;
+  const lane = lanes.of[selected] ?? 0;
   useLayoutEffect(() => show(box.current, row), [row]);
+  useLayoutEffect(() => showLane(box.current, lane), [lane]);
   // The arrow keys work at once.
   useEffect(() => {
     if (document.activeElement === document.body) box.current?.focus({ preventScroll: true });
@@ -36,6 +38,7 @@ export const Lanes = (props: LanesProps) => {
   return (
     <div
       class="lanes"
+      style={{ "--lanes": `${width}px`, "--text": `${TEXT}px` }}
       ref={box}
       role="listbox"
       tabIndex={0}
@@ -49,16 +52,12 @@ export const Lanes = (props: LanesProps) => {
             {node}
           </span>
         ))}
+        <div />
       </div>
       <div class="canvas" style={{ height: `${rows.length * ROW}px` }}>
         <Arrows picture={picture} selected={selected} first={first} last={last} />
         {rows.slice(first, last).map((row, index) => (
-          <RowLine
-            key={first + index}
-            {...props}
-            row={row}
-            place={{ top: `${(first + index) * ROW}px`, paddingLeft: `${width + 8}px` }}
-          />
+          <RowLine key={first + index} {...props} row={row} place={{ top: `${(first + index) * ROW}px` }} />
         ))}
       </div>
     </div>
@@ -90,6 +89,14 @@ const show = (box: HTMLDivElement | null, row: number): void => {
   box.scrollTop = Math.max(0, isNear ? end : top - height / 2);
 };
 
+/** Where there are more lanes than room, the texts lie over those at the right. */
+const showLane = (box: HTMLDivElement | null, lane: number): void => {
+  if (box === null) return;
+  const [left, width] = [lane * LANE, box.clientWidth - TEXT];
+  if (left < box.scrollLeft || left + LANE > box.scrollLeft + width)
+    box.scrollLeft = left + (LANE - width) / 2;
+};
+
 interface RowProps extends LanesProps {
   readonly row: Row;
   readonly place: Readonly<Record<string, string>>;
@@ -99,21 +106,23 @@ const RowLine = ({ row, place, picture, selected, onSelect, onOpen }: RowProps) 
   if (row.kind === "fold")
     return (
       <div class="row fold" style={place}>
-        <button type="button" tabIndex={-1} onClick={() => onOpen?.(row.from)}>
-          {row.to - row.from} more events
-        </button>
+        <div>
+          <button type="button" tabIndex={-1} onClick={() => onOpen?.(row.from)}>
+            {row.to - row.from} more events
+          </button>
+        </div>
       </div>
     );
   if (row.kind === "story")
     return (
       <div class={`row story${row.line.isWrong ? " failed" : ""}`} style={place} title={row.line.text}>
-        {row.line.text}
+        <div>{row.line.text}</div>
       </div>
     );
   if (row.kind === "silent")
     return (
       <div class="row silent" style={place} title="The log does not have this step; TLC found it.">
-        {cut(stepText(row.step, picture.models))}
+        <div>{cut(stepText(row.step, picture.models))}</div>
       </div>
     );
   const { seq = 0 } = picture.events[row.index] ?? {};
@@ -133,7 +142,9 @@ const RowLine = ({ row, place, picture, selected, onSelect, onOpen }: RowProps) 
       aria-label={`${seq}, ${picture.nodeOf(row.index) ?? "no node"}: ${text}${isFailed ? ", not allowed by the spec" : ""}`}
       onClick={() => onSelect(row.index)}
     >
-      <span class="number">{seq}</span> {text}
+      <div>
+        <span class="number">{seq}</span> {text}
+      </div>
     </div>
   );
 };
@@ -165,6 +176,8 @@ const onKey = (key: KeyboardEvent, { selected, onSelect, picture }: LanesProps):
 /** Pixels. */
 const ROW = 24;
 const LANE = 44;
+/** The least for the text of a row. */
+const TEXT = 220;
 
 const middleOf = (lane: number): number => (lane + 0.5) * LANE;
 

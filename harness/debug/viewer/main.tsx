@@ -200,19 +200,19 @@ const Events = ({ data, number, entry, run, event, explorer }: EventsProps) => {
   const parts = useMemo(() => partsOfRun(run), [run]);
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
   const picture = useMemo(
-    () => pictureOf(parts, { open, focus: parts.failed, story: entry.story ?? [] }),
+    () => pictureOf(parts, { open, focus: parts.stop, story: entry.story ?? [] }),
     [parts, open],
   );
   const named = event === null ? -1 : parts.events.findIndex(({ seq }) => seq === event);
-  const selected = named >= 0 ? named : (picture.failed ?? 0);
+  const selected = named >= 0 ? named : (picture.stop ?? 0);
   const linkOf = (index: number): string => linkTo("run", number, parts.events[index]?.seq ?? 1);
   const spec = entry.spec === null ? undefined : data.specs[entry.spec];
-  const { failed } = picture;
+  const { failed, stop } = picture;
   // What is wrong with a run may belong to no event.
   const isShown = failed === null ? entry.verdict !== "conforms" : selected === failed;
   return (
     <>
-      {failed !== null && <Calls parts={parts} failed={failed} selected={selected} linkTo={linkOf} />}
+      {stop !== null && <Calls parts={parts} failed={stop} selected={selected} linkTo={linkOf} />}
       <div class="split">
         <Lanes
           label={`Events of ${entry.name}`}

@@ -16,6 +16,7 @@ export const partsOfRun = (run: PageRun) => {
   const events = run.events.map(({ event }) => event);
   const lanes = lanesOf(events, run.header.nodes);
   const trace = run.subject?.kind === "trace" ? run.subject.trace : undefined;
+  const failed = failedIn(run, events);
   return {
     run,
     /** The report on it, if the run is a trace. */
@@ -26,7 +27,9 @@ export const partsOfRun = (run: PageRun) => {
     nodeOf: (index: number) => lanes.nodes[lanes.of[index] ?? -1],
     messages: messagesOf(events, run.header.producer),
     /** The position of the event that the spec does not allow. */
-    failed: failedIn(run, events),
+    failed,
+    /** That, or the first event that did not match in a run without a verdict. */
+    stop: failed ?? stopIn(run),
     // The first event of a log may be a step that does not say which.
     textOf: createEventTexts({ ...run, isFromStart: trace ? undefined : true }),
     stateAt: statesOf(run.events, run.modelValues),
@@ -57,6 +60,12 @@ const failedIn = ({ subject }: PageRun, events: readonly TraceEvent[]): number |
   }
   const isViolation = subject.kind === "replay" || subject.model.violated !== null;
   return isViolation && events.length > 0 ? events.length - 1 : null;
+};
+
+const stopIn = ({ subject, events, skipped }: PageRun): number | null => {
+  if (subject?.kind !== "trace" || subject.trace.verdict !== "inconclusive") return null;
+  const index = subject.trace.matched - skipped;
+  return index >= 0 && index < events.length ? index : null;
 };
 
 const EVERY = 256;

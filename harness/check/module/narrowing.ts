@@ -1,3 +1,4 @@
+import { isOperation } from "../../../traces/times.ts";
 import type { Registers } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import { printText } from "./printed.ts";
@@ -24,7 +25,11 @@ export const narrowRecorder = (traces: readonly Segment[], width: number, regist
   // For each trace: the depth of the search, its states at that depth so far, and whether one was ever left out.
   registers.take("Conf_Breadth", "<<0, 0, FALSE>>", [traces.length]);
   const events = traces.reduce((sum, trace) => sum + trace.events.length, 0);
-  const plenty = (PLENTY + PLENTY_EACH * events) * (width === WIDTHS[0] ? 1 : WIDER);
+  // Clients that are busy at once are mostly so all the time.
+  const isOfCalls = traces.every(
+    (trace) => trace.order !== undefined && trace.events.some(({ event }) => isOperation(event)),
+  );
+  const plenty = (PLENTY + PLENTY_EACH * events) * (width === WIDTHS[0] || isOfCalls ? 1 : WIDER);
   const note = (count: string, isNarrowed: string): string =>
     `Conf_SetRegister(Conf_Breadth[Conf_tid], <<${DEPTH}, ${count}, ${isNarrowed}>>)`;
   return {

@@ -1,7 +1,4 @@
-import { lanesOf } from "./lanes.ts";
 import type { LogEvent } from "./logEvent.ts";
-import { isOpen } from "./times.ts";
-import type { Trace } from "./trace.ts";
 
 // A call that was open at a gap may explain what others saw before it. In a log with the calls of all clients, it counts as
 // one without an answer, wherever its line is.
@@ -29,15 +26,4 @@ export const withOpenAtGap = <Step extends { readonly event?: LogEvent }>(
     ...steps.slice(gap, gap + 1),
     ...after.filter((step) => !wasOpen(step)),
   ];
-};
-
-/** The merge ends with the last event before a gap, and takes calls without an answer last, lane by lane. */
-export const withOpenLast = (trace: Trace): Trace => {
-  if (trace.gap === undefined || !isHistory(trace.events.map(({ event }) => event))) return trace;
-  const last = lanesOf([trace], false)
-    .flatMap(({ events }) => events.slice(-1))
-    .findLast(({ event }) => isOpen(event));
-  if (last === undefined) return trace;
-  const events = [...trace.events.filter((one) => one !== last), last];
-  return { ...trace, events: events.map((one, at) => ({ ...one, event: { ...one.event, seq: at + 1 } })) };
 };

@@ -2,7 +2,16 @@ import type { LocatedEvent, LocatedGap, Trace } from "./trace.ts";
 import type { TraceEvent } from "./schema.ts";
 import { groupBy } from "./groupBy.ts";
 import { rotatedLogs } from "./rotatedLogs.ts";
-import { compare, hasClocks, hasTime, isOperation, isTimedLog, rangeOf, type Range } from "./times.ts";
+import {
+  compare,
+  hasClocks,
+  hasTime,
+  isOpen,
+  isOperation,
+  isTimedLog,
+  rangeOf,
+  type Range,
+} from "./times.ts";
 
 /** Events whose order is known: those of one file, or operations in it that do not overlap. */
 export interface Lane {
@@ -31,9 +40,9 @@ export const lanesOf = (traces: readonly Trace[], isTimed: boolean): readonly La
     .flatMap((lane) => nodesIn(lane, isTimed));
 };
 
-/** The gap of a lane comes after its last event. */
+/** The gap of a lane comes after its last event that is known to have happened. */
 const splitLane = (lane: Lane, parts: readonly (readonly LocatedEvent[])[]): readonly Lane[] => {
-  const last = lane.events.at(-1);
+  const last = lane.events.findLast(({ event }) => !isOpen(event)) ?? lane.events.at(-1);
   return parts.map((events) => ({
     ...{ ...lane, events },
     gap: last === undefined || events.includes(last) ? lane.gap : undefined,

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { withOpenAtGap, withOpenLast } from "./callsAtGap.ts";
+import { withOpenAtGap } from "./callsAtGap.ts";
 import { decodeTrace } from "./decode.ts";
 import { isStep, orderOf, type Order } from "./fromLog.ts";
 import { TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "./itf.ts";
@@ -85,12 +85,12 @@ const traceOf = async (
   // Where records are sorted, a lost one comes first, whenever it happened.
   const isSorted = entries.some(({ event }) => event?.order !== undefined || event?.clock !== undefined);
   return success([
-    withOpenLast({
+    {
       ...trace,
       ...(name !== undefined && { run: name }),
       ...located(trace),
       ...(late && !isSorted && { late: located(late) }),
-    }),
+    },
   ]);
 };
 

@@ -7,7 +7,7 @@ import { failure, success, type Problem, type Result } from "./problem.ts";
 import { latestFiles } from "./rotatedLogs.ts";
 import { withTimes } from "./runOrder.ts";
 import type { TraceHeader, TraceEvent } from "./schema.ts";
-import { compare, hasTimes, isOperation, rangeOf } from "./times.ts";
+import { compare, hasTimes, isOpen, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
 
 /**
@@ -81,6 +81,7 @@ const mergeLanes = (
   const gap = merge.gap() ?? lost;
   const waiting = gap === undefined ? circle(heads, merge.places) : [];
   if (waiting.length > 0) return failure(...waiting);
+  if (gap !== undefined) merge.takeBegun();
   const run = {
     events: isComplete && lost === undefined ? events : withLost(events, order, { lanes, causes }),
     order: withInitial(order, initial),
@@ -155,9 +156,26 @@ class Merge {
     return index >= 0;
   }
 
+  /** Calls that were under way at a gap may explain what others saw before it, or may have happened after it. */
+  takeBegun(): void {
+    const { heads, events } = this;
+    const now = events.reduce(
+      (most, { event }) => Math.max(most, event.ended ?? event.at ?? most),
+      -Infinity,
+    );
+    for (const [index, { next }] of heads.entries()) {
+      const { began = Infinity } = next?.event ?? {};
+      if (next === undefined || (began > now && !isOpen(next.event)) || !this.take(index)) continue;
+      const taken = events.pop() ?? next;
+      events.push({ ...taken, event: { ...taken.event, ended: undefined } });
+    }
+  }
+
   /** One that was reached. What comes after it, in whatever file, may depend on what is missing. */
   gap(): LocatedGap | undefined {
-    const head = this.heads.find(({ lane, next }) => next === undefined && lane.gap !== undefined);
+    const head = this.heads.find(
+      ({ lane, next }) => lane.gap !== undefined && (next === undefined || isOpen(next.event)),
+    );
     return head?.lane.gap && { file: head.lane.file, ...head.lane.gap };
   }
 }

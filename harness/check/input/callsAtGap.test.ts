@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { mergeTraces } from "../../../traces/merge.ts";
+import type { Trace } from "../../../traces/trace.ts";
+import { isPossible, randomHistory, type Call } from "../fixtures/histories.ts";
+
+/** The file that a recorder writes of some calls, until it is full. */
+const recorded = (file: string, calls: readonly Call[], until: number): Trace => {
+  const lines = calls
+    .flatMap(({ ended, ...asked }, index) => {
+      const id = `call ${index}`;
+      return [{ ...asked, id }, ...(ended === undefined ? [] : [{ ...asked, id, ended }])];
+    })
+    .map((event) => ({ event, time: "ended" in event ? event.ended : event.began }))
+    .filter(({ time }) => time < until)
+    .toSorted((left, right) => left.time - right.time);
+  return {
+    file,
+    header: { format: "tla-trace", version: 1, spec: "Objects" },
+    events: lines.map(({ event }, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+    ...(until < Infinity && { gap: { line: lines.length + 2, reason: "the file is full", skipped: 0 } }),
+  };
+};
+
+test.for([1, 2, 3])("what comes before a gap in one of %i files of right calls is right", (files) => {
+  let judged = 0;
+  for (let seed = 0; seed < 400; seed += 2) {
+    const history = randomHistory("queue", seed);
+    const parts = [...groupBy(history, ({ node }) => Number(node.charAt(1)) % files).values()];
+    const traces = parts.map((calls, index) =>
+      recorded(`${"abc".charAt(index)}.ndjson`, calls, index === 0 ? 20 + (seed % 97) : Infinity),
+    );
+    const merged = mergeTraces(traces, 0);
+    if (!merged.ok) throw new Error(JSON.stringify(merged.problems));
+    const calls = merged.value.events.map(({ event }) => event as Call);
+    expect(merged.value.gap).toBeDefined();
+    expect(isPossible("queue", calls), `seed ${seed}`).toBe(true);
+    judged += calls.filter(({ ended }) => ended !== undefined).length;
+  }
+  expect(judged).toBeGreaterThan(500);
+});

@@ -244,6 +244,33 @@ def test_forked_processes_share_a_trace(tmp_path):
     assert events[-1]["action"] == "End"
 
 
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="no fork")
+@pytest.mark.parametrize("is_forked", [True, False])
+@pytest.mark.parametrize(("written", "puts"), [(0, []), (9, []), (999, ["Put"])])
+def test_a_line_is_whole_or_missing_after_a_kill(tmp_path, is_forked, written, puts):
+    program = (
+        "import os, tla\n"
+        "trace, write = tla.Trace('Spec', 'run.ndjson'), os.write\n"
+        "def cut(file, line):\n"
+        "    os.write = write\n"
+        f"    write(file, line[:{written}])\n"
+        f"    if {is_forked}: os.kill(os.getpid(), 9)\n"
+        "    raise KeyboardInterrupt\n"
+        "trace.step('Start')\n"
+        f"if {is_forked} and os.fork(): os.wait()\n"
+        "else:\n"
+        "    os.write = cut\n"
+        "    try: trace.step('Put')\n"
+        "    except KeyboardInterrupt: pass\n"
+        "trace.step('Take')\n"
+        "trace.step('End')"
+    )
+    run_python(program, cwd=tmp_path)
+    events = read(tmp_path / "run.ndjson")[1:]
+    expected = list(enumerate(["Start", *puts, "Take", "End"], 1))
+    assert [(event["seq"], event["action"]) for event in events] == expected
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells")
 def test_another_process_with_the_same_file_is_a_gap(tmp_path):
     trace = tla.Trace("Spec", tmp_path / "run.ndjson")

@@ -441,6 +441,25 @@ TEST_F(Record, HasWhatForkedProcessesDo) {
   EXPECT_EQ(ids.size(), 2502U);
 }
 
+TEST_F(Record, HasWholeLinesAfterAProcessWasKilledInOne) {
+  tla::Trace trace("Queue", file);
+  for (const rlim_t written : {0U, 9U}) {
+    trace.step("Take");
+    in_child([&] {
+      // The system ends a process that writes beyond this size.
+      const rlimit limit{fs::file_size(file) + written, RLIM_INFINITY};
+      std::signal(SIGXFSZ, [](int) { std::raise(SIGKILL); });
+      setrlimit(RLIMIT_FSIZE, &limit);
+      trace.step("Put");
+    });
+  }
+  trace.step("Take");
+  const std::vector<std::string> found = lines();
+  ASSERT_EQ(found.size(), 4U);
+  for (std::size_t seq = 1; seq < found.size(); ++seq)
+    EXPECT_EQ(found[seq], R"({"seq":)" + std::to_string(seq) + R"(,"action":"Take"})");
+}
+
 TEST_F(Record, SaysThatAnotherProcessHasTheSameFile) {
   tla::Trace trace("Queue", file);
   trace.step("Put");

@@ -481,9 +481,14 @@ fn output_of(test: &str, requests: String) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-fn answers(output: &str) -> Vec<&str> {
-    let lines = output.lines();
-    lines.filter(|line| line.starts_with('{')).collect()
+/// Without the numbers in the place of a panic.
+fn answers(output: &str) -> Vec<String> {
+    let lines = output.lines().filter(|line| line.starts_with('{'));
+    let plain = |line: &str| match line.split_once(".rs:") {
+        Some((start, _)) => format!(r#"{start}.rs:N)"}}"#),
+        None => line.to_owned(),
+    };
+    lines.map(plain).collect()
 }
 
 #[test]
@@ -515,7 +520,7 @@ fn speaks_the_protocol() {
             r#"{"seq":4,"refused":"it is full"}"#,
             r#"{"seq":5}"#,
             r##"{"seq":6,"state":{"x":{"#bigint":"9007199254740993"}}}"##,
-            r#"{"seq":7,"error":"no Crash"}"#,
+            r#"{"seq":7,"error":"no Crash (tests/tla.rs:N)"}"#,
             r#"{"seq":8,"error":"null is no value of TLA+ (at byte 26)"}"#,
             r#"{"seq":9,"error":"a string has no end (at byte 10)"}"#,
             r#"{"seq":10,"state":{"x":1}}"#,
@@ -623,7 +628,7 @@ fn takes_steps_at_the_same_time() {
             r#"{"seq":4,"refused":"no","state":{"x":2}}"#,
             r#"{"seq":5,"refused":"no","state":{"x":2}}"#,
             r#"{"seq":6,"refused":"no"}"#,
-            r#"{"seq":7,"error":"no Crash"}"#,
+            r#"{"seq":7,"error":"no Crash (tests/tla.rs:N)"}"#,
         ]
     );
     // Mostly the first of these is enough. On a busy machine, steps are rarely taken at the same time.

@@ -62,6 +62,28 @@ class GraphTest {
     Tla.test(graph, new Counter());
   }
 
+  /** A test whose driver ends the process. */
+  public static void main(String[] args) {
+    Tla.test(
+        Path.of(args[0]),
+        new Counter() {
+          @Override
+          public void perform(Tla.Step step) {
+            System.exit(0);
+          }
+        });
+  }
+
+  @Test
+  void namesTheStepThatEndsTheProcess() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classes = System.getProperty("java.class.path");
+    Process test = new ProcessBuilder(java, "-cp", classes, "tla.GraphTest", graph.toString()).start();
+    String said = new String(test.getErrorStream().readAllBytes());
+    assertEquals(1, test.waitFor());
+    assertTrue(said.matches("(?s).*System.exit was called\\s+path: (Add|Jump).*"), said);
+  }
+
   @Test
   void findsWrongStates() {
     Tla.Driver driver =

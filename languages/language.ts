@@ -10,7 +10,9 @@ export interface Language {
   readonly sources?: string;
   /** What `types` writes; absent where the language has no types. */
   readonly types?: TypesWriter;
-  /** Why no test that `init` writes could run in the current folder. */
+  /** Why a folder with one of the marks has no tests: it only joins packages that have. */
+  readonly withoutTests?: (folder: string) => string | null;
+  /** Why else no test that `init` writes could run in the current folder. */
   readonly obstacle?: () => Obstacle | null;
   /** What `init` does with the project in the current folder. */
   readonly setUp: (packageJson: PackageJson | null) => SetUp;
@@ -18,8 +20,8 @@ export interface Language {
 
 export interface Obstacle {
   readonly message: string;
-  /** What to do first, or else the folder where tests can run. */
-  readonly repair: string | { readonly folder: string };
+  /** What to do first. */
+  readonly repair: string;
 }
 
 export interface TypesWriter {
@@ -35,6 +37,7 @@ export interface PackageJson {
   readonly packageManager?: string;
   readonly dependencies?: Values;
   readonly devDependencies?: Values;
+  readonly optionalDependencies?: Values;
   readonly scripts?: Values;
 }
 

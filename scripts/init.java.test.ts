@@ -105,7 +105,9 @@ test("the workflow is written where GitHub reads it, and works in the project's 
   const folder = project("repository/services/door", { ...SPEC, "requirements.txt": "" });
   mkdirSync(path.join(root, "repository", ".git"));
   const file = "../../.github/workflows/conformance-services-door.yml";
-  expect(done(`${CLI} init`, folder)).toContain(`wrote  ${file}\n`);
+  const said = done(`${CLI} init`, folder);
+  expect(said).toContain(`wrote  ${file}\n`);
+  expect(said).toContain("No package.json here or above has the tool");
   const text = readFileSync(path.join(folder, file), "utf8");
   expect(text).toContain('    defaults:\n      run: { working-directory: "services/door" }\n    steps:');
   expect(text).toContain('path: "services/door/runs/*/report.html"');
@@ -131,26 +133,48 @@ test("modules from elsewhere are named once, for init and for all later commands
   );
 });
 
-test.each([
-  { name: "go", file: "go.mod", text: "module shop\n\ngo 1.20\n", says: "go mod edit -go=1.21" },
+const GO_MOD = "module shop\n\ngo 1.23\n";
+const modules = (...names: readonly string[]): string =>
+  `<packaging>pom</packaging><modules>${names.map((name) => `<module>${name}</module>`).join("")}</modules>`;
+
+interface Refusal {
+  readonly files: Readonly<Record<string, string>>;
+  readonly options?: string;
+  readonly says: string;
+}
+
+const REFUSALS: readonly Refusal[] = [
+  { files: { "go.mod": "module shop\n\ngo 1.20\n" }, says: "go mod edit -go=1.21" },
   {
-    name: "java",
-    file: "pom.xml",
-    text: "<project><maven.compiler.source>1.8</maven.compiler.source>junit</project>",
+    files: { "pom.xml": "<project><maven.compiler.source>1.8</maven.compiler.source>junit</project>" },
     says: "the project is for Java 8, and Tla.java needs 11",
   },
   {
-    name: "java-modules",
-    file: "pom.xml",
-    text: "<project><packaging>pom</packaging><modules><module>shop</module></modules></project>",
+    files: { "pom.xml": modules("shop"), "shop/pom.xml": "" },
     says: "cd shop && npx tla-conformance init --spec ../model/door.tla --cfg ../model/door.cfg",
   },
-])("init writes nothing where its test could not run: $says", ({ name, file, text, says }) => {
-  const folder = project(`refused-${name}`, { ...SPEC, [file]: text });
-  const { status, text: output } = shell(`${CLI} init`, folder);
-  expect(status, output).toBe(64);
-  expect(output).toContain(says);
-  expect(readdirSync(folder).toSorted()).toEqual([file, "model"].toSorted());
+  { files: { "go.work": "", "app/go.mod": GO_MOD }, says: "cd app &&" },
+  { files: { "my app/go.mod": GO_MOD }, options: "--language go", says: "cd 'my app' &&" },
+  { files: {}, options: "--language go", says: "go mod init" },
+  { files: { "back/pom.xml": modules("pool"), "back/pool/pom.xml": "" }, says: "cd back/pool &&" },
+  { files: { "settings.gradle": "include 'lib'", "lib/build.gradle": "" }, says: "cd lib &&" },
+  { files: { "a/Cargo.toml": "[package]", "b/pyproject.toml": "" }, says: "but in a, b" },
+  { files: { "../.git/HEAD": "", "../go.mod": GO_MOD }, says: "cd .. &&" },
+];
+
+test.each(REFUSALS)("init writes nothing where its test could not run: $says", (refusal) => {
+  const { files, options = "", says } = refusal;
+  const folder = project(`refused-${REFUSALS.indexOf(refusal)}/here`, { ...SPEC, ...files });
+  const before = readdirSync(folder, { recursive: true });
+  const { status, text } = shell(`${CLI} init ${options}`, folder);
+  expect(status, text).toBe(64);
+  expect(text).toContain(says);
+  expect(readdirSync(folder, { recursive: true })).toEqual(before);
+});
+
+test("a program in JavaScript may have parts in other languages", () => {
+  const folder = project("mixed", { ...SPEC, "src/door.js": "", "native/Cargo.toml": "[package]" });
+  expect(done(`${CLI} init`, folder)).toContain("wrote  conformance.config.mjs");
 });
 
 describe("with a compiler", { tags: "nightly" }, () => {
@@ -158,9 +182,11 @@ describe("with a compiler", { tags: "nightly" }, () => {
     "a module for Go 1.21 has a test, also for a spec in lower case",
     () => {
       const folder = project("go", { ...SPEC, "go.mod": "module example.com/shop\n\ngo 1.21\n" });
-      done(`${CLI} init`, folder);
+      const said = done(`${CLI} init`, folder);
       done("go vet ./...", folder);
-      failsForTheDriver("go test ./...", folder);
+      const command = / {2}(go test .*?) {2}/.exec(said)?.[1] ?? "";
+      expect(command).toContain("-count=1");
+      failsForTheDriver(command, folder);
     },
     LONGEST_MS,
   );
@@ -230,6 +256,39 @@ describe("with a compiler", { tags: "nightly" }, () => {
       failsForTheDriver(command, folder);
       // The tool starts the driver itself, without Maven.
       failsForTheDriver(`${CLI} replay`, folder);
+    },
+    LONGEST_MS,
+  );
+
+  test.skipIf(!isThere("mvn --version && javac --version"))(
+    "a module of Maven has the modules that it depends on, in its test and in a replay",
+    () => {
+      const named = (name: string): string =>
+        `<groupId>shop</groupId><artifactId>${name}</artifactId><version>1</version>`;
+      const pom = (name: string, more: string): string =>
+        `<project><modelVersion>4.0.0</modelVersion>${named(name)}${more}<properties>
+  <maven.compiler.source>11</maven.compiler.source><maven.compiler.target>11</maven.compiler.target>
+</properties></project>`;
+      const top = project("modules", {
+        ...SPEC,
+        "pom.xml": pom("top", modules("api", "services")),
+        "api/pom.xml": pom("api", ""),
+        "api/src/main/java/api/Key.java": "package api;\npublic class Key {}\n",
+        "services/pom.xml": pom("services", modules("door")),
+        "services/door/pom.xml": pom(
+          "door",
+          `<dependencies><dependency>${named("api")}</dependency>
+<dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></dependency></dependencies>`,
+        ),
+      });
+      const folder = path.join(top, "services", "door");
+      const said = done(`${CLI} init --spec ../../model/door.tla`, folder);
+      const driver = path.join(folder, "src", "test", "java", "conformance", "Model.java");
+      const text = readFileSync(driver, "utf8");
+      writeFileSync(driver, text.replace("implements Tla.Driver {", "$&\n  Object key = new api.Key();"));
+      failsForTheDriver(/ {2}(mvn .*?) {2}/.exec(said)?.[1] ?? "", folder);
+      // As the workflow does it, where the tool is installed at the top.
+      failsForTheDriver(`${CLI} --config services/door/conformance.config.json`, top);
     },
     LONGEST_MS,
   );

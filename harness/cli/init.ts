@@ -3,18 +3,17 @@ import path from "node:path";
 import { globSync } from "tinyglobby";
 import { javascript } from "../../languages/javascript/language.ts";
 import { addScript, readPackage } from "../../languages/javascript/packages.ts";
-import type { Language, Obstacle, PackageJson, Program } from "../../languages/language.ts";
-import { LANGUAGES } from "../../languages/languages.ts";
-import { typescript } from "../../languages/typescript/language.ts";
+import type { Language, Program } from "../../languages/language.ts";
 import type { Problem } from "../../traces/problem.ts";
-import { problemLines } from "../text.ts";
+import { problemLines, shellLine } from "../text.ts";
 import { buildGraph } from "../replay/graph/graph.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { command, failOn, misuse, orFail } from "./command.ts";
 import { namedLibraries, openSpec } from "./openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "./options.ts";
 import { agentFiles } from "./initAgents.ts";
-import { newFiles, type NewFile, type NewProject } from "./initFiles.ts";
+import { isToolDeclared, newFiles, type NewFile, type NewProject } from "./initFiles.ts";
+import { programElsewhere, projectLanguage } from "./initPlace.ts";
 import { emitGraph } from "./replayEmit.ts";
 import { graphRequest, openSession, removeRun, type Session } from "./session.ts";
 import { writeText } from "./userFiles.ts";
@@ -29,9 +28,9 @@ export const init = command("init", async (options: InitOptions, context: Comman
   if (options.agents === true) return initResult(await writeNew(agentFiles()), [], []);
   const chosen = chooseSpec(options);
   const packageJson = readPackage();
-  const language = projectLanguage(options.language, packageJson);
-  const obstacle = language.obstacle?.() ?? null;
-  if (obstacle !== null) throw obstacleProblem(obstacle, chosen);
+  const shown = projectLanguage(options.language, packageJson);
+  requireProgram(shown, chosen, options);
+  const language = shown ?? javascript;
   const session = await openSession("init", options, context);
   const libraries = namedLibraries(options) ?? [];
   const spec = orFail(await openSpec({ ...chosen, libraries }, session));
@@ -43,7 +42,6 @@ export const init = command("init", async (options: InitOptions, context: Comman
     libraries: libraries.map(relative),
     language,
     setUp,
-    packageJson,
   };
   const { written, kept } = await writeNew(newFiles(project));
   const warnings: Problem[] = [];
@@ -58,18 +56,40 @@ export const init = command("init", async (options: InitOptions, context: Comman
   // Its folder alone can keep pip from installing the project.
   if (warnings.length === 0) await removeRun(session);
   const next = setUp.program === undefined ? (setUp.next ?? []) : programSteps(project, setUp.program);
-  return initResult({ written, kept }, warnings, ["", "Next:", ...next]);
+  return initResult({ written, kept }, warnings, [
+    "",
+    "Next:",
+    ...(isToolDeclared() ? [] : INSTALL_FIRST),
+    ...next,
+  ]);
 });
 
-const obstacleProblem = ({ message, repair }: Obstacle, { specFile, cfgFile }: ChosenSpec): Error => {
+/** Ends the command where no test could run in the current folder. `shown`: as `projectLanguage` says. */
+const requireProgram = (shown: Language | null, chosen: ChosenSpec, options: InitOptions): void => {
+  const elsewhere = programElsewhere(shown);
+  const obstacle = elsewhere ?? shown?.obstacle?.() ?? null;
+  if (obstacle === null) return;
   const commandIn = (folder: string): string => {
-    const [spec, cfg] = [specFile, cfgFile].map((file) => slashes(path.relative(folder, file)));
-    return `cd ${folder} && npx tla-conformance init --spec ${spec} --cfg ${cfg}`;
+    const from = (file: string): string => slashes(path.relative(folder, file));
+    const words = [
+      ...["npx", "tla-conformance", "init", "--spec", from(chosen.specFile), "--cfg", from(chosen.cfgFile)],
+      ...(namedLibraries(options) ?? []).flatMap((library) => ["--library", from(library)]),
+      ...(options.language === undefined ? [] : ["--language", options.language]),
+    ];
+    return `${shellLine(["cd", folder])} && ${shellLine(words)}`;
   };
-  const next = typeof repair === "string" ? repair : `Choose a package: ${commandIn(repair.folder)}`;
+  const next =
+    "repair" in obstacle
+      ? obstacle.repair
+      : `Choose a package: ${commandIn(obstacle.folders[0] ?? "PACKAGE")}`;
   // USE043: no test that `init` writes could run in this folder
-  return misuse("USE043", message, next);
+  throw misuse("USE043", obstacle.message, next);
 };
+
+const INSTALL_FIRST = [
+  "  npm install --save-dev git+URL    with the URL of this tool's repository",
+  "    No package.json here or above has the tool. Until one has, the workflow fails: it fetches nothing by name.",
+];
 
 const initResult = (
   { written, kept }: Awaited<ReturnType<typeof writeNew>>,
@@ -97,23 +117,6 @@ const writeNew = async (files: readonly NewFile[]) => {
     }
   }
   return { written, kept };
-};
-
-/** A package.json may be there only because of this tool. */
-const projectLanguage = (named: string | undefined, packageJson: PackageJson | null): Language => {
-  const chosen = LANGUAGES.find(({ name }) => name === named);
-  if (chosen !== undefined && chosen !== javascript) return chosen;
-  const { dependencies = {}, devDependencies = {} } = packageJson ?? {};
-  const packages = Object.keys({ ...dependencies, ...devDependencies });
-  const isScript = chosen === javascript || packages.some((name) => name !== "tla-conformance");
-  const candidates = isScript ? [typescript] : LANGUAGES;
-  const hasSources = ({ sources }: Language): boolean =>
-    sources !== undefined && globSync(sources).length > 0;
-  return (
-    candidates.find(({ marks }) => marks.some((mark) => existsSync(mark))) ??
-    (isScript ? undefined : LANGUAGES.find(hasSources)) ??
-    javascript
-  );
 };
 
 const programSteps = ({ spec, cfgFile }: NewProject, program: Program): readonly string[] => [

@@ -1,10 +1,12 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
-import { packageManager } from "../../languages/javascript/packages.ts";
-import type { Language, PackageJson, Program, SetUp, Values } from "../../languages/language.ts";
+import { hasTool, packageManager, readPackage } from "../../languages/javascript/packages.ts";
+import type { Language, Program, SetUp, Values } from "../../languages/language.ts";
 import { packageFile } from "../files.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { actionsOfSpec } from "../spec/types/specNames.ts";
+import { shellLine } from "../text.ts";
+import { repositoryOf } from "./initPlace.ts";
 import { specTypes } from "./types.ts";
 
 /** A file that `init` writes, relative to the project's folder. */
@@ -21,12 +23,13 @@ export interface NewProject {
   readonly libraries: readonly string[];
   readonly language: Language;
   readonly setUp: SetUp;
-  readonly packageJson: PackageJson | null;
 }
+
+const CONFIG = "conformance.config.json";
 
 /** All but the state graph. */
 export const newFiles = (project: NewProject): readonly NewFile[] => {
-  const { specFile, cfgFile, libraries, setUp, packageJson } = project;
+  const { specFile, cfgFile, libraries, setUp } = project;
   const { program } = setUp;
   const config = {
     spec: specFile,
@@ -36,31 +39,15 @@ export const newFiles = (project: NewProject): readonly NewFile[] => {
   };
   const { root, within } = repositoryOf(process.cwd());
   const name = ["conformance", ...within.split("/").filter((part) => part !== "")].join("-");
+  const ownConfig = Object.keys(setUp.files).find((file) => file.startsWith("conformance.config."));
   return [
     ...filesOfLanguage(project),
-    ...(program === undefined
-      ? []
-      : [{ file: "conformance.config.json", text: `${JSON.stringify(config, null, 2)}\n` }]),
+    ...(program === undefined ? [] : [{ file: CONFIG, text: `${JSON.stringify(config, null, 2)}\n` }]),
     {
       file: `${root}.github/workflows/${name}.yml`,
-      text: workflow(".", packageJson?.packageManager, program, within),
+      text: workflow(".", { program, within, config: ownConfig }),
     },
   ];
-};
-
-/**
- * GitHub reads workflows only at the root of a repository. `root` is the way there, `within` the way back: both are
- * empty, or end with a slash.
- */
-const repositoryOf = (folder: string): { readonly root: string; readonly within: string } => {
-  const above = [path.resolve(folder)];
-  while (path.dirname(above[0] ?? "") !== above[0]) above.unshift(path.dirname(above[0] ?? ""));
-  const top = above.findLast((one) => existsSync(path.join(one, ".git"))) ?? folder;
-  const names = path
-    .relative(top, folder)
-    .split(path.sep)
-    .filter((name) => name !== "");
-  return { root: "../".repeat(names.length), within: names.map((name) => `${name}/`).join("") };
 };
 
 const filesOfLanguage = (project: NewProject): readonly NewFile[] => {
@@ -105,24 +92,29 @@ const withValues = (text: string, values: Values): string =>
 /**
  * The workflow for GitHub Actions. The cache is saved in a step of its own: `actions/cache` saves nothing when a check
  * fails. The number of the attempt makes the key new when a run is repeated. What is known of the base has a cache of
- * its own, which pull requests never save: they would find theirs before that of the base. `within`: where the folder
- * is in its repository (`repositoryOf`).
+ * its own, which pull requests never save: they would find theirs before that of the base.
  */
-export const workflow = (folder: string, chosenManager = "", program?: Program, within = ""): string => {
-  const root = path.join(folder, path.relative(within, ""));
-  const { install, run } = packageManager(folder, chosenManager, root);
-  const isInstalled = program === undefined || existsSync(path.join(folder, "package.json"));
+export const workflow = (folder: string, { program, within = "", config = CONFIG }: Checked = {}): string => {
+  const folders = foldersUp(folder, within);
+  const level = Math.max(0, folders.findIndex(hasTool));
+  const names = within.split("/").slice(0, -1);
+  const [home, back] = [names.slice(0, names.length - level), names.slice(names.length - level)];
+  const { install, run } = packageManager(folders.slice(level));
+  // Package managers differ in where they start a command of a package above.
+  const there = level === 0 ? "" : `\n        working-directory: ${JSON.stringify(home.join("/") || ".")}`;
+  const options = level === 0 ? [] : ["--config", [...back, config].join("/")];
+  const hasOwnPackages = level > 0 && program === undefined && readPackage(folder) !== null;
   const steps = [
     ...(program?.workflowStep === undefined ? [] : [program.workflowStep]),
     ...(program === undefined ? [] : [`run: ${program.test}`]),
-    ...(isInstalled
-      ? [`run: ${install}`, `run: ${run} tla-conformance`]
-      : ["run: npx --yes tla-conformance"]),
+    ...(hasOwnPackages ? [`run: ${packageManager(folders).install}`] : []),
+    `run: ${install}${there}`,
+    `run: ${run} ${shellLine(["tla-conformance", ...options])}${there}`,
   ];
   const template = readFileSync(packageFile("languages", "workflow.yml"), "utf8");
   const defaults = `\n    defaults:\n      run: { working-directory: ${JSON.stringify(within.slice(0, -1))} }`;
   // Only the steps with `run` begin in that folder.
-  const reports = `${within}runs/*/report.html`;
+  const reports = [...home, "runs/*/report.html"].join("/");
   const values =
     within === ""
       ? { within, defaults: "", reports }
@@ -130,3 +122,19 @@ export const workflow = (folder: string, chosenManager = "", program?: Program, 
   const items = steps.map((step) => ({ step }));
   return filled(template, values, items);
 };
+
+/** What a workflow checks. */
+interface Checked {
+  readonly program?: Program | undefined;
+  /** Where the folder is in its repository (`repositoryOf`). */
+  readonly within?: string;
+  /** The name of the project file. */
+  readonly config?: string | undefined;
+}
+
+/** A folder, and those above it as far as the root of its repository. */
+const foldersUp = (folder: string, within: string): readonly string[] =>
+  within.split("/").map((_, level) => path.join(folder, "../".repeat(level)));
+
+/** Whether the workflow of the current folder can install this tool. */
+export const isToolDeclared = (): boolean => foldersUp(".", repositoryOf(process.cwd()).within).some(hasTool);

@@ -16,15 +16,15 @@ describe("the workflow of a new project", () => {
   });
 
   it.each([
-    { files: [], manager: "", steps: ["npm install", "npx"] },
-    { files: ["package-lock.json"], manager: "", steps: ["npm ci", "npx"] },
+    { files: [], manager: "", steps: ["npm install", "npx --no --"] },
+    { files: ["package-lock.json"], manager: "", steps: ["npm ci", "npx --no --"] },
     {
       files: ["pnpm-lock.yaml"],
       manager: "pnpm@10.1.0",
       steps: ["corepack enable && pnpm install", "pnpm exec"],
     },
     { files: ["yarn.lock"], manager: "", steps: ["corepack enable && yarn install", "yarn"] },
-    { files: ["bun.lock"], manager: "", steps: ["npx --yes bun install", "npx"] },
+    { files: ["bun.lock"], manager: "", steps: ["npx --yes bun install", "npx --no --"] },
     {
       files: ["package-lock.json", "yarn.lock"],
       manager: "yarn@4.1.0",
@@ -33,7 +33,8 @@ describe("the workflow of a new project", () => {
   ])("installs the packages of a project with $files $manager", ({ files, manager, steps }) => {
     const [install = "", run = ""] = steps;
     for (const file of files) writeFileSync(path.join(root, file), "");
-    const text = workflow(root, manager);
+    writeFileSync(path.join(root, "package.json"), JSON.stringify({ packageManager: manager }));
+    const text = workflow(root);
     expect(text).toContain(`- run: ${install}\n      - run: ${run} tla-conformance\n`);
   });
 
@@ -42,8 +43,36 @@ describe("the workflow of a new project", () => {
     { lock: "package-lock.json", install: "npm install" },
   ])("installs a package below $lock", ({ lock, install }) => {
     writeFileSync(path.join(root, lock), "");
-    const text = workflow(path.join(root, "packages", "door"), "", undefined, "packages/door/");
+    const text = workflow(path.join(root, "packages", "door"), { within: "packages/door/" });
     expect(text).toContain(`- run: ${install}\n`);
+  });
+
+  const program = { driver: "", command: [], test: "make test" };
+
+  it.each([
+    { home: ".", config: "services/door/", reports: "runs" },
+    { home: "services", config: "door/", reports: "services/runs" },
+  ])("installs the tool where a package.json has it: in $home", ({ home, config, reports }) => {
+    const folder = path.join(root, "services", "door");
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(path.join(folder, "package.json"), "{}");
+    writeFileSync(path.join(root, home, "package.json"), '{ "devDependencies": { "tla-conformance": "1" } }');
+    writeFileSync(path.join(root, home, "package-lock.json"), "");
+    const text = workflow(folder, { program, within: "services/door/" });
+    expect(text).toContain(`
+      - run: make test
+      - run: npm ci
+        working-directory: "${home}"
+      - run: npx --no -- tla-conformance --config ${config}conformance.config.json
+        working-directory: "${home}"
+`);
+    expect(text).toContain(`path: "${reports}/*/report.html"`);
+    // A driver in JavaScript needs the packages of its program, too.
+    expect(workflow(folder, { within: "services/door/" })).toContain("npm install\n      - run: npm ci\n");
+  });
+
+  it("never fetches the tool by its name", () => {
+    expect(workflow(root, { program }).match(/npx.*/g)).toEqual(["npx --no -- tla-conformance"]);
   });
 });
 

@@ -1,20 +1,28 @@
 import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
 import { globSync } from "tinyglobby";
+import { shellLine } from "../../harness/text.ts";
 import type { Language } from "../language.ts";
+import { aggregators, pomOf } from "./modules.ts";
 import { writeTypes } from "./types.ts";
+
+const GRADLE_SETTINGS = ["settings.gradle", "settings.gradle.kts"];
+const GRADLE_FILES = ["build.gradle", "build.gradle.kts", ...GRADLE_SETTINGS];
 
 export const java: Language = {
   name: "java",
-  marks: ["pom.xml", "build.gradle", "build.gradle.kts"],
+  marks: ["pom.xml", ...GRADLE_FILES],
   types: { endings: ["java"], write: writeTypes },
+  withoutTests: (folder) => {
+    const pom = pomOf(folder);
+    if (/<packaging>\s*pom\s*</.test(pom)) return "pom.xml has only modules, and no code or tests of its own";
+    const settings = GRADLE_SETTINGS.map((file) => textOf(path.join(folder, file))).join("\n");
+    return pom === "" && /^\s*include/m.test(settings) && !existsSync(path.join(folder, "src"))
+      ? "this build of Gradle has only subprojects, and no code or tests of its own"
+      : null;
+  },
   obstacle: () => {
-    // Gradle has too many ways to say these things.
-    const pom = textOf("pom.xml");
-    if (/<packaging>\s*pom\s*</.test(pom))
-      return {
-        message: "pom.xml has only modules, and no code or tests of its own",
-        repair: { folder: /<module>\s*([^<\s]+)/.exec(pom)?.[1] ?? "MODULE" },
-      };
+    // Gradle has too many ways to say it.
     const version = Number(JAVA_VERSION.exec(buildText())?.[1] ?? OLDEST);
     return version >= OLDEST
       ? null
@@ -37,6 +45,9 @@ export const java: Language = {
         command: ["java", "-cp", `${classes}:${libraries}`, "conformance.Model"],
         test,
         hints: [
+          ...(java.marks.some((file) => existsSync(file))
+            ? []
+            : ["pom.xml: write it for your program, with JUnit"]),
           ...(hasFramework() ? [] : ["pom.xml: add org.junit.jupiter:junit-jupiter, with the scope test"]),
           "after each change, run the test or compile before you replay: that takes the compiled classes",
         ],
@@ -54,25 +65,33 @@ const JAVA_VERSION =
 const MAVEN = {
   classes: "target/classes:target/test-classes",
   libraries: "target/libraries.jar",
-  test: "mvn -q test",
 };
 const GRADLE = {
   classes: "build/classes/java/main:build/classes/java/test",
   libraries: "build/libraries.jar",
-  test: "gradle test",
+  // Gradle does not know that the test reads the spec and its graph.
+  test: "gradle cleanTest test",
 };
 
 const buildTool = () => {
-  const isGradle = existsSync("build.gradle") || existsSync("build.gradle.kts");
-  return isGradle && !existsSync("pom.xml") ? GRADLE : MAVEN;
+  const isGradle = GRADLE_FILES.some((file) => existsSync(file));
+  return isGradle && !existsSync("pom.xml") ? GRADLE : { ...MAVEN, test: mavenTest() };
+};
+
+/** Maven finds the modules that one depends on only if it builds them, too, from the top. */
+const mavenTest = (): string => {
+  const top = aggregators().at(-1);
+  if (top === undefined) return "mvn -q test";
+  const module = path.relative(top, "").split(path.sep).join("/");
+  return shellLine(["mvn", "-q", "test", "-f", `${top}/pom.xml`, "-pl", module, "-am"]);
 };
 
 const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
-/** What this project's files say of its build, and then its parent's. */
+/** What this project's files say of its build, and then its parents'. */
 const buildText = (): string => {
   const own = ["pom.xml", "build.gradle", "build.gradle.kts"].map(textOf).join("\n");
-  return own.includes("<parent>") ? own + textOf("../pom.xml") : own;
+  return own.includes("<parent>") ? own + ["..", ...aggregators()].map(pomOf).join("\n") : own;
 };
 
 /** A parent from elsewhere may bring it, and Gradle has too many ways to say it. */

@@ -3,10 +3,10 @@ import path from "node:path";
 import { replaceFile } from "../../harness/files.ts";
 import type { PackageJson } from "../language.ts";
 
-/** Returns the package.json of this folder, or null if it is missing or cannot be read. */
-export const readPackage = (): PackageJson | null => {
+/** Returns the package.json of a folder, or null if it is missing or cannot be read. */
+export const readPackage = (folder = "."): PackageJson | null => {
   try {
-    return JSON.parse(readFileSync("package.json", "utf8")) as PackageJson;
+    return JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8")) as PackageJson;
   } catch {
     return null;
   }
@@ -30,8 +30,11 @@ interface PackageManager {
   readonly run: string;
 }
 
+/** Without `--no`, CI would fetch whatever has that name in the registry, and run it. */
+const NPX = "npx --no --";
+
 const MANAGERS: readonly PackageManager[] = [
-  { name: "npm", lockFiles: ["package-lock.json", "npm-shrinkwrap.json"], install: "npm ci", run: "npx" },
+  { name: "npm", lockFiles: ["package-lock.json", "npm-shrinkwrap.json"], install: "npm ci", run: NPX },
   {
     name: "pnpm",
     lockFiles: ["pnpm-lock.yaml"],
@@ -40,24 +43,27 @@ const MANAGERS: readonly PackageManager[] = [
   },
   // Not npx: there may be no node_modules.
   { name: "yarn", lockFiles: ["yarn.lock"], install: "corepack enable && yarn install", run: "yarn" },
-  { name: "bun", lockFiles: ["bun.lock", "bun.lockb"], install: "npx --yes bun install", run: "npx" },
+  { name: "bun", lockFiles: ["bun.lock", "bun.lockb"], install: "npx --yes bun install", run: NPX },
 ];
 
-const WITHOUT_LOCK = { install: "npm install", run: "npx" };
+const WITHOUT_LOCK = { install: "npm install", run: NPX };
 
-/**
- * `chosen`: what package.json has as `packageManager`, such as `pnpm@10.1.0`. `root`: of the repository, whose lock file
- * may be that of all its packages.
- */
-export const packageManager = (
-  folder: string,
-  chosen: string,
-  root = folder,
-): Pick<PackageManager, "install" | "run"> => {
-  const lockedIn = (place: string): readonly PackageManager[] =>
-    MANAGERS.filter(({ lockFiles }) => lockFiles.some((file) => existsSync(path.join(place, file))));
-  const own = lockedIn(folder);
-  // `npm ci` wants a lock file of this very package, and `npm install` works with any.
-  const locked = own.length > 0 ? own : lockedIn(root).filter(({ name }) => name !== "npm");
-  return locked.find(({ name }) => chosen.startsWith(`${name}@`)) ?? locked[0] ?? WITHOUT_LOCK;
+/** `folders`: that of a package, and those above it in its repository, whose lock file may be that of all packages. */
+export const packageManager = (folders: readonly string[]): Pick<PackageManager, "install" | "run"> => {
+  for (const [index, folder] of folders.entries()) {
+    // `npm ci` wants a lock file of this very package, and `npm install` works with any.
+    const locked = MANAGERS.filter(({ name }) => index === 0 || name !== "npm").filter(({ lockFiles }) =>
+      lockFiles.some((file) => existsSync(path.join(folder, file))),
+    );
+    const chosen = readPackage(folder)?.packageManager ?? "";
+    const manager = locked.find(({ name }) => chosen.startsWith(`${name}@`)) ?? locked[0];
+    if (manager !== undefined) return manager;
+  }
+  return WITHOUT_LOCK;
+};
+
+/** Whether the package.json of a folder depends on this tool. */
+export const hasTool = (folder: string): boolean => {
+  const { dependencies, devDependencies, optionalDependencies } = readPackage(folder) ?? {};
+  return "tla-conformance" in { ...dependencies, ...devDependencies, ...optionalDependencies };
 };

@@ -26,10 +26,16 @@ export const python: Language = {
         test: `python3 -m pytest ${folder}`,
         graphFolder: folder,
         hints: packageHints(),
-        workflowStep: `run: python3 -m pip install pytest ${existsSync("requirements.txt") ? "-r requirements.txt" : "-e ."}`,
+        workflowStep: `run: python3 -m pip install pytest${requirements()}`,
       },
     };
   },
+};
+
+/** What pip installs for the program. Scripts alone are no package. */
+const requirements = (): string => {
+  if (existsSync("requirements.txt")) return " -r requirements.txt";
+  return existsSync("pyproject.toml") || existsSync("setup.py") ? " -e ." : "";
 };
 
 /** `conformance`, unless pytest does not look there, or setuptools would take it for a package of the program. */

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { globSync } from "tinyglobby";
 import type { Language } from "../language.ts";
 import { writeTypes } from "./types.ts";
 
@@ -8,14 +7,14 @@ export const rust: Language = {
   name: "rust",
   marks: ["Cargo.toml"],
   types: { endings: ["rs"], write: writeTypes },
-  obstacle: () => {
-    if (!existsSync("Cargo.toml") || isPackage("Cargo.toml")) return null;
-    const members = globSync("**/Cargo.toml", { deep: 4, ignore: ["**/target/**", "**/node_modules/**"] });
-    return {
-      message: "Cargo.toml is a workspace without a package of its own, and only packages have tests",
-      repair: { folder: path.posix.dirname(members.toSorted().find(isPackage) ?? "PACKAGE/Cargo.toml") },
-    };
-  },
+  withoutTests: (folder) =>
+    isPackage(path.join(folder, "Cargo.toml"))
+      ? null
+      : "Cargo.toml is a workspace without a package of its own, and only packages have tests",
+  obstacle: () =>
+    existsSync("Cargo.toml")
+      ? null
+      : { message: "there is no Cargo.toml", repair: "Run cargo init --lib, and init again." },
   setUp: () => {
     const crate = crateName();
     return {
@@ -42,7 +41,7 @@ export const rust: Language = {
   },
 };
 
-const manifest = (): string => (existsSync("Cargo.toml") ? readFileSync("Cargo.toml", "utf8") : "");
+const manifest = (): string => readFileSync("Cargo.toml", "utf8");
 
 const isPackage = (file: string): boolean => /^\s*\[package\]/m.test(readFileSync(file, "utf8"));
 

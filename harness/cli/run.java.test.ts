@@ -219,6 +219,19 @@ tla.drive(Lamp())
     expect(run.status).toBe(1);
   });
 
+  it("catches a bug that crashes the recorder, unless that fails without it, too", async () => {
+    const caught = async (name: string, condition: string) => {
+      const crash = `if (${condition}) throw new Error("burnt out");\n  const lines`;
+      const config = CONFIG.replace(" MORE", "")
+        .replace('driver: "driver.mjs",', "")
+        .replace("const lines", crash);
+      const run = await conformance(project(name, { "conformance.config.ts": config }), "--json");
+      return [run.status, report(run).targets[0]?.selfTest.mutants?.[0]?.where ?? null];
+    };
+    expect(await caught("crashes", "mutant")).toEqual([0, expect.stringContaining("burnt out")]);
+    expect(await caught("broken", "true")).toEqual([65, null]);
+  });
+
   it("takes a command as the recorder, and reports one that fails", { tags: "nightly" }, async () => {
     const folder = project("command");
     const file = path.join(folder, "conformance.config.json");

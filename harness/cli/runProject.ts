@@ -436,9 +436,21 @@ const showByTraces = async (
   session.progress(`${project.name}: recording ${counted(mutants.length, "known-bad implementation")}`);
   const owners = new Map<string, string>();
   const files: string[] = [];
+  const record = (mutant: string | undefined, folder: string) =>
+    recordRuns(
+      project,
+      { ...requestIn(session), seed, mutant, folder: path.join(session.runDir, folder) },
+      spec,
+    );
+  /** The same without a bug: if that fails, too, no bug is to blame. */
+  let sound: ReturnType<typeof record> | undefined;
   for (const mutant of mutants) {
-    const folder = path.join(session.runDir, "mutants", mutant);
-    const recorded = await recordRuns(project, { ...requestIn(session), seed, folder, mutant }, spec);
+    const recorded = await record(mutant, path.join("mutants", mutant));
+    const crash = recorded.problems.find(({ code }) => code === "CFG070");
+    if (crash !== undefined && (await (sound ??= record(undefined, "sound"))).problems.length === 0) {
+      shown.set(mutant, { caughtBy: "trace", where: crash.message });
+      continue;
+    }
     for (const file of recorded.files) owners.set(isMerged(spec) ? path.dirname(file) : file, mutant);
     files.push(...recorded.files);
     // A bug may keep an implementation from writing anything: that reveals nothing.

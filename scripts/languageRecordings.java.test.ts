@@ -69,6 +69,8 @@ const callsIn = async (file: string): Promise<readonly string[]> => {
   const trace = await decodeTrace(file, readFileSync(file, "utf8"));
   if (!trace.ok) throw new Error(JSON.stringify(trace.problems));
   const { events } = joinCalls(trace.value);
+  // Beside calls, the recorder must give each step its time.
+  expect(events.filter(({ isGuessed }) => isGuessed)).toEqual([]);
   const times = [...new Set(events.flatMap(({ event: { began, at, ended } }) => [began, at, ended]))]
     .filter((time) => time !== undefined)
     .toSorted((left, right) => left - right);

@@ -42,7 +42,7 @@ describe("joinCalls", () => {
     expect(argsAfter({ action: "Full" })).toBeUndefined();
   });
 
-  it("puts steps between the lines around them, where a recorder has written all of them", () => {
+  it("puts a step without a time after the line above it, where a recorder has written all of them", () => {
     const events = [
       { action: "Start" },
       { id: "a", action: "Put", began: 1 },
@@ -51,8 +51,8 @@ describe("joinCalls", () => {
       { action: "Stop" },
     ];
     expect(joined(events)).toEqual([
-      [2, "Start", undefined, undefined, 0.9995],
-      [4, "Clear", undefined, undefined, 1.5],
+      [2, "Start", undefined, undefined, undefined],
+      [4, "Clear", undefined, undefined, 1.0005],
       [5, "Put", 1, 2, undefined],
       [6, "Stop", undefined, undefined, 2.0005],
     ]);

@@ -21,7 +21,7 @@ export const joinCalls = (given: Trace): Trace => {
   }
   if (begun.size + answers.size === 0) return trace;
   const answered = new Set(answers.values());
-  const timed = isRecorded(trace) ? withTimes(trace.events) : trace.events;
+  const timed = isRecorded(trace) ? withGuessedTimes(trace.events) : trace.events;
   const events = timed.flatMap((located, index): readonly LocatedEvent[] => {
     const asked = timed[answers.get(index) ?? -1];
     if (asked === undefined) return answered.has(index) ? [] : [located];
@@ -53,22 +53,21 @@ const hasEffect = ({ action, state, before }: TraceEvent): boolean =>
 export const isRecorded = ({ header }: Pick<Trace, "header">): boolean =>
   header.producer?.name === "tla-conformance/record";
 
-/** The recorder writes its lines one after the other, but only those of calls have times. A step happened between its neighbours. */
-const withTimes = (events: readonly LocatedEvent[]): readonly LocatedEvent[] => {
-  const times = events.map(({ event }) => event.ended ?? event.began ?? event.at);
-  const after: (number | undefined)[] = [];
-  for (let [index, next] = [times.length - 1, times.at(-1)]; index >= 0; index -= 1) {
-    after[index] = next;
-    next = times[index] ?? next;
-  }
-  let before: number | undefined;
-  return events.map((located, index) => {
-    before = times[index] ?? before;
-    const next = after[index];
-    if (times[index] !== undefined) return located;
-    const at =
-      before === undefined ? (next ?? 0) - LEAST : next === undefined ? before + LEAST : (before + next) / 2;
-    return { ...located, event: { ...located.event, at } };
+/**
+ * A recorder writes the times of steps only once a call has begun. So a step without one came after the lines above it, and
+ * before the calls that began later. `start`: a time before all others.
+ */
+export const withGuessedTimes = (
+  events: readonly LocatedEvent[],
+  start = -Infinity,
+): readonly LocatedEvent[] => {
+  let latest = start;
+  return events.map((located) => {
+    const { event } = located;
+    const time = event.ended ?? event.began ?? event.at;
+    latest = Math.max(latest, time ?? latest);
+    if (time !== undefined || latest === -Infinity) return located;
+    return { ...located, isGuessed: true, event: { ...event, at: latest + LEAST } };
   });
 };
 

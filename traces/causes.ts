@@ -178,7 +178,9 @@ const timesOf = (lanes: readonly Lane[]): Causes => {
     timed,
     (left, right) =>
       (left.clock !== undefined && left.clock === right.clock) ||
-      (left.file !== undefined && left.file === right.file),
+      (left.file !== undefined && left.file === right.file) ||
+      // All starts of a program, and all parts of a rotated log.
+      (left.lane.file === right.lane.file && left.lane.hasOwnClock !== true),
   );
 };
 

@@ -1,5 +1,6 @@
 import type { LocatedEvent, LocatedGap, Trace } from "./trace.ts";
 import type { TraceEvent } from "./schema.ts";
+import { isRecorded, withGuessedTimes } from "./calls.ts";
 import { groupBy } from "./groupBy.ts";
 import { rotatedLogs } from "./rotatedLogs.ts";
 import {
@@ -35,9 +36,16 @@ export interface LaneEvent extends Pick<LocatedEvent, "line" | "event"> {
 export const lanesOf = (traces: readonly Trace[], isTimed: boolean): readonly Lane[] => {
   const received = new Set(traces.flatMap(({ events }) => events.map(({ event }) => event.received)));
   return livesOf(traces)
-    .map((starts) => joined(starts, received))
+    .map((starts) => withStepTimes(joined(starts, received), starts))
     .flatMap((lane) => splitLane(lane, apart(lane.events)))
     .flatMap((lane) => nodesIn(lane, isTimed));
+};
+
+/** Steps and calls get into different lanes, and only times say how these belong together. */
+const withStepTimes = (lane: Lane, starts: readonly Trace[]): Lane => {
+  const calls = starts.every(isRecorded) ? lane.events.filter(({ event }) => isOperation(event)) : [];
+  const first = timesOf(calls)?.earliest;
+  return first === undefined ? lane : { ...lane, events: withGuessedTimes(lane.events, first - 1) };
 };
 
 /** The gap of a lane comes after its last event that is known to have happened. */
@@ -208,4 +216,4 @@ const createAdapter = (received: ReadonlySet<string | undefined>) => {
 };
 
 /** Whether an event gives the initial state. */
-export const isInitial = ({ action = "" }: TraceEvent): boolean => /^init(ial)?$/iu.test(action);
+export const isInitial = ({ action = "" }: Pick<TraceEvent, "action">): boolean => /^init(ial)?$/iu.test(action);

@@ -122,7 +122,7 @@ class Merge {
     const next = lane.events[at];
     if (next === undefined) return { lane, at, next, causes: [], time: Infinity };
     const { event } = next;
-    const time = isOperation(event) ? rangeOf(event).latest : (event.at ?? latest);
+    const time = isOperation(event) ? rangeOf(event).latest : next.isGuessed ? latest : (event.at ?? latest);
     return { lane, at, next, causes: this.#causes.of(event), time: Math.max(latest, time) };
   }
 

@@ -210,6 +210,8 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
     output.write(JSON.stringify({ format: "tla-trace", version: 1, spec, producer, constants, purpose }));
   const lines = createLines(output);
   const { next, write } = lines;
+  /** Only then steps have times: without them, equal runs give equal files. */
+  let hasCalls = false;
   return {
     ...OFF,
     close: () => output.close(),
@@ -229,12 +231,15 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
           state: typeof state === "function" ? state() : state,
           received,
           sent: node === undefined ? undefined : [id],
+          at: hasCalls ? Number(nextTime()) : undefined,
         }),
       );
       return id;
     },
-    begin: (asked, args, details) =>
-      beginCall(lines, { node: details?.node ?? options.node, restart }, asked, args),
+    begin: (asked, args, details) => {
+      hasCalls = true;
+      return beginCall(lines, { node: details?.node ?? options.node, restart }, asked, args);
+    },
   };
 };
 

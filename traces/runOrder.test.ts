@@ -123,3 +123,38 @@ test("a message that arrives too early shows how far the clocks are apart", () =
     { code: "TRC066", file: "b.ndjson", line: 2, repair: "Set skew to 12 or more." },
   ]);
 });
+
+/** As a recorder writes it. */
+const recorded = (file: string, ...events: readonly Omit<TraceEvent, "seq">[]): Trace => ({
+  file,
+  header: { format: "tla-trace", version: 1, spec: "Spec", producer: { name: "tla-conformance/record" } },
+  events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+});
+
+/** Pairs of actions of which one waits for the other. */
+const waits = (traces: readonly Trace[], skew?: number): readonly string[] => {
+  const run = mergeTraces(traces, skew);
+  if (!run.ok) throw new Error(JSON.stringify(run.problems));
+  const { events, order } = run.value;
+  const name = (index: number): string => events[index]?.event.action ?? "";
+  return (order?.needs ?? []).flatMap((some, index) => some.map((one) => `${name(one)} < ${name(index)}`));
+};
+
+test("steps come before the calls that begin later, and overlap with the others", () => {
+  const read = { action: "Read", began: 10, ended: 20 };
+  expect(waits([recorded("a.ndjson", { action: "Step" }, read)])).toEqual(["Step < Read"]);
+  expect(waits([recorded("a.ndjson", { action: "Step", at: 15 }, read)])).toEqual([]);
+  expect(waits([recorded("a.ndjson", read, { action: "Step", at: 25 })])).toEqual(["Read < Step"]);
+});
+
+test("a step without a time may have come long before the first call of its process", () => {
+  const own = recorded("a.ndjson", { action: "Step" }, { action: "Late", began: 800, ended: 801 });
+  const other = recorded("b.ndjson", { action: "Early", began: 200, ended: 201 });
+  expect(waits([own, other], 0)).toEqual(["Step < Late", "Early < Late"]);
+});
+
+test("steps and calls keep their order over a restart", () => {
+  const before = recorded("a.ndjson.1", { action: "One", began: 1, ended: 2 }, { action: "Step", at: 3 });
+  const after = recorded("a.ndjson", { action: "Boot" }, { action: "Two", began: 10, ended: 11 });
+  expect(waits([before, after])).toEqual(["One < Step", "One < Boot", "Boot < Two"]);
+});

@@ -23,7 +23,11 @@ export const withTimes = (trace: Trace, skew: number): Result<Trace> => {
   if (order === undefined || isTimed !== true) return success(trace);
   const lanes = order.lanes.map((lane) => ({
     lane,
-    ranges: rangesOf(lane.flatMap((place) => events[place]?.event ?? [])),
+    ranges: rangesOf(
+      lane
+        .flatMap((place) => events[place] ?? [])
+        .map(({ event, isGuessed }) => (isGuessed ? { seq: event.seq } : event)),
+    ),
   }));
   const needs = order.needs.map((before) => [...before]);
   for (const own of lanes)

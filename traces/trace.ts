@@ -52,6 +52,8 @@ export interface LocatedEvent extends FurtherLines {
   readonly file?: string;
   /** Rises with the events of a log. Those that share one happened in an unknown order: an export was sorted by time. */
   readonly rank?: number;
+  /** Its `at` only orders it among the events of its own log. */
+  readonly isGuessed?: true;
   /** What is in no log and may have come before it, so that it cannot be called wrong. */
   readonly lacks?: string;
 }

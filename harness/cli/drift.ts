@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { glob } from "tinyglobby";
+import { isInitial } from "../../traces/lanes.ts";
 import { distinctProblems, type Problem } from "../../traces/problem.ts";
 import { specVersion } from "../check/result/coverageFiles.ts";
 import { command, failed, orFail } from "./command.ts";
@@ -223,7 +224,7 @@ const unnamed = (
 
 const unknown = ({ actions, file, line, isGuess }: Place, known: readonly string[]): readonly Problem[] =>
   actions
-    .filter((name) => !known.includes(name) && isGuess !== true)
+    .filter((name) => !known.includes(name) && isGuess !== true && !isInitial({ action: name }))
     .map((name) => ({
       code: "VAC041",
       ...{ file, line },

@@ -18,6 +18,8 @@ export const recordBenchmark: Benchmark<"rounds"> = {
     const off = recordTrace({ spec: "Lock" });
     const on = recordTrace({ ...options, file: path.join(folder, "run.ndjson") });
     const ofNode = recordTrace({ ...options, file: path.join(folder, "node.ndjson"), node: "n1" });
+    // Beside calls, steps have times, and cost more.
+    const ofCalls = recordTrace({ ...options, file: path.join(folder, "calls.ndjson") });
     const log = openSync(path.join(folder, "run.log"), "w");
     const logLine = (index: number): void => {
       const line = { level: 30, time: Date.now(), msg: "lock taken", client: "c1", holder: index };
@@ -38,17 +40,16 @@ export const recordBenchmark: Benchmark<"rounds"> = {
       repeated("a step", (index) => on.step("Acquire", { c: "c1" }, state(index))),
       {
         ...repeated("a call", (index) =>
-          on.begin("Acquire", { c: "c1" }).end("Acquire", { c: "c1" }, state(index)),
+          ofCalls.begin("Acquire", { c: "c1" }).end("Acquire", { c: "c1" }, state(index)),
         ),
         limit: 2,
       },
-      repeated("a call that ends as it was asked for", (index) => on.begin("Write", { v: index }).end()),
-      repeated("a call that only looks", (index) => on.begin().end("Read", { v: index })),
+      repeated("a call that ends as it was asked for", (index) => ofCalls.begin("Write", { v: index }).end()),
+      repeated("a call that only looks", (index) => ofCalls.begin().end("Read", { v: index })),
     ];
     compareVariants(bench, "recording a call", calls, { warmUp: 3, counted: rounds, seed: 1 });
     closeSync(log);
-    on.close();
-    ofNode.close();
+    for (const recorder of [on, ofNode, ofCalls]) recorder.close();
   },
 };
 

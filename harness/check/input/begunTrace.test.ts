@@ -9,7 +9,12 @@ const spec = {
 } as unknown as LoadedSpec;
 
 const begun = async (...lines: readonly object[]) => {
-  const header = { format: "tla-trace", version: 1, spec: "Any" };
+  const header = {
+    format: "tla-trace",
+    version: 1,
+    spec: "Any",
+    producer: { name: "tla-conformance/record" },
+  };
   const text = [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join("");
   const trace = await decodeTrace("a.ndjson", text);
   if (!trace.ok) throw new Error(JSON.stringify(trace));
@@ -31,4 +36,10 @@ test("not so without a whole state, or if something comes before the gap", async
   const whole = { seq: 2, state: { x: 1, y: 2 } };
   expect(await begun(gap, { seq: 2, state: { x: 1 } })).toBeUndefined();
   expect(await begun({ seq: 1, action: "A" }, { seq: 2, gap: "full" }, { ...whole, seq: 3 })).toBeUndefined();
+});
+
+test("nor with calls, whose two lines would count as two steps", async () => {
+  const call = { action: "A", id: "call 3", began: 1 };
+  const whole = { seq: 2, state: { x: 1, y: 2 } };
+  expect(await begun(gap, whole, { seq: 3, ...call }, { seq: 4, ...call, ended: 2 })).toBeUndefined();
 });

@@ -141,7 +141,10 @@ const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
   let latest = -Infinity;
   return ({ event }) => {
     // What nobody heard the answer to may have happened after all that follows.
-    if (!isOperation(event) && latest < Infinity) return false;
+    if (!isOperation(event) && latest < Infinity) {
+      latest = Math.max(latest, event.at ?? latest);
+      return false;
+    }
     const range = rangeOf(event);
     const overlaps = range.earliest <= latest;
     latest = Math.max(latest, range.latest);

@@ -165,7 +165,7 @@ TEST(Values, ThatTlaDoesNotHaveAreRefused) {
   const auto refusal = [](const Value& value) { return error_of([&] { json(value); }); };
   EXPECT_EQ(refusal({{"a", std::vector<const char*>{"x", null}}}),
             "a[2]: a null pointer is no text: name a model value, such as \"Nil\"");
-  EXPECT_EQ(refusal(std::numeric_limits<std::uint64_t>::max()), "18446744073709551615 has more than 64 bits");
+  EXPECT_EQ(refusal(std::numeric_limits<std::uint64_t>::max()), "18446744073709551615 does not fit into TLC's 32 bits");
   EXPECT_EQ(refusal({{"a", {{"b", "\xed\xa0\x80"}}}}), "a.b: this text is not UTF-8");
   EXPECT_EQ(refusal({{"#a", 1}}), "the name #a cannot begin with #");
   Value deep;

@@ -216,4 +216,5 @@ const createAdapter = (received: ReadonlySet<string | undefined>) => {
 };
 
 /** Whether an event gives the initial state. */
-export const isInitial = ({ action = "" }: Pick<TraceEvent, "action">): boolean => /^init(ial)?$/iu.test(action);
+export const isInitial = ({ action = "" }: Pick<TraceEvent, "action">): boolean =>
+  /^init(ial)?$/iu.test(action);

@@ -33,7 +33,7 @@ export const callFields = (node?: string, action?: string, args?: object, state?
   limited(
     (node === undefined ? "" : `,"node":${quoted(node)}`) +
       (action === undefined ? "" : `,"action":${quoted(action)}`) +
-      (args ? `,"args":${fieldsText(args)}` : "") +
+      (args && (action !== undefined || Object.keys(args).length > 0) ? `,"args":${fieldsText(args)}` : "") +
       (state ? `,"state":${fieldsText(state)}` : ""),
   );
 

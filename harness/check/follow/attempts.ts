@@ -33,7 +33,11 @@ export const followSilently = async (
   const limited = { ...session, timeoutSeconds: timeoutSeconds / SHARE };
   const whole = await followNarrowly(open, spec, orders === undefined ? session : limited);
   const likeliest = new Map(needed.followed.map((one) => [one.trace, one]));
-  for (const one of whole.followed) decided.set(one.trace, orLikeliest(one, likeliest.get(one.trace)));
+  for (const one of whole.followed) {
+    const isCut = orders !== undefined && one.ended === "unknown";
+    const reason = `${one.reason ?? ""}; with silent steps, this search gets 1/${SHARE} of --timeout`;
+    decided.set(one.trace, orLikeliest(isCut ? { ...one, reason } : one, likeliest.get(one.trace)));
+  }
   const followed = traces.flatMap((trace) => decided.get(trace) ?? []);
   return { ...whole, followed, runs: needed.runs + whole.runs };
 };

@@ -448,6 +448,19 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
       expect((await judged([withTake(ended)], "all")).traces).toMatchObject([{ verdict }]);
   }, 120_000);
 
+  test("a property that holds after another order of earlier events does not count", async () => {
+    const add = { action: "Add" };
+    // The board is 3 after Double and Add, and 4 after Add and Double; three more make 6 or 7.
+    const runWith = (first: object, second: object) => [
+      log(1, [{ ...first, sent: ["a"] }]),
+      log(2, [{ ...second, sent: ["b"] }]),
+      log(3, [{ ...add, received: "a" }, { ...add, received: "b" }, add, { action: "Take", args: { p: 3 } }]),
+    ];
+    const runs = [runWith({ action: "Double" }, add), runWith(add, { action: "Double" })];
+    const { traces } = await judged(runs, "all");
+    expect(traces.map(({ verdict }) => verdict)).toEqual(["conforms", "conforms"]);
+  }, 120_000);
+
   test("of calls that wait, only the next ones are named", async () => {
     const call = (p: number, action: string, began: number) => ({
       ...{ node: `c${p}`, action, args: { p: 1 } },

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { isRecorded } from "../../../traces/calls.ts";
 import { traceProblem } from "../../../traces/codes.ts";
-import { isOpen } from "../../../traces/times.ts";
+import { isOpen, isOperation } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { BrokenLaw, TraceReport, WaitingEvent } from "../checkReport.ts";
@@ -87,14 +87,23 @@ const judgeAnyOrder = async (
   });
   const known = new Map([...merged.outcomes].filter(([, { report }]) => report.verdict === "conforms"));
   const open = traces.filter((trace) => !known.has(trace));
-  // Where only a property does not hold, no other order need be tried; but a call without an answer may have avoided that.
-  const forbidden = open.filter(
-    (trace) =>
-      merged.outcomes.get(trace)?.forbidden === true && !trace.events.some(({ event }) => isOpen(event)),
-  );
-  for (const [trace, outcome] of await judgeBroken(forbidden, spec, session)) known.set(trace, outcome);
-  const misfits = open.filter((trace) => !known.has(trace));
-  const orders = await findOrders(misfits, spec, session);
+  const isOnlyForbidden = (trace: Trace): boolean =>
+    merged.outcomes.get(trace)?.forbidden === true && !trace.events.some(({ event }) => isOperation(event));
+  const broken = await judgeBroken(open.filter(isOnlyForbidden), spec, session);
+  const misfits = open.filter((trace) => !broken.has(trace));
+  const orders = new Map(await findOrders(misfits, spec, session));
+  // Another order of the events before may have led to another state. Where there are very many, it is seldom so.
+  const glance = { ...session, timeoutSeconds: Math.min(GLANCE_SECONDS, session.timeoutSeconds ?? Infinity) };
+  const others = await findOrders([...broken.keys()], spec, {
+    ...glance,
+    runDir: path.join(session.runDir, "lawful"),
+  });
+  for (const [trace, outcome] of broken) {
+    const other = others.get(trace);
+    if (other !== undefined && other.stopped === undefined && other.trace.undecided === undefined)
+      orders.set(trace, other);
+    else known.set(trace, outcome);
+  }
   const stops = await findStops(orders, spec, session);
   const reordered = new Map<string, Trace>();
   const waiting = new Map<string, readonly WaitingEvent[]>();
@@ -124,6 +133,8 @@ const judgeAnyOrder = async (
   };
   return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };
 };
+
+const GLANCE_SECONDS = 3;
 
 /**
  * Runs that break a property in every order. If the spec allows all events of a run, the report explains the first broken

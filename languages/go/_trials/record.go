@@ -35,7 +35,7 @@ func main() {
 		trace.Step("Acquire", client("c"), nil)
 		first.End()
 		trace.Begin("Acquire", client("d")).HadNoEffect()
-		trace.Begin("", nil).EndAs("", nil, tla.Values{"holder": "a"})
+		trace.Begin("", nil).EndAs("", tla.Values{}, tla.Values{"holder": "a"})
 		trace.Begin("Acquire", client("f")).EndAs("", nil, tla.Values{"holder": "f"})
 		trace.Begin("Acquire", client("x")).EndAs("", client("g"), nil)
 		trace.Begin("Acquire", client("e"))

@@ -17,7 +17,7 @@ if (process.env.CALLS) {
   trace.step("Acquire", { c: "c" });
   first.end();
   trace.begin("Acquire", { c: "d" }).hadNoEffect();
-  trace.begin().end(undefined, undefined, { holder: "a" });
+  trace.begin().end(undefined, {}, { holder: "a" });
   trace.begin("Acquire", { c: "f" }).end(undefined, undefined, { holder: "f" });
   trace.begin("Acquire", { c: "x" }).end(undefined, { c: "g" });
   trace.begin("Acquire", { c: "e" });

@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { recordTrace } from "../../../../traces/record.ts";
 import { NOTHING_DECLARED } from "../../../spec/actionContext.ts";
 import type { CheckReport } from "../../checkReport.ts";
 import { fixtureSpec, inFolder, sessionIn, toolchain } from "../../fixtures/judge.ts";
@@ -46,6 +47,19 @@ describe.skipIf(!toolchain.ok)("logs that grow", () => {
     const report = await live(run, (text) => text === "4 events fit");
     expect(report).toMatchObject({ verdict: "conforms", errors: [], traces: [{ events: 4, matched: 4 }] });
   }, 120_000);
+
+  test("are refused if a recorder has written calls, whose answers may come too late", () =>
+    inFolder(async (folder) => {
+      const spec = await fixtureSpec("Workshop", folder);
+      const file = path.join(folder, "run.ndjson");
+      recordTrace({ spec: "Workshop", file }).begin("Take", { p: 1 });
+      const judged = await judgeLive(
+        () => Promise.resolve([file]),
+        spec,
+        sessionIn(path.join(folder, "run")),
+      );
+      expect(checkReport(judged).errors).toMatchObject([{ code: "TRC067", line: 2 }]);
+    }));
 
   test("diverge at the event that cannot happen, which ends it", async () => {
     const run = [

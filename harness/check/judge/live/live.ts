@@ -1,9 +1,11 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { traceProblem } from "../../../../traces/codes.ts";
 import type { FromLog, LogEvent } from "../../../../traces/logEvent.ts";
-import { success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { createLogReader, isTraceStart } from "../../../../traces/readLog.ts";
+import { isOperation } from "../../../../traces/times.ts";
 import type { Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
@@ -97,6 +99,7 @@ type LineReader = (lines: NewLines) => Promise<Result<readonly Trace[]>>;
 const createLineReader = ({ log, text: start }: NewLines, spec: LoadedSpec): LineReader => {
   const fromLog = spec.declarations?.fromLog;
   const isTrace = fromLog === undefined || isTraceStart(start);
+  const isRecording = isTraceStart(start) && /^[^\n]*"tla-conformance\/record"/.test(start);
   const read = createLogReader({
     ...{ file: log, spec: spec.model.rootModule },
     fromLog: isTrace ? fromTrace : fromLog,
@@ -108,6 +111,8 @@ const createLineReader = ({ log, text: start }: NewLines, spec: LoadedSpec): Lin
     if (isStart) [counted, skipped] = [0, before];
     counted += text.split("\n").length - 1;
     const traces = await read(text, isStart);
+    const call = isRecording && traces.ok ? firstCall(traces.value) : undefined;
+    if (call !== undefined) return failure(noCalls(file, call.line + skipped));
     if (!traces.ok || (file === log && skipped === 0)) return traces;
     const placed = <T extends { readonly line: number }>(one: T) => ({
       ...one,
@@ -123,6 +128,15 @@ const createLineReader = ({ log, text: start }: NewLines, spec: LoadedSpec): Lin
     );
   };
 };
+
+const firstCall = (traces: readonly Trace[]) =>
+  traces.flatMap(({ events }) => events).find(({ event }) => isOperation(event));
+
+/** What a later line says of a call would come too late for the events in between. */
+const noCalls = (file: string, line: number): Problem => ({
+  ...traceProblem("TRC067", { file, line }, "--follow cannot judge the calls of a recorder"),
+  repair: "Leave --follow out, and check the file again when it has grown.",
+});
 
 /** The lines of a trace are records like any others. */
 const fromTrace: FromLog = (record) => {

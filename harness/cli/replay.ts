@@ -14,7 +14,7 @@ import type { ReplayReport } from "../replay/replayReport.ts";
 import { notCompared } from "../replay/replayVerdict.ts";
 import { pathReportText, replayText } from "../report/replayText.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { problemLines } from "../text.ts";
+import { problemLines, warningLine } from "../text.ts";
 import { unheard } from "../tlc/shutdown.ts";
 import { exitCode, EXIT_CODES } from "../verdict.ts";
 import { requestedBlob } from "./blob.ts";
@@ -106,11 +106,17 @@ export const withDriver = async (
   );
   try {
     await driver.stop();
-    return result;
+    return (driver.warnings ?? []).reduce(withWarning, result);
   } catch (error) {
     return withError(result, driverProblem(error));
   }
 };
+
+const withWarning = (result: CommandResult, problem: Problem): CommandResult => ({
+  ...result,
+  json: { ...result.json, warnings: [...(result.json.warnings ?? []), problem] },
+  text: [result.text, warningLine(problem)].join("\n"),
+});
 
 const withError = (result: CommandResult, problem: Problem): CommandResult => ({
   json: { ...result.json, errors: [...(result.json.errors ?? []), problem] },

@@ -20,6 +20,7 @@ import { attempt, failed, failOn, orFail } from "./command.ts";
 import { hasTypes } from "./types.ts";
 import type { ReplayDriver } from "../replay/driver.ts";
 import { openDriver } from "../replay/driverFile/commandDriver.ts";
+import { driverProblem } from "../replay/driverFile/driverContext.ts";
 import { drivenSpec, driveToEnd } from "../replay/driverFile/loadDriver.ts";
 import { driveRequest } from "../replay/driveRequest.ts";
 import { firstDifference } from "../replay/firstDifference.ts";
@@ -165,10 +166,11 @@ const replayAll = async (project: Project, graphs: readonly NamedGraph[], sessio
         "--cfg": path.relative(process.cwd(), spec.cfgFile),
         "--path": way ?? undefined,
       });
+    const how = { commandFor, progress: session.progress, signal: session.signal };
+    // What was found counts also if the driver cannot stop.
+    const stop = () => driver.stop().catch((error: unknown) => void problems.push(driverProblem(error)));
     const found = await inTurn(() =>
-      driveToEnd(driver, () =>
-        unheard(() => replayBuilt(built, { spec, driver }, { commandFor, progress: session.progress })),
-      ),
+      driveToEnd({ ...driver, stop }, () => unheard(() => replayBuilt(built, { spec, driver }, how))),
     );
     if (!found.ok) {
       problems.push(...found.problems);
@@ -176,7 +178,12 @@ const replayAll = async (project: Project, graphs: readonly NamedGraph[], sessio
     }
     const { spec: files, ...report } = found.value;
     problems.push(...(report.errors ?? []));
-    reports.push({ ...report, name, spec: files });
+    reports.push({
+      ...report,
+      warnings: [...report.warnings, ...(driver.warnings ?? [])],
+      name,
+      spec: files,
+    });
   }
   return { reports, problems };
 };

@@ -43,7 +43,10 @@ export type Performed<World> =
   /** It threw, ended or did not answer: a bug, whether the spec has the step or not. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** Thrown in place of an answer by a driver whose system has failed too often: what was found before that counts. */
+/**
+ * Thrown in place of an answer by a driver whose system has failed too often, or that is to stop: what was found before that
+ * counts.
+ */
 export class GivenUp extends Error {}
 
 /** What it did when it did not refuse. */
@@ -73,6 +76,10 @@ export interface ReplayDriver<World> {
    * next, except where `isSure` is set.
    */
   readonly foresee?: (requests: () => Iterable<SystemRequest>, isSure?: boolean) => void;
+  /** Has the next `initial` begin in a new process or thread, as another command would. */
+  readonly renew?: () => void;
+  /** After the last step: how the system has failed since it answered, in words; null if it has not. */
+  readonly lateFailure?: () => string | null;
   /** The compared variables only, by the mapping that records traces. */
   readonly project: (world: World) => SpecState;
   /** Checks properties that the spec cannot express (on timers, say); returns what is violated, in words. */

@@ -1,16 +1,11 @@
 import type { Problem } from "../../traces/problem.ts";
 import { outcomeOfProblem } from "../verdict.ts";
 import { GivenUp } from "./driver.ts";
-import { DriverError, PromiseError } from "./driverFile/driverContext.ts";
+import { DriverError, driverProblem, PromiseError } from "./driverFile/driverContext.ts";
 
 /** Why a replay ends early. What it has found until then is reported, too; an error before that is thrown again. */
 export const endingOf = (error: unknown, hasFound: boolean): Problem => {
-  if (error instanceof GivenUp)
-    return {
-      code: "INC084",
-      message: `the replay ended early: ${error.message}`,
-      repair: "The rest was not tried: mend what was found, if anything, and replay again.",
-    };
+  if (error instanceof GivenUp) return driverProblem(error);
   // A driver that turns out to be asynchronous begins again.
   if (hasFound && error instanceof DriverError && !(error instanceof PromiseError)) return error.problem;
   throw error;

@@ -10,7 +10,7 @@ import {
 } from "./groups.ts";
 import type { Engine } from "./judge.ts";
 import { askedPath, labelsAlong, pathText, statesAlong } from "./pathText.ts";
-import { reasonsAtEnd } from "./proof.ts";
+import { reasonsAnew, reasonsAtEnd } from "./proof.ts";
 import type { ReplayFailure, ReplayWhy } from "./replayReport.ts";
 import { pathAlong, type AskedPath, type Finding, type Path } from "./walk.ts";
 
@@ -32,7 +32,12 @@ interface Context<World> extends Following {
   readonly engine: Engine<World>;
   readonly reached: Reached;
   readonly likeness: Likeness;
+  /** Whether a path is followed by a new program, as the printed command will do. */
+  readonly isFresh: boolean;
 }
+
+/** A program may take long to start: the kinds after this time are followed by the one that runs. */
+const FRESH_MS = 3000;
 
 /** Similar failures as a report shows them, with or without the implementation at hand. JSON-serialisable. */
 export interface FailureKind extends Omit<FailureGroup, "nearest"> {
@@ -64,12 +69,13 @@ export const failureKindsOf = <World>(
   const { graph } = engine;
   const context = { engine, ...following, reached: searchGraph(graph), likeness: likenessOf(graph.labels) };
   const furthest = all[MAX_FAILURES - 1]?.nearest[0]?.distance ?? Infinity;
+  const freshUntil = following.until === Infinity ? performance.now() + FRESH_MS : 0;
   return all.map((group, rank) => {
     // Equally near kinds may come in another order once all machines are put together.
     const isReported = following.isShared
       ? (group.nearest[0]?.distance ?? 0) <= furthest
       : rank < MAX_FAILURES;
-    return kindOf(context, group, isReported);
+    return kindOf({ ...context, isFresh: performance.now() < freshUntil }, group, isReported);
   });
 };
 
@@ -106,11 +112,13 @@ const kindOf = <World>(
 ): FailureKind => {
   const { engine, isShared } = context;
   const { graph } = engine;
+  let isShown = false;
   const nearest = group.map(({ finding, ...nearness }): NearFailure => {
     const { state, edge, forbidden } = finding;
     const edges = [...shortestPath(graph, context.reached, state), ...(edge === null ? [] : [edge])];
     const path = { ...pathAlong(graph, edges, state), forbidden };
-    const shown = isShared || isReported ? follow(context, finding, path) : null;
+    const shown = isShared || (isReported && !isShown) ? follow(context, finding, path) : null;
+    isShown ||= shown !== null;
     return {
       ...nearness,
       straight: labelsAlong(graph, path),
@@ -125,8 +133,18 @@ const kindOf = <World>(
     ...counts,
     isForbidden: first.finding.forbidden !== null,
     nearest,
-    shortened: isReported && isOpen ? alone(context, first.finding, shortcut(context, first.finding)) : null,
+    shortened: isReported && isOpen ? asFound(context, first.finding) : null,
   };
+};
+
+/** A failure that no shortest path shows. If its own path does not either, only the whole replay can repeat it. */
+const asFound = <World>(context: Context<World>, finding: Finding): ReplayFailure => {
+  const path = askedPath(finding);
+  const why = reasonsOn(context, path);
+  if (why?.length === 0)
+    return { ...alone(context, finding, null), passesAlone: true, command: context.commandFor(null) };
+  const shown = isLike(context, finding, why) ? shortcut(context, finding, { path, why }) : null;
+  return alone(context, finding, shown);
 };
 
 /** A failure as if it were the only one; `shown` is null when even the path on which it was found does not show it. */
@@ -159,33 +177,42 @@ interface Shown {
 /** Maximum steps spent on shortening one path. */
 const MOST_STEPS = 50_000;
 
-/** The path on which one was found, shortened while it shows the same; null when it shows something else first. */
-const shortcut = <World>(context: Context<World>, finding: Finding): Shown | null => {
-  let shown = follow(context, finding, askedPath(finding));
+/** The path on which one was found, shortened while it shows the same. */
+const shortcut = <World>(context: Context<World>, finding: Finding, found: Shown): Shown => {
+  const running = { ...context, isFresh: false };
+  let shown = found;
   let steps = MOST_STEPS;
-  for (let best = shown; best !== null && steps > 0;) {
+  for (let best: Shown | null = shown; best !== null && steps > 0;) {
     shown = best;
     best = null;
     for (const way of shorterWays(context, shown.path)) {
       steps -= way.edges.length + 1;
-      best = follow(context, finding, { ...way, forbidden: finding.forbidden });
+      best = follow(running, finding, { ...way, forbidden: finding.forbidden });
       if (best !== null || steps <= 0) break;
     }
   }
-  return shown;
+  if (shown === found || !context.isFresh || context.engine.driver.renew === undefined) return shown;
+  return follow(context, finding, shown.path) ?? found;
 };
 
 /** A path, and why it fails; null when it does not end with the same failure. */
-const follow = <World>(
-  { engine, likeness, until }: Context<World>,
-  finding: Finding,
-  path: AskedPath,
-): Shown | null => {
+const follow = <World>(context: Context<World>, finding: Finding, path: AskedPath): Shown | null => {
+  const why = reasonsOn(context, path);
+  return isLike(context, finding, why) ? { path, why } : null;
+};
+
+const reasonsOn = <World>({ engine, until, isFresh }: Context<World>, path: AskedPath) => {
   if (performance.now() > until) return null;
-  const why = reasonsAtEnd(engine, path);
-  if (why === null || why.length === 0) return null;
+  return isFresh ? reasonsAnew(engine, path) : reasonsAtEnd(engine, path);
+};
+
+const isLike = <World>(
+  { engine, likeness }: Context<World>,
+  finding: Finding,
+  why: readonly ReplayWhy[] | null,
+): why is readonly ReplayWhy[] => {
   const label = labelOfFinding(engine.graph, finding);
-  return likeness(label, why) === likeness(label, finding.why) ? { path, why } : null;
+  return why !== null && why.length > 0 && likeness(label, why) === likeness(label, finding.why);
 };
 
 /**

@@ -6,12 +6,16 @@ import { takeEdge, type TakenEdge } from "./edge.ts";
 import { judgeForbidden, type ForbiddenQuestion } from "./forbidden.ts";
 import { loadPlace, outcomesOf, whyOf, type Engine } from "./judge.ts";
 import { type PathLeaf, type PathReport, type PathStep, pathText } from "./pathText.ts";
+import { lateReasons } from "./proof.ts";
 import { lastState, type AskedPath } from "./walk.ts";
 
 /** Follows one path, and reports after every step what the model and the implementation have, leaf by leaf. */
 export const followPath = <World>(engine: Engine<World>, asked: AskedPath): PathReport => {
   const started = performance.now();
   const steps = [...stepsAlong(engine, asked)];
+  const [last, late] = [steps.at(-1), lateReasons(engine)];
+  if (last !== undefined && late.length > 0)
+    steps.splice(-1, 1, { ...last, outcome: "different", why: [...last.why, ...late] });
   const wanted = 1 + asked.edges.length + (asked.forbidden === null ? 0 : 1);
   return {
     command: "replay",

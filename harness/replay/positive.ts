@@ -1,8 +1,8 @@
 import { type Cover, endOf, edgesFrom } from "./graph/stateGraph.ts";
 import type { Deviation, SystemRequest } from "./driver.ts";
-import { takeEdge } from "./edge.ts";
+import { takeEdge, type TakenEdge } from "./edge.ts";
 import { commonLength, forbiddenRequests, foreseen, requestOf, type Progress } from "./foreseen.ts";
-import { judgeInitial, loadPlace, type Engine, type ReplayPoint } from "./judge.ts";
+import { judgeInitial, loadPlace, type EdgeOutcome, type Engine, type ReplayPoint } from "./judge.ts";
 import { atOnce, type Steps } from "./steps.ts";
 import { pathAlong, tally, type Observer, type Path, type Visit } from "./walk.ts";
 
@@ -192,15 +192,24 @@ function* follow<World>(
 
 /** The place after an edge, or null when the test cannot go on. */
 const take = <World>(walk: Walk<World>, place: ReplayPoint<World>, edge: number, path: () => Path) => {
-  const { graph, driver, fates, excuses, observer } = walk;
   const { outcome, next } = takeEdge(walk, place, edge);
   walk.performed += 1;
+  note(walk, edge, outcome, path);
+  return next();
+};
+
+const note = <World>(
+  walk: Walk<World>,
+  edge: number,
+  outcome: EdgeOutcome<World>,
+  path: () => Path,
+): void => {
+  const { graph, driver, fates, excuses, observer } = walk;
   if (outcome.kind === "different" && fates[edge] !== FAILED)
     observer.found({ state: endOf(graph.from, edge), edge, forbidden: null, path, why: outcome.why });
   fates[edge] = Math.max(fates[edge] ?? UNTRIED, FATES[outcome.kind]);
   if (outcome.kind === "excused" && excuses[edge] === 0)
     excuses[edge] = 1 + driver.deviations.indexOf(outcome.deviation);
-  return next();
 };
 
 /**
@@ -234,7 +243,11 @@ function* followAgain<World>(walk: Walk<World>, number: number, test: Int32Array
   let place = beginningOf(walk, test);
   for (const [index, edge] of test.entries()) {
     if (place === null) return;
-    place = takeEdge(walk, place, edge).next();
+    const { outcome, next }: TakenEdge<World> = takeEdge(walk, place, edge);
+    const path = (): Path => pathAlong(graph, [...test.subarray(0, index + 1)], endOf(graph.to, edge));
+    // It may fail only this time.
+    if (outcome.kind === "different") note(walk, edge, outcome, path);
+    place = next();
     yield;
     const state = endOf(graph.to, edge);
     if (place !== null && visits[state] === number + 1 && visitSteps[state] === index + 1)

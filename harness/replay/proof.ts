@@ -10,9 +10,24 @@ import type { ReplayWhy } from "./replayReport.ts";
  * Follows a path and returns why its last step fails: nothing when it does not fail, null when something else fails
  * before, or when the driver cannot follow it any more: what was found counts all the same. A path without steps is about its initial state.
  */
-export const reasonsAtEnd = <World>(engine: Engine<World>, path: AskedPath): readonly ReplayWhy[] | null => {
+export const reasonsAtEnd = <World>(engine: Engine<World>, path: AskedPath): readonly ReplayWhy[] | null =>
+  unlessEnded(() => reasonsAfter(engine, path));
+
+/** The same with a new program, as the command for that path will have. Its last step also gets the blame for a late failure. */
+export const reasonsAnew = <World>(engine: Engine<World>, path: AskedPath): readonly ReplayWhy[] | null => {
+  engine.driver.renew?.();
+  const why = reasonsAtEnd(engine, path);
+  return why?.length === 0 ? unlessEnded(() => lateReasons(engine)) : why;
+};
+
+export const lateReasons = <World>({ driver }: Engine<World>): readonly ReplayWhy[] => {
+  const failed = driver.lateFailure?.() ?? null;
+  return failed === null ? [] : [{ kind: "failed", reason: `the implementation ${failed}` }];
+};
+
+const unlessEnded = (reasons: () => readonly ReplayWhy[] | null): readonly ReplayWhy[] | null => {
   try {
-    return reasonsAfter(engine, path);
+    return reasons();
   } catch (error) {
     const isAsynchronous = error instanceof PromiseError;
     if (error instanceof GivenUp || (error instanceof DriverError && !isAsynchronous)) return null;

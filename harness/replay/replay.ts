@@ -8,11 +8,12 @@ import { createFailureGroups, type FailureGroups } from "./groups.ts";
 import { loadPlace, type Engine } from "./judge.ts";
 import { createTrial, type Trial } from "./negative.ts";
 import { walkInSteps, type Walked } from "./positive.ts";
+import { lateReasons } from "./proof.ts";
 import { replayReportOf, type ReplayPart } from "./replayPart.ts";
 import type { ReplayReport, UnobservedReport } from "./replayReport.ts";
 import { sampleOf, type Sample } from "./sample.ts";
 import { atOnce, untilStopped, type Steps } from "./steps.ts";
-import { tally } from "./walk.ts";
+import { tally, type Finding } from "./walk.ts";
 import { nowAndThen } from "../nowAndThen.ts";
 import { counted } from "../text.ts";
 
@@ -138,11 +139,21 @@ function* walkAll<World>(
   });
   try {
     if (ended === undefined) yield* askTheUnvisited(engine, walked, trial);
+    const late = ended === undefined ? lateFinding(engine) : null;
+    if (late !== null) groups.add(late, trial.nextTurn());
   } catch (error) {
     end(error);
   }
   return { walked, refusals: trial.refusals(), ended };
 }
+
+/** A failure after the last answer belongs to no step. */
+const lateFinding = <World>(engine: Engine<World>): Finding | null => {
+  const [state] = engine.graph.initial;
+  const why = lateReasons(engine);
+  if (state === undefined || why.length === 0) return null;
+  return { state, edge: null, forbidden: null, why, path: () => ({ start: state, edges: [] }) };
+};
 
 /** Counts what the walk reports, and passes on the counts every few seconds. */
 const createTeller = ({ graph, progress }: ReplayRequest) => {

@@ -46,6 +46,8 @@ export interface ReplayFailure {
   readonly why: readonly ReplayWhy[];
   /** The shortest path found that shows the same, confirmed by following it; null if no such path was found. */
   readonly shortest: readonly string[] | null;
+  /** The path was followed on its own, and nothing failed: it takes what happened before the last `start`, or chance. */
+  readonly passesAlone?: true;
   /** The spec's states along that path, or along `path`, in the form of a counterexample of TLC. */
   readonly counterexample: readonly CounterexampleStep[];
   /** Edges, forbidden steps and initial states that fail in this way. */
@@ -53,7 +55,7 @@ export interface ReplayFailure {
   /** Shortest paths to some of them, at most three, this one first. */
   readonly examples: readonly (readonly string[])[];
   readonly seed: number;
-  /** Follows that path and prints every step; null where there is nothing to follow. */
+  /** Follows that path and prints every step, or repeats all where it passes alone; null where there is nothing to follow. */
   readonly command: string | null;
 }
 

@@ -80,6 +80,8 @@ export const failureLines = (failure: ReplayFailure): readonly string[] => {
     step === 0 ? "difference:" : `difference at step ${path.length}:`,
     path.map((label, index) => `  ${index + 1}. ${label}`),
     whyLines(why),
+    failure.passesAlone === true &&
+      "    these steps alone did not show it again: it needs luck, or something that earlier steps left behind and `start` does not reset",
     count > 1 && `    and ${count - 1} more like it`,
     command !== null && `    again: ${command}`,
   );
@@ -120,7 +122,7 @@ export const randomText = ({ verdict, random, states, edges, negative, ...report
     report.failures.flatMap((failure) => [
       ...failureLines(failure),
       `    made shorter ${counted(failure.fastCheck.shrinks, "time")} by fast-check (seed ${failure.fastCheck.seed}, path ${failure.fastCheck.path})`,
-      `    follow it: ${failure.follow}`,
+      ...(failure.passesAlone === true ? [] : [`    follow it: ${failure.follow}`]),
     ]),
     report.warnings.map(warningLine),
   );

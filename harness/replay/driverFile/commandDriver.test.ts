@@ -4,7 +4,8 @@ import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { coverGraph } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
-import { replayGraph } from "../replay.ts";
+import { randomCommands } from "../random/randomWalks.ts";
+import { replayGraph, replayWith } from "../replay.ts";
 import { openDriver } from "./commandDriver.ts";
 import { driveToEnd } from "./loadDriver.ts";
 
@@ -44,10 +45,14 @@ for await (const line of createInterface({ input: process.stdin })) {
 writeFileSync("stopped.txt", requests + " " + steps);
 `;
 
-const replayed = async (text: string, graph = counterGraph()): Promise<string> => {
+const opened = (text: string, timeout = 1000) => {
   const file = path.join(root, `driver${Math.random()}.mjs`);
   writeFileSync(file, text);
-  const loaded = await openDriver({ command: [process.execPath, file], folder: root, timeout: 1000 }, SPEC);
+  return openDriver({ command: [process.execPath, file], folder: root, timeout }, SPEC);
+};
+
+const replayed = async (text: string, graph = counterGraph()): Promise<string> => {
+  const loaded = await opened(text);
   if (!loaded.ok) return loaded.problems.map(({ code, message }) => `${code} ${message}`).join("; ");
   const found = await driveToEnd(loaded.value, () =>
     loaded.value.use({ actions: new Set() }, (driven) => replayGraph(graph, coverGraph(graph), driven)),
@@ -57,7 +62,9 @@ const replayed = async (text: string, graph = counterGraph()): Promise<string> =
   const reasons = failures.flatMap(({ why: [first], shortest }) =>
     first?.kind === "failed" ? [`; at ${shortest?.at(-1) ?? "?"}: ${first.reason}`] : [],
   );
-  const ends = [...errors, ...warnings].map(({ code, message }) => `; ${code} ${message}`);
+  const ends = [...errors, ...warnings, ...(loaded.value.warnings ?? [])].map(
+    ({ code, message }) => `; ${code} ${message}`,
+  );
   return `${verdict} ${edgesCovered}/${edges}, ${failuresTotal} failures${[...reasons, ...ends].join("")}`;
 };
 
@@ -142,6 +149,56 @@ describe("a driver in another language", () => {
     expect(await replayed(program(`${WHEN} { ${odd} }`))).toMatch(
       new RegExp(`^diverges 16/17, 1 failures; at Inc\\(by = 2\\): the implementation ${reason}[^;]*$`),
     );
+  });
+
+  it("reports a hang that does not come back", async () => {
+    const once = 'if (requests > 2 && !existsSync("struck")) { writeFileSync("struck", ""); for (;;); }';
+    expect(await replayed(`import { existsSync } from "node:fs"; ${program(once)}`)).toMatch(
+      /^diverges \d+\/17, 1 failures/,
+    );
+  });
+
+  it("waits for slow steps that are answered together", { tags: "nightly" }, async () => {
+    const slow = "if (steps > 3 && steps < 12) await new Promise((resolve) => setTimeout(resolve, 400));";
+    const buffered = program(slow)
+      .replace(
+        "console.log(JSON.stringify({ seq, ...answer }));",
+        "lines.push(JSON.stringify({ seq, ...answer }));",
+      )
+      .replace("  }\n}\nwriteFileSync", '  }\n  console.log(lines.splice(0).join("\\n"));\n}\nwriteFileSync');
+    expect(await replayed(`const lines = []; ${buffered}`)).toBe("conforms 17/17, 0 failures");
+  });
+
+  it.each([
+    [
+      "fails",
+      'console.error("2 leaked"); process.exit(1);',
+      /it ended with exit code 1; it printed:\n +2 leaked$/,
+    ],
+    ["says so", 'console.error("WARNING: the driver could not stop");', /it failed; it printed:/],
+    ["hangs", "for (;;);", /it did not end within 1 s$/],
+  ])("warns if the program %s when it is to stop", async (_, last, reason) => {
+    const found = await replayed(program() + last);
+    expect(found).toMatch(/^conforms 17\/17, 0 failures; DRV010 /);
+    expect(found).toMatch(reason);
+  });
+
+  it("says when a path fails only after earlier ones, and how to repeat that", async () => {
+    // The eighth reset of a process fails, however often it was started.
+    const leak = `if (step.action !== "Inc" && state.n > 0 && (globalThis.resets = (globalThis.resets ?? 0) + 1) >= 8) {
+      send(seq++, { error: "no sockets" }); process.exit(1); }`;
+    const loaded = await opened(program(leak));
+    if (!loaded.ok) throw new Error("no driver");
+    const graph = counterGraph();
+    const found = await driveToEnd(loaded.value, () =>
+      loaded.value.use({ actions: new Set() }, async (driven) => ({
+        whole: replayWith({ graph, cover: coverGraph(graph), commandFor: (way) => way ?? "all" }, driven),
+        walks: await randomCommands(graph, driven, { walks: 20, length: 4, seed: 1 }),
+      })),
+    );
+    if (!found.ok) throw new Error("no report");
+    expect(found.value.whole.failures[0]).toMatchObject({ passesAlone: true, command: "all" });
+    expect(found.value.walks.difference).toMatchObject({ passesAlone: true });
   });
 
   it("gives up when the program fails everywhere", { tags: "nightly" }, async () => {

@@ -4,7 +4,7 @@ import { createCommandRacer } from "../parallel/commandRacer.ts";
 import type { CommandEnd, Request } from "./commandHost.ts";
 import { connect, type Connection } from "./connection.ts";
 import { createDriverContext, SILENCE, type DrivenSpec, type DriverContext } from "./driverContext.ts";
-import { loadDriver, type LoadedDriver } from "./loadDriver.ts";
+import { loadDriver, type LoadedDriver, type Opening } from "./loadDriver.ts";
 import { plainArgs, plainState } from "./plainValue.ts";
 import { createQuestions } from "./questions.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
@@ -26,15 +26,7 @@ export const openDriver = (
   spec: DrivenSpec,
   opening: Opening = {},
 ): Promise<Result<LoadedDriver>> =>
-  typeof driver === "string" ? loadDriver(driver, spec, opening.mutant) : loadCommand(driver, spec, opening);
-
-interface Opening {
-  /** A deliberate bug that it is to have. */
-  readonly mutant?: string | undefined;
-  /** Compiling the program can take minutes: `progress` tells the user, and `signal` ends the wait. */
-  readonly progress?: (text: string) => void;
-  readonly signal?: AbortSignal | undefined;
-}
+  typeof driver === "string" ? loadDriver(driver, spec, opening) : loadCommand(driver, spec, opening);
 
 /** Starts the program. Problem: DRV007 it does not start, or is no driver. */
 const loadCommand = async (
@@ -44,9 +36,9 @@ const loadCommand = async (
 ): Promise<Result<LoadedDriver>> => {
   const name = command.join(" ");
   const environment = mutant === undefined ? undefined : { CONFORMANCE_MUTANT: mutant };
-  const host = connect({ command, folder, timeout, environment });
+  const host = connect({ command, folder, timeout, environment }, signal);
   const slow = setTimeout(() => progress?.(`waiting for the driver to start: ${name}`), SLOW_START_MS);
-  const first = await host.first(signal);
+  const first = await host.first();
   clearTimeout(slow);
   if (!("hello" in first)) {
     await host.end();
@@ -65,7 +57,9 @@ const loadCommand = async (
     chooses: new Set(chooses),
   };
   const wrapped = wrapStateful(system, declared, context);
+  const warnings: Problem[] = [];
   return success({
+    warnings,
     isNative: false,
     isTimed: () => true,
     use: ({ several }, use) => {
@@ -74,21 +68,31 @@ const loadCommand = async (
     },
     adapt: () => Promise.resolve(false),
     racer: () => {
-      if (!first.hello.together)
-        // DRV009: the driver cannot take steps at the same time, which replay --parallel needs
-        context.fail(
-          "DRV009",
-          "it cannot take steps at the same time: it was copied before that was possible",
-          {
-            repair: "Copy the file for your language again: languages/README.md names it.",
-          },
-        );
+      if (!first.hello.together) refuseRaces(context);
       const fail = (end: CommandEnd): never => failAt(context, end, null);
       return Promise.resolve(createCommandRacer(host, { fail, read, requestOf }));
     },
-    stop: host.end,
+    stop: async () => {
+      const end = await host.end();
+      if (end !== null && !system.isLost()) warnings.push(notStopped(name, end));
+    },
   });
 };
+
+const refuseRaces = ({ fail }: DriverContext): never =>
+  // DRV009: the driver cannot take steps at the same time, which replay --parallel needs
+  fail("DRV009", "it cannot take steps at the same time: it was copied before that was possible", {
+    repair: "Copy the file for your language again: languages/README.md names it.",
+  });
+
+/** No error: a correct program may have a thread that keeps it alive, or an exit code of its own. */
+const notStopped = (file: string, end: CommandEnd): Problem => ({
+  // DRV010: the program of a driver failed, or did not end, when it was to stop after the replay
+  code: "DRV010",
+  file,
+  message: `when the program was to stop, ${end.reason}${printedText(end, "    ", Infinity)}`,
+  repair: "Look at `stop` of the driver: the steps may have left something behind.",
+});
 
 const SLOW_START_MS = 5000;
 
@@ -110,7 +114,7 @@ const createSystem = (
   context: DriverContext,
   read: Reader,
   requestOf: (step: SpecStep) => Request,
-): Omit<System, "canLoad"> => {
+): Omit<System, "canLoad"> & { readonly isLost: () => boolean } => {
   const questions = createQuestions(host);
   let shown: SpecState | undefined;
   const ask = (request: Request, step: SpecStep | null): Answer => {
@@ -138,6 +142,8 @@ const createSystem = (
       const { refused } = ask({ kind: how, text: JSON.stringify(plainState(state)) }, null);
       if (refused !== undefined) context.fail("DRV004", `it refused to ${how}: ${refused}`);
     },
+    renew: questions.renew,
+    isLost: questions.isLost,
     perform: (step) => ask(requestOf(step), step).done(step),
     shown: () => shown ?? context.fail("DRV004", "its answer to a start must have a state"),
   };
@@ -191,8 +197,8 @@ const whereText = ({ at }: CommandEnd, asked: SpecStep | null): string => {
   return ` at ${askedText(asked)} or a little later; step by step, it did not happen again`;
 };
 
-const printedText = ({ printed }: CommandEnd, indent = "    "): string => {
-  const lines = printed.slice(-MOST_LINES).map((line) => `\n${indent}${line}`);
+const printedText = ({ printed }: CommandEnd, indent = "    ", most = MOST_LINES): string => {
+  const lines = printed.slice(-most).map((line) => `\n${indent}${line}`);
   return lines.length === 0 ? "" : `; it printed:${lines.join("")}`;
 };
 

@@ -26,6 +26,8 @@ export type Greeting = { readonly hello: Hello } | { readonly end: CommandEnd };
 export type Posted =
   | Greeting
   | { readonly answers: readonly string[] }
+  /** The last message, if the program did not stop as it should. */
+  | { readonly stopped: CommandEnd }
   /** All open requests are dropped. `hasFailed`: the program failed at one of them and was restarted. */
   | { readonly isFree: true; readonly hasFailed: boolean };
 
@@ -37,8 +39,11 @@ interface Hello {
   readonly chooses: readonly string[];
 }
 
-/** What the engine says: more to ask, to forget what is still to be asked, also with a new program, or that it is done. */
-export type Told = readonly Request[] | "forget" | "restart" | "stop";
+/** To forget what is still to be asked; also to kill the program, or to let it stop, and to start a new one. */
+export type Forgetting = "forget" | "restart" | "renew";
+
+/** What the engine says: more to ask, to forget, or that it is done. */
+export type Told = readonly Request[] | Forgetting | "stop";
 
 export interface CommandEnd {
   readonly kind: "not started" | "ended" | "silent" | "wrong";
@@ -62,6 +67,8 @@ const [QUICK_MS, SLOW_MS] = [50, 500];
 const MOST_KEPT = 10_000;
 /** After a difference, the engine probably needs other steps than those that it foresaw. */
 const PACE_AFTER = 32;
+/** What it takes at most to send a step on its own, and to get the answer. */
+const TRIP_MS = 1;
 /** Requests that a quick program gets before it has answered the first, so that it never waits. */
 const MOST_OPEN = 4;
 
@@ -88,9 +95,10 @@ let seq = 1;
 let pace = 1;
 /** When it began with the request that it is at, and when it answered last. */
 let [heardAt, aliveAt] = [0, 0];
-/** While the steps before a failure are asked for again, one at a time. */
-let search: { readonly end: CommandEnd; left: number } | null = null;
+/** While the steps before a failure are asked for again, one at a time. `took`: the milliseconds that they have needed. */
+let search: { readonly end: CommandEnd; left: number; took: number } | null = null;
 let isOver = false;
+let isStopped = false;
 let isForgetting = false;
 /** At a step that the engine did not want any more. */
 let hasFailed = false;
@@ -150,15 +158,18 @@ const answer = (text: string): void => {
   answered += 1;
   seq += 1;
   aliveAt = performance.now();
-  if (search !== null && request.isAgain !== true && (search.left -= 1) <= 0) {
-    if (search.end.kind !== "silent") {
+  program.isUsed = true;
+  if (request.isAgain === true) return;
+  if (search !== null) search.took += Math.max(0, aliveAt - heardAt - TRIP_MS);
+  if (search !== null && (search.left -= 1) <= 0) {
+    // Slow steps were only too many at once. A silence that they do not explain was a hang, although it has not come back.
+    if (search.end.kind !== "silent" || search.took < timeout / 2) {
       end({ ...search.end, at: null });
       return;
     }
-    // Each answer comes in time: it was only too much at once.
     [search, pace] = [null, 1];
   }
-  if (request.isAgain !== true) ready.push(text);
+  ready.push(text);
 };
 
 /** After each request. */
@@ -182,15 +193,16 @@ const fail = (kind: CommandEnd["kind"], reason: string): void => {
   }
   const left = asked.slice(answered);
   // What happens only at the same time, and only now and then, is not found again one step at a time.
-  const together = asked
-    .slice(answered, open[0])
-    .find(({ kind: of }) => of === "together" || of === "beside");
+  const first = asked.slice(answered, open[0]);
+  const together = first.find(({ kind: of }) => of === "together" || of === "beside");
+  // It owes the answers to a request before it goes on to the next one.
+  const suspects = (kind === "silent" ? first : left).findLastIndex((request) => !isBegin(request)) + 1;
   const failure = { kind, reason, at: together ?? left[0] ?? null, printed: program.printed };
-  if (together !== undefined || left.length <= 1 || search !== null) {
+  if (together !== undefined || suspects <= 1 || search !== null) {
     end(failure);
     return;
   }
-  search = { end: failure, left: left.length };
+  search = { end: failure, left: suspects, took: 0 };
   const begun = asked.findLastIndex((request, index) => isBegin(request) && index < answered);
   const known = asked
     .slice(Math.max(0, begun), answered)
@@ -209,25 +221,34 @@ const startAgain = (steps: Sent[]): void => {
 const end = (reason: CommandEnd): void => {
   isOver = true;
   program.kill();
+  flush();
   post({ end: reason });
 };
 
 interface Program extends ReturnType<typeof startGuarded> {
   isReady: boolean;
+  /** Whether it has answered a request. */
+  isUsed: boolean;
+  hasComplained?: boolean;
   /** Its last lines that are no answers. */
   readonly printed: string[];
 }
 
 const start = (): Program => {
-  const started: Program = { ...startGuarded(programStart), isReady: false, printed: [] };
+  const started: Program = { ...startGuarded(programStart), isReady: false, isUsed: false, printed: [] };
   listen(started);
   started.child.stdin.write(`${FIRST_LINE}\n`);
   heardAt = performance.now();
   return started;
 };
 
-const note = ({ printed }: Program, line: string): void => {
+/** The file for Java logs this, and then ends as if nothing had happened. */
+const COMPLAINT = "the driver could not stop";
+
+const note = (started: Program, line: string): void => {
+  const { printed } = started;
   if (line.trim() === "") return;
+  started.hasComplained ||= line.includes(COMPLAINT);
   printed.push(line.slice(0, 300));
   if (printed.length > MOST_PRINTED) printed.shift();
 };
@@ -241,8 +262,9 @@ const listen = (started: Program): void => {
   child.stdin.on("error", () => undefined);
   linesOf(child.stderr, (line) => note(started, line));
   const use = (line: string): void => {
-    if (!isOurs()) return;
-    if (started.isReady) hear(line);
+    if (!isOurs()) {
+      if (!ANSWER.test(line)) note(started, line);
+    } else if (started.isReady) hear(line);
     else greet(line);
   };
   const tooLong = (most: number): void => {
@@ -250,14 +272,18 @@ const listen = (started: Program): void => {
   };
   linesOf(child.stdout, use, { afterPiece: flush, tooLong });
   // What it printed last may come after its end.
-  child.on("exit", (status, signal) =>
+  child.on("exit", () =>
     setTimeout(() => {
       if (!isOurs()) return;
-      const how = signal === null ? `with exit code ${status ?? 0}` : `by ${signal}`;
-      fail(started.isReady ? "ended" : "not started", `it ended ${how}`);
-    }, 50),
+      fail(started.isReady ? "ended" : "not started", endedText(child));
+    }, LATE_MS),
   );
 };
+
+const LATE_MS = 50;
+
+const endedText = ({ exitCode, signalCode }: Program["child"]): string =>
+  `it ended ${signalCode === null ? `with exit code ${exitCode ?? 0}` : `by ${signalCode}`}`;
 
 let ready: string[] = [];
 
@@ -355,6 +381,10 @@ port.on("message", (told: Told) => {
     void stop();
     return;
   }
+  if (told === "renew") {
+    void renew();
+    return;
+  }
   if (told === "forget" || told === "restart") {
     waiting = [];
     isForgetting = true;
@@ -367,16 +397,48 @@ port.on("message", (told: Told) => {
   pump();
 });
 
-/** Ends the program's input, and gives it time to stop its system. */
-const stop = async (): Promise<void> => {
+/** Ends the program's input, and gives it time to stop its system. Returns what went wrong with that. */
+const close = async (): Promise<CommandEnd | null> => {
+  // What is still at steps that nobody wants any more, or has never begun, cannot be blamed.
+  const isIdle = !isOver && program.isUsed && open.length === 0;
   isOver = true;
-  clearInterval(watch);
-  const { child, kill } = program;
-  if (child.exitCode === null && child.signalCode === null) {
-    const gone = new Promise((resolve) => child.once("exit", resolve));
+  const { child, kill, printed } = program;
+  const isGone = (): boolean => child.exitCode !== null || child.signalCode !== null;
+  if (!isGone()) {
+    printed.length = 0;
     child.stdin.end();
-    await Promise.race([gone, new Promise((resolve) => setTimeout(resolve, timeout).unref())]);
+    await within(timeout, (done) => child.once("exit", done));
   }
+  if (isGone() && child.stderr.readable) await within(LATE_MS, (done) => child.once("close", done));
+  const kind = isGone() ? "ended" : "silent";
   kill();
+  if (!isIdle || (child.exitCode === 0 && program.hasComplained !== true)) return null;
+  const how = child.exitCode === 0 ? "it failed" : endedText(child);
+  return {
+    kind,
+    reason: kind === "ended" ? how : `it did not end within ${timeout / 1000} s`,
+    at: null,
+    printed,
+  };
+};
+
+const within = (milliseconds: number, wait: (done: () => void) => void): Promise<void> =>
+  new Promise((resolve) => {
+    setTimeout(resolve, milliseconds).unref();
+    wait(resolve);
+  });
+
+const renew = async (): Promise<void> => {
+  await close();
+  if (isStopped) return;
+  [isOver, search, isForgetting] = [false, null, true];
+  startAgain([]);
+};
+
+const stop = async (): Promise<void> => {
+  isStopped = true;
+  clearInterval(watch);
+  const stopped = await close();
+  if (stopped !== null) post({ stopped });
   port.close();
 };

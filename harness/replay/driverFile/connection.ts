@@ -1,18 +1,21 @@
-import type { CommandEnd, CommandStart, Greeting, Posted, Request, Told } from "./commandHost.ts";
+import type { CommandEnd, CommandStart, Forgetting, Greeting, Posted, Request, Told } from "./commandHost.ts";
+import { GRACE_MS, watchInterrupts } from "./interrupts.ts";
 import { startThread } from "./thread.ts";
 
 export type Connection = ReturnType<typeof connect>;
 
 /** Starts the thread that talks to the program. */
-export const connect = (start: CommandStart) => {
-  const { port, worker, receive } = startThread("commandHost", start);
-  const gone = new Promise((resolve) => worker.once("exit", resolve));
+export const connect = (start: CommandStart, signal?: AbortSignal) => {
+  const interrupts = watchInterrupts(signal);
+  const started = startThread("commandHost", start);
+  const { port, worker, receive } = started;
+  const thread = { ...started, gone: new Promise((resolve) => worker.once("exit", resolve)) };
   const tell = (told: Told): void => port.postMessage(told);
   let [answers, at]: [readonly string[], number] = [[], 0];
   let over: CommandEnd | null = null;
   /** Does not wait for ever: the thread posts either an answer, or the reason why there will be none. */
   const take = (): Posted => {
-    const message = receive() as Posted;
+    const message = receive(Infinity, interrupts.heed) as Posted;
     if ("end" in message) over = message.end;
     if ("answers" in message) [answers, at] = [message.answers, 0];
     return message;
@@ -26,7 +29,7 @@ export const connect = (start: CommandStart) => {
     return answers[at - 1] ?? "";
   };
   return {
-    first: async (signal?: AbortSignal): Promise<Greeting> => {
+    first: async (): Promise<Greeting> => {
       const message = await new Promise<Greeting>((resolve) => {
         port.once("message", resolve);
         signal?.addEventListener("abort", () => resolve({ end: INTERRUPTED }), { once: true });
@@ -45,12 +48,10 @@ export const connect = (start: CommandStart) => {
       for (let left = count; left > 0; left -= 1) if (typeof nextOrEnd() !== "string") return false;
       return true;
     },
-    /**
-     * Drops all requests without an answer; true if the program failed at one of them and was restarted. `isLost`: it is
-     * restarted in any case.
-     */
-    forget: (isLost = false): boolean => {
-      tell(isLost ? "restart" : "forget");
+    /** Drops all requests without an answer; true if the program failed at one of them and was restarted. */
+    forget: (how: Forgetting = "forget"): boolean => {
+      interrupts.heed(0);
+      tell(how);
       for (;;) {
         const message = take();
         if ("end" in message && message.end.kind === "not started") return true;
@@ -59,14 +60,31 @@ export const connect = (start: CommandStart) => {
         return message.hasFailed;
       }
     },
-    end: async (): Promise<void> => {
-      worker.ref();
+    /** Stops the program, and returns what went wrong with that. */
+    end: (): Promise<CommandEnd | null> => {
+      interrupts.end();
       // A program that has ended cannot be stopped, and its thread may not answer.
-      if (over === null) tell("stop");
-      else await worker.terminate();
-      await gone;
+      return stopThread(thread, over !== null ? 0 : interrupts.isCut() ? GRACE_MS : null);
     },
   };
+};
+
+type Thread = ReturnType<typeof startThread> & { readonly gone: Promise<unknown> };
+
+/** `limit`: the milliseconds that the program gets, if not its usual time. */
+const stopThread = async ({ port, worker, receive, gone }: Thread, limit: number | null) => {
+  worker.ref();
+  if (limit !== 0) port.postMessage("stop" satisfies Told);
+  const timer = limit === null ? undefined : setTimeout(() => void worker.terminate(), limit);
+  await gone;
+  clearTimeout(timer);
+  for (;;) {
+    const message = receive(0) as Posted | undefined;
+    if (message === undefined) return null;
+    if ("stopped" in message) return message.stopped;
+    // It has ended by itself, after its last answer.
+    if ("end" in message && message.end.at === null) return message.end;
+  }
 };
 
 const INTERRUPTED: CommandEnd = {

@@ -6,7 +6,7 @@ import { actionText } from "../graph/stateGraph.ts";
 import { thrownText } from "../../text.ts";
 import { entriesOf, type TlaValue } from "../../spec/value.ts";
 import { projectionDifferences, shownPart } from "../compare.ts";
-import type { SpecAction, SpecState } from "../driver.ts";
+import { GivenUp, type SpecAction, type SpecState } from "../driver.ts";
 import { fromPlain, PlainValueError } from "./plainValue.ts";
 
 /** What a driver needs to know about the spec. */
@@ -92,7 +92,8 @@ export const createDriverContext = (file: string, spec: DrivenSpec): DriverConte
 
 /** The user's code has thrown, and not at a step. */
 const threw = ({ file, fail }: DriverContext, what: string, error: unknown): never => {
-  if (error instanceof DriverError) throw error;
+  if (error instanceof DriverError || error instanceof GivenUp) throw error;
+  if (error instanceof CrashError) return fail("DRV003", `the implementation ${error.message}`);
   if (error instanceof NoAnswerError)
     // DRV006: the driver ended the process, or did not answer in time
     return fail("DRV006", `${what.replace(" threw", " did not answer")} ${error.message}`);
@@ -100,6 +101,8 @@ const threw = ({ file, fail }: DriverContext, what: string, error: unknown): nev
 };
 
 const threwAt = ({ file, failAt }: DriverContext, step: SpecAction, error: unknown): never => {
+  if (error instanceof GivenUp) throw error;
+  if (error instanceof CrashError) return failAt(step, { code: "DRV003", reason: error.message, cost: 1 });
   if (error instanceof NoAnswerError)
     return failAt(step, { code: "DRV006", reason: `did not answer ${error.message}`, cost: SILENCE });
   const { line } = lineIn(file, error);
@@ -176,8 +179,14 @@ export class DriverError extends Error {
   }
 }
 
-/** The problem of a driver that failed. Anything else is a bug of ours, and is thrown again. */
+/** The problem of a driver that failed, or was given up. Anything else is a bug of ours, and is thrown again. */
 export const driverProblem = (error: unknown): Problem => {
+  if (error instanceof GivenUp)
+    return {
+      code: "INC084",
+      message: `the replay ended early: ${error.message}`,
+      repair: "The rest was not tried: mend what was found, if anything, and replay again.",
+    };
   if (error instanceof DriverError) return error.problem;
   throw error;
 };
@@ -203,6 +212,9 @@ export const SILENCE = 25;
 
 /** An asynchronous function did not answer in time. */
 export class NoAnswerError extends Error {}
+
+/** An asynchronous driver did what would have ended a process of its own. */
+export class CrashError extends Error {}
 
 /** A function gave a promise where the engine needs the answer at once. */
 export class PromiseError extends DriverError {

@@ -97,6 +97,17 @@ describe("an asynchronous driver", () => {
     );
   });
 
+  it.each([
+    ["leaves a rejection", "void Promise.reject(new Error('lost'))", /left a rejection unhandled.*: lost/],
+    ["throws in a timer", "setTimeout(() => { throw new Error('late'); }, 10)", /nobody catches it.*: late/],
+    ["exits", "process.exit(0)", /ended with exit code 0/],
+  ])("that %s has shown a bug", async (_, odd, reason) => {
+    const perform = `perform: async (step) => { if (step.action === 'Clear' && state.n === 4) ${odd}; return take(step); }`;
+    const found = await replayed(`${START}, ${perform}, ${PROJECT}`);
+    expect(found).toMatch(/^diverges/);
+    expect(found).toMatch(reason);
+  });
+
   it("that rejects is reported with its reason", async () => {
     const broken = "perform: async () => { throw new Error('no connection'); }";
     expect(await replayed(`${START}, ${broken}, ${PROJECT}`)).toMatch(

@@ -24,6 +24,8 @@ export interface LoadedDriver {
   readonly use: <R>(request: DriveRequest, use: <World>(driver: ReplayDriver<World>) => R) => R;
   /** Stops what it has started; rejects with DriverError. */
   readonly stop: () => Promise<void>;
+  /** What went wrong when it stopped, but is no error. */
+  readonly warnings?: readonly Problem[];
   /**
    * After an error that `use` has thrown: whether the driver only turned out to be asynchronous. Then it runs in a
    * thread of its own from now on, and `use` can be called again.
@@ -34,6 +36,15 @@ export interface LoadedDriver {
   readonly isNative: boolean;
   /** Whether each answer comes in time, or a failure in its place: others may keep this process busy for ever. */
   readonly isTimed: () => boolean;
+}
+
+export interface Opening {
+  /** A deliberate bug that it is to have. */
+  readonly mutant?: string | undefined;
+  /** Compiling a program can take minutes: `progress` tells the user. */
+  readonly progress?: (text: string) => void;
+  /** Ends the wait for its start, and for an answer. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Does something with a driver, once more if the driver turns out to be asynchronous. */
@@ -74,15 +85,19 @@ export const driveToEnd = async <R>(
 export const loadDriver = async (
   file: string,
   spec: DrivenSpec,
-  mutant?: string,
+  { mutant, signal }: Opening = {},
 ): Promise<Result<LoadedDriver>> => {
   const loaded = await loadModule(file, { code: "DRV001", repair: FORM });
   if (!loaded.ok) return loaded;
-  return driverOf({ name: file, file }, loaded.value, mutant === undefined ? spec : { ...spec, mutant });
+  return driverOf(
+    { name: file, file, signal },
+    loaded.value,
+    mutant === undefined ? spec : { ...spec, mutant },
+  );
 };
 
 /** A driver's name in problems, and its file, from which an asynchronous one is loaded again. */
-export interface DriverPlace {
+export interface DriverPlace extends Pick<Opening, "signal"> {
   readonly name: string;
   readonly file: string | undefined;
 }
@@ -143,7 +158,7 @@ const AT_ONCE = {
 };
 
 const stateful = async (
-  { file }: DriverPlace,
+  { file, signal }: DriverPlace,
   driver: StatefulDriver,
   context: DriverContext,
 ): Promise<LoadedDriver> => {
@@ -154,8 +169,9 @@ const stateful = async (
     // What it has started here would be in the way of the same thing there.
     await Promise.resolve(driver.stop?.()).catch(() => undefined);
     const { hostDriver } = await import("./hostedDriver.ts");
-    host = hostDriver(driver, { file: source, spec: plainSpec(context.spec) });
-    wrapped = wrapStateful(systemOf(host.driver, context), declared, context);
+    host = hostDriver(driver, { file: source, spec: plainSpec(context.spec) }, signal);
+    const { renew, lateFailure } = host;
+    wrapped = wrapStateful({ ...systemOf(host.driver, context), renew, lateFailure }, declared, context);
     return host;
   };
   const racerIn = async (source: string): Promise<Racer> => {

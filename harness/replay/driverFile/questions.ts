@@ -1,4 +1,4 @@
-import type { Request } from "./commandHost.ts";
+import type { Forgetting, Request } from "./commandHost.ts";
 import type { Connection } from "./connection.ts";
 
 /**
@@ -17,7 +17,8 @@ export const createQuestions = (host: Connection) => {
   /** How many answers were of use since it last began to ask ahead. */
   let used = FIRST_AHEAD;
   let isCareful = false;
-  let isLost = false;
+  /** How the program is to be replaced before it is asked again. */
+  let replaced: Forgetting | null = null;
 
   const more = (): readonly Request[] => {
     const requests: Request[] = [];
@@ -31,13 +32,6 @@ export const createQuestions = (host: Connection) => {
     next = 0;
     return requests;
   };
-  /** Where the answer to this request will be, if it has been sent; -1 if not. */
-  const placeOf = ({ kind, text }: Request): number => {
-    if (kind === "step") return sent[next]?.text === text ? next : -1;
-    const end = Math.min(sent.length, next + MOST_SKIPPED);
-    for (let at = next; at < end; at += 1) if (sent[at]?.kind === kind && sent[at]?.text === text) return at;
-    return -1;
-  };
   return {
     foresee: (requests: () => Iterator<Request>, isSure: boolean): void => {
       if (isSure) hints.unshift(requests);
@@ -45,14 +39,14 @@ export const createQuestions = (host: Connection) => {
     },
     /** Asks, if that has not been done; returns how many other answers come first. */
     ask: (request: Request): number => {
-      if (isLost) {
-        host.forget(true);
-        [plan, sent, next, isLost] = [null, [], 0, false];
+      if (replaced !== null) {
+        host.forget(replaced);
+        [plan, sent, next, replaced] = [null, [], 0, null];
       }
       if (plan !== null && sent.length - next <= most / 2) host.tell(more());
       const begins = request.kind !== "step";
       if (begins) way = [];
-      const place = placeOf(request);
+      const place = placeOf(request, sent, next);
       if (place >= 0 && host.skip(place - next)) {
         next = place + 1;
         used += 1;
@@ -69,9 +63,20 @@ export const createQuestions = (host: Connection) => {
       return again.length;
     },
     /** The program has failed. It is started again when it is asked to begin. */
-    lose: (): void => void (isLost = true),
+    lose: (): void => void (replaced = "restart"),
+    /** The same for a program that works. The new one gets no steps that were foreseen for the old one. */
+    renew: (): void => void ([replaced, hints] = [replaced ?? "renew", []]),
+    isLost: (): boolean => replaced === "restart",
     keep: (request: Request): void => void way.push(request),
   };
+};
+
+/** Where the answer to this request will be, if it has been sent; -1 if not. */
+const placeOf = ({ kind, text }: Request, sent: readonly Request[], next: number): number => {
+  if (kind === "step") return sent[next]?.text === text ? next : -1;
+  const end = Math.min(sent.length, next + MOST_SKIPPED);
+  for (let at = next; at < end; at += 1) if (sent[at]?.kind === kind && sent[at]?.text === text) return at;
+  return -1;
 };
 
 /** The first plan that begins with this request. */

@@ -60,7 +60,7 @@ export const createReader = (context: DriverContext) => {
 
 const MOST_KNOWN = 200_000;
 
-const parsed = (text: string): Readonly<Record<string, unknown>> | null => {
+export const parsed = (text: string): Readonly<Record<string, unknown>> | null => {
   try {
     return JSON.parse(text) as Readonly<Record<string, unknown>>;
   } catch {

@@ -7,6 +7,8 @@ export const DEFAULT_TIMEOUT = 10_000;
 /** For the first answer of a program: it may have to be compiled. */
 export const STARTING_MS = 120_000;
 
+const NAP_MS = 100;
+
 /** What such a thread has in its `workerData`, besides what it was started with. */
 export interface Channel {
   readonly port: MessagePort;
@@ -34,13 +36,19 @@ export const startThread = (
   worker.on("error", () => undefined);
   worker.unref();
   port.unref();
-  /** Sleeps until it has posted a message; undefined if none comes within so many milliseconds. */
-  const receive = (limit = Infinity): unknown => {
-    for (;;) {
+  /**
+   * Sleeps until it has posted a message; undefined if none comes within so many milliseconds. `heed` is told now and then
+   * how long it has slept, and may throw.
+   */
+  const receive = (limit = Infinity, heed?: (waited: number) => void): unknown => {
+    for (let waited = 0; ;) {
+      heed?.(waited);
       const count = Atomics.load(posted, 0);
       const received = receiveMessageOnPort(port);
       if (received !== undefined) return received.message;
-      if (Atomics.wait(posted, 0, count, limit) === "timed-out") return undefined;
+      if (waited >= limit) return undefined;
+      const nap = Math.min(NAP_MS, limit - waited);
+      if (Atomics.wait(posted, 0, count, nap) === "timed-out") waited += nap;
     }
   };
   return { port, worker, posted, receive };

@@ -91,9 +91,12 @@ const createChangeGuard = <World>(context: DriverContext, project: (world: World
 const [MOST_SPENT, MOST_AFTER] = [50, 30];
 
 /** A system that fails at a step is started again for the next one, but not for ever. */
-const withPatience = <World>(take: ReplayDriver<World>["perform"]): ReplayDriver<World>["perform"] => {
+const withPatience = <World>(
+  take: ReplayDriver<World>["perform"],
+  renew: System["renew"],
+): Pick<ReplayDriver<World>, "perform" | "renew"> => {
   let [failures, spent, most] = [0, 0, MOST_SPENT];
-  return (world, step) => {
+  const perform: typeof take = (world, step) => {
     if (spent >= most) {
       // What was found can then still be followed on shorter paths.
       most = MOST_SPENT + MOST_AFTER;
@@ -108,6 +111,12 @@ const withPatience = <World>(take: ReplayDriver<World>["perform"]): ReplayDriver
       return failed;
     }
   };
+  const again = (): void => {
+    // Whoever pays for a new start gets an answer.
+    spent = Math.min(spent, most - 1);
+    renew?.();
+  };
+  return { perform, renew: renew && again };
 };
 
 /** Stands for a world where there is only one system: the steps that led there, and what it showed then. */
@@ -119,7 +128,7 @@ export interface History {
 }
 
 /** How a single system is asked, one thing after the other. */
-export interface System extends Pick<ReplayDriver<never>, "foresee"> {
+export interface System extends Pick<ReplayDriver<never>, "foresee" | "renew" | "lateFailure"> {
   readonly begin: (begin: History["begin"]) => void;
   readonly perform: (step: SpecStep) => SystemAnswer;
   readonly shown: () => SpecState;
@@ -201,7 +210,8 @@ export const wrapStateful = (
     ...declared,
     foresee: system.foresee,
     initial: (state) => begin("start", state),
-    perform: withPatience(take),
+    ...withPatience(take, system.renew),
+    lateFailure: system.lateFailure,
     project: (history) => history.shown,
     load: system.canLoad ? load : undefined,
   };

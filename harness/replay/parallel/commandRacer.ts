@@ -52,7 +52,7 @@ export const createCommandRacer = (host: Connection, { requestOf, read, fail }: 
       const answers = answersOf(race, requests.length);
       if ("reason" in answers) {
         outcomes.add(`broken ${answers.reason}`, () => answers);
-        host.forget(true);
+        host.forget("restart");
         break;
       }
       outcomes.add(answers.join("\n"), () => outcomeOf(race, answers));

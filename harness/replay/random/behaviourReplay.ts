@@ -228,14 +228,13 @@ const createBehaviourFailures = (labels: readonly GraphLabel[], { seed, commandF
 const proofOf = <World>(engine: Engine<World>, finding: Finding) => {
   const whole = askedPath(finding);
   const straight = withoutRounds(engine.graph, whole);
-  const shown = isDeepStrictEqual(reasonsAtEnd(engine, straight), finding.why)
-    ? straight
-    : (reasonsAtEnd(engine, whole) ?? []).length > 0
-      ? whole
-      : null;
+  const isStraight = isDeepStrictEqual(reasonsAtEnd(engine, straight), finding.why);
+  const why = isStraight ? finding.why : reasonsAtEnd(engine, whole);
+  const shown = isStraight ? straight : (why ?? []).length > 0 ? whole : null;
   const path = labelsAlong(engine.graph, shown ?? whole);
   const counterexample = statesAlong(engine.graph, shown ?? whole);
-  return { shortest: shown === null ? null : path, examples: [path], counterexample };
+  const alone = why?.length === 0 && { passesAlone: true as const };
+  return { shortest: shown === null ? null : path, ...alone, examples: [path], counterexample };
 };
 
 /** A path through a chain, without the steps between two equal states. */

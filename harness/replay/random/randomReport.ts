@@ -71,7 +71,7 @@ const verdictOf = ({ difference, stopped, steps, open }: RandomWalks): Verdict =
 
 const failureOf = (
   graph: StateGraph,
-  { finding, seed, walks, path, shrinks }: ShortDifference,
+  { finding, seed, walks, path, shrinks, passesAlone }: ShortDifference,
   { again, follow }: RandomCommands,
 ): RandomFailure => {
   const asked = askedPath(finding);
@@ -81,6 +81,7 @@ const failureOf = (
     step: labels.length,
     why: finding.why,
     shortest: labels,
+    ...(passesAlone && { passesAlone }),
     counterexample: statesAlong(graph, asked),
     count: 1,
     examples: [labels],

@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import { graphLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { int } from "../../spec/value.ts";
-import type { ReplayDriver } from "../driver.ts";
+import type { ReplayDriver, SpecStep } from "../driver.ts";
 import { askedPath, pathText } from "../pathText.ts";
 import { randomReport } from "./randomReport.ts";
 import { randomCommands, type RandomWalks } from "./randomWalks.ts";
@@ -189,4 +190,20 @@ describe("randomReport", () => {
     const stopped = await reportOf(driverOf(), { signal: AbortSignal.abort() });
     expect(stopped).toMatchObject({ verdict: "inconclusive", warnings: [{ code: "INC092" }] });
   });
+});
+
+it("reports a crash although the step goes well when it is asked for another outcome", async () => {
+  const driver = driverOf();
+  const crashes = ["it ended"];
+  const perform: typeof driver.perform = (floor, step) => {
+    const reason = step.action === "Call" && floor === 0 && !isThird(step) ? crashes.pop() : undefined;
+    return reason === undefined ? driver.perform(floor, step) : { kind: "failed", reason };
+  };
+  const isThird = ({ after }: SpecStep): boolean => isDeepStrictEqual(after?.get("floor"), int(3));
+  const { difference } = await randomCommands(
+    lift,
+    { ...driver, perform },
+    { walks: 50, length: 20, seed: 1 },
+  );
+  expect(difference).toMatchObject({ finding: { why: [{ kind: "failed" }] } });
 });

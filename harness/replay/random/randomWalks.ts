@@ -4,6 +4,8 @@ import { edgesFrom, endOf, isExplored, labelOf, type StateGraph } from "../graph
 import { GivenUp, type ReplayDriver } from "../driver.ts";
 import { type Engine, judgeInitial, type ReplayPoint } from "../judge.ts";
 import type { Finding, Path } from "../walk.ts";
+import { askedPath } from "../pathText.ts";
+import { reasonsAnew } from "../proof.ts";
 import { takeEdge } from "../edge.ts";
 import { judgeForbidden } from "../forbidden.ts";
 
@@ -43,6 +45,8 @@ export interface ShortDifference {
   /** fast-check's own path to the walk and to its shortest form. */
   readonly path: string;
   readonly shrinks: number;
+  /** Whether a new program took the same steps without any failure. */
+  readonly passesAlone: boolean;
 }
 
 /** Walks per run of fast-check: Ctrl-C and the time limit are checked between runs. */
@@ -64,12 +68,14 @@ export const randomCommands = async <World>(
   let difference: ShortDifference | null = null;
   let stopped: RandomWalks["stopped"] = null;
   const wanted = graph.initial.length === 0 ? 0 : walks;
-  for (let begun = 0; begun < wanted && difference === null; begun += BATCH) {
+  for (let begun = 0; begun < wanted && difference === null && stopped === null; begun += BATCH) {
     await setImmediate();
     if (signal?.aborted === true) stopped = "aborted";
     else if (performance.now() > ends) stopped = "timeout";
     if (stopped !== null) break;
     difference = await runBatch(walker, Math.min(BATCH, walks - begun), seed + begun / BATCH);
+    // Without a difference, only an interrupt makes a driver give up.
+    if (difference === null && walker.tally.final !== null) stopped = "aborted";
   }
   return { ...(walker.tally.final ?? figuresOf(walker)), difference, stopped };
 };
@@ -96,7 +102,9 @@ const runBatch = async <World>(
   const { errorInstance: error, numRuns, counterexamplePath: path, numShrinks: shrinks } = details;
   // An exception in a driver or a graph is a bug, not a difference.
   if (!(error instanceof WalkDifference)) throw error;
-  return { finding: error.finding, seed: details.seed, walks: numRuns, path: path ?? "", shrinks };
+  const { finding } = error;
+  const passesAlone = reasonsAnew(walker, askedPath(finding))?.length === 0;
+  return { finding, seed: details.seed, walks: numRuns, path: path ?? "", shrinks, passesAlone };
 };
 
 /** What all walks share. */
@@ -237,6 +245,11 @@ const takeStep = <World>(
   let different: { readonly edge: number; readonly why: Finding["why"] } | undefined;
   for (const edge of choices) {
     const { outcome, next } = takeEdge(walker, model.place, edge);
+    if (outcome.kind === "different" && outcome.why[0]?.kind === "failed") {
+      // It is not excused by going well for the next outcome.
+      [taken, different] = [undefined, { edge, why: outcome.why }];
+      break;
+    }
     if (outcome.kind === "excused") taken ??= { edge, next };
     if (outcome.kind === "different") different ??= { edge, why: outcome.why };
     if (outcome.kind !== "same") continue;

@@ -35,7 +35,7 @@ export const simulatedReport = (
   const { behaviours, steps, covered, ended, ...shown } = followed;
   const { warnings, errors } = endedIn(ended);
   const open = Object.keys(followed.unobserved).filter((action) => !chooses.has(action));
-  const whole = simulated.problems.length === 0 && steps > 0 && open.length === 0;
+  const whole = ended === undefined && simulated.problems.length === 0 && steps > 0 && open.length === 0;
   return {
     command: "replay",
     verdict: followed.failuresTotal > 0 ? "diverges" : whole ? "conforms" : "inconclusive",

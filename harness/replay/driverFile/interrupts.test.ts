@@ -1,0 +1,73 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { text } from "node:stream/consumers";
+import { afterAll, expect, it, vi } from "vitest";
+
+const root = mkdtempSync(path.join(os.tmpdir(), "interrupts-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const source = (name: string): string => JSON.stringify(path.join(import.meta.dirname, name));
+
+/** Replays the counter as the command line does, and prints what came of it. */
+const TOOL = `
+const jiti = require("jiti").createJiti(${source("interrupts.test.ts")});
+(async () => {
+  const { interruption: signal } = await jiti.import(${source("../../cli/cliInterrupt.ts")});
+  const { openDriver } = await jiti.import(${source("commandDriver.ts")});
+  const { replayUntilStopped } = await jiti.import(${source("../replay.ts")});
+  const { coverGraph } = await jiti.import(${source("../graph/stateGraph.ts")});
+  const graph = (await jiti.import(${source("../fixtures/counter.ts")})).counterGraph();
+  const spec = { variables: ["n", "last"], modelValues: new Set(), actions: ["Inc", "Reset", "Clear"] };
+  const { value: driver } = await openDriver(JSON.parse(process.argv[1]), spec, { signal });
+  const { verdict, warnings } = await driver.use({ actions: new Set() }, (driven) =>
+    replayUntilStopped({ graph, cover: coverGraph(graph), signal }, driven));
+  await driver.stop();
+  console.log(verdict, warnings[0].message);
+})();`;
+
+/** Both take a forbidden step, and then hang. */
+const DRIVERS = {
+  program: `
+for await (const line of (await import("node:readline")).createInterface({ input: process.stdin })) {
+  let { protocol, seq, start, steps = [] } = JSON.parse(line);
+  if (protocol) console.log(line);
+  if (start) console.log(JSON.stringify({ seq: seq++, state: start }));
+  for (const { action } of steps) action === "Inc" ? hang() : console.log(JSON.stringify({ seq: seq++ }));
+}`,
+  module: `
+let state;
+export default {
+  kind: "stateful",
+  timeout: 600000,
+  start: async (given) => { state = given; },
+  perform: async ({ action }) => (action === "Inc" ? hang() : true),
+  project: () => state,
+};`,
+};
+
+it.skipIf(process.platform === "win32").each(["program", "module"] as const)(
+  "Ctrl-C ends the wait for a %s that hangs, and keeps what was found",
+  { tags: "nightly" },
+  async (kind) => {
+    const [file, mark] = [path.join(root, `${kind}.mjs`), path.join(root, `${kind}.hangs`)];
+    const hang = `import { writeFileSync } from "node:fs";
+      const hang = () => { writeFileSync(${JSON.stringify(mark)}, ""); for (;;); };`;
+    writeFileSync(file, hang + DRIVERS[kind]);
+    const driver =
+      kind === "module" ? file : { command: [process.execPath, file], folder: root, timeout: 600_000 };
+    const tool = spawn(process.execPath, ["-e", TOOL, JSON.stringify(driver)], {
+      detached: true,
+      stdio: ["ignore", "pipe", "inherit"],
+      timeout: 40_000,
+      killSignal: "SIGKILL",
+    });
+    const [printed, ended] = [text(tool.stdout), once(tool, "exit")];
+    await vi.waitUntil(() => existsSync(mark), { timeout: 30_000 });
+    if (tool.pid !== undefined) process.kill(-tool.pid, "SIGINT");
+    await ended;
+    expect(await printed).toMatch(/^diverges the replay ended early: stopped on request/);
+  },
+);

@@ -31,7 +31,8 @@ export const replayParallel = async (
     deviations,
   }));
   const races = await findRaces({ graph, racer, ...declared }, { seed, seconds, signal, progress, only });
-  if (!races.canOverlap && races.runs > 0) throw noRace("its perform answers at once");
+  const hasFailed = races.kinds.some(({ example }) => example.outcome.kind === "broken");
+  if (!races.canOverlap && races.runs > 0 && !hasFailed) throw noRace("its perform answers at once");
   const variables = spec.model.variables.map(({ name }) => name);
   const unseen = notCompared(races.compared, variables);
   const limits = flagsOf(options, "maxStates", "maxDepth");
@@ -52,7 +53,7 @@ export const replayParallel = async (
     warnings: [...problems, ...unseen, ...(session.cache?.close() ?? [])],
     durationMs: Math.round(performance.now() - started),
   });
-  return { json: report, text: parallelText(report), exitCode: exitCode([report.verdict], []) };
+  return { json: report, text: parallelText(report), exitCode: exitCode([report.verdict], races.errors) };
 };
 
 const noRace = (why: string): Error =>

@@ -142,6 +142,7 @@ export const parallelText = (report: ParallelReport): string => {
     open > 0 && `${counted(open, "run")} led where the graph does not say what is right`,
     failures.flatMap(failureLines),
     report.warnings.map(warningLine),
+    errorLines(report.errors ?? []),
   );
 };
 

@@ -3,8 +3,8 @@ import type { SpecStep, SystemAnswer } from "../driver.ts";
 import type { CommandEnd, Request } from "../driverFile/commandHost.ts";
 import type { Connection } from "../driverFile/connection.ts";
 import type { TlaValue } from "../../spec/value.ts";
-import type { Reader } from "../driverFile/readAnswer.ts";
-import { createOutcomes, type Race, type RaceOutcome, type Racer } from "./race.ts";
+import { parsed, type Reader } from "../driverFile/readAnswer.ts";
+import { createOutcomes, type BrokenOutcome, type Race, type RaceOutcome, type Racer } from "./race.ts";
 
 /** How the program is asked, and its answers are read. */
 interface CommandAsking {
@@ -31,13 +31,16 @@ export const createCommandRacer = (host: Connection, { requestOf, read, fail }: 
     return { kind: "done", wayAnswers, before, answers: own, shown };
   };
   /** The answers of one run, or why it is broken. */
-  const answersOf = ({ way }: Race, count: number): readonly string[] | Broken => {
+  const answersOf = ({ way }: Race, count: number): readonly string[] | BrokenOutcome => {
     const texts: string[] = [];
     for (let index = 0; index < count; index += 1) {
-      const text = answerOf(host, fail);
-      if (typeof text !== "string") return text;
-      const reason = index > way.length ? errorIn(text) : null;
-      if (reason !== null) return { kind: "broken", reason };
+      const text = answerOf(host);
+      const at = index > way.length ? undefined : index - 1;
+      if (typeof text !== "string") return brokenBy(text, at, fail);
+      const reason = errorIn(text);
+      // A failure at the start is a mistake of the driver: reading it throws.
+      if (reason !== null && index === 0) read(text, null);
+      if (reason !== null) return { kind: "broken", reason, at };
       texts.push(text);
     }
     return texts;
@@ -62,10 +65,8 @@ export const createCommandRacer = (host: Connection, { requestOf, read, fail }: 
   };
 };
 
-type Broken = Extract<RaceOutcome, { kind: "broken" }>;
-
-/** An answer; or how the program ended at steps that it took at the same time. Any other end is thrown. */
-const answerOf = (host: Connection, fail: CommandAsking["fail"]): string | Broken => {
+/** An answer, or how the program ended. */
+const answerOf = (host: Connection): string | CommandEnd => {
   let end: CommandEnd | undefined;
   try {
     return host.next((reason) => {
@@ -74,18 +75,23 @@ const answerOf = (host: Connection, fail: CommandAsking["fail"]): string | Broke
     });
   } catch (error) {
     if (end === undefined) throw error;
-    const isRace = end.at?.kind === "together" || end.at?.kind === "beside";
-    if (!isRace || end.kind === "wrong") return fail(end);
-    const [last] = end.printed.slice(-1);
-    const reason = last === undefined ? end.reason : `${end.reason}; it printed last: ${last.trim()}`;
-    return { kind: "broken", reason };
+    return end;
   }
+};
+
+/** An end at a step is a bug; any other is thrown. `at`: the place on the way of the first missing answer, -1 for the start. */
+const brokenBy = (end: CommandEnd, at: number | undefined, fail: CommandAsking["fail"]): BrokenOutcome => {
+  const isRace = end.at?.kind === "together" || end.at?.kind === "beside";
+  if (end.kind === "wrong" || end.kind === "not started" || (!isRace && at === -1)) return fail(end);
+  const [last] = end.printed.slice(-1);
+  const reason = last === undefined ? end.reason : `${end.reason}; it printed last: ${last.trim()}`;
+  return { kind: "broken", reason, at: isRace ? undefined : at };
 };
 
 /** What the program itself says went wrong. */
 const errorIn = (text: string): string | null => {
   if (!text.includes('"error"')) return null;
-  const { error } = JSON.parse(text) as { readonly error?: unknown };
+  const error = parsed(text)?.["error"];
   const reason = typeof error === "string" ? error.split("\n")[0] : JSON.stringify(error);
   return reason === undefined ? null : `it failed: ${reason}`;
 };

@@ -22,6 +22,9 @@ const SPEC = {
 
 const graph = counterGraph();
 
+/** Reset and Inc, after an Inc. */
+const AFTER_ONE = placeGroup(graph, searchGraph(graph), { state: 1, steps: [2, 0] });
+
 type Driver = Parameters<typeof openDriver>[0];
 
 const report = async (
@@ -158,6 +161,12 @@ describe("an asynchronous driver", () => {
     expect(failures[0]?.shown).toBe(null);
   });
 
+  it("that throws at a step alone has no race, but a path", async () => {
+    const odd = 'if (step.action === "Reset" && state.n === 1) throw new Error("boom");';
+    const { failures } = await report(promises(odd, true), { only: AFTER_ONE });
+    expect(failures).toMatchObject([{ isInTurn: true, command: "in turn Inc(by = 1) > Reset" }]);
+  });
+
   it("that is wrong without any race is said to be so", { tags: "nightly" }, async () => {
     const odd = 'if (step.action === "Reset" && state.n === 1) return true;';
     const { failures } = await report(promises(odd, true), { seconds: 2 });
@@ -240,6 +249,22 @@ describe("a program that speaks the protocol", () => {
     const { failures, parallel } = await report(program(`if (step.together && state.n === 0) { ${odd} }`));
     expect(failures[0]?.why).toEqual([{ kind: "outcome", reason: expect.stringMatching(reason) as unknown }]);
     expect(parallel.runs).toBeGreaterThan(1);
+  });
+
+  it.each([
+    ["ends", "process.exit(3);", /no race.*it ended with exit code 3/],
+    ["says that it failed", 'send({ error: "null" }); process.exit(0);', /no race.*it failed: null/],
+  ])("has no race, but a path, if it %s at a step alone", async (_, odd, reason) => {
+    const driver = program(`if (one.action === "Reset" && state.n === 1) { ${odd} }`);
+    const { failures } = await report(driver, { only: AFTER_ONE });
+    expect(failures).toMatchObject([{ isInTurn: true, command: "in turn Inc(by = 1) > Reset" }]);
+    expect(failures[0]?.why).toMatchObject([{ reason: expect.stringMatching(reason) as unknown }]);
+  });
+
+  it("keeps the races that were found before a mistake of the driver", async () => {
+    const odd = "state = before; if ((globalThis.steps = (globalThis.steps ?? 0) + 1) > 3000) seq += 1;";
+    const found = await report(program(odd), { seconds: 60 });
+    expect(found).toMatchObject({ verdict: "diverges", errors: [{ code: "DRV004" }] });
   });
 
   it("has to be copied again if it is from before", async () => {

@@ -1,7 +1,9 @@
 import { setImmediate } from "node:timers/promises";
+import type { Problem } from "../../../traces/problem.ts";
 import { createRandom } from "../../check/mutate/makeMutants.ts";
 import { nowAndThen } from "../../nowAndThen.ts";
 import { counted } from "../../text.ts";
+import { endedIn, endingOf } from "../ending.ts";
 import { searchGraph } from "../graph/stateGraph.ts";
 import { createDraw } from "./drawGroups.ts";
 import { placeGroup, type PlacedGroup } from "./groupText.ts";
@@ -32,6 +34,8 @@ export interface Races {
   readonly compared: readonly string[];
   readonly kinds: readonly RaceKind[];
   readonly isAborted: boolean;
+  /** The mistake of the driver that ended the search after something had been found. */
+  readonly errors: readonly Problem[];
 }
 
 /** How often one group is run at a time, and the limits of that in milliseconds: Ctrl-C is heard in between. */
@@ -54,15 +58,14 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   let compared: readonly string[] = [];
   const report = nowAndThen(progress ?? (() => undefined));
   const ends = performance.now() + seconds * 1000;
+  let ended: Problem | undefined;
+  const end = (error: unknown): void => void (ended = endingOf(error, kinds.size > 0));
   const isOver = (): boolean =>
     signal?.aborted === true ||
     performance.now() >= ends ||
     (only !== undefined && kinds.size > 0) ||
     (!canOverlap && counts.runs > 0 && groups.size >= ENOUGH_GROUPS);
-  while (!isOver()) {
-    const drawn = only ?? draw();
-    if (drawn === null) break;
-    const group = "state" in drawn ? placeGroup(graph, reached, drawn) : drawn;
+  const run = (group: PlacedGroup): void => {
     const began = performance.now();
     const { wrong, ...found } = trial(group, turn);
     const each = (performance.now() - began) / found.runs;
@@ -78,10 +81,21 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
       () =>
         `parallel: ${counted(groups.size, "group")} of steps, ${counted(counts.runs, "run")}, ${counted(kinds.size, "kind")} of difference so far`,
     );
+  };
+  while (ended === undefined && !isOver()) {
+    const drawn = only ?? draw();
+    if (drawn === null) break;
+    try {
+      run("state" in drawn ? placeGroup(graph, reached, drawn) : drawn);
+    } catch (error) {
+      end(error);
+    }
     await setImmediate();
   }
-  const isAborted = signal?.aborted === true;
+  const isAborted = signal?.aborted === true || endedIn(ended).warnings.length > 0;
   const onlyRuns = only === undefined ? null : counts.runs;
-  const settled = await settleKinds(engine, [...kinds.values()], { trial, reached, signal, onlyRuns });
-  return { ...counts, groups: groups.size, canOverlap, compared, kinds: settled, isAborted };
+  const settling = { trial, reached, signal, onlyRuns, end, isEnded: () => ended !== undefined };
+  const settled = await settleKinds(engine, [...kinds.values()], settling);
+  const { errors } = endedIn(ended);
+  return { ...counts, groups: groups.size, canOverlap, compared, kinds: settled, isAborted, errors };
 };

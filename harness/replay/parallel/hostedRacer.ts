@@ -1,14 +1,16 @@
-import type { DriverContext } from "../driverFile/driverContext.ts";
+import { CrashError, NoAnswerError, type DriverContext } from "../driverFile/driverContext.ts";
+import { thrownText } from "../../text.ts";
+import { GivenUp } from "../driver.ts";
 import type { HostedDriver } from "../driverFile/hostedDriver.ts";
 import { plainState, plainStep } from "../driverFile/plainValue.ts";
 import { answerOf } from "../driverFile/wrapDriver.ts";
-import type { PlainOutcome } from "./overlap.ts";
+import type { PlainOutcome, PlainRace, PlainRuns } from "./overlap.ts";
 import type { Race, RaceOutcome, Racer } from "./race.ts";
 
 /** Steps at the same time in an asynchronous driver: their promises overlap. */
-export const createHostedRacer = ({ race: run }: HostedDriver, context: DriverContext): Racer => {
+export const createHostedRacer = (host: HostedDriver, context: DriverContext): Racer => {
   const outcomeOf = ({ way, together }: Race, raw: PlainOutcome): RaceOutcome => {
-    if ("broken" in raw) return { kind: "broken", reason: raw.broken };
+    if ("broken" in raw) return { kind: "broken", reason: raw.broken, at: raw.at };
     return {
       kind: "done",
       wayAnswers: way.map((step, place) => answerOf(raw.wayAnswers[place], step, context)),
@@ -23,7 +25,48 @@ export const createHostedRacer = ({ race: run }: HostedDriver, context: DriverCo
       way: race.way.map(plainStep),
       together: race.together.map(plainStep),
     };
-    const { seen, canOverlap } = context.call("perform", () => run({ ...plain, milliseconds }));
+    const { seen, canOverlap } = context.call("perform", () => run(host, { ...plain, milliseconds }));
     return { seen: seen.map((one) => ({ ...one, outcome: outcomeOf(race, one.outcome) })), canOverlap };
   };
+};
+
+type Asked = Omit<PlainRace, "timeout">;
+
+const run = (host: HostedDriver, race: Asked): PlainRuns => {
+  const only = (outcome: PlainOutcome): PlainRuns => ({ seen: [{ outcome, runs: 1 }], canOverlap: false });
+  if (race.together.length === 0) return only(inTurn(host, race));
+  try {
+    return host.race(race);
+  } catch (error) {
+    if (error instanceof CrashError || error instanceof NoAnswerError)
+      return only({ broken: reasonOf(error) });
+    throw error;
+  }
+};
+
+/** A call for each step: then it is known at which one the thread has crashed, or has been kept busy. */
+const inTurn = ({ driver, hasCrashed, lateFailure }: HostedDriver, { start, way }: Asked): PlainOutcome => {
+  const late = (): string | null => (hasCrashed() ? lateFailure() : null);
+  // What the runs before have left is not the fault of these steps.
+  late();
+  driver.start(start);
+  const wayAnswers: unknown[] = [];
+  try {
+    for (const step of way) {
+      const answer = driver.perform(step);
+      const failed = late();
+      if (failed !== null) return { broken: `it ${failed}`, at: wayAnswers.length };
+      wayAnswers.push(answer);
+    }
+  } catch (error) {
+    if (error instanceof GivenUp) throw error;
+    return { broken: reasonOf(error), at: wayAnswers.length };
+  }
+  const shown = driver.project();
+  return { wayAnswers, before: shown, answers: [], shown };
+};
+
+const reasonOf = (error: unknown): string => {
+  if (error instanceof NoAnswerError) return `it did not answer ${error.message}`;
+  return error instanceof CrashError ? `it ${error.message}` : `it failed: ${thrownText(error)}`;
 };

@@ -28,15 +28,24 @@ export const addKind = (kinds: Map<string, RaceKind>, graph: StateGraph, wrong: 
 };
 
 const kindOf = (graph: StateGraph, example: Wrong): RaceKind => {
-  const { group, outcome } = example;
+  const { group } = example;
   const actions = group.steps.map((step) => labelOf(graph, step).action);
   const answers = actions.map((action, place) =>
     refusalAt(example, place) === null ? action : `${action} refused`,
   );
-  const failure = outcome.kind === "broken" ? outcome.reason.replace(/\d+/g, "#") : null;
-  const likeness = JSON.stringify([answers.toSorted(), failure]);
-  return { likeness, actions, failed: 0, example, repeated: null, inTurn: null };
+  const likeness = JSON.stringify([answers.toSorted(), failureOf(example)]);
+  return { likeness, actions, failed: 0, example, repeated: null, inTurn: actions.length === 1 ? [0] : null };
 };
+
+/** How the system failed, whatever the numbers are; null if it did not. */
+const failureOf = ({ outcome }: Wrong): string | null =>
+  outcome.kind === "broken" ? outcome.reason.replace(/\d+/g, "#") : null;
+
+/** Another step beside those that are known to fail says nothing new. A step that fails alone explains only that failure. */
+const explains = (known: RaceKind, kind: RaceKind): boolean =>
+  known.actions.length < kind.actions.length &&
+  isPart(known.actions, kind.actions) &&
+  (known.actions.length > 1 || failureOf(known.example) === failureOf(kind.example));
 
 const compareSizes = ({ group: left }: Wrong, { group: right }: Wrong): number =>
   left.steps.length - right.steps.length || left.edges.length - right.edges.length;
@@ -47,6 +56,9 @@ interface Settling {
   readonly signal?: AbortSignal | undefined;
   /** Runs, if there was only one group: it is not to be changed, nor repeated once more. */
   readonly onlyRuns: number | null;
+  /** Whether the driver cannot be asked any more, and what gets the error after which that is so. */
+  readonly isEnded: () => boolean;
+  readonly end: (error: unknown) => void;
 }
 
 /** For all kinds together; for a smaller group that may fail, too; and for one that has failed. */
@@ -61,12 +73,71 @@ const MOST_NEARER = 6;
 export const settleKinds = async (
   engine: RaceEngine,
   kinds: readonly RaceKind[],
-  { trial, reached, signal, onlyRuns }: Settling,
+  settling: Settling,
 ): Promise<readonly RaceKind[]> => {
-  const { graph } = engine;
+  const { graph, deviations } = engine;
+  const { signal, onlyRuns, isEnded, end } = settling;
   const ends = performance.now() + MOST_MS;
   const settled: RaceKind[] = [];
-  const isOver = (): boolean => signal?.aborted === true || performance.now() > ends;
+  const isStopped = (): boolean => signal?.aborted === true || isEnded() || settled.length >= MAX_FAILURES;
+  const isOver = (): boolean => isStopped() || performance.now() > ends;
+  const shrink = createShrink(graph, settling, isOver);
+  /** Counts it with a kind that is settled already, if there is one like it. */
+  const joins = (kind: RaceKind): boolean => {
+    const like = settled.findIndex((other) => other.likeness === kind.likeness || explains(other, kind));
+    const known = settled[like];
+    if (known !== undefined) settled[like] = { ...known, failed: known.failed + kind.failed };
+    return known !== undefined;
+  };
+  const add = (kind: RaceKind): void => {
+    if (!joins(kind)) settled.push(kind);
+  };
+  const settle = async (kind: RaceKind): Promise<void> => {
+    const isBroken = failureOf(kind.example) !== null;
+    // However late it is: a plain crash must not be called a race.
+    const alone = isBroken && !isStopped() ? inTurnOf(engine, kind.example).crash : null;
+    if (alone !== null || isOver()) {
+      add(alone === null ? kind : { ...kindOf(graph, alone), failed: kind.failed });
+      return;
+    }
+    const { wrong, repeated } =
+      onlyRuns === null
+        ? await shrink(kind.example.group)
+        : { wrong: null, repeated: { runs: onlyRuns, failed: kind.failed } };
+    // Another way to fail is another kind.
+    const isSame = wrong !== null && isBroken === (failureOf(wrong) !== null);
+    if (wrong !== null && !isSame && !isBroken) add({ ...kindOf(graph, wrong), failed: wrong.runs });
+    const own = { ...kindOf(graph, isSame ? wrong : kind.example), failed: kind.failed, repeated };
+    if (joins(own)) return;
+    const { inTurn, crash } = isBroken && !isSame ? NOT_IN_TURN : inTurnOf(engine, own.example);
+    if (crash !== null) add({ ...kindOf(graph, crash), failed: isBroken ? kind.failed : 1 });
+    if (isBroken ? crash === null : inTurn === null || deviations.length === 0) add({ ...own, inTurn });
+  };
+  for (const kind of kinds.toSorted((left, right) => compareSizes(left.example, right.example))) {
+    if (kind.inTurn !== null) add(kind);
+    else if (!joins(kind))
+      await settle(kind).catch((error: unknown) => {
+        end(error);
+        add(kind);
+      });
+  }
+  return settled;
+};
+
+const NOT_IN_TURN = { inTurn: null, crash: null };
+
+/** Takes the steps one after the other: the order that shows the same, or the step at which the system fails. */
+const inTurnOf = (engine: RaceEngine, wrong: Wrong) => {
+  for (const order of ordersOf(wrong.group.steps.length)) {
+    const found = happensInTurn(engine, wrong, order);
+    if (found === true) return { inTurn: order, crash: null };
+    if (found !== false) return { inTurn: null, crash: found };
+  }
+  return NOT_IN_TURN;
+};
+
+/** Looks for the smallest group like a given one that fails, too, or else repeats that. */
+const createShrink = (graph: StateGraph, { trial, reached }: Settling, isOver: () => boolean) => {
   /** Runs a group until it fails. */
   const repeat = async (group: PlacedGroup, milliseconds: number): Promise<Repeated> => {
     const until = performance.now() + milliseconds;
@@ -89,35 +160,7 @@ export const settleKinds = async (
     }
     return null;
   };
-  for (const kind of kinds.toSorted((left, right) => compareSizes(left.example, right.example))) {
-    const like = settled.findIndex((other) => isPart(other.actions, kind.actions));
-    const known = settled[like];
-    // Another step beside those that are known to fail says nothing new.
-    if (known !== undefined && known.actions.length < kind.actions.length) {
-      settled[like] = { ...known, failed: known.failed + kind.failed };
-      continue;
-    }
-    if (settled.length >= MAX_FAILURES || isOver()) {
-      settled.push(kind);
-      continue;
-    }
-    const { group } = kind.example;
-    const { wrong: again, repeated } =
-      onlyRuns === null
-        ? ((await smallest(group)) ?? (await repeat(group, AGAIN_MS)))
-        : { wrong: null, repeated: { runs: onlyRuns, failed: kind.failed } };
-    const wrong = again ?? kind.example;
-    const own = { ...kindOf(graph, wrong), failed: kind.failed, repeated };
-    const same = settled.findIndex(({ likeness }) => likeness === own.likeness);
-    const before = settled[same];
-    if (before !== undefined) settled[same] = { ...before, failed: before.failed + own.failed };
-    else {
-      const orders = ordersOf(wrong.group.steps.length);
-      const inTurn = orders.find((order) => happensInTurn(engine, wrong, order)) ?? null;
-      if (inTurn === null || engine.deviations.length === 0) settled.push({ ...own, inTurn });
-    }
-  }
-  return settled;
+  return async (group: PlacedGroup): Promise<Repeated> => (await smallest(group)) ?? repeat(group, AGAIN_MS);
 };
 
 interface Repeated extends Pick<RaceKind, "repeated"> {

@@ -24,7 +24,7 @@ export type PlainOutcome =
       readonly answers: readonly unknown[];
       readonly shown: unknown;
     }
-  | { readonly broken: string };
+  | { readonly broken: string; readonly at?: number };
 
 export type PlainRuns = RaceRuns<PlainOutcome>;
 
@@ -40,7 +40,11 @@ export const runOverlapping = async (driver: Called, race: PlainRace): Promise<P
   do {
     await driver.start(race.start);
     const wayAnswers: unknown[] = [];
-    for (const step of race.way) wayAnswers.push(await driver.perform(step));
+    const broken = await takeWay(driver, race, wayAnswers);
+    if (broken !== null) {
+      outcomes.add(broken, () => ({ broken, at: wayAnswers.length }));
+      break;
+    }
     // It may be the system's own object, which the next steps change.
     const before = structuredClone(await driver.project());
     const { answers, hasWaited } = await beginAll(driver, race);
@@ -54,6 +58,16 @@ export const runOverlapping = async (driver: Called, race: PlainRace): Promise<P
     if ("broken" in outcome) break;
   } while (performance.now() < ends);
   return { seen: outcomes.all(), canOverlap };
+};
+
+/** Adds to `answers`; returns why there is none for the next step, or null when all were taken. */
+const takeWay = async (driver: Called, { way, timeout }: PlainRace, answers: unknown[]) => {
+  for (const step of way) {
+    const answer = await settled([promised(() => driver.perform(step))], timeout);
+    if (typeof answer === "string") return answer;
+    answers.push(...answer);
+  }
+  return null;
 };
 
 /**

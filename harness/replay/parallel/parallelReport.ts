@@ -32,6 +32,7 @@ export interface ParallelReport extends Pick<ReplayReport, "command" | "verdict"
   /** Variables that were compared. */
   readonly compared: readonly string[];
   readonly warnings: readonly Problem[];
+  readonly errors?: readonly Problem[];
   readonly durationMs: number;
 }
 
@@ -76,7 +77,7 @@ export const parallelReport = (
   races: Races,
   { seed, commands, warnings, ...rest }: Reporting,
 ): ParallelReport => {
-  const { groups, runs, open, astray, kinds, isAborted, compared } = races;
+  const { groups, runs, open, astray, kinds, isAborted, compared, errors } = races;
   const problems = problemsOf(races);
   return {
     command: "replay",
@@ -88,6 +89,7 @@ export const parallelReport = (
     failuresTotal: kinds.reduce((sum, { failed }) => sum + failed, 0),
     compared,
     warnings: [...problems, ...warnings],
+    ...(errors.length > 0 && { errors }),
     ...rest,
   };
 };
@@ -191,7 +193,7 @@ const whyWrong = (
 ): readonly string[] => {
   const when =
     inTurn !== null
-      ? "this is no race: the last steps also do it one after the other"
+      ? `this is no race: the last ${steps.length === 1 ? "step does it alone" : "steps also do it one after the other"}`
       : `the last steps were taken at the same time${repeated === null ? "" : ` (${oftenText(repeated)})`}`;
   if (outcome.kind === "broken") return [`${when}: ${outcome.reason}`];
   const refused = steps.flatMap(({ step, refused: reason }) =>

@@ -20,10 +20,15 @@ export interface DoneOutcome {
 }
 
 /** What one run of a race has shown. */
-export type RaceOutcome =
-  | DoneOutcome
-  /** The system failed, ended, or did not answer while it took the steps at the same time. */
-  | { readonly kind: "broken"; readonly reason: string };
+export type RaceOutcome = DoneOutcome | BrokenOutcome;
+
+/** The system failed, ended, or did not answer. */
+export interface BrokenOutcome {
+  readonly kind: "broken";
+  readonly reason: string;
+  /** At which step of the way, if it is known not to have been at the steps at the same time. */
+  readonly at?: number | undefined;
+}
 
 export interface RaceRuns<Outcome = RaceOutcome> {
   /** Equal outcomes are there once. */

@@ -17,6 +17,7 @@ export interface RaceEngine {
 
 /** What no order of the steps explains. */
 export interface Wrong {
+  /** Of one step, if the system failed when it took that alone. */
   readonly group: PlacedGroup;
   /** Where the steps began: an implementation that chooses may come to another state than the one that was wanted. */
   readonly state: number;
@@ -44,7 +45,10 @@ export const createTrial = ({ graph, rules, racer }: RaceEngine) => {
     for (const { outcome, runs } of seen) {
       counts.runs += runs;
       if (outcome.kind === "broken") {
-        wrong.push({ group, state: stateAfter(graph, group), outcome, runs });
+        const step = way[outcome.at ?? -1];
+        const edges = group.edges.slice(0, outcome.at);
+        const failed = step === undefined ? group : { ...group, edges, steps: [step] };
+        wrong.push({ group: failed, state: stateAfter(graph, failed), outcome, runs });
         continue;
       }
       const { wayAnswers, before, shown } = outcome;
@@ -101,21 +105,32 @@ const stepFrom = (
 
 /**
  * Whether the system shows the same if it takes the steps one after the other, in this order. Then it is no race, but a
- * difference that `replay` finds without --parallel. Throws DriverError if the driver fails there, too.
+ * difference that `replay` finds without --parallel. If it fails at one of these steps, that is returned.
  */
 export const happensInTurn = (
   { graph, racer }: RaceEngine,
   { group, state: from, outcome }: Wrong,
   order: readonly number[],
-): boolean => {
+): boolean | Wrong => {
   const way = group.edges.map((edge) => stepAlong(graph, edge));
-  let state = from;
-  for (const place of order) {
-    const { asked, end } = stepFrom(graph, state, group.steps[place] ?? -1);
+  /** For each step of `way`: that step alone, and the edges before it. */
+  const alone: PlacedGroup[] = group.edges.map((edge, place) => ({
+    ...group,
+    edges: group.edges.slice(0, place),
+    steps: [stepNumber(graph, edge)],
+  }));
+  let [state, edges] = [from, group.edges];
+  for (const step of order.map((place) => group.steps[place] ?? -1)) {
+    const { asked, end } = stepFrom(graph, state, step);
     way.push(asked);
-    state = end;
+    alone.push({ ...group, edges, steps: [step] });
+    [state, edges] = [end, [...edges, ...edgesOfStep(graph, state, step).slice(0, 1)]];
   }
   const { seen } = racer({ start: graph.stateOf(group.start), way, together: [] }, 0);
+  const first = seen[0]?.outcome;
+  const failed = first?.kind === "broken" ? alone.at(first.at ?? -1) : undefined;
+  if (first !== undefined && failed !== undefined)
+    return { group: failed, state: stateAfter(graph, failed), outcome: first, runs: 1 };
   if (outcome.kind === "broken") return false;
   return seen.some(({ outcome: inTurn }) => {
     if (inTurn.kind === "broken" || !isShown(inTurn.shown, outcome.shown)) return false;

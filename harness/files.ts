@@ -167,3 +167,9 @@ export const realPath = (file: string): string => {
     return path.resolve(file);
   }
 };
+
+/** Whether a path is the folder itself or lies below it. Links are not resolved. */
+export const isInside = (folder: string, file: string): boolean => {
+  const way = path.relative(folder, file);
+  return way !== ".." && !way.startsWith(`..${path.sep}`) && !path.isAbsolute(way);
+};

@@ -5,8 +5,8 @@ export interface Edn {
 }
 
 /**
- * The value that begins at an index, in EDN or as Clojure prints it; undefined if there is no whole one. Vectors and lists
- * are arrays, maps objects, keywords, symbols and characters texts. The tag of a map says only of which class it is.
+ * Reads one value at an index, in EDN or as Clojure prints it. Returns undefined if the value is incomplete. Vectors and
+ * lists become arrays, and maps become objects. Keywords, symbols and characters become strings. A map's tag is ignored.
  */
 export const ednAt = (text: string, from: number, depth = 0): Edn | undefined => {
   if (depth > MOST_DEPTH) return undefined;
@@ -42,7 +42,7 @@ export const ednLineAt = (
   }
 };
 
-/** Whether a map begins in the line at an index, perhaps with a tag, or in a list. An object of JSON is none. */
+/** Whether an EDN map starts at this index. It may have a tag or be inside a list. JSON objects do not count. */
 export const isEdnMapAt = (text: string, at: number): boolean => tokenAt(MAP, text, at) !== undefined;
 
 const MOST_DEPTH = 200;

@@ -84,7 +84,7 @@ describe("fromHistory", () => {
       "a field on each line": EDN.map((line) => line.replaceAll(", ", ",\r\n ")),
       "lines that break anywhere": [`[${EDN.join(" ")}]`.replaceAll(/,? /g, "\n")],
       comments: ["; {:process 9, :type :ok}", `#_${EDN[0] ?? ""}`, ...EDN.map((line) => `${line} ; "{`)],
-      "numbers that are none": withField("[##NaN ##Inf ##-Inf 1/2 0x1f 1.5M 7N]"),
+      "special numbers": withField("[##NaN ##Inf ##-Inf 1/2 0x1f 1.5M 7N]"),
       "characters and patterns": withField(String.raw`[\} \" \; \newline #"a\d" "\"}" #'a/b #_ 1]`),
       exceptions: withField('#error {\n :cause "x\n\ny"\n :via\n [\n[1]\n"a"\n]\n :at #object[A 0x1 "a"]}'),
       "maps with texts as keys": withField('\n{"n1" #{"n2"}, [1 2] 3, {:a 1} 4, {:a 2} 5}'),

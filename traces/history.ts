@@ -9,7 +9,7 @@ export interface HistoryCall {
   /** The `:value` with which it began, and that of its answer; undefined if there was none. Keywords are texts, nil is null. */
   readonly asked: unknown;
   readonly answer: unknown;
-  /** The `:error` with which it ended; undefined if there was none. */
+  /** The `:error` of its answer, if it has one. */
   readonly error: unknown;
 }
 

@@ -5,7 +5,7 @@ import { canonicalText, excerpt } from "./jsonValue.ts";
 import { isInitial, lanesOf, type Lane } from "./lanes.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
 import { latestFiles } from "./rotatedLogs.ts";
-import { withTimes } from "./runOrder.ts";
+import { previousIn, withTimes } from "./runOrder.ts";
 import type { TraceHeader, TraceEvent } from "./schema.ts";
 import { compare, hasTimes, isOpen, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
@@ -204,7 +204,7 @@ const withLost = (
   { lanes, causes }: { readonly lanes: readonly Lane[]; readonly causes: Causes },
 ): readonly LocatedEvent[] => {
   const lacks = new Map<number, string>();
-  const previous = new Map(places.flatMap((lane) => lane.map((place, at) => [place, lane[at - 1]] as const)));
+  const previous = previousIn(places);
   const senders = lanes.flatMap((lane, index) =>
     lane.events.some(({ event }) => (event.sent ?? []).length > 0) ? [index] : [],
   );

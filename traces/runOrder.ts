@@ -3,6 +3,10 @@ import { failure, success, type Result } from "./problem.ts";
 import { endedBefore, hasTimes, rangesOf } from "./times.ts";
 import type { RunOrder, Trace } from "./trace.ts";
 
+/** Maps each event to the one before it in its lane. */
+export const previousIn = (lanes: RunOrder["lanes"]): ReadonlyMap<number, number | undefined> =>
+  new Map(lanes.flatMap((lane) => lane.map((place, at) => [place, lane[at - 1]] as const)));
+
 /** Whether the run can have had one order only. */
 export const isTotal = ({ lanes, needs }: RunOrder): boolean => {
   const laneOf = new Map(lanes.flatMap((lane, number) => lane.map((index) => [index, number] as const)));

@@ -11,6 +11,9 @@ export interface Range {
 export const isOperation = ({ began, ended }: TraceEvent): boolean =>
   began !== undefined || ended !== undefined;
 
+export const hasCalls = (events: readonly LocatedEvent[]): boolean =>
+  events.some(({ event }) => isOperation(event));
+
 /** Whether nobody heard the answer to a call. It may have happened later, or never. */
 export const isOpen = ({ began, ended }: TraceEvent): boolean => began !== undefined && ended === undefined;
 

@@ -3,10 +3,11 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { watch } from "chokidar";
+import { isInside } from "../files.ts";
 import { findConfig } from "./config/project.ts";
 import { interruption } from "./cliInterrupt.ts";
 import { orNull, type CommonOptions } from "./options.ts";
-import { inputsOf, isIn, isInput, type Input } from "./watchedInputs.ts";
+import { inputsOf, isInput, type Input } from "./watchedInputs.ts";
 
 // `--watch`: one process watches the files, another one runs the command again and again, which keeps its code
 // and its Java warm.
@@ -46,7 +47,9 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
   const isChanged = createChangeCheck();
   const worker = createWorker((read) => {
     inputs = read;
-    const outside = read.map(({ place }) => place).filter((place) => !known.has(place) && !isIn(root, place));
+    const outside = read
+      .map(({ place }) => place)
+      .filter((place) => !known.has(place) && !isInside(root, place));
     for (const place of outside) known.add(place);
     watcher.add(outside);
   });

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { inputsOf, isIn, isInput } from "./watchedInputs.ts";
+import { isInside } from "../files.ts";
+import { inputsOf, isInput } from "./watchedInputs.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "watched-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -36,5 +37,5 @@ it("has no logs for a replay, whose program may write them", async () => {
 
 it("has the folder of the spec, wherever that is", async () => {
   const inputs = await inputsOf({ config }, ["check"]);
-  expect(inputs.some(({ place }) => isIn(place, at("spec/Other.tla")))).toBe(true);
+  expect(inputs.some(({ place }) => isInside(place, at("spec/Other.tla")))).toBe(true);
 });

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { LOG } from "../../traces/traceFile.ts";
+import { isInside } from "../files.ts";
 import { attempt } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { orNull, type CommonOptions } from "./options.ts";
@@ -51,13 +52,8 @@ const sourcesOf = ({ specFile, cfgFile, libraries, models, driver }: Project): r
   return places.map((place) => ({ place: path.resolve(place), isSource: true }));
 };
 
-export const isIn = (folder: string, file: string): boolean => {
-  const way = path.relative(folder, file);
-  return way.split(path.sep)[0] !== ".." && !path.isAbsolute(way);
-};
-
 export const isInput = (file: string, { place, ending, isSource }: Input): boolean => {
   if (path.resolve(file) === place) return true;
-  if (isSource === true || !isIn(place, file)) return false;
+  if (isSource === true || !isInside(place, file)) return false;
   return ending === undefined ? LOG.test(file) : file.endsWith(ending);
 };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 
-/** The pom.xml of a folder without its comments; empty if there is none. */
+/** Reads the pom.xml of a folder and removes its comments. Returns "" if the file is missing. */
 export const pomOf = (folder: string): string => {
   const file = path.join(folder, "pom.xml");
   return existsSync(file) ? readFileSync(file, "utf8").replace(/<!--[^]*?-->/g, "") : "";

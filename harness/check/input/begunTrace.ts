@@ -1,6 +1,6 @@
 import { isRecorded } from "../../../traces/calls.ts";
 import { isWhole, type ItfValue } from "../../../traces/itf.ts";
-import { isOperation } from "../../../traces/times.ts";
+import { hasCalls } from "../../../traces/times.ts";
 import type { LocatedGap, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, readingsOf, seq, type TlaValue } from "../../spec/value.ts";
@@ -25,7 +25,7 @@ export const begunTrace = (
 ): { readonly trace: Trace; readonly begun: Begun } | undefined => {
   if (late === undefined || gap === undefined) return undefined;
   // Calls that were under way then may have happened before that state or after it.
-  if (isRecorded(trace) && late.events.some(({ event }) => isOperation(event))) return undefined;
+  if (isRecorded(trace) && hasCalls(late.events)) return undefined;
   const states = late.events.map(({ event: { state = {} } }) =>
     model.variables.flatMap(({ name }): readonly ItfValue[] => {
       const value = state[name];

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { isTotal } from "../../../traces/runOrder.ts";
-import { isOpen, isOperation } from "../../../traces/times.ts";
+import { hasCalls, isOpen } from "../../../traces/times.ts";
 import type { LocatedEvent, RunOrder, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { inParallel, type TlcSession } from "../../tlc/job.ts";
@@ -61,8 +61,12 @@ export const findOrders = async (
 ): Promise<ReadonlyMap<Trace, OrderedRun>> => {
   const isSilent = (spec.declarations?.silent.length ?? 0) > 0;
   const footprint = isSilent ? null : createFootprints(spec);
-  const inParts = await findInParts(isSilent ? [] : traces.filter(hasOrders), spec, session);
-  const whole = traces.filter((trace) => hasOrders(trace) && !inParts.has(trace));
+  const unordered = traces.filter(hasOrders);
+  const inParts =
+    footprint === null
+      ? new Map<Trace, OrderedRun>()
+      : await findInParts(unordered, footprint, spec, session);
+  const whole = unordered.filter((trace) => !inParts.has(trace));
   const runs = whole.map((trace) => ({ trace, segment: segmentOf(trace, spec) }));
   const tried = new Map<Trace, Tried>();
   for (const orders of ["first", "apart", "all"] as const) {
@@ -93,11 +97,11 @@ const segmentOf = (trace: Trace, spec: LoadedSpec): Segment =>
 /** The runs that can be decided by searching each of their independent parts alone. */
 const findInParts = async (
   traces: readonly Trace[],
+  footprint: ReturnType<typeof createFootprints>,
   spec: LoadedSpec,
   given: SearchSession,
 ): Promise<ReadonlyMap<Trace, OrderedRun>> => {
   const session = { ...given, runDir: path.join(given.runDir, "parts") };
-  const footprint = createFootprints(spec);
   const footprintOf = (located: LocatedEvent): Footprint =>
     expandEvent(located, spec.declarations).flatMap(({ event }) => footprint(event));
   const runs = traces.map((trace) => ({
@@ -216,8 +220,7 @@ const isWorthTrying = (
 ): boolean => {
   if (tried?.found?.ended === "accepted" || tried?.culprit !== undefined) return false;
   // Of calls that overlap, the first that is possible is often not the right one.
-  if (orders === "first")
-    return events.length > SHORT && !events.some(({ event }) => isOperation(event)) && !hasFewOrders(order);
+  if (orders === "first") return events.length > SHORT && !hasCalls(events) && !hasFewOrders(order);
   // A silent step may have to do with any event.
   if (orders === "apart") return !isSilent;
   // A property may forbid a state that another order avoids.
@@ -250,7 +253,7 @@ const hasFewOrders = (order: RunOrder | undefined): boolean => {
 /** Events that TLC gets at once. */
 const MOST_EVENTS = 20_000;
 
-/** Without `orders`, the events are followed as they stand. */
+/** If `orders` is undefined, TLC follows the events in their given order. */
 const search = async (
   segments: readonly Segment[],
   orders: Orders | undefined,

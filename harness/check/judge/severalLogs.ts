@@ -1,7 +1,7 @@
 import path from "node:path";
 import { isRecorded } from "../../../traces/calls.ts";
 import { traceProblem } from "../../../traces/codes.ts";
-import { isOpen, isOperation } from "../../../traces/times.ts";
+import { hasCalls, isOpen } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { BrokenLaw, TraceReport, WaitingEvent } from "../checkReport.ts";
@@ -87,12 +87,13 @@ const judgeAnyOrder = async (
   });
   const known = new Map([...merged.outcomes].filter(([, { report }]) => report.verdict === "conforms"));
   const open = traces.filter((trace) => !known.has(trace));
+  // If only a property fails, the report lists all that are broken. Runs with calls always get the full search.
   const isOnlyForbidden = (trace: Trace): boolean =>
-    merged.outcomes.get(trace)?.forbidden === true && !trace.events.some(({ event }) => isOperation(event));
+    merged.outcomes.get(trace)?.forbidden === true && !hasCalls(trace.events);
   const broken = await judgeBroken(open.filter(isOnlyForbidden), spec, session);
   const misfits = open.filter((trace) => !broken.has(trace));
   const orders = new Map(await findOrders(misfits, spec, session));
-  // Another order of the events before may have led to another state. Where there are very many, it is seldom so.
+  // The property may hold if earlier events came in another order. A short search looks for one.
   const glance = { ...session, timeoutSeconds: Math.min(GLANCE_SECONDS, session.timeoutSeconds ?? Infinity) };
   const others = await findOrders([...broken.keys()], spec, {
     ...glance,

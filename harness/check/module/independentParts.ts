@@ -1,3 +1,4 @@
+import { previousIn } from "../../../traces/runOrder.ts";
 import { isOperation } from "../../../traces/times.ts";
 import type { LocatedEvent, RunOrder, Trace } from "../../../traces/trace.ts";
 import { createNumbering, grouped } from "../../distinct.ts";
@@ -83,7 +84,7 @@ const createProjection = (order: RunOrder): ((places: Places) => RunOrder) => {
 
 /** One order of the run in which the events of each part keep theirs; it ends where the next one of each must wait. */
 export const interleaved = ({ lanes, needs }: RunOrder, orders: readonly Places[]): Places => {
-  const previous = new Map(lanes.flatMap((lane) => lane.map((place, at) => [place, lane[at - 1]] as const)));
+  const previous = previousIn(lanes);
   const taken = new Set<number>();
   const isReady = (place: number): boolean =>
     [previous.get(place), ...(needs[place] ?? [])].every((one) => one === undefined || taken.has(one));

@@ -1,3 +1,4 @@
+import { previousIn } from "../../../traces/runOrder.ts";
 import type { RunOrder, Trace } from "../../../traces/trace.ts";
 import { createNumbering } from "../../distinct.ts";
 import {
@@ -55,9 +56,7 @@ export const clashesIn = (
 /** What each event directly waits for: without what must have come before that anyway. */
 export const directNeeds = (order: RunOrder): RunOrder["needs"] => {
   const { isBefore } = pastsOf(order);
-  const previousOf = new Map(
-    order.lanes.flatMap((lane) => lane.map((event, index) => [event, lane[index - 1]] as const)),
-  );
+  const previousOf = previousIn(order.lanes);
   return order.needs.map((all, event) => {
     const before = [...new Set(all)];
     const previous = previousOf.get(event);

@@ -1,4 +1,4 @@
-import { isOperation } from "../../../traces/times.ts";
+import { hasCalls } from "../../../traces/times.ts";
 import type { Registers } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import { printText } from "./printed.ts";
@@ -26,9 +26,7 @@ export const narrowRecorder = (traces: readonly Segment[], width: number, regist
   registers.take("Conf_Breadth", "<<0, 0, FALSE>>", [traces.length]);
   const events = traces.reduce((sum, trace) => sum + trace.events.length, 0);
   // Clients that are busy at once are mostly so all the time.
-  const isOfCalls = traces.every(
-    (trace) => trace.order !== undefined && trace.events.some(({ event }) => isOperation(event)),
-  );
+  const isOfCalls = traces.every((trace) => trace.order !== undefined && hasCalls(trace.events));
   const plenty = (PLENTY + PLENTY_EACH * events) * (width === WIDTHS[0] || isOfCalls ? 1 : WIDER);
   const note = (count: string, isNarrowed: string): string =>
     `Conf_SetRegister(Conf_Breadth[Conf_tid], <<${DEPTH}, ${count}, ${isNarrowed}>>)`;

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { findTraces } from "../../../traces/traceFile.ts";
 import type { Change, State } from "../../debug/answers.ts";
 import type { Debugger } from "../../debug/debugger.ts";
-import { realPath } from "../../files.ts";
+import { isInside, realPath } from "../../files.ts";
 import { coverageLines } from "../../report/coverageText.ts";
 import { counted, cut, cutApart } from "../../text.ts";
 import { createTurns } from "../../tlc/job.ts";
@@ -107,11 +107,6 @@ const refuseOutside = async (root: string, paths: readonly string[]): Promise<vo
   const files = [...named, ...(traces.ok ? traces.value : [])];
   const wrong = files.find((file) => !isInside(realPath(root), realPath(path.resolve(root, file))));
   if (wrong !== undefined) throw refused(wrong);
-};
-
-const isInside = (root: string, file: string): boolean => {
-  const way = path.relative(root, file);
-  return way !== ".." && !way.startsWith(`..${path.sep}`) && !path.isAbsolute(way);
 };
 
 const refused = (file: string): Error =>

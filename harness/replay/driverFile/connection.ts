@@ -82,7 +82,7 @@ const stopThread = async ({ port, worker, receive, gone }: Thread, limit: number
     const message = receive(0) as Posted | undefined;
     if (message === undefined) return null;
     if ("stopped" in message) return message.stopped;
-    // It has ended by itself, after its last answer.
+    // The program exited on its own after its last answer.
     if ("end" in message && message.end.at === null) return message.end;
   }
 };

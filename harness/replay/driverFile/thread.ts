@@ -37,8 +37,8 @@ export const startThread = (
   worker.unref();
   port.unref();
   /**
-   * Sleeps until it has posted a message; undefined if none comes within so many milliseconds. `heed` is told now and then
-   * how long it has slept, and may throw.
+   * Waits for the thread's next message, and returns undefined after `limit` milliseconds. It calls `heed` regularly with the
+   * time waited so far; `heed` can throw to end the wait.
    */
   const receive = (limit = Infinity, heed?: (waited: number) => void): unknown => {
     for (let waited = 0; ;) {

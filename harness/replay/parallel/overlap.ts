@@ -60,7 +60,7 @@ export const runOverlapping = async (driver: Called, race: PlainRace): Promise<P
   return { seen: outcomes.all(), canOverlap };
 };
 
-/** Adds to `answers`; returns why there is none for the next step, or null when all were taken. */
+/** Takes the steps and collects their answers. Returns the reason if a step fails, otherwise null. */
 const takeWay = async (driver: Called, { way, timeout }: PlainRace, answers: unknown[]) => {
   for (const step of way) {
     const answer = await settled([promised(() => driver.perform(step))], timeout);

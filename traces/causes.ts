@@ -201,22 +201,40 @@ const ranksOf = (lanes: readonly Lane[]): Causes => {
 
 const hasRanks = ({ events }: Lane): boolean => events.some(({ rank }) => rank !== undefined);
 
-/** For each event the last one of each other lane that had ended when it began, where the two can be compared. */
-const lastBefore = <Ranged extends { readonly lane: Lane; readonly ranges: readonly Range[] }>(
+interface RangedLane {
+  readonly lane: Lane;
+  readonly ranges: readonly Range[];
+}
+
+/**
+ * For each event the last one of each other lane that had ended when it began, where the two can be compared. A history
+ * may have hundreds of clients, so an event is left out if it came before another one of these.
+ */
+const lastBefore = <Ranged extends RangedLane>(
   lanes: readonly Ranged[],
   isComparable: (left: Ranged, right: Ranged) => boolean,
 ): Causes => {
+  const isOneClock = lanes.every((own) => lanes.every((other) => other === own || isComparable(own, other)));
   const before = new Map<TraceEvent, Cause[]>();
-  for (const own of lanes)
-    for (const other of lanes) {
-      if (other === own || !isComparable(own, other)) continue;
-      for (const [index, count] of endedBefore(own.ranges, other.ranges).entries()) {
-        const [event, last] = [own.lane.events[index]?.event, other.lane.events[count - 1]];
-        if (event === undefined || last === undefined) continue;
-        const causes = before.get(event) ?? [];
-        before.set(event, causes);
-        causes.push({ event: last.event, what: `line ${last.line}` });
+  for (const own of lanes) {
+    const others = lanes
+      .filter((other) => other !== own && isComparable(own, other))
+      .map(({ lane, ranges }) => ({ events: lane.events, ranges, counts: endedBefore(own.ranges, ranges) }));
+    for (const [index, { event }] of others.length === 0 ? [] : own.lane.events.entries()) {
+      let begun = -Infinity;
+      for (const { ranges, counts } of isOneClock ? others : []) {
+        const count = counts[index] ?? 0;
+        const last = count === 0 ? undefined : ranges[count - 1];
+        if (last !== undefined) begun = Math.max(begun, Math.min(last.earliest, last.latest));
       }
+      const causes: Cause[] = [];
+      for (const { events, ranges, counts } of others) {
+        const at = (counts[index] ?? 0) - 1;
+        const last = at < 0 || (ranges[at]?.latest ?? Infinity) < begun ? undefined : events[at];
+        if (last !== undefined) causes.push({ event: last.event, what: `line ${last.line}` });
+      }
+      before.set(event, causes);
     }
+  }
   return { problems: [], of: (event) => before.get(event) ?? [] };
 };

@@ -130,9 +130,8 @@ class Merge {
   take(index: number): boolean {
     const { places, events, order } = this;
     const head = this.heads[index];
-    if (head?.next === undefined) return false;
+    if (head?.next === undefined || !this.#isReady(head)) return false;
     const { lane, at, next, causes, time } = head;
-    if (!causes.every(({ event, isSilent }) => (event ? places.has(event) : isSilent))) return false;
     this.isComplete &&= causes.every(({ event }) => event !== undefined);
     const place = events.length;
     order.lanes[index]?.push(place);
@@ -144,9 +143,16 @@ class Merge {
   }
 
   takeEarliest(): boolean {
-    return [...this.heads.entries()]
-      .toSorted(([, left], [, right]) => compare(left.time, right.time))
-      .some(([index]) => this.take(index));
+    let [earliest, time] = [-1, Infinity];
+    for (const [index, head] of this.heads.entries())
+      if ((earliest < 0 || head.time < time) && this.#isReady(head)) [earliest, time] = [index, head.time];
+    return this.take(earliest);
+  }
+
+  #isReady({ next, causes }: Head): boolean {
+    return (
+      next !== undefined && causes.every(({ event, isSilent }) => (event ? this.places.has(event) : isSilent))
+    );
   }
 
   /** As many as possible from the first lane that need not wait: the choice must not depend on history. */

@@ -1,6 +1,7 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { mergeTraces } from "./merge.ts";
-import { isTotal, withTimes } from "./runOrder.ts";
+import { isTotal, previousIn, withTimes } from "./runOrder.ts";
 import type { TraceEvent } from "./schema.ts";
 import type { Trace } from "./trace.ts";
 
@@ -157,4 +158,25 @@ test("steps and calls keep their order over a restart", () => {
   const before = recorded("a.ndjson.1", { action: "One", began: 1, ended: 2 }, { action: "Step", at: 3 });
   const after = recorded("a.ndjson", { action: "Boot" }, { action: "Two", began: 10, ended: 11 });
   expect(waits([before, after])).toEqual(["One < Step", "One < Boot", "Boot < Two"]);
+});
+
+test("of the calls in one file, exactly those come first that had ended, and few of them are named", () => {
+  const times = fc.array(fc.tuple(fc.nat(40), fc.nat(6)), { maxLength: 30, size: "max" });
+  fc.assert(
+    fc.property(times, (all) => {
+      const calls = all.map(([began, long], index) => ({ node: `c${index}`, began, ended: began + long }));
+      const { events, order } = merged(log("history", ...calls));
+      const pasts: ReadonlySet<number>[] = [];
+      for (const [place, { event }] of events.entries()) {
+        const previous = previousIn(order?.lanes ?? []).get(place) ?? [];
+        const needs = order?.needs[place] ?? [];
+        pasts.push(new Set([...needs, previous].flat().flatMap((one) => [one, ...(pasts[one] ?? [])])));
+        const ended = [...events.keys()].filter(
+          (one) => (events[one]?.event.ended ?? 0) < (event.began ?? 0),
+        );
+        expect(pasts[place]).toEqual(new Set(ended));
+        expect(needs.filter((one) => needs.some((other) => pasts[other]?.has(one)))).toEqual([]);
+      }
+    }),
+  );
 });

@@ -1,6 +1,7 @@
 import { isOpen } from "../../../traces/times.ts";
-import type { RunOrder } from "../../../traces/trace.ts";
+import { grouped } from "../../distinct.ts";
 import type { ComposedEvent, Segment } from "../input/composition.ts";
+import { pastsOf } from "./laneOrder.ts";
 
 /**
  * Gives each call that nobody heard the answer to a lane of its own, after all others: it may happen at any time after its
@@ -24,19 +25,21 @@ export const setUnansweredApart = (segment: Segment): Segment => {
     return before.length === 0 ? [] : [before];
   });
   const apart = new Set(free.flatMap((place) => steps[place] ?? []));
-  // The one that began first comes first.
-  for (const [index, place] of free.sort((left, right) => left - right).entries()) {
-    const equal = free
-      .slice(0, index)
-      .findLast((other) => callText(stepAt(other)) === callText(stepAt(place)));
-    if (equal !== undefined && knowsAll({ lanes: others, needs }, equal, place)) needs[place]?.push(equal);
-  }
+  const lanes = [...others, ...free.sort((left, right) => left - right).map((place) => [place])];
+  const { isBefore } = pastsOf({ lanes, needs });
+  // Of equal calls, the one that began first comes first.
+  for (const same of grouped(free, (place) => callText(stepAt(place))))
+    for (const [index, place] of same.entries()) {
+      const equal = same[index - 1];
+      const began = equal === undefined ? undefined : needs[equal]?.filter((one) => !free.includes(one));
+      if (equal !== undefined && began?.every((one) => isBefore(one, place))) needs[place]?.push(equal);
+    }
   return {
     ...segment,
     events: events.map((step, index) =>
       apart.has(index) ? { ...step, unanswered: true, optional: undefined } : step,
     ),
-    order: { lanes: [...others, ...free.map((place) => [place])], needs },
+    order: { lanes, needs },
   };
 };
 
@@ -48,15 +51,6 @@ const mayBeNothing = (step: ComposedEvent | undefined): boolean =>
 const callText = (step: ComposedEvent | undefined): string => {
   const { action, args, state, received } = step?.event ?? {};
   return JSON.stringify([action, args, state, received]);
-};
-
-/** Whether an event comes after all that another one needs. */
-const knowsAll = ({ lanes, needs }: RunOrder, other: number, event: number): boolean => {
-  const known = needs[event] ?? [];
-  return (needs[other] ?? []).every((before) => {
-    const lane = lanes.find((one) => one.includes(before)) ?? [];
-    return known.some((place) => lane.indexOf(place) >= lane.indexOf(before) && lane.includes(place));
-  });
 };
 
 /** The steps without which a run is not complete. */

@@ -44,6 +44,12 @@ export interface SegmentResult extends Pick<
   readonly explained?: Explanation;
 }
 
+/** How far a search for an order got with a run. */
+export interface Found extends Pick<SegmentResult, "ended" | "forbidden" | "reason"> {
+  /** The places of the events that it has taken, in their order. */
+  readonly taken: readonly number[];
+}
+
 export interface Explanation {
   /** Null if TLC knows no reason against the event. */
   readonly divergence: Divergence | null;

@@ -7,7 +7,7 @@ import { inParallel, type TlcSession } from "../../tlc/job.ts";
 import { constantsKey } from "../input/batching.ts";
 import { expandEvent, expandTrace, type Segment } from "../input/composition.ts";
 import { followSilently } from "../follow/attempts.ts";
-import type { FollowResult, SegmentResult } from "../follow/follow.ts";
+import type { FollowResult, Found, SegmentResult } from "../follow/follow.ts";
 import type { FollowSession } from "../follow/runFollow.ts";
 import { grouped } from "../../distinct.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
@@ -16,6 +16,8 @@ import { createFootprints, type Footprint } from "../module/footprint.ts";
 import { independentParts, interleaved } from "../module/independentParts.ts";
 import { inOtherOrder, otherOrders } from "../input/otherOrders.ts";
 import { setUnansweredApart } from "../module/unanswered.ts";
+import { silentSteps } from "../module/silentSteps.ts";
+import { ordersInTables } from "./table/ordersInTables.ts";
 import type { Orders } from "../module/laneModule.ts";
 import type { Meter } from "../result/judged.ts";
 
@@ -50,6 +52,26 @@ export interface OrderedRun {
   readonly among?: readonly number[];
 }
 
+/** The same as `findOrders`, but only for those runs of calls that a table of their steps decides, which is much faster. */
+export const findOrdersInTables = async (
+  traces: readonly Trace[],
+  spec: LoadedSpec,
+  session: SearchSession,
+): Promise<ReadonlyMap<Trace, OrderedRun>> => {
+  const calls = traces.filter((trace) => hasOrders(trace) && hasCalls(trace.events));
+  if (calls.length === 0 || silentSteps(spec) !== undefined) return new Map();
+  const runs = withParts(calls, spec);
+  const wholes = runs.flatMap(({ trace, parts }) =>
+    parts.length > 0 ? [] : { trace, segment: segmentOf(trace, spec) },
+  );
+  const segments = [...runs.flatMap(({ parts }) => parts), ...wholes].map(({ segment }) => segment);
+  const all = await ordersInTables(segments, spec, session);
+  const decided = new Map(await decidedByParts(runs, all, spec, session));
+  for (const { trace, segment } of wholes)
+    if (all.has(segment)) decided.set(trace, ordered(trace, { found: all.get(segment) }));
+  return decided;
+};
+
 /**
  * Finds an order in which each run fits the spec. If no order fits, it takes the one that gets furthest. Runs that have
  * only one order are left out.
@@ -62,10 +84,7 @@ export const findOrders = async (
   const isSilent = (spec.declarations?.silent.length ?? 0) > 0;
   const footprint = isSilent ? null : createFootprints(spec);
   const unordered = traces.filter(hasOrders);
-  const inParts =
-    footprint === null
-      ? new Map<Trace, OrderedRun>()
-      : await findInParts(unordered, footprint, spec, session);
+  const inParts = await findInParts(isSilent ? [] : unordered, spec, session);
   const whole = unordered.filter((trace) => !inParts.has(trace));
   const runs = whole.map((trace) => ({ trace, segment: segmentOf(trace, spec) }));
   const tried = new Map<Trace, Tried>();
@@ -83,9 +102,9 @@ export const findOrders = async (
     const all = await search(segments, orders, spec, session);
     for (const { trace, segment } of open) {
       const fitting = ways.find((way) => way.trace === trace && all.get(way.segment)?.ended === "accepted");
-      const found = all.get(fitting?.segment ?? segment);
-      const taken = placesOf(found).map((place) => fitting?.places[place] ?? place);
-      tried.set(trace, { orders, found, taken, culprit: culpritOf(trace, found, taken, footprint) });
+      const own = all.get(fitting?.segment ?? segment);
+      const found = own && { ...own, taken: own.taken.map((place) => fitting?.places[place] ?? place) };
+      tried.set(trace, { orders, found, culprit: culpritOf(trace, found, footprint) });
     }
   }
   return new Map([...inParts, ...whole.map((trace) => [trace, ordered(trace, tried.get(trace))] as const)]);
@@ -94,25 +113,37 @@ export const findOrders = async (
 const segmentOf = (trace: Trace, spec: LoadedSpec): Segment =>
   setUnansweredApart(expandTrace(trace, spec.declarations));
 
-/** The runs that can be decided by searching each of their independent parts alone. */
-const findInParts = async (
-  traces: readonly Trace[],
-  footprint: ReturnType<typeof createFootprints>,
-  spec: LoadedSpec,
-  given: SearchSession,
-): Promise<ReadonlyMap<Trace, OrderedRun>> => {
-  const session = { ...given, runDir: path.join(given.runDir, "parts") };
+const withParts = (traces: readonly Trace[], spec: LoadedSpec) => {
+  const footprint = createFootprints(spec);
   const footprintOf = (located: LocatedEvent): Footprint =>
     expandEvent(located, spec.declarations).flatMap(({ event }) => footprint(event));
-  const runs = traces.map((trace) => ({
+  return traces.map((trace) => ({
     trace,
     parts: independentParts(trace, footprintOf).map((part) => ({
       ...part,
       segment: segmentOf(part.trace, spec),
     })),
   }));
+};
+
+/** The runs that can be decided by searching each of their independent parts alone. */
+const findInParts = async (
+  traces: readonly Trace[],
+  spec: LoadedSpec,
+  given: SearchSession,
+): Promise<ReadonlyMap<Trace, OrderedRun>> => {
+  const session = { ...given, runDir: path.join(given.runDir, "parts") };
+  const runs = withParts(traces, spec);
   const segments = runs.flatMap(({ parts }) => parts.map(({ segment }) => segment));
-  const all = await search(segments, "apart", spec, session);
+  return decidedByParts(runs, await search(segments, "apart", spec, session), spec, session);
+};
+
+const decidedByParts = async (
+  runs: ReturnType<typeof withParts>,
+  all: ReadonlyMap<Segment, Found>,
+  spec: LoadedSpec,
+  session: SearchSession,
+): Promise<ReadonlyMap<Trace, OrderedRun>> => {
   const decided = new Map<Trace, OrderedRun>();
   const fitting = new Map<Segment, readonly [Trace, OrderedRun]>();
   for (const { trace, parts } of runs) {
@@ -132,13 +163,13 @@ const findInParts = async (
 /** A run in the orders that were found for its parts; undefined if only a search through all of it can tell. */
 const joinedParts = (
   trace: Trace,
-  results: readonly { readonly places: readonly number[]; readonly found: SegmentResult | undefined }[],
+  results: readonly { readonly places: readonly number[]; readonly found: Found | undefined }[],
 ): OrderedRun | undefined => {
   const { order } = trace;
   if (order === undefined || results.length === 0) return undefined;
   const parts = results.map(({ places, found }) => ({
     ...{ places, found },
-    own: placesOf(found).flatMap((place) => places[place] ?? []),
+    own: found?.taken.flatMap((place) => places[place] ?? []) ?? [],
   }));
   const taken = interleaved(
     order,
@@ -151,12 +182,12 @@ const joinedParts = (
     const culprit = ready.find((place) => places.includes(place));
     // A property may only be broken because the other parts are missing.
     if (found?.ended === "rejected" && found.forbidden !== true && culprit !== undefined)
-      return { ...ordered(trace, { found, taken, culprit }), among: places };
+      return { ...ordered(trace, { found: { ...found, taken }, culprit }), among: places };
   }
   const isFitting = ended.filter(({ found }) => found?.ended === "accepted").length === parts.length;
   // What was too much for a part is too much for the whole.
   const { found } = (isFitting ? parts[0] : parts.find((part) => part.found?.ended === "unknown")) ?? {};
-  return found && ordered(trace, { found, taken });
+  return found && ordered(trace, { found: { ...found, taken } });
 };
 
 /** For some habits of the processes of a run, the events that stand at each place. */
@@ -178,7 +209,7 @@ export const findMisfits = async (
   for (const [trace, segment] of runs) {
     const found = all.get(segment);
     if (found?.ended !== "accepted" || found.forbidden === true)
-      misfits.set(trace, ordered(trace, { found, taken: placesOf(found) }).trace);
+      misfits.set(trace, ordered(trace, { found }).trace);
   }
   return misfits;
 };
@@ -186,12 +217,11 @@ export const findMisfits = async (
 /** An event that could not happen, and would not in any other order. A silent step may change what it depends on. */
 const culpritOf = (
   trace: Trace,
-  found: SegmentResult | undefined,
-  places: readonly number[],
+  found: Found | undefined,
   footprint: ReturnType<typeof createFootprints> | null,
 ): number | undefined => {
   if (found?.ended !== "rejected" || found.forbidden === true || footprint === null) return undefined;
-  const taken = new Set(places);
+  const taken = new Set(found.taken);
   const isCertain = createCertainty(trace, footprint);
   const ready = readyEvents(trace.order ?? { lanes: [], needs: [] }, taken);
   return ready.find((event) => !isUnanswered(trace, event) && isCertain(event));
@@ -204,9 +234,7 @@ export const isUnanswered = ({ events }: Trace, place: number): boolean =>
 /** The latest search for a run; without a result TLC has refused it. */
 interface Tried {
   readonly orders: Orders;
-  readonly found: SegmentResult | undefined;
-  /** The places of the events that it has taken, in their order. */
-  readonly taken: readonly number[];
+  readonly found: Found | undefined;
   /** The place of an event that fits in no order, if it is known without trying all. */
   readonly culprit: number | undefined;
 }
@@ -259,13 +287,13 @@ const search = async (
   orders: Orders | undefined,
   spec: LoadedSpec,
   session: SearchSession,
-): Promise<ReadonlyMap<Segment, SegmentResult>> => {
-  const found = new Map<Segment, SegmentResult>();
+): Promise<ReadonlyMap<Segment, Found>> => {
+  const found = new Map<Segment, Found>();
   const follow = async (batch: readonly Segment[], folder: string): Promise<void> => {
     const { followed, aside, problems } = await followIn(folder, batch, spec, { ...session, orders });
     // The verdict only says that no order was found.
     for (const { message } of problems) session.progress(`TLC refused a search for an order: ${message}`);
-    for (const one of followed) found.set(one.trace, one);
+    for (const one of followed) found.set(one.trace, { ...one, taken: placesOf(one) });
     for (const [index, one] of aside.entries()) await follow([one], `${folder}-${index + 1}`);
   };
   await inParallel(batchesOf(segments, spec, session.jobs), session.jobs, (batch, index) =>
@@ -298,7 +326,8 @@ const batchesOf = (segments: readonly Segment[], spec: LoadedSpec, jobs: number)
 
 /** Without a result TLC has refused the search: then nothing counts against the run. */
 const ordered = ({ file, header, events, gap }: Trace, tried: Partial<Tried> = {}): OrderedRun => {
-  const { found, culprit, taken = [] } = tried;
+  const { found, culprit } = tried;
+  const taken = found?.taken ?? [];
   const isKnown = found?.ended === "accepted" || found?.ended === "rejected";
   const undecided = `not all orders of its events were tried (${found?.reason ?? "TLC refused the search"}): log messages, clocks or times, and there are fewer, or set a longer --timeout`;
   const places = new Set([...taken, ...(culprit === undefined ? [] : [culprit]), ...events.keys()]);
@@ -320,9 +349,7 @@ export const inOrder = (
   });
 
 /** Where the events were that were taken; `took` has the numbers of their steps, from 1. */
-const placesOf = (found: SegmentResult | undefined): readonly number[] => {
-  if (found === undefined) return [];
-  const { trace, took = [] } = found;
+const placesOf = ({ trace, took = [] }: SegmentResult): readonly number[] => {
   const ends = trace.events.flatMap(({ goesOn }, index) => (goesOn === true ? [] : [index + 1]));
   const places = new Map(ends.map((number, place) => [number, place]));
   return took.flatMap((number) => places.get(number) ?? []);

@@ -2,6 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/trace.ts";
 import { isPossible, OBJECT_NAMES, randomHistory, type Call } from "../fixtures/histories.ts";
 import { fixtureSpec, inFolder, isFull, reportOn, sessionIn, toolchain } from "../fixtures/judge.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { createMeter } from "../result/judged.ts";
+import { findOrders, findOrdersInTables, isUnanswered, type OrderedRun } from "./findOrders.ts";
 import { mergeTraces } from "../../../traces/merge.ts";
 
 /** A history as a trace in which only the times of the calls say what came first. */
@@ -19,6 +22,45 @@ const traceOf = (file: string, history: readonly Call[]): Trace => {
   if (!merged.ok) throw new Error(JSON.stringify(merged.problems));
   return merged.value;
 };
+
+interface Variant {
+  readonly object: string;
+  readonly change?: (spec: LoadedSpec) => Partial<LoadedSpec>;
+  readonly call?: (call: Call) => Call;
+}
+
+const TRY = new Map([
+  [
+    "Try",
+    [
+      { action: "SwapFails", args: { old: "old" } },
+      { action: "Swap", times: [0, 1] as const },
+    ],
+  ],
+]);
+
+const VARIANTS: Readonly<Record<string, Variant>> = {
+  "a lock": { object: "lock" },
+  "an invariant": {
+    object: "register",
+    change: ({ cfg }) => ({ cfg: { ...cfg, invariants: ["NeverThree"] } }),
+  },
+  "a property of steps": {
+    object: "register",
+    change: ({ cfg }) => ({ cfg: { ...cfg, properties: ["NoLeap"] } }),
+  },
+  "composed calls, which leave arguments open": {
+    object: "register",
+    change: () => ({ declarations: { silent: [], compose: TRY } }),
+    call: (call) => (call.action === "SwapFails" ? { ...call, action: "Try" } : call),
+  },
+};
+
+/** How many of the calls that must happen did. */
+const endOf = (trace: Trace, run: OrderedRun | undefined) =>
+  run?.stopped === undefined
+    ? (run?.trace.undecided ?? "whole")
+    : run.places.slice(0, run.stopped).filter((place) => !isUnanswered(trace, place)).length;
 
 describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
   test.for(OBJECT_NAMES)(
@@ -42,6 +84,39 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       expect(expected.map(([file = ""]) => [file, verdicts.get(file)])).toEqual(expected);
     },
   );
+
+  test.for(Object.entries(VARIANTS))(
+    "get as far in a table of steps as in TLC's own search: %s",
+    { timeout: 600_000 },
+    async ([, { object, change, call = (one: Call) => one }]) => {
+      const seeds = Array.from({ length: isFull ? 300 : 25 }, (_, seed) => seed);
+      const traces = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
+      const [tabled, searched] = await inFolder(async (folder) => {
+        const loaded = await fixtureSpec("Objects", folder);
+        const spec = { ...loaded, ...change?.(loaded) };
+        const session = { ...sessionIn(`${folder}/run`), meter: createMeter() };
+        return [await findOrdersInTables(traces, spec, session), await findOrders(traces, spec, session)];
+      });
+      const ends = (orders: typeof tabled) => [...tabled.keys()].map((one) => endOf(one, orders.get(one)));
+      expect(tabled.size).toBeGreaterThan(seeds.length / 2);
+      expect(ends(tabled)).toContain("whole");
+      expect(new Set(ends(tabled)).size).toBeGreaterThan(1);
+      expect(ends(tabled)).toEqual(ends(searched));
+    },
+  );
+
+  test("of 20 busy clients are refused at the wrong call", async () => {
+    const history = randomHistory("register", 2, 200, 20);
+    const wrong = history.findLastIndex(({ action, ended }) => action === "Read" && ended !== undefined);
+    const changed = history.map((call, index) => (index === wrong ? { ...call, args: { v: 7 } } : call));
+    const { traces } = await inFolder(async (folder) =>
+      reportOn([traceOf("right", history), traceOf("wrong", changed)], await fixtureSpec("Objects", folder), {
+        ...sessionIn(`${folder}/run`),
+        timeoutSeconds: 30,
+      }),
+    );
+    expect(traces).toMatchObject([{ verdict: "conforms" }, { divergence: { line: wrong + 2 } }]);
+  }, 120_000);
 
   test("are searched key by key, where all keys together have too many orders", async () => {
     const call = (action: string, key: string, v: number, began: number): Call => ({

@@ -9,7 +9,7 @@ import { isCalled, pathsOf, readRuns, runName, type MergedRun } from "../input/m
 import { createMeter, isWrong, type Judged } from "../result/judged.ts";
 import type { JudgedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { findBrokenLaws } from "./brokenLaws.ts";
-import { findMisfits, findOrders } from "./findOrders.ts";
+import { findMisfits, findOrders, findOrdersInTables } from "./findOrders.ts";
 import { judgeInOrder, type JudgeSession, type MeteredSession } from "./inOrder.ts";
 import { restartsIn, unclearLogs, unusedTimes } from "./restarts.ts";
 import { findStops } from "./stops.ts";
@@ -81,30 +81,11 @@ const judgeAnyOrder = async (
 ): Promise<JudgedRuns> => {
   if (traces.every(({ order }) => order === undefined))
     return { ...(await judgeInOrder(traces, spec, { ...session, coverage })), reordered: new Map() };
-  const merged = await judgeInOrder(traces, spec, {
-    ...{ ...session, coverage, runDir: path.join(session.runDir, "merged") },
-    ...{ looksLike: false, reasons: "conforms", search: "quick" },
-  });
-  const known = new Map([...merged.outcomes].filter(([, { report }]) => report.verdict === "conforms"));
-  const open = traces.filter((trace) => !known.has(trace));
-  // If only a property fails, the report lists all that are broken. Runs with calls always get the full search.
-  const isOnlyForbidden = (trace: Trace): boolean =>
-    merged.outcomes.get(trace)?.forbidden === true && !hasCalls(trace.events);
-  const broken = await judgeBroken(open.filter(isOnlyForbidden), spec, session);
-  const misfits = open.filter((trace) => !broken.has(trace));
-  const orders = new Map(await findOrders(misfits, spec, session));
-  // The property may hold if earlier events came in another order. A short search looks for one.
-  const glance = { ...session, timeoutSeconds: Math.min(GLANCE_SECONDS, session.timeoutSeconds ?? Infinity) };
-  const others = await findOrders([...broken.keys()], spec, {
-    ...glance,
-    runDir: path.join(session.runDir, "lawful"),
-  });
-  for (const [trace, outcome] of broken) {
-    const other = others.get(trace);
-    if (other !== undefined && other.stopped === undefined && other.trace.undecided === undefined)
-      orders.set(trace, other);
-    else known.set(trace, outcome);
-  }
+  const tabled = await findOrdersInTables(traces, spec, session);
+  const others = traces.filter((trace) => !tabled.has(trace));
+  const { known, found } = await searchWithTlc(others, spec, { ...session, coverage });
+  const orders = new Map([...tabled, ...found]);
+  const open = traces.filter((trace) => known.get(trace)?.report.verdict !== "conforms");
   const stops = await findStops(orders, spec, session);
   const reordered = new Map<string, Trace>();
   const waiting = new Map<string, readonly WaitingEvent[]>();
@@ -129,10 +110,43 @@ const judgeAnyOrder = async (
   };
   const judged = await judgeInOrder(best, spec, last, known);
   const withWaiting = (trace: JudgedTrace): JudgedTrace => {
-    const others = waiting.get(trace.file) ?? [];
-    return isWrong(trace) && others.length > 0 ? withReport(trace, { waiting: others }) : trace;
+    const next = waiting.get(trace.file) ?? [];
+    return isWrong(trace) && next.length > 0 ? withReport(trace, { waiting: next }) : trace;
   };
   return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };
+};
+
+/** `known`: the outcomes of runs that need no other order than the merged one. `found`: the orders of the others. */
+const searchWithTlc = async (
+  traces: readonly Trace[],
+  spec: LoadedSpec,
+  { coverage, ...session }: MeteredSession,
+) => {
+  const merged = await judgeInOrder(traces, spec, {
+    ...{ ...session, coverage, runDir: path.join(session.runDir, "merged") },
+    ...{ looksLike: false, reasons: "conforms", search: "quick" },
+  });
+  const known = new Map([...merged.outcomes].filter(([, { report }]) => report.verdict === "conforms"));
+  const open = traces.filter((trace) => !known.has(trace));
+  // If only a property fails, the report lists all that are broken. Runs with calls always get the full search.
+  const isOnlyForbidden = (trace: Trace): boolean =>
+    merged.outcomes.get(trace)?.forbidden === true && !hasCalls(trace.events);
+  const broken = await judgeBroken(open.filter(isOnlyForbidden), spec, session);
+  const misfits = open.filter((trace) => !broken.has(trace));
+  const found = new Map(await findOrders(misfits, spec, session));
+  // The property may hold if earlier events came in another order. A short search looks for one.
+  const glance = { ...session, timeoutSeconds: Math.min(GLANCE_SECONDS, session.timeoutSeconds ?? Infinity) };
+  const others = await findOrders([...broken.keys()], spec, {
+    ...glance,
+    runDir: path.join(session.runDir, "lawful"),
+  });
+  for (const [trace, outcome] of broken) {
+    const other = others.get(trace);
+    if (other !== undefined && other.stopped === undefined && other.trace.undecided === undefined)
+      found.set(trace, other);
+    else known.set(trace, outcome);
+  }
+  return { known, found };
 };
 
 const GLANCE_SECONDS = 3;

@@ -47,6 +47,8 @@ type Content =
   | { readonly kind: "circle"; readonly position: number; readonly actions: Numbers }
   /** A marked state (marks.ts), as text inside a string literal. */
   | { readonly kind: "mark" | "sample"; readonly position: number; readonly state: string }
+  /** For a table of steps: an initial state, one that TLC explores, and where step `position` leads from there. */
+  | { readonly kind: "start" | "from" | "to"; readonly position: number; readonly state: string }
   /** An edit of a trace led to position `position`, and found a step or a state (explain/repairs). */
   | {
       readonly kind: "looks";
@@ -105,13 +107,14 @@ export const printedParts = (line: string): readonly TlaValue[] | null => {
 
 /** Kind, trace, position, and the rest. Some come once per state: the parser would cost more than TLC does. */
 const FREQUENT =
-  /^"<<\\"Conf\\", \\"(turn|at|now|could|cut|same|idle|narrowed|via|mark|sample)\\", (\d+), (\d+)(?:, (.*))?>>"$/;
+  /^"<<\\"Conf\\", \\"(turn|at|now|could|cut|same|idle|narrowed|via|mark|sample|start|from|to)\\", (\d+), (\d+)(?:, (.*))?>>"$/;
 
 const readFrequent = ([, kind, first, second, rest = ""]: RegExpExecArray): Printed => {
   const trace = Number(first);
   const position = Number(second);
   if (kind === "turn") return { kind: "now", trace, position, found: Number(rest) };
-  if (kind === "mark" || kind === "sample") return { kind, trace, position, state: rest };
+  if (kind === "mark" || kind === "sample" || kind === "start" || kind === "from" || kind === "to")
+    return { kind, trace, position, state: rest };
   // The step is only parsed on demand.
   if (kind === "via") return { kind, trace, state: parseInt(rest), step: rest.slice(rest.indexOf("<<")) };
   const numbers = rest === "" ? undefined : rest.split(", ").map(Number);

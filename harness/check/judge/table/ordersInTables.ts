@@ -1,0 +1,100 @@
+import path from "node:path";
+import { isOperation } from "../../../../traces/times.ts";
+import { createNumbering, grouped, remembered } from "../../../distinct.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { createModelValueNames } from "../../../spec/moduleText.ts";
+import type { TlcSession } from "../../../tlc/job.ts";
+import type { Found } from "../../follow/follow.ts";
+import { constantsKey } from "../../input/batching.ts";
+import type { ComposedEvent, Segment } from "../../input/composition.ts";
+import { createFootprints, footprintText } from "../../module/footprint.ts";
+import { firstValues } from "../../module/initialValues.ts";
+import { createLoggedValues } from "../../module/loggedValues.ts";
+import { ALL_CLASH } from "../../module/typeClashes.ts";
+import type { MeteredSession } from "../inOrder.ts";
+import { searchTable, type Effect, type TableRun } from "./searchTable.ts";
+import { askForTables, type StepTable } from "./stepTable.ts";
+
+// A register has six states, and a history of calls to it has millions of orders. TLC would compute the same few steps
+// again and again. So TLC computes each step once, and we only look them up while we try the orders.
+
+/** A table may cost TLC about as much as the shortest search would: so many steps, and so many for each event. */
+const STEPS = { least: 3000, each: 10, most: 60_000 };
+
+/** The runs that a table of TLC's steps decides. The spec must have no silent steps. */
+export const ordersInTables = async (
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  session: MeteredSession,
+): Promise<ReadonlyMap<Segment, Found>> => {
+  const found = new Map<Segment, Found>();
+  for (const [batch, runs] of grouped(segments, ({ header }) => constantsKey(header, spec)).entries()) {
+    const objects = grouped(runs, createObjectKey(runs[0], spec)).map(withSteps);
+    const events = runs.reduce((sum, run) => sum + run.events.length, 0);
+    const affordable = Math.min(STEPS.most, STEPS.least + STEPS.each * events);
+    const mostStates = Math.floor(affordable / Math.max(...objects.map(({ steps }) => steps.length)));
+    if (mostStates <= 2 * objects.length) continue;
+    const runDir = path.join(session.runDir, `table-${batch + 1}`);
+    const tables = await askForTables(objects, mostStates, spec, { ...session, runDir });
+    session.meter.runs += 1;
+    for (const [index, { numbered }] of objects.entries()) {
+      const table = tables[index];
+      if (table === undefined) continue;
+      const effectOf = remembered((steps: readonly number[]) => effectIn(table, steps), String);
+      for (const { run, events: own } of numbered) {
+        const one = await searchRun(run, { effects: own.map(effectOf), initial: table.initial }, session);
+        if (one !== undefined) found.set(run, { ...one, forbidden: table.isForbidding });
+      }
+    }
+  }
+  return found;
+};
+
+/** Runs share a table if they begin alike, and their calls touch the same parts of the state. */
+const createObjectKey = ({ header }: Segment, spec: LoadedSpec) => {
+  const values = createLoggedValues(spec, createModelValueNames(), ALL_CLASH, header.constants);
+  const footprint = createFootprints(spec);
+  return (run: Segment): string => {
+    const accesses = new Set(run.events.flatMap(({ event }) => (isOperation(event) ? footprint(event) : [])));
+    const parts = new Set([...accesses].map((access) => footprintText([{ ...access, how: "read" }])));
+    return [firstValues(run, spec, values), ...[...parts].sort()].join();
+  };
+};
+
+/** The different steps of some runs, and each event of a run as the indices of its steps. */
+const withSteps = (runs: readonly [Segment, ...Segment[]]) => {
+  const kinds = createNumbering(({ event: { action, args, state }, optional }: ComposedEvent) =>
+    JSON.stringify([action, args, state, optional]),
+  );
+  const numbered = runs.map((run) => {
+    const events: number[][] = [[]];
+    for (const step of run.events) {
+      events.at(-1)?.push(kinds.number(step) - 1);
+      if (step.goesOn !== true) events.push([]);
+    }
+    return { run, events: events.slice(0, -1) };
+  });
+  return { run: runs[0], steps: kinds.items, numbered };
+};
+
+const effectIn = ({ next: rows }: StepTable, steps: readonly number[]): Effect => {
+  const after = (states: readonly number[], step: number): readonly number[] => [
+    ...new Set(states.flatMap((state) => rows[state]?.[step] ?? [])),
+  ];
+  const next = rows.map((_, state) => steps.reduce(after, [state]));
+  return { next, onlyLooks: next.every((states, state) => states.every((one) => one === state)) };
+};
+
+const searchRun = async (
+  { events, order }: Segment,
+  given: Pick<TableRun, "effects" | "initial">,
+  { signal, timeoutSeconds = Infinity }: TlcSession,
+): Promise<Found | undefined> => {
+  if (order === undefined) return undefined;
+  const unanswered = events.filter((step) => step.unanswered === true).length;
+  const end = performance.now() + 1000 * timeoutSeconds;
+  const mustStop = (): boolean => signal?.aborted === true || performance.now() > end;
+  const best = await searchTable({ ...given, order, due: order.lanes.length - unanswered }, mustStop);
+  const isWhole = best?.matched === given.effects.length - unanswered;
+  return best && { ended: isWhole ? "accepted" : "rejected", taken: best.taken };
+};

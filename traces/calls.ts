@@ -2,12 +2,15 @@ import type { TraceEvent } from "./schema.ts";
 import { isOpen } from "./times.ts";
 import type { LocatedEvent, Trace } from "./trace.ts";
 
+/** The names of the arguments that an action takes. */
+export type ParametersOf = (action: string) => readonly string[];
+
 /**
  * A call may have two lines with one id: what was asked, when it began, and what came of it. One event is made of them, where
  * the answer stands. Without an answer the call may have happened or not; an answer that names no action says that it had no
  * effect.
  */
-export const joinCalls = (given: Trace): Trace => {
+export const joinCalls = (given: Trace, parametersOf?: ParametersOf): Trace => {
   const trace = isRecorded(given) ? { ...given, events: given.events.map(asLook) } : given;
   const begun = new Map<string, number>();
   const answers = new Map<number, number>();
@@ -26,17 +29,27 @@ export const joinCalls = (given: Trace): Trace => {
     const asked = timed[answers.get(index) ?? -1];
     if (asked === undefined) return answered.has(index) ? [] : [located];
     if (!hasEffect(located.event)) return [];
-    return [{ ...located, also: [asked.line], event: answerTo(asked.event, located.event) }];
+    return [{ ...located, also: [asked.line], event: answerTo(asked.event, located.event, parametersOf) }];
   });
   return { ...trace, events };
 };
 
-/** Arguments that the answer does not repeat are those that were asked for, unless it was another action. */
-const answerTo = ({ action, args, began }: TraceEvent, answer: TraceEvent): TraceEvent => ({
-  ...answer,
-  ...(began !== undefined && { began }),
-  ...(args !== undefined && action === answer.action && { args: { ...args, ...answer.args } }),
-});
+/** Arguments that the answer does not repeat are those that were asked for, as far as its action takes them. */
+const answerTo = (
+  { action, args = {}, began }: TraceEvent,
+  answer: TraceEvent,
+  parametersOf?: ParametersOf,
+): TraceEvent => {
+  const isTaken = (name: string): boolean =>
+    action === answer.action ||
+    (answer.action !== undefined && parametersOf?.(answer.action).includes(name) === true);
+  const asked = Object.entries(args).filter(([name]) => isTaken(name));
+  return {
+    ...answer,
+    ...(began !== undefined && { began }),
+    ...(asked.length > 0 && { args: { ...Object.fromEntries(asked), ...answer.args } }),
+  };
+};
 
 /** The recorder writes a call without an action if it only looks, such as a read: no step can explain what it saw. */
 export const isLook = ({ ended, action, state }: TraceEvent): boolean =>

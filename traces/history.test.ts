@@ -189,5 +189,7 @@ describe("fromHistory", () => {
       ["has no f", "{:process 0, :type :ok, :value 1}"],
     ])
       await expect(runsOf(lines)).rejects.toThrow(message);
+    const several = fromHistory({ txn: () => [{ action: "Read" }] as never });
+    await expect(runsOf(["0 :invoke :txn []", "0 :ok :txn []"], several)).rejects.toThrow("not a list");
   });
 });

@@ -68,6 +68,10 @@ const createHistory = (calls: Meanings, failed: Meanings) => {
       answer: isAnswered ? end.value : undefined,
       error: end?.error,
     });
+    if (Array.isArray(event))
+      throw new Error(
+        `a call of ${f} is one event, not a list: give the spec an action for the whole call, or compose one`,
+      );
     return event ? [{ node: process, ...event, began, ...(isAnswered && { ended: end.place }) }] : [];
   };
   const add = (operation: Operation, line: number): readonly LogEvent[] => {
@@ -81,8 +85,8 @@ const createHistory = (calls: Meanings, failed: Meanings) => {
     if (type === "invoke" && begun === undefined) return [];
     if (type !== "invoke" && begun?.f === f) return eventOf(begun, placed);
     if (!isWhole) return [...(begun ? eventOf(begun) : []), LOST];
-    if (type === "invoke") throw new Error(`${process} calls ${f} before it has an answer`);
-    throw new Error(`${process} has an answer, but has not called ${f}`);
+    if (type === "invoke") throw new Error(`process ${process} calls ${f} before it has an answer`);
+    throw new Error(`process ${process} has an answer, but has not called ${f}`);
   };
   const read = (record: unknown, line: number): readonly LogEvent[] =>
     operationsIn(record).flatMap((found) => {

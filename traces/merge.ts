@@ -1,4 +1,4 @@
-import { joinCalls } from "./calls.ts";
+import { joinCalls, type ParametersOf } from "./calls.ts";
 import { createCauses, type Cause, type Causes } from "./causes.ts";
 import { traceProblem } from "./codes.ts";
 import { canonicalText, excerpt } from "./jsonValue.ts";
@@ -14,7 +14,7 @@ import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
  * One trace from the files of one run, usually one per node, and one for each start of its program. `order` says what is
  * known about the order of its events: that of each file (`a.ndjson.1` before `a.ndjson`), nodeSeq within each node,
  * clocks, every receive after its send. `events` have one that fits this, whatever the order of the arguments: the
- * earliest first, if every file has times; otherwise a file continues until it must wait, then comes the first by name
+ * earliest first, if every file has times, or some with `skew`; otherwise a file continues until it must wait, then comes the first by name
  * that need not. Events are renumbered and keep file and line; the header is the first file's without `expect`. With
  * `skew`, times order events, too (runOrder.ts), also those of several nodes in one file. With `silent`, the actions that have
  * no records, an event that no file has is a gap; otherwise it is refused. Problems: TRC054, TRC055, TRC060
@@ -24,8 +24,11 @@ export const mergeTraces = (
   traces: readonly Trace[],
   skew?: number,
   silent?: readonly string[],
+  parametersOf?: ParametersOf,
 ): Result<Trace> => {
-  const sorted = traces.map(joinCalls).toSorted((left, right) => compare(left.file, right.file));
+  const sorted = traces
+    .map((trace) => joinCalls(trace, parametersOf))
+    .toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const different = sorted.slice(1).flatMap((trace) => headerProblems(first, trace));
@@ -33,7 +36,7 @@ export const mergeTraces = (
   const lanes = lanesOf(sorted, skew !== undefined);
   const causes = createCauses(lanes, silent);
   if (causes.problems.length > 0) return failure(...causes.problems);
-  const merged = mergeLanes(lanes, causes);
+  const merged = mergeLanes(lanes, causes, skew !== undefined);
   if (!merged.ok) return merged;
   const run = {
     file: latestFiles(sorted.map(({ file }) => file)).join(" + "),
@@ -68,13 +71,15 @@ const mergedHeader = (first: TraceHeader, traces: readonly Trace[]): TraceHeader
 const mergeLanes = (
   lanes: readonly Lane[],
   causes: Causes,
+  hasSkew: boolean,
 ): Result<Pick<Trace, "events" | "gap" | "order">> => {
   const merge = new Merge(lanes, causes);
   // Each file may begin with the initial state, which comes before all steps of the run.
   for (const [index, { next }] of merge.heads.entries())
     if (next !== undefined && isInitial(next.event)) merge.take(index);
   const initial = [...merge.events.keys()];
-  const isTimed = lanes.every(({ events }) => hasTimes(events));
+  const timed = lanes.map(({ events }) => hasTimes(events));
+  const isTimed = hasSkew ? timed.includes(true) : !timed.includes(false);
   while (merge.gap() === undefined && (isTimed ? merge.takeEarliest() : merge.takeFirst()));
   const { heads, events, order, isComplete } = merge;
   const lost = lostCause(heads);

@@ -180,3 +180,15 @@ test("of the calls in one file, exactly those come first that had ended, and few
     }),
   );
 });
+
+test("a file without times leaves the others in their order", () => {
+  const run = mergeTraces([log("a", {}), log("b", { at: 20 }), log("c", { at: 10 })], 0);
+  expect(run.ok && known(run.value)).toEqual(["c1 < b1"]);
+});
+
+test("a call that ends as another action keeps the arguments that this action takes", () => {
+  const asked = { id: "1", action: "Put", args: { key: "a", item: 1 }, began: 1 };
+  const calls = log("a", asked, { id: "1", action: "Full", began: 1, ended: 2 });
+  const run = mergeTraces([calls], undefined, undefined, (action) => (action === "Full" ? ["key"] : []));
+  expect(run.ok && run.value.events.map(({ event }) => event.args)).toEqual([{ key: "a" }]);
+});

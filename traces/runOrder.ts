@@ -1,6 +1,6 @@
 import { traceProblem } from "./codes.ts";
 import { failure, success, type Result } from "./problem.ts";
-import { endedBefore, hasTimes, rangesOf } from "./times.ts";
+import { endedBefore, rangesOf } from "./times.ts";
 import type { RunOrder, Trace } from "./trace.ts";
 
 /** Maps each event to the one before it in its lane. */
@@ -18,13 +18,12 @@ export const isTotal = ({ lanes, needs }: RunOrder): boolean => {
 
 /**
  * Adds what the times of the events say about their order, if clocks are at most `skew` milliseconds apart: events that are
- * further apart keep their order. If a file has no times, those of the others are ignored.
+ * further apart keep their order. An event without a time keeps its place among the lines around it.
  * Problem: TRC066, a message is older than that.
  */
 export const withTimes = (trace: Trace, skew: number): Result<Trace> => {
   const { file, events, order } = trace;
-  const isTimed = order?.lanes.every((lane) => hasTimes(lane.flatMap((event) => events[event] ?? [])));
-  if (order === undefined || isTimed !== true) return success(trace);
+  if (order === undefined) return success(trace);
   const lanes = order.lanes.map((lane) => ({
     lane,
     ranges: rangesOf(

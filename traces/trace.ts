@@ -56,4 +56,6 @@ export interface LocatedEvent extends FurtherLines {
   readonly isGuessed?: true;
   /** What is in no log and may have come before it, so that it cannot be called wrong. */
   readonly lacks?: string;
+  /** Of a call without an answer: whether it happens in the order that a search has found. */
+  readonly happened?: boolean;
 }

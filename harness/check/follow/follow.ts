@@ -45,7 +45,7 @@ export interface SegmentResult extends Pick<
 }
 
 /** How far a search for an order got with a run. */
-export interface Found extends Pick<SegmentResult, "ended" | "forbidden" | "reason"> {
+export interface Found extends Pick<SegmentResult, "ended" | "forbidden" | "reason" | "fault"> {
   /** The places of the events that it has taken, in their order. */
   readonly taken: readonly number[];
 }

@@ -14,8 +14,8 @@ export interface ComposedEvent extends LocatedEvent {
   readonly part?: EventPart;
   /** Further steps of the same event follow. */
   readonly goesOn?: true;
-  /** The step is optional; `afterSilent`: even after silent steps. */
-  readonly optional?: { readonly afterSilent: boolean };
+  /** The step is optional; `afterSilent`: even after silent steps; `isLeftOut`: it does not happen. */
+  readonly optional?: { readonly afterSilent: boolean; readonly isLeftOut?: boolean };
   /** Of a search for an order: the step need not happen at all. */
   readonly unanswered?: true;
   /** Not a step: it only compares the state before the event, which logs this. */
@@ -45,7 +45,9 @@ export const expandEvent = (
   declared: Pick<Declarations, "compose"> = NOTHING_DECLARED,
 ): readonly ComposedEvent[] => {
   // Of a long trace each look at an event reads its line again.
-  const { event: whole } = located;
+  const { event: whole, happened } = located;
+  if (happened === false)
+    return stepsOf(located, { ...whole, before: undefined, state: undefined }, declared);
   if (whole.before === undefined) return stepsOf(located, whole, declared);
   const { before, ...event } = whole;
   const { seq, action, args } = event;
@@ -67,7 +69,9 @@ const stepsOf = (
   const { action } = event;
   const steps = action === undefined ? undefined : compose.get(action);
   // A call whose answer nobody heard may have had no effect.
-  const open = isOpen(event) ? { optional: { afterSilent: true } } : undefined;
+  const { happened } = located;
+  const optional = { afterSilent: true, ...(happened === false && { isLeftOut: true }) };
+  const open = isOpen(event) && happened !== true ? { optional } : undefined;
   if (action === undefined || steps === undefined)
     return [open === undefined ? located : { ...located, event, ...open }];
   const all = steps.flatMap((step, index) => {

@@ -14,9 +14,10 @@ import type { TraceHeader } from "../../../traces/schema.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import { readWholeRun } from "../../../traces/wholeRun.ts";
 import { fileStart } from "../../files.ts";
-import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
+import { NOTHING_DECLARED, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { alone, firstText, readAsLog } from "./source.ts";
+import { composedArguments } from "./composition.ts";
 
 /**
  * The files of one run, usually one per node, and one for each start of its program; the run of a folder has the
@@ -198,7 +199,13 @@ const mergeNamed = (
   const { skew, silent } = spec.declarations ?? NOTHING_DECLARED;
   const mergeOne = (name: string | undefined): Result<Trace> => {
     const parts = traces.filter((trace) => trace.run === name);
-    const merged = mergeTraces(parts, skew, silent);
+    const merged = mergeTraces(
+      parts,
+      skew,
+      silent,
+      (action) =>
+        composedArguments(action, spec.declarations ?? NOTHING_DECLARED) ?? parametersOf(action, spec),
+    );
     if (!merged.ok) return merged;
     // An empty run conforms to everything.
     if (merged.value.events.length === 0 && merged.value.gap === undefined) {

@@ -15,8 +15,7 @@ import { createCertainty, createFixed, readyEvents } from "../module/laneOrder.t
 import { createFootprints, type Footprint } from "../module/footprint.ts";
 import { independentParts, interleaved } from "../module/independentParts.ts";
 import { inOtherOrder, otherOrders } from "../input/otherOrders.ts";
-import { setUnansweredApart } from "../module/unanswered.ts";
-import { silentSteps } from "../module/silentSteps.ts";
+import { setUnansweredApart, uncertainCalls } from "../module/unanswered.ts";
 import { ordersInTables } from "./table/ordersInTables.ts";
 import type { Orders } from "../module/laneModule.ts";
 import type { Meter } from "../result/judged.ts";
@@ -59,7 +58,7 @@ export const findOrdersInTables = async (
   session: SearchSession,
 ): Promise<ReadonlyMap<Trace, OrderedRun>> => {
   const calls = traces.filter((trace) => hasOrders(trace) && hasCalls(trace.events));
-  if (calls.length === 0 || silentSteps(spec) !== undefined) return new Map();
+  if (calls.length === 0) return new Map();
   const runs = withParts(calls, spec);
   const wholes = runs.flatMap(({ trace, parts }) =>
     parts.length > 0 ? [] : { trace, segment: segmentOf(trace, spec) },
@@ -110,16 +109,16 @@ export const findOrders = async (
   return new Map([...inParts, ...whole.map((trace) => [trace, ordered(trace, tried.get(trace))] as const)]);
 };
 
-const segmentOf = (trace: Trace, spec: LoadedSpec): Segment =>
-  setUnansweredApart(expandTrace(trace, spec.declarations));
+const segmentOf = (trace: Trace, spec: LoadedSpec): Segment => setUnansweredApart(trace, spec.declarations);
 
 const withParts = (traces: readonly Trace[], spec: LoadedSpec) => {
   const footprint = createFootprints(spec);
   const footprintOf = (located: LocatedEvent): Footprint =>
     expandEvent(located, spec.declarations).flatMap(({ event }) => footprint(event));
+  const silent = spec.declarations?.silent.map((action) => footprint({ seq: 0, action }));
   return traces.map((trace) => ({
     trace,
-    parts: independentParts(trace, footprintOf).map((part) => ({
+    parts: independentParts(trace, footprintOf, silent).map((part) => ({
       ...part,
       segment: segmentOf(part.trace, spec),
     })),
@@ -209,7 +208,7 @@ export const findMisfits = async (
   for (const [trace, segment] of runs) {
     const found = all.get(segment);
     if (found?.ended !== "accepted" || found.forbidden === true)
-      misfits.set(trace, ordered(trace, { found }).trace);
+      misfits.set(trace, ordered(trace, { found, orders: "every" }).trace);
   }
   return misfits;
 };
@@ -325,17 +324,34 @@ const batchesOf = (segments: readonly Segment[], spec: LoadedSpec, jobs: number)
 };
 
 /** Without a result TLC has refused the search: then nothing counts against the run. */
-const ordered = ({ file, header, events, gap }: Trace, tried: Partial<Tried> = {}): OrderedRun => {
-  const { found, culprit } = tried;
-  const taken = found?.taken ?? [];
+const ordered = (trace: Trace, { found, culprit, orders }: Partial<Tried> = {}): OrderedRun => {
+  const { file, header, gap } = trace;
+  const taken = new Set(found?.taken);
   const isKnown = found?.ended === "accepted" || found?.ended === "rejected";
-  const undecided = `not all orders of its events were tried (${found?.reason ?? "TLC refused the search"}): log messages, clocks or times, and there are fewer, or set a longer --timeout`;
-  const places = new Set([...taken, ...(culprit === undefined ? [] : [culprit]), ...events.keys()]);
+  const uncertain = new Set(isKnown && orders !== "every" ? uncertainCalls(trace) : []);
+  const events = trace.events.map((located, place) =>
+    uncertain.has(place) ? { ...located, happened: taken.has(place) } : located,
+  );
+  const places = [...new Set([...taken, ...(culprit === undefined ? [] : [culprit]), ...events.keys()])];
   return {
-    trace: { file, header, events: inOrder(events, [...places]), gap, ...(!isKnown && { undecided }) },
-    places: [...places],
-    ...(found?.ended === "rejected" && { stopped: taken.length }),
+    trace: {
+      file,
+      header,
+      events: inOrder(events, places),
+      gap,
+      ...(!isKnown && { undecided: undecidedText(trace, found) }),
+    },
+    places,
+    ...(found?.ended === "rejected" && { stopped: taken.size }),
   };
+};
+
+const undecidedText = ({ events }: Trace, found: Found | undefined): string => {
+  const text = `not all orders of its events were tried (${found?.reason ?? "TLC refused the search"})`;
+  // More time does not help TLC to evaluate an action.
+  if (found?.fault !== undefined) return text;
+  const fewer = hasCalls(events) ? "record fewer calls at the same time" : "log messages, clocks or times";
+  return `${text}: ${fewer}, and there are fewer, or set a longer --timeout`;
 };
 
 /** The events at some places, with new numbers. */

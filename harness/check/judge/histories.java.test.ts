@@ -49,6 +49,11 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
     object: "register",
     change: ({ cfg }) => ({ cfg: { ...cfg, properties: ["NoLeap"] } }),
   },
+  "a silent step": {
+    object: "register",
+    change: () => ({ declarations: { silent: ["Fade"], maxSilent: 1, compose: new Map() } }),
+    call: (call) => (call.action === "Read" && call.args["v"] === 3 ? { ...call, args: { v: 0 } } : call),
+  },
   "composed calls, which leave arguments open": {
     object: "register",
     change: () => ({ declarations: { silent: [], compose: TRY } }),
@@ -102,6 +107,34 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       expect(ends(tabled)).toContain("whole");
       expect(new Set(ends(tabled)).size).toBeGreaterThan(1);
       expect(ends(tabled)).toEqual(ends(searched));
+    },
+  );
+
+  // Add has no end of states, so that TLC has to search.
+  test.for(["Set", "Add"])(
+    "take all steps of a composed call without an answer, or none: %s",
+    async (action) => {
+      const both = ["one", "other"].map((key) => ({ action, args: { key, v: "v" } }));
+      const history = (a: number, b: number): readonly Call[] => [
+        { node: "writer", action: "Both", args: { one: "a", other: "b", v: 1 }, began: 1 },
+        // Nobody can list what this call may have seen.
+        { node: "lost", action: "Get", args: { key: "a" }, began: 1 },
+        { node: "reader", action: "Get", args: { key: "b", v: b }, began: 2, ended: 3 },
+        { node: "reader", action: "Get", args: { key: "a", v: a }, began: 4, ended: 5 },
+        { node: "reader", action: "Get", args: { key: "b", v: b }, began: 6, ended: 7 },
+      ];
+      const runs = [history(0, 0), history(1, 1), history(0, 1), history(1, 0)];
+      const { traces } = await inFolder(async (folder) =>
+        reportOn(
+          runs.map((calls, index) => traceOf(`${index}`, calls)),
+          {
+            ...(await fixtureSpec("Objects", folder)),
+            declarations: { silent: [], compose: new Map([["Both", both]]) },
+          },
+          sessionIn(`${folder}/run`),
+        ),
+      );
+      expect(traces.map(({ verdict }) => verdict)).toEqual(["conforms", "conforms", "diverges", "diverges"]);
     },
   );
 

@@ -76,6 +76,9 @@ const missBy = (why: WaitingEvent["why"]): number =>
 const nextOf = (run: Trace, { trace, places, among }: OrderedRun, stopped: number): readonly Next[] => {
   const { lanes = [], needs = [] } = run.order ?? {};
   const before = places.slice(0, stopped);
+  // These say which unanswered calls have happened.
+  const all: LocatedEvent[] = [];
+  for (const [index, located] of trace.events.entries()) all[places[index] ?? 0] = located;
   const taken = new Set(before);
   const heads = new Set(lanes.flatMap((lane) => lane.find((one) => !taken.has(one)) ?? []));
   const isConcerned = (place: number): boolean => heads.has(place) && among?.includes(place) !== false;
@@ -87,12 +90,12 @@ const nextOf = (run: Trace, { trace, places, among }: OrderedRun, stopped: numbe
   return places
     .filter((place) => isConcerned(place) && !isUnanswered(run, place) && !isLate(place))
     .flatMap((place) => {
-      const events = inOrder(run.events, [...before, place]);
+      const events = inOrder(all, [...before, place]);
       const located = events.at(-1);
       if (located === undefined) return [];
       const first = needs[place]?.find((one) => !taken.has(one));
       const after = first === undefined ? undefined : run.events[first];
-      const whole = inOrder(run.events, [...new Set([...before, place, ...places])]);
+      const whole = inOrder(all, [...new Set([...before, place, ...places])]);
       return [{ located, after, trace: { ...trace, events }, whole: { ...trace, events: whole } }];
     });
 };

@@ -113,6 +113,7 @@ Conf_IsSought == TLCGet(Conf_Furthest[Conf_tid])[2] /= 2
 (* Of two equal states, the one that has used fewer of the calls without   *)
 (* an answer can do all that the other can. Conf_Seen[t][l] has them with  *)
 (* the calls that they have used; TLC finds those with few of them first.  *)
+(* A state in the middle of an event is not compared.                      *)
 (***************************************************************************)
 Conf_UsesFewest(state) ==
   LET due == Conf_Due[Conf_tid]
@@ -120,7 +121,7 @@ Conf_UsesFewest(state) ==
       used == {lane \in due + 1 .. Len(Conf_at) : Conf_at[lane] > 1}
       seen == TLCGet(Conf_Seen[Conf_tid][Conf_l]) IN
   \* Not a disjunction: TLC would follow both sides.
-  IF due = Len(Conf_at) THEN TRUE
+  IF due = Len(Conf_at) \/ Conf_IsJoined(Conf_Heads) THEN TRUE
   ELSE IF IF Cardinality(used) < 6 THEN \E fewer \in SUBSET used : <<here, fewer>> \in seen
           ELSE \E one \in seen : one[1] = here /\ one[2] \subseteq used
   THEN FALSE

@@ -244,7 +244,7 @@ const spareLines = (tables: BatchTables, isSilent: boolean): readonly string[] =
   const may = mayStandStill(tables);
   const atOnce = isSilent ? "Conf_quiet = 0" : "TRUE";
   return junction("Conf_Spare(Conf_e)", [
-    `(IF ${may} = ${OPTIONAL.atOnce} THEN ${atOnce} ELSE ${may} = ${OPTIONAL.afterSilent})`,
+    `(IF ${may} = ${OPTIONAL.atOnce} THEN ${atOnce} ELSE ${may} /= ${OPTIONAL.no})`,
     "Conf_Stutter(Conf_e)",
   ]);
 };
@@ -322,7 +322,9 @@ const takeLines = (spec: LoadedSpec, tables: BatchTables, isSilent: boolean): re
     ...junction("Conf_Take(Conf_e)", [
       // What constrains nothing is left out: it would be evaluated in every step.
       ...(known.length === 0 ? [] : ["Conf_Whole(Conf_e)"]),
-      tables.optional ? "(Conf_Step(Conf_e) \\/ Conf_Spare(Conf_e))" : "Conf_Step(Conf_e)",
+      tables.optional
+        ? `((${mayStandStill(tables)} /= ${OPTIONAL.leftOut} /\\ Conf_Step(Conf_e)) \\/ Conf_Spare(Conf_e))`
+        : "Conf_Step(Conf_e)",
       ...(tables.patterns.some((texts) => texts.length > 0) ? ["Conf_Patterns(Conf_e)"] : []),
       ...(stepProperties(spec).length > 0 ? ["Conf_StepHolds"] : []),
       // The test is here, because TLC prepares the arguments of a call for every step.

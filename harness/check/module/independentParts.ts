@@ -23,11 +23,12 @@ const MOST_KINDS = 3000;
 
 /**
  * The calls of a run in groups that share nothing; none if there are not two. Steps that come before all calls, such as
- * the initial state, belong to each.
+ * the initial state, belong to each. `silent`: what the silent actions touch, which ties calls together, too.
  */
 export const independentParts = (
   trace: Trace,
   footprintOf: (located: LocatedEvent) => Footprint,
+  silent: readonly Footprint[] = [],
 ): readonly Part[] => {
   const { events, order } = trace;
   const first = events.findIndex(({ event }) => isOperation(event));
@@ -37,7 +38,7 @@ export const independentParts = (
   const kinds = createNumbering(footprintText);
   const kindOf = events.slice(first).map((located) => kinds.number(footprintOf(located)) - 1);
   if (kinds.items.length > MOST_KINDS) return [];
-  const groupOf = groupsOf(kinds.items);
+  const groupOf = groupsOf([...kinds.items, ...silent]);
   const groups = grouped(calls, (place) => groupOf.get(kindOf[place - first] ?? 0));
   if (groups.length < 2 || !createFixed(order)(first - 1)) return [];
   const orderOf = createProjection(order);

@@ -51,8 +51,9 @@ export interface BatchTables {
 
 /**
  * Whether an event must be a step, or may change nothing right after the previous event, or after silent steps as well.
+ * `leftOut`: it changes nothing, and TLC does not evaluate its action.
  */
-export const OPTIONAL = { no: 0, atOnce: 1, afterSilent: 2 } as const;
+export const OPTIONAL = { no: 0, atOnce: 1, afterSilent: 2, leftOut: 3 } as const;
 
 interface TableOptions {
   readonly names: ModelValueNames;
@@ -109,8 +110,10 @@ export const buildTables = (
   };
 };
 
-const optionalNumber = (may: ComposedEvent["optional"]): number =>
-  may === undefined ? OPTIONAL.no : may.afterSilent ? OPTIONAL.afterSilent : OPTIONAL.atOnce;
+const optionalNumber = (may: ComposedEvent["optional"]): number => {
+  if (may === undefined) return OPTIONAL.no;
+  return may.isLeftOut === true ? OPTIONAL.leftOut : may.afterSilent ? OPTIONAL.afterSilent : OPTIONAL.atOnce;
+};
 
 /** What events say about one variable, or about one definition, to which no value can be assigned. */
 const createColumn = (name: string, { variable: textsOf }: LoggedValues, isVariable: boolean) => {

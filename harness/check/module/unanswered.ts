@@ -1,56 +1,59 @@
 import { isOpen } from "../../../traces/times.ts";
+import type { LocatedEvent, Trace } from "../../../traces/trace.ts";
 import { grouped } from "../../distinct.ts";
-import type { ComposedEvent, Segment } from "../input/composition.ts";
+import type { Declarations } from "../../spec/actionContext.ts";
+import { expandEvent, expandTrace, type ComposedEvent, type Segment } from "../input/composition.ts";
 import { pastsOf } from "./laneOrder.ts";
 
+/** The places of the calls without an answer that need not have happened. A call that others refer to did happen. */
+export const uncertainCalls = ({ events, order }: Trace): readonly number[] => {
+  const referred = new Set(order?.needs.flat());
+  return (order?.lanes ?? [])
+    .flatMap((lane) => lane.slice(-1))
+    .filter((last) => !referred.has(last) && isOpen(events[last]?.event ?? { seq: 0 }))
+    .sort((left, right) => left - right);
+};
+
 /**
- * Gives each call that nobody heard the answer to a lane of its own, after all others: it may happen at any time after its
- * beginning, or never, and a search takes it only where it helps. One that others refer to did happen, and stays where it is.
+ * The steps of a run, for a search for its order. Each uncertain call gets a lane of its own, after all others. It may
+ * happen as a whole at any time after its beginning, or never, and the search takes it only where it helps.
  */
-export const setUnansweredApart = (segment: Segment): Segment => {
-  const { events, order } = segment;
-  if (order === undefined || !events.some(({ event }) => isOpen(event))) return segment;
-  const referred = new Set(order.needs.flat());
-  // Composed events have several steps, lanes name whole events.
-  const steps = events.flatMap((step, index) => (step.goesOn === true ? [] : [index]));
-  const stepAt = (place: number): ComposedEvent | undefined => events[steps[place] ?? -1];
+export const setUnansweredApart = (trace: Trace, declarations?: Declarations): Segment => {
+  const { events, order } = trace;
+  const free = new Set(uncertainCalls(trace));
+  if (order === undefined || free.size === 0) return expandTrace(trace, declarations);
   const needs = order.needs.map((before) => [...before]);
-  const free: number[] = [];
   const others = order.lanes.flatMap((lane) => {
     const last = lane.at(-1) ?? -1;
-    if (referred.has(last) || !mayBeNothing(stepAt(last))) return [lane];
-    free.push(last);
+    if (!free.has(last)) return [lane];
     const before = lane.slice(0, -1);
     needs[last]?.push(...before.slice(-1));
     return before.length === 0 ? [] : [before];
   });
-  const apart = new Set(free.flatMap((place) => steps[place] ?? []));
-  const lanes = [...others, ...free.sort((left, right) => left - right).map((place) => [place])];
+  const lanes = [...others, ...[...free].map((place) => [place])];
   const { isBefore } = pastsOf({ lanes, needs });
   // Of equal calls, the one that began first comes first.
-  for (const same of grouped(free, (place) => callText(stepAt(place))))
+  for (const same of grouped([...free], (place) => callText(events[place])))
     for (const [index, place] of same.entries()) {
       const equal = same[index - 1];
-      const began = equal === undefined ? undefined : needs[equal]?.filter((one) => !free.includes(one));
+      const began = equal === undefined ? undefined : needs[equal]?.filter((one) => !free.has(one));
       if (equal !== undefined && began?.every((one) => isBefore(one, place))) needs[place]?.push(equal);
     }
-  return {
-    ...segment,
-    events: events.map((step, index) =>
-      apart.has(index) ? { ...step, unanswered: true, optional: undefined } : step,
-    ),
-    order: { lanes, needs },
-  };
+  const steps = events.flatMap((located, place): readonly ComposedEvent[] =>
+    free.has(place)
+      ? expandEvent({ ...located, happened: true }, declarations).map((step) => ({
+          ...step,
+          unanswered: true,
+        }))
+      : expandEvent(located, declarations),
+  );
+  return { ...trace, events: steps, order: { lanes, needs } };
 };
 
-/** Calls without an answer that are steps of their own. */
-const mayBeNothing = (step: ComposedEvent | undefined): boolean =>
-  step !== undefined && isOpen(step.event) && step.part === undefined;
-
 /** Equal for calls that are alike. */
-const callText = (step: ComposedEvent | undefined): string => {
-  const { action, args, state, received } = step?.event ?? {};
-  return JSON.stringify([action, args, state, received]);
+const callText = (located: LocatedEvent | undefined): string => {
+  const { action, args, before, state, received } = located?.event ?? {};
+  return JSON.stringify([action, args, before, state, received]);
 };
 
 /** The steps without which a run is not complete. */

@@ -1,19 +1,20 @@
 import path from "node:path";
 import { isOperation } from "../../../../traces/times.ts";
-import { createNumbering, grouped, remembered } from "../../../distinct.ts";
+import { createNumbering, grouped } from "../../../distinct.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../../spec/moduleText.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import type { Found } from "../../follow/follow.ts";
 import { constantsKey } from "../../input/batching.ts";
-import type { ComposedEvent, Segment } from "../../input/composition.ts";
+import { countWhole, type ComposedEvent, type Segment } from "../../input/composition.ts";
 import { createFootprints, footprintText } from "../../module/footprint.ts";
 import { firstValues } from "../../module/initialValues.ts";
 import { createLoggedValues } from "../../module/loggedValues.ts";
 import { ALL_CLASH } from "../../module/typeClashes.ts";
 import type { MeteredSession } from "../inOrder.ts";
-import { searchTable, type Effect, type TableRun } from "./searchTable.ts";
-import { askForTables, type StepTable } from "./stepTable.ts";
+import { searchTable, type TableRun } from "./searchTable.ts";
+import { createEffects } from "./effects.ts";
+import { askForTables } from "./stepTable.ts";
 
 // A register has six states, and a history of calls to it has millions of orders. TLC would compute the same few steps
 // again and again. So TLC computes each step once, and we only look them up while we try the orders.
@@ -21,7 +22,7 @@ import { askForTables, type StepTable } from "./stepTable.ts";
 /** A table may cost TLC about as much as the shortest search would: so many steps, and so many for each event. */
 const STEPS = { least: 3000, each: 10, most: 60_000 };
 
-/** The runs that a table of TLC's steps decides. The spec must have no silent steps. */
+/** The runs that a table of TLC's steps decides. */
 export const ordersInTables = async (
   segments: readonly Segment[],
   spec: LoadedSpec,
@@ -29,7 +30,7 @@ export const ordersInTables = async (
 ): Promise<ReadonlyMap<Segment, Found>> => {
   const found = new Map<Segment, Found>();
   for (const [batch, runs] of grouped(segments, ({ header }) => constantsKey(header, spec)).entries()) {
-    const objects = grouped(runs, createObjectKey(runs[0], spec)).map(withSteps);
+    const objects = grouped(runs, createObjectKey(runs[0], spec)).map((some) => withSteps(some, spec));
     const events = runs.reduce((sum, run) => sum + run.events.length, 0);
     const affordable = Math.min(STEPS.most, STEPS.least + STEPS.each * events);
     const mostStates = Math.floor(affordable / Math.max(...objects.map(({ steps }) => steps.length)));
@@ -37,10 +38,10 @@ export const ordersInTables = async (
     const runDir = path.join(session.runDir, `table-${batch + 1}`);
     const tables = await askForTables(objects, mostStates, spec, { ...session, runDir });
     session.meter.runs += 1;
-    for (const [index, { numbered }] of objects.entries()) {
+    for (const [index, { numbered, steps }] of objects.entries()) {
       const table = tables[index];
-      if (table === undefined) continue;
-      const effectOf = remembered((steps: readonly number[]) => effectIn(table, steps), String);
+      const effectOf = table && createEffects(table, steps, spec);
+      if (table === undefined || effectOf === undefined) continue;
       for (const { run, events: own } of numbered) {
         const one = await searchRun(run, { effects: own.map(effectOf), initial: table.initial }, session);
         if (one !== undefined) found.set(run, { ...one, forbidden: table.isForbidding });
@@ -61,28 +62,27 @@ const createObjectKey = ({ header }: Segment, spec: LoadedSpec) => {
   };
 };
 
-/** The different steps of some runs, and each event of a run as the indices of its steps. */
-const withSteps = (runs: readonly [Segment, ...Segment[]]) => {
+/** The different steps of some runs, and each event of a run as the indices of its steps. The silent actions come first. */
+const withSteps = (runs: readonly [Segment, ...Segment[]], spec: LoadedSpec) => {
   const kinds = createNumbering(({ event: { action, args, state }, optional }: ComposedEvent) =>
     JSON.stringify([action, args, state, optional]),
   );
+  for (const action of spec.declarations?.silent ?? []) kinds.number({ line: 0, event: { seq: 0, action } });
+  const footprint = createFootprints(spec);
+  // If nobody heard what a call saw, it explains nothing. And TLC may be unable to list what it could have seen.
+  const isIdle = ({ unanswered, event }: ComposedEvent): boolean =>
+    unanswered === true && footprint(event).every(({ how }) => how === "read");
   const numbered = runs.map((run) => {
-    const events: number[][] = [[]];
+    const events: ComposedEvent[][] = [[]];
     for (const step of run.events) {
-      events.at(-1)?.push(kinds.number(step) - 1);
+      events.at(-1)?.push(step);
       if (step.goesOn !== true) events.push([]);
     }
-    return { run, events: events.slice(0, -1) };
+    const numbersOf = (steps: readonly ComposedEvent[]) =>
+      steps.every(isIdle) ? [] : steps.map((step) => kinds.number(step) - 1);
+    return { run, events: events.slice(0, -1).map(numbersOf) };
   });
   return { run: runs[0], steps: kinds.items, numbered };
-};
-
-const effectIn = ({ next: rows }: StepTable, steps: readonly number[]): Effect => {
-  const after = (states: readonly number[], step: number): readonly number[] => [
-    ...new Set(states.flatMap((state) => rows[state]?.[step] ?? [])),
-  ];
-  const next = rows.map((_, state) => steps.reduce(after, [state]));
-  return { next, onlyLooks: next.every((states, state) => states.every((one) => one === state)) };
 };
 
 const searchRun = async (
@@ -91,7 +91,7 @@ const searchRun = async (
   { signal, timeoutSeconds = Infinity }: TlcSession,
 ): Promise<Found | undefined> => {
   if (order === undefined) return undefined;
-  const unanswered = events.filter((step) => step.unanswered === true).length;
+  const unanswered = countWhole(events.filter((step) => step.unanswered === true));
   const end = performance.now() + 1000 * timeoutSeconds;
   const mustStop = (): boolean => signal?.aborted === true || performance.now() > end;
   const best = await searchTable({ ...given, order, due: order.lanes.length - unanswered }, mustStop);

@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { searchTable, type Effect, type TableRun } from "./searchTable.ts";
+import { searchTable, seenIn, type Effect, type TableRun } from "./searchTable.ts";
 
 const STATES = 4;
 
 const effectOf = (next: readonly (readonly number[])[]): Effect => ({
   next,
-  onlyLooks: next.every((states, state) => states.every((one) => one === state)),
+  sees: seenIn(next),
 });
 
 const ALL = [...Array(STATES).keys()];

@@ -6,9 +6,13 @@ import { directNeeds, pastsOf } from "../../module/laneOrder.ts";
 export interface Effect {
   /** For each state the next ones. */
   readonly next: readonly (readonly number[])[];
-  /** It changes no state. */
-  readonly onlyLooks: boolean;
+  /** If it only looks: the states in which it sees what it saw. */
+  readonly sees?: ReadonlySet<number> | undefined;
 }
+
+/** What a step sees, unless it changes some state. */
+export const seenIn = (next: Effect["next"]): Effect["sees"] =>
+  next.every((states, state) => states.every((one) => one === state)) ? new Set(next.flat()) : undefined;
 
 export interface TableRun {
   readonly order: RunOrder;
@@ -152,9 +156,7 @@ const rulesOf = ({ order, due, effects, initial }: TableRun) => {
     waiting[other]?.every((later) => isBefore(one, later)) === true;
   const movesIn = (state: number, ready: readonly number[], isNew: () => boolean): Move[] => {
     // It is never too early to look.
-    const looking = ready.find(
-      (one) => isDue(one) && effects[one]?.onlyLooks && effects[one].next[state]?.length,
-    );
+    const looking = ready.find((one) => isDue(one) && effects[one]?.sees?.has(state));
     if (looking !== undefined) return [[looking, state]];
     const moves: [number, number][] = [];
     for (const place of isNew() ? ready : []) {

@@ -3,6 +3,7 @@ import { existsSync, writeSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import { addCommands, EXAMPLES } from "./cliCommands.ts";
+import { INTERRUPTED, isInterrupted } from "./command.ts";
 import { asInstalled } from "./installed.ts";
 import { interruption, isAbandoned } from "./cliInterrupt.ts";
 import {
@@ -87,7 +88,7 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
     const context = { env: process.env, progress: progress.show, signal: interruption, ask };
     const complete = withFormerWarnings(await run(context), options);
     if (options.outDir !== undefined) await copyAbove(complete, options.outDir);
-    const result = interruption.aborted ? afterInterrupt(complete) : complete;
+    const result = (await isInterrupted(interruption)) ? afterInterrupt(complete, options) : complete;
     progress.clear();
     giveBack();
     const { text, unwritten } = await reported(result, options);
@@ -113,7 +114,8 @@ const runAgain = async (options: CommonOptions, run: Run): Promise<void> => {
   const progress = createProgress(process.stderr);
   let failed: ReadonlySet<string> = new Set();
   return repeatCommand(options, async () => {
-    const result = await run({ env: process.env, progress: progress.show, signal: interruption, failed });
+    const complete = await run({ env: process.env, progress: progress.show, signal: interruption, failed });
+    const result = (await isInterrupted(interruption)) ? afterInterrupt(complete, options) : complete;
     failed = failedTraces(result.json);
     progress.clear();
     await print((await reported(result, options)).text);
@@ -176,22 +178,27 @@ const reportJson = (problem: Problem): void => {
 };
 
 /**
- * The result of an interrupted command. Helpers that were ended with it look broken (a Java that does not print its
- * version, say): that is not a failure of the tool, and earlier findings stay.
+ * The result of an interrupted command. It is never a success: nobody knows what the command has left out. Helpers that
+ * were ended with it look broken (a Java that does not print its version, a driver that has not started): that is not a failure of the tool, and
+ * earlier findings stay.
  */
-export const afterInterrupt = (complete: CommandResult): CommandResult => {
+export const afterInterrupt = (complete: CommandResult, options: object = {}): CommandResult => {
   const result = { ...complete, part: null };
+  const isItsEnd = "follow" in options || ENDLESS.has(result.json.command);
+  const isUnstarted =
+    result.json.command === "replay" &&
+    result.json.errors?.[0]?.code === "DRV007" &&
+    result.json.verdict === null;
+  if ((result.exitCode === EXIT_CODES.conforms && !isItsEnd) || isUnstarted)
+    return { ...failedResult(result.json.command, [INTERRUPTED]), part: null };
   if (result.exitCode !== EXIT_CODES.tool) return result;
   return (result.json.verdict ?? null) === null
     ? failedResult(result.json.command, [INTERRUPTED])
     : { ...result, exitCode: EXIT_CODES.inconclusive };
 };
 
-const INTERRUPTED: Problem = {
-  code: "INC061",
-  message: "the command was interrupted before it had any results",
-  repair: "Run it again.",
-};
+/** Like `check --follow`, they go on until somebody ends them. */
+const ENDLESS: ReadonlySet<string> = new Set(["debug", "mcp"]);
 
 interface Output {
   readonly isTTY?: boolean;

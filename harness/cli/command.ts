@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { failure, settled, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { FailedReport, Report } from "../report/report.ts";
 import { failedResult, usage, type CommandResult } from "./options.ts";
@@ -59,3 +60,16 @@ export const command =
     const result = await attempt(() => run(...given));
     return result.ok ? result.value : failedResult(name, result.problems);
   };
+
+export const INTERRUPTED: Problem = {
+  code: "INC061",
+  message: "the command was interrupted before it was finished",
+  repair: "Run it again.",
+};
+
+/** Also by a signal that came while this thread was busy: Node tells of it only in a whole turn of its loop. */
+export const isInterrupted = async (signal: AbortSignal | undefined): Promise<boolean> => {
+  await setImmediate();
+  await setImmediate();
+  return signal?.aborted === true;
+};

@@ -15,7 +15,7 @@ import { exitCode, overallVerdict, type Verdict } from "../verdict.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { requestedBlob } from "./blob.ts";
 import { digestOfFiles } from "./check.ts";
-import { attempt, command } from "./command.ts";
+import { attempt, command, INTERRUPTED, isInterrupted } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { driftLine, findDrift, isLinked } from "./drift.ts";
 import { baseOf, compareWithBase } from "./drift/sinceBase.ts";
@@ -50,6 +50,9 @@ export const run = command("run", async (options: RunOptions, context: CommandCo
   const results = await inParallel(projects, session.jobs, (project) => runProject(project, how, session));
   const targets = results.map(({ report }) => report);
   const errors = results.flatMap(({ problems }) => problems);
+  // What was not started has no row, and no verdict that would say so.
+  const isCut = await isInterrupted(context.signal);
+  if (isCut && !errors.some(({ code }) => code === INTERRUPTED.code)) errors.push(INTERRUPTED);
   const part = shard.of === 1 ? undefined : shardText(shard);
   const { verdict, warnings } = runTotals(targets, errors, part);
   const judged: RunReport = {
@@ -61,7 +64,7 @@ export const run = command("run", async (options: RunOptions, context: CommandCo
     doctor: facts,
   };
   const asked = { since: options.since, env: context.env };
-  const report = part === undefined ? await withCode(judged, projects, session, asked) : judged;
+  const report = part === undefined && !isCut ? await withCode(judged, projects, session, asked) : judged;
   const result: CommandResult = {
     ...runResult(report, verbose),
     traceOf: async (file) => {

@@ -179,7 +179,7 @@ describe.skipIf(!toolchain.ok)("the main job in someone else's project", () => {
     expect(await caught(unrecorded)).toBe("replay");
   });
 
-  it("catches bugs that crash a program, each alone, and goes on with the next", async () => {
+  it("catches bugs that crash a program at a step, reports those that never run, and goes on with the next", async () => {
     const program = `
 import os, tla
 BUG = os.environ.get("CONFORMANCE_MUTANT")
@@ -206,22 +206,28 @@ tla.drive(Lamp())
     writeFileSync(path.join(folder, "conformance.config.json"), config);
     const run = await conformance(folder, "--json");
     const { errors, targets } = report(run);
-    expect(errors).toEqual([]);
+    expect(errors.map(({ message }) => message.split(":")[0])).toEqual([
+      "with the bug dead",
+      "with the bug dark",
+    ]);
     expect(targets[0]?.selfTest.mutants?.map(({ name, caughtBy, where }) => [name, caughtBy, where])).toEqual(
       [
-        ["dead", "replay", "Lamp: it does not start"],
-        ["dark", "replay", "Lamp: it does not start"],
         ["burns", "replay", expect.stringMatching(/^Lamp: (Press|Cut)$/)],
         ["stuck", "replay", "Lamp: Press"],
         ["harmless", null, null],
       ],
     );
-    expect(run.status).toBe(1);
+    expect(run.status).toBe(65);
   });
 
-  it("catches a bug that crashes the recorder, unless that fails without it, too", async () => {
-    const caught = async (name: string, condition: string) => {
-      const crash = `if (${condition}) throw new Error("burnt out");\n  const lines`;
+  it("catches a bug that crashes the recorder, unless that has no event, or fails without it, too", async () => {
+    const caught = async (name: string, condition: string, lines = 2) => {
+      const crash = `if (${condition}) {
+        const begun = ['{"format":"tla-trace","version":1}', '{"action":"Press"}'].slice(0, ${lines});
+        writeFileSync(folder + "/begun.ndjson", begun.join("\\n"));
+        throw new Error("burnt out");
+      }
+      const lines`;
       const config = CONFIG.replace(" MORE", "")
         .replace('driver: "driver.mjs",', "")
         .replace("const lines", crash);
@@ -229,7 +235,27 @@ tla.drive(Lamp())
       return [run.status, report(run).targets[0]?.selfTest.mutants?.[0]?.where ?? null];
     };
     expect(await caught("crashes", "mutant")).toEqual([0, expect.stringContaining("burnt out")]);
+    expect(await caught("unknown", "mutant", 1)).toEqual([65, null]);
     expect(await caught("broken", "true")).toEqual([65, null]);
+  });
+
+  it.each([
+    ["before the replay", 'if (!mutant) process.kill(process.pid, "SIGTERM");'],
+    ["among the mutants", 'if (mutant) process.kill(process.pid, "SIGINT");'],
+  ])("is inconclusive after a signal %s", async (name, signal) => {
+    const folder = project(name, {
+      "conformance.config.ts": CONFIG.replace(" MORE", "").replace("  record,", ""),
+      "driver.mjs": DRIVER.replace(
+        "({ mutant }) => ({",
+        `async ({ mutant }) => { ${signal}
+        await new Promise((resolve) => setTimeout(resolve, 20));
+        return ({`,
+      ).concat("};"),
+    });
+    const run = await conformance(folder, "--json");
+    const { verdict, errors, targets } = report(run);
+    expect([run.status, verdict, errors.at(-1)?.code]).toEqual([2, "inconclusive", "INC061"]);
+    expect(targets[0]?.selfTest.mutants).toBeNull();
   });
 
   it("takes a command as the recorder, and reports one that fails", { tags: "nightly" }, async () => {

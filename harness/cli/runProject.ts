@@ -1,5 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { glob } from "tinyglobby";
 import { encodeTrace } from "../../traces/encode.ts";
 import { failure, settled, success, type Problem, type Result } from "../../traces/problem.ts";
 import { findTraces } from "../../traces/traceFile.ts";
@@ -16,7 +17,8 @@ import {
 } from "../check/input/mergedRuns.ts";
 import { mutate, type Tally } from "../check/mutate/mutate.ts";
 import { OPERATORS } from "../check/mutate/mutant.ts";
-import { attempt, failed, failOn, orFail } from "./command.ts";
+import { attempt, failed, failOn, isInterrupted, orFail } from "./command.ts";
+import { fileStart } from "../files.ts";
 import { hasTypes } from "./types.ts";
 import type { ReplayDriver } from "../replay/driver.ts";
 import { openDriver } from "../replay/driverFile/commandDriver.ts";
@@ -156,7 +158,7 @@ const replayAll = async (project: Project, graphs: readonly NamedGraph[], sessio
     session.progress(`${project.name}: replay ${name}`);
     const loaded = await openDriver(project.driver, drivenSpec(spec), session);
     if (!loaded.ok) {
-      problems.push(...loaded.problems);
+      if (!isStopped(session)) problems.push(...loaded.problems);
       break;
     }
     const driver = loaded.value;
@@ -344,6 +346,8 @@ interface MutantTrial extends MutantInput {
   /** What nothing has shown yet. */
   readonly open: () => readonly string[];
   readonly shown: Map<string, Pick<MutantReport, "caughtBy" | "where">>;
+  /** Why a bug ended its program before the first step. That reveals nothing: the program may not even know the bug. */
+  readonly unstarted: Map<string, readonly Problem[]>;
   readonly problems: Problem[];
 }
 
@@ -367,7 +371,7 @@ const tryMutants = async (project: Project, input: MutantInput): Promise<TriedMu
   const tried = declared.filter((_, index) => (index + seed) % every === 0);
   const shown: MutantTrial["shown"] = new Map();
   const open = (): readonly string[] => tried.flatMap(([name]) => (shown.has(name) ? [] : [name]));
-  const trial: MutantTrial = { ...input, open, shown, problems: [] };
+  const trial: MutantTrial = { ...input, open, shown, unstarted: new Map(), problems: [] };
   const hint = session.cache?.hint<[string, number][]>(path.resolve(project.file ?? ""), project.name);
   const [last, next] = [new Map(hint?.last), new Map(hint?.last)];
   for (const isFirstTry of [true, false])
@@ -377,9 +381,11 @@ const tryMutants = async (project: Project, input: MutantInput): Promise<TriedMu
       await way(project, { ...trial, open: () => due.filter((name) => !shown.has(name)) });
       for (const name of due) if (shown.has(name)) next.set(name, number);
     }
+  // A program that was ended with the run looks like one that its bug has ended.
+  if (await isInterrupted(session.signal)) return { ...NOT_TRIED, untried: declared.length };
   hint?.keep([...next]);
-  // When the run was stopped, the others were not tried, or not in every way.
-  const judged = isStopped(session) ? tried.filter(([name]) => shown.has(name)) : tried;
+  const unstarted = [...trial.unstarted].filter(([name]) => !shown.has(name));
+  const judged = tried.filter(([name]) => shown.has(name) || !trial.unstarted.has(name));
   const mutants = judged.map(([name, description]) => ({
     name,
     description,
@@ -387,42 +393,54 @@ const tryMutants = async (project: Project, input: MutantInput): Promise<TriedMu
     where: null,
     ...shown.get(name),
   }));
-  return { mutants, untried: declared.length - judged.length, problems: trial.problems };
+  return {
+    mutants: mutants.length === 0 ? null : mutants,
+    untried: declared.length - tried.length,
+    problems: [...trial.problems, ...unstarted.flatMap(([name, problems]) => withBug(name, problems))],
+  };
 };
+
+const withBug = (mutant: string, problems: readonly Problem[]): readonly Problem[] =>
+  problems.map((one) => ({ ...one, message: `with the bug ${mutant}: ${one.message}` }));
 
 /** The program threw, ended, or did not answer. */
 const CRASHES: ReadonlySet<string> = new Set(["DRV003", "DRV006", "DRV007", "DRV008"]);
 
 const showOnGraphs = async (
   { name: project, driver }: Project,
-  { graphs, session, open, shown, problems }: MutantTrial,
+  { graphs, session, open, shown, unstarted, problems }: MutantTrial,
   forbidden = false,
 ): Promise<void> => {
   if (driver === null) return;
   for (const { name, spec, built } of graphs) {
     const { graph } = built;
-    const drive = async <R>(mutant: string | undefined, act: <World>(driver: ReplayDriver<World>) => R) => {
+    const drive = async <R>(mutant: string, act: <World>(driver: ReplayDriver<World>) => R) => {
       const loaded = await openDriver(driver, drivenSpec(spec), { ...session, mutant });
       if (!loaded.ok) return loaded;
       return inTurn(() => driveToEnd(loaded.value, () => loaded.value.use(driveRequest(graph), act)));
     };
-    /** Whether the program starts without a bug: if not, no bug is to blame. */
-    const starts = async (): Promise<boolean> =>
-      (await drive(undefined, (one) => one.project(one.initial(graph.stateOf(graph.initial[0] ?? 0))))).ok;
+    const starts = async (mutant: string): Promise<boolean> => {
+      let hasState = false;
+      await drive(mutant, (one) => {
+        one.project(one.initial(graph.stateOf(graph.initial[0] ?? 0)));
+        hasState = true;
+      });
+      return hasState;
+    };
     const mutants = open();
     session.progress(
       `${project}: replaying ${name} on ${counted(mutants.length, "known-bad implementation")}`,
     );
     for (const mutant of mutants) {
-      if (isStopped(session)) return;
+      if (await isInterrupted(session.signal)) return;
       const driven = await drive(mutant, (one) => firstDifference(built, one, forbidden));
       if (!driven.ok) {
-        if (driven.problems.every(({ code }) => CRASHES.has(code)) && (await starts())) {
-          shown.set(mutant, { caughtBy: "replay", where: `${name}: it does not start` });
-          continue;
-        }
-        const message = (one: Problem): string => `with the bug ${mutant}: ${one.message}`;
-        return void problems.push(...driven.problems.map((one) => ({ ...one, message: message(one) })));
+        if (!driven.problems.every(({ code }) => CRASHES.has(code)))
+          return void problems.push(...withBug(mutant, driven.problems));
+        if (await starts(mutant))
+          shown.set(mutant, { caughtBy: "replay", where: `${name}: it fails after its start` });
+        else unstarted.set(mutant, driven.problems);
+        continue;
       }
       if (driven.value === null) continue;
       const where = `${name}: ${driven.value.step ?? "the initial state"}`;
@@ -433,7 +451,7 @@ const showOnGraphs = async (
 
 const showByTraces = async (
   project: Project,
-  { seed, session, open, shown, problems, ...trial }: MutantTrial,
+  { seed, session, open, shown, unstarted, problems, ...trial }: MutantTrial,
 ): Promise<void> => {
   if (project.record === null) return;
   const opened = trial.spec === null ? await openDeclaredSpec(project, session) : success(trial.spec);
@@ -444,18 +462,20 @@ const showByTraces = async (
   const owners = new Map<string, string>();
   const files: string[] = [];
   const record = (mutant: string | undefined, folder: string) =>
-    recordRuns(
-      project,
-      { ...requestIn(session), seed, mutant, folder: path.join(session.runDir, folder) },
-      spec,
-    );
+    recordRuns(project, { ...requestIn(session), seed, mutant, folder }, spec);
   /** The same without a bug: if that fails, too, no bug is to blame. */
   let sound: ReturnType<typeof record> | undefined;
   for (const mutant of mutants) {
-    const recorded = await record(mutant, path.join("mutants", mutant));
+    if (await isInterrupted(session.signal)) return;
+    const folder = path.join(session.runDir, "mutants", mutant);
+    const recorded = await record(mutant, folder);
     const crash = recorded.problems.find(({ code }) => code === "CFG070");
-    if (crash !== undefined && (await (sound ??= record(undefined, "sound"))).problems.length === 0) {
-      shown.set(mutant, { caughtBy: "trace", where: crash.message });
+    if (
+      crash !== undefined &&
+      (await (sound ??= record(undefined, path.join(session.runDir, "sound")))).problems.length === 0
+    ) {
+      if (await hasEvents(folder)) shown.set(mutant, { caughtBy: "trace", where: crash.message });
+      else unstarted.set(mutant, [crash]);
       continue;
     }
     for (const file of recorded.files) owners.set(isMerged(spec) ? path.dirname(file) : file, mutant);
@@ -472,6 +492,18 @@ const showByTraces = async (
       shown.set(mutant, { caughtBy: "trace", where: `${file}:${divergence?.line ?? 1}` });
   }
 };
+
+/** Whether a recorder has written anything but the headers of traces. */
+const hasEvents = async (folder: string): Promise<boolean> => {
+  for (const file of await glob("**/*", { cwd: folder, absolute: true })) {
+    const lines = (await fileStart(file, FIRST_BYTES)).split("\n");
+    if (lines.some((line) => line.trim() !== "" && !line.includes('"tla-trace"'))) return true;
+  }
+  return false;
+};
+
+/** More than a header takes. */
+const FIRST_BYTES = 1 << 20;
 
 /** What every request to the recorder has here. */
 const requestIn = ({ progress, signal = new AbortController().signal }: TlcSession) => ({

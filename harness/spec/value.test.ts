@@ -228,3 +228,23 @@ describe("differences", () => {
     ]);
   });
 });
+
+describe("strings as keys", () => {
+  test.each(["Zoé", "ª", "a_é", "Ωμέγα", "1a"])("%s is read where TLC prints it as a field", (key) => {
+    expect(parseTlaValue(`[${key} |-> 1]`)).toEqual(record([[key, int(1)]]));
+  });
+
+  test.each(["#general", "#set", "#"])("%s is not written as a tag", (key) => {
+    const value = record([
+      [key, seq([])],
+      ["a", int(1)],
+    ]);
+    expect(toItf(value)).toEqual({
+      "#map": [
+        [key, []],
+        ["a", 1],
+      ],
+    });
+    expect(fromItf(toItf(value), new Set())).toEqual(value);
+  });
+});

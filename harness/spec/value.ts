@@ -1,5 +1,6 @@
 import type { ItfValue } from "../../traces/itf.ts";
 import { isBigInt, isList, isMap, isSet, isTuple } from "../../traces/jsonValue.ts";
+import { isTag } from "../../traces/rule.ts";
 
 /**
  * TLA+ values as data, in the normal form in which TLC compares them: a function with domain 1..n is a
@@ -397,6 +398,9 @@ export const toItf = (value: TlaValue): ItfValue => {
     case "seq":
       return value.elements.map(toItf);
     case "record":
+      // In an object, such a name would be read as a tag.
+      if (value.fields.some(([name]) => isTag(name)))
+        return { "#map": value.fields.map(([name, field]) => [name, toItf(field)]) };
       return Object.fromEntries(value.fields.map(([name, field]) => [name, toItf(field)]));
     case "function":
       return { "#map": value.entries.map(([key, image]) => [toItf(key), toItf(image)]) };

@@ -89,7 +89,7 @@ const parseList = <T>(cursor: Cursor, close: string, parseItem: (cursor: Cursor)
 };
 
 const parseField = (cursor: Cursor): readonly [string, TlaValue] => {
-  const name = accept(cursor, '"') ? restOfString(cursor) : parseWord(cursor);
+  const name = accept(cursor, '"') ? unescaped(restOfString(cursor)) : parseWord(cursor, FIELD);
   expect(cursor, "|->");
   return [name, parseFunctionSum(cursor)];
 };
@@ -97,10 +97,13 @@ const parseField = (cursor: Cursor): readonly [string, TlaValue] => {
 /** A number or a name. */
 const WORD = /-?\d+(?![A-Za-z_0-9])|[A-Za-z0-9_]+(?:![A-Za-z0-9_]+)*/y;
 
-const parseWord = (cursor: Cursor): string => {
+/** TLC prints a function on strings as a record if they have only letters and digits, of whatever alphabet. */
+const FIELD = /[\w!\u0080-\uFFFF]+/y;
+
+const parseWord = (cursor: Cursor, pattern = WORD): string => {
   skipSpace(cursor);
-  WORD.lastIndex = cursor.at;
-  const word = WORD.exec(cursor.text)?.[0];
+  pattern.lastIndex = cursor.at;
+  const word = pattern.exec(cursor.text)?.[0];
   if (word === undefined) throw new ValueSyntaxError("not a TLA+ value", cursor.at);
   cursor.at += word.length;
   return word;

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import type { Problem } from "../../traces/problem.ts";
 import { CODE, type ToolMessage } from "./messages.ts";
 import type { TlcRun } from "./run.ts";
-import { sanyProblems, tidy } from "./sanyText.ts";
+import { BEYOND_LATIN, sanyProblems, tidy } from "./sanyText.ts";
 
 type Source = Pick<TlcRun, "module" | "config" | "sanyText" | "messages" | "command">;
 
@@ -16,6 +16,11 @@ export const inputProblems = (message: ToolMessage, source: Source): readonly Pr
   for (const cause of causes(message)) {
     const kind = INPUT_KINDS.find(({ messages }) => messages.includes(cause.code));
     if (kind !== undefined) return [problem(kind, cause, source)];
+  }
+  // Its reader of cfgs stumbles over a token that its lexer has given up.
+  if (message.text.includes('"tt.image" is null')) {
+    const said = "TLC cannot read a character of the configuration";
+    return [{ code: "CFG032", file: source.config, message: said, repair: BEYOND_LATIN }];
   }
   return unfitLibrary(message, source);
 };

@@ -48,11 +48,18 @@ const parseErrors = (lines: readonly string[]): readonly Problem[] =>
     return { code: "SPC032", message, file, ...position(message), repair };
   });
 
+const LAST_LATIN = 0xff;
+
+export const BEYOND_LATIN =
+  "This TLC cannot read many characters beyond Latin-1, not even in a string: write it in ASCII.";
+
 const lexicalErrors = (lines: readonly string[]): readonly Problem[] =>
   passages(lines, "Lexical error at ").map(({ line, file }) => {
+    const isForeign = Number(/Encountered: ".*?" \((\d+)\)/.exec(line)?.[1]) > LAST_LATIN;
     const repair = "Look for a character that TLA+ does not know, or a string without its closing quote.";
     // SPC033: a character or string that TLA+ does not know
-    return { code: "SPC033", message: tidy([line]), file, ...position(line), repair };
+    const problem = { code: "SPC033", message: tidy([line]), file, ...position(line), repair };
+    return isForeign ? { ...problem, repair: BEYOND_LATIN } : problem;
   });
 
 /** Parse errors carry `line 4, column 14`, or a full location. */

@@ -201,3 +201,22 @@ const ownDump = async (cfg: string) => {
   });
   return { counts, actions };
 };
+
+describe.skipIf(!found.ok)("values that TLC prints in a way of its own", () => {
+  it("reads a function on strings of any alphabet", async () => {
+    const built = await written({ next: `Next == x' = [name \\in {"Ann", "Zoé"} |-> 1]` });
+    expect(built.ok && [built.value.problems, built.value.graph.states]).toEqual([[], 2]);
+  });
+
+  it("does not blame the user for stopping TLC when a value cannot be read", async () => {
+    const [spec, cfg] = [path.join(root, "Endless.tla"), path.join(root, "Endless.cfg")];
+    const steps = ["Init == x = 1..200000 /\\ n = 0", "Next == x' = {} /\\ n' = n + 1"];
+    await writeFile(
+      spec,
+      ["---- MODULE Endless ----", "EXTENDS Naturals", "VARIABLES x, n", ...steps, "===="].join("\n"),
+    );
+    await writeFile(cfg, "INIT Init\nNEXT Next\n");
+    const built = await build(spec, cfg);
+    expect(JSON.stringify(built)).toContain("interval too long");
+  });
+});

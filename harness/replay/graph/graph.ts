@@ -190,10 +190,13 @@ const search = async (
   const reading = loadTable(source, meanings);
   reading.then(stop, stop);
   const run = await running;
+  const isStoppedByUs = enough.signal.aborted && session.signal?.aborted !== true;
   if (!run.ok) return reading.then(() => run);
   const read = await reading.catch(syntaxProblem(dump));
   if ("code" in read) return failure(read);
-  const judged = judgeDump(read, run.value, dump, limits);
+  // Then the reason is in the dump, and not that TLC was stopped.
+  const ended = isStoppedByUs && read.broken !== null ? { figures: run.value.figures } : run.value;
+  const judged = judgeDump(read, ended, dump, limits);
   if (judged.ok && work === undefined && read.broken === null)
     for (const file of [dump, chosenFileOf(dump)]) await rm(file, { force: true });
   return judged;

@@ -79,7 +79,7 @@ export const wrongFigures = (
 
 /** A disk that is full is the usual reason. */
 const REPORT =
-  "Free some disk space and run it again; if it happens again, keep the run folder and report it.";
+  "If the disk is full, make room and run it again; otherwise keep the run folder and report it.";
 
 /** The dump cannot be read to its end. TLC does not notice: it continues when the disk is full. */
 export const brokenGraph = (table: TableGraph, { message }: DotSyntaxError, file: string): Problem => ({
@@ -87,7 +87,7 @@ export const brokenGraph = (table: TableGraph, { message }: DotSyntaxError, file
   code: "INC050",
   file,
   message: `TLC's dump of the state graph cannot be read to its end: ${message}; the graph is a part: ${partText(table)}`,
-  repair: "Free some disk space and run it again; if it happens again, keep the dump and report it.",
+  repair: "If the disk is full, make room and run it again; otherwise keep the dump and report it.",
 });
 
 /** States whose steps are not known. */

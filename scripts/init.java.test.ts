@@ -107,7 +107,7 @@ test("the workflow is written where GitHub reads it, and works in the project's 
   const file = "../../.github/workflows/conformance-services-door.yml";
   const said = done(`${CLI} init`, folder);
   expect(said).toContain(`wrote  ${file}\n`);
-  expect(said).toContain("No package.json here or above has the tool");
+  expect(said).toContain("in this folder or above it in the same git repository");
   const text = readFileSync(path.join(folder, file), "utf8");
   expect(text).toContain('    defaults:\n      run: { working-directory: "services/door" }\n    steps:');
   expect(text).toContain('path: "services/door/runs/*/report.html"');

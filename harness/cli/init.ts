@@ -49,7 +49,7 @@ export const init = command("init", async (options: InitOptions, context: Comman
     const file = graphFile(spec, setUp.program);
     if (existsSync(file)) kept.push(file);
     else {
-      warnings.push(...(await writeSmallGraph(file, spec, session)));
+      warnings.push(...(await writeSmallGraph(file, project, session)));
       if (warnings.length === 0) written.push(file);
     }
   } else if (await addScript()) written.push('package.json: the script "conformance"');
@@ -88,7 +88,7 @@ const requireProgram = (shown: Language | null, chosen: ChosenSpec, options: Ini
 
 const INSTALL_FIRST = [
   "  npm install --save-dev git+URL    with the URL of this tool's repository",
-  "    No package.json here or above has the tool. Until one has, the workflow fails: it fetches nothing by name.",
+  "    The workflow fetches nothing by name: it fails until a package.json has the tool, in this folder or above it in the same git repository.",
 ];
 
 const initResult = (
@@ -141,7 +141,7 @@ const MOST_STATES = 20_000;
 /** What a test needs; a large model has to be made smaller first. */
 const writeSmallGraph = async (
   file: string,
-  spec: LoadedSpec,
+  { spec, libraries }: NewProject,
   session: Session,
 ): Promise<readonly Problem[]> => {
   const limits = { maxStates: MOST_STATES, timeout: "60" };
@@ -149,7 +149,7 @@ const writeSmallGraph = async (
   if (!built.ok) return built.problems;
   const { graph, problems } = built.value;
   if (problems.length > 0) return problems;
-  const project = { name: spec.model.rootModule, file: null };
+  const project = { name: spec.model.rootModule, file: null, libraries };
   const emitted = await emitGraph(file, { spec, graph, project });
   return emitted.ok ? [] : emitted.problems;
 };

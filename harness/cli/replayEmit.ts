@@ -34,7 +34,7 @@ export interface EmitInput {
   readonly spec: LoadedSpec;
   readonly graph: StateGraph;
   /** Where a project file names it (`file`), `--project NAME` finds it. */
-  readonly project: Pick<Project, "name" | "file">;
+  readonly project: Pick<Project, "name" | "file" | "libraries">;
 }
 
 /** Writes the suite of a graph into a folder: for vitest, or as data for any other test runner. RPL006 to RPL009. */
@@ -93,7 +93,10 @@ const commandOf = (...words: readonly string[]): string =>
 
 /** The options that name a model, in that folder. */
 const specWords = ({ spec, project }: EmitInput, folder: string): readonly string[] => {
+  const libraries = project.libraries.flatMap((library) => ["--library", relativeImport(folder, library)]);
   const system =
-    project.file === null ? ["--spec", relativeImport(folder, spec.specFile)] : ["--project", project.name];
+    project.file === null
+      ? ["--spec", relativeImport(folder, spec.specFile), ...libraries]
+      : ["--project", project.name];
   return [...system, "--cfg", relativeImport(folder, spec.cfgFile)];
 };

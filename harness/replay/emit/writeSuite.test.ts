@@ -4,9 +4,11 @@ import path from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { graphLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { packageFile } from "../../files.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { readModules } from "../../spec/modules.ts";
 import { int } from "../../spec/value.ts";
 import { readSuite } from "./readSuite.ts";
-import { relativeImport, runnerText, writeSuite } from "./writeSuite.ts";
+import { relativeImport, runnerText, suiteSources, writeSuite } from "./writeSuite.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "suite-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -111,4 +113,27 @@ describe("runnerText", () => {
     expect(mine).not.toContain(`"${folder}`);
     expect(relativeImport("a", "a/b.ts")).toBe("./b.ts");
   });
+});
+
+it("names all modules of a spec as sources that are in its repository", async () => {
+  const texts = {
+    "repo/.git": "",
+    "repo/spec/Renamed.tla": "---- MODULE Top ----\nEXTENDS Naturals, Usual, Named, Far\n====",
+    "repo/spec/Top.cfg": "",
+    "repo/spec/lib/Usual.tla": "",
+    "repo/shared/Named.tla": "",
+    "elsewhere/Far.tla": "",
+  };
+  const at = (file: string): string => path.join(folder, file);
+  for (const [file, text] of Object.entries(texts)) {
+    mkdirSync(path.dirname(at(file)), { recursive: true });
+    writeFileSync(at(file), text);
+  }
+  const [specFile, cfgFile] = [at("repo/spec/Renamed.tla"), at("repo/spec/Top.cfg")];
+  const read = await readModules(specFile, [at("repo/shared"), at("elsewhere")]);
+  if (!read.ok) throw new Error("the modules cannot be read");
+  const model = { modules: ["Naturals", ...read.value.byName.keys()] } as unknown as LoadedSpec["model"];
+  const sources = await suiteSources({ specFile, cfgFile, model, modules: read.value }, at("repo/spec"));
+  const files = ["../shared/Named.tla", "./Renamed.tla", "./lib/Usual.tla", "./Top.cfg"];
+  expect(sources.map(({ file }) => file)).toEqual(files);
 });

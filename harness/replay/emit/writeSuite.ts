@@ -16,6 +16,7 @@ import { sha256 } from "../../tlc/cache/store.ts";
 import {
   errorCode,
   fileStart,
+  isInside,
   isMissing,
   makeFolder,
   packageFile,
@@ -24,8 +25,9 @@ import {
   sha256OfFile,
 } from "../../files.ts";
 import { grouped } from "../../distinct.ts";
-import { specVersion } from "../../check/result/coverageFiles.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { fileOfModule } from "../../spec/modules.ts";
+import { isStandardModule } from "../../spec/specModel.ts";
 import { compareTexts, stateDigests, variablesOf } from "../graph/stateDigest.ts";
 import {
   actionText,
@@ -137,15 +139,33 @@ const isFree = async (file: string, start: string): Promise<boolean> => {
   }
 };
 
-/** A spec's configuration and the modules beside it, as a suite in that folder names them. */
-export const suiteSources = async (
-  spec: Pick<LoadedSpec, "specFile" | "cfgFile" | "model">,
+/**
+ * A spec's modules and its configuration, as a suite in that folder names them. Modules in jars are left out, and those
+ * outside of the spec's repository: the way there differs from machine to machine.
+ */
+export const suiteSources = (
+  { specFile, cfgFile, model, modules }: Pick<LoadedSpec, "specFile" | "cfgFile" | "model" | "modules">,
   folder: string,
 ): Promise<readonly SuiteSource[]> => {
-  const { modules } = await specVersion(spec);
-  const files = modules.map(({ file, sha256: digest }) => ({ file: relativeImport(folder, file), digest }));
-  const cfg = { file: relativeImport(folder, spec.cfgFile), digest: await sha256OfFile(spec.cfgFile) };
-  return [...files, cfg];
+  const top = outermostRepository(path.dirname(path.resolve(specFile)));
+  const files = model.modules
+    .filter((name) => !isStandardModule(name))
+    .toSorted()
+    .map((name) => fileOfModule(modules, name))
+    .filter((file) => existsSync(file) && isInside(top ?? path.parse(path.resolve(folder)).root, file));
+  return Promise.all(
+    [...files, cfgFile].map(async (file) => ({
+      file: relativeImport(folder, file),
+      digest: await sha256OfFile(file),
+    })),
+  );
+};
+
+/** A spec may be in a submodule, and its libraries beside that. */
+const outermostRepository = (folder: string): string | undefined => {
+  const above = path.dirname(folder);
+  const outer = above === folder ? undefined : outermostRepository(above);
+  return outer ?? (existsSync(path.join(folder, ".git")) ? folder : undefined);
 };
 
 /** Text of the file that runs a suite: imports by relative path, or from this package by name where it is installed. */
@@ -184,8 +204,8 @@ export const relativeImport = (folder: string, file: string): string => {
 /** Imports the package by name. In a checkout, a folder elsewhere cannot find that name, so it imports the source file. */
 const runnerModule = (folder: string): string => {
   const file = packageFile("harness", "cli", "suite", "runDriverSuite.ts");
-  const isInside = relativeImport(packageRoot(), folder).startsWith("./");
-  return quoted(isInside || !existsSync(file) ? "tla-conformance/suite" : relativeImport(folder, file));
+  const isByName = isInside(packageRoot(), folder);
+  return quoted(isByName || !existsSync(file) ? "tla-conformance/suite" : relativeImport(folder, file));
 };
 
 /** A text as a string literal: JSON, except for two line ends. */

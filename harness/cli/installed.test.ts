@@ -17,3 +17,7 @@ test("commands stay as they are where npm has installed the tool", () => {
 test("the single executable is called by its own name", () => {
   expect(asInstalled(TEXT, installed(path.join(FOLDER, "tla")))).toBe("try: tla doctor, then tla");
 });
+
+test("a folder whose name begins with two dots is inside the project", () => {
+  expect(asInstalled("npx tla-conformance", installed(path.resolve("..tools", "tla")))).toBe("./..tools/tla");
+});

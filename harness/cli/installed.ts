@@ -1,5 +1,5 @@
 import path from "node:path";
-import { pathFolders, realPath, type Environment } from "../files.ts";
+import { isInside, pathFolders, realPath, type Environment } from "../files.ts";
 
 /** Where the command comes from. */
 export interface Installed {
@@ -25,7 +25,6 @@ export const asInstalled = (text: string, installed: Installed = here()): string
 export const executableName = ({ env }: Installed, file: string): string => {
   const folder = realPath(path.dirname(file));
   if (pathFolders(env).some((one) => realPath(one) === folder)) return path.basename(file, ".exe");
-  const inProject = path.relative(realPath(process.cwd()), path.join(folder, path.basename(file)));
-  const isOutside = inProject.startsWith("..") || path.isAbsolute(inProject);
-  return isOutside ? file : `./${inProject.split(path.sep).join("/")}`;
+  const [project, real] = [realPath(process.cwd()), path.join(folder, path.basename(file))];
+  return isInside(project, real) ? `./${path.relative(project, real).split(path.sep).join("/")}` : file;
 };

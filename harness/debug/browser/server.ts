@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as Schema from "@effect/schema/Schema";
-import path from "node:path";
 import type { Debugger } from "../debugger.ts";
 import { failure, type Result } from "../../../traces/problem.ts";
+import { isInside } from "../../files.ts";
 import { thrownText } from "../../text.ts";
 import { DebugQuestion } from "../answers.ts";
 
@@ -93,7 +93,8 @@ const answerTo = async (text: string, debugging: Debugger): Promise<Result<unkno
     case "judge":
       return debugging.judge(question.events);
     case "save":
-      return isBelow(question.file)
+      // A page writes nowhere else.
+      return isInside(process.cwd(), question.file)
         ? debugging.save(question.trace, question.file)
         : failure({
             code: "USE063",
@@ -101,10 +102,4 @@ const answerTo = async (text: string, debugging: Debugger): Promise<Result<unkno
             repair: "Give a path below it, such as traces/mine.ndjson.",
           });
   }
-};
-
-/** A page writes nowhere else. */
-const isBelow = (file: string): boolean => {
-  const relative = path.relative(process.cwd(), path.resolve(file));
-  return !relative.startsWith("..") && !path.isAbsolute(relative);
 };

@@ -20,6 +20,8 @@ interface Walk {
   /** What the step has that is wrong: its action, and an argument. */
   readonly step?: readonly string[];
   readonly says?: string;
+  /** What a test says where no step is wrong. */
+  readonly testSays?: string;
   readonly isSlow?: true;
   /** A test cannot survive it. */
   readonly isOnlyReplay?: true;
@@ -42,7 +44,7 @@ describe.each(TRIED)("a driver in $name", (trial) => {
 
   test.skipIf(built.isMissing).each(walks.filter(({ isOnlyReplay }) => isOnlyReplay !== true))(
     "in a test, if it $odd",
-    ({ odd, conforms, step = ["conforms"], says = "" }) => {
+    ({ odd, conforms, testSays = "conforms", step = [testSays], says = "" }) => {
       expect(built.problem).toBe("");
       const env = { ...process.env, ODD: odd };
       const command = `${built.run} ${GRAPH} 2>&1`;

@@ -40,20 +40,22 @@ class Tanks : public tla::Driver {
     return {{"level", level_}, {"last", last_}};
   }
 
- private:
+ protected:
   void fill(const std::string& tank, int level) {
     if (level == 2 && tank == "b") {
       if (odd == "throws") throw std::runtime_error("no such pump");
       if (odd == "ends") std::_Exit(3);
       if (odd == "waits for ever") std::this_thread::sleep_for(std::chrono::seconds(1000));
-      if (odd == "deviates") throw tla::Deviates("the second tank is never full");
+      if (odd == "deviates" || odd == "deviates and loads") throw tla::Deviates("the second tank is never full");
       if (odd == "is wrong") level = 1;
     }
     if (level > 2 && level_[tank] == 2 && odd.rfind("spills", 0) == 0) {
       set(true, tank, tank == "b" && odd == "spills too much" ? 0 : 1, "spill");
       throw tla::Instead("Spill", {{"t", tank}});
     }
+    if (level > 2 && odd == "deviates at a forbidden step") throw tla::Deviates("it overflows");
     set(level <= 2 || (tank == "b" && odd == "takes too much"), tank, level, "fill");
+    if (odd == "deviates no more") throw tla::Deviates("it was slow");
     if (odd == "names the step") throw tla::Instead("Fill");
     if (odd == "refuses and acts" && tank == "b") throw tla::Refused("no");
   }
@@ -68,11 +70,24 @@ class Tanks : public tla::Driver {
   std::string last_;
 };
 
-int main(int count, char** arguments) {
-  Tanks tanks;
+class LoadingTanks : public Tanks {
+ public:
+  void load(const tla::Value& state) override {
+    level_ = {{"a", state["level"]["a"].as<int>()}, {"b", state["level"]["b"].as<int>()}};
+    last_ = state["last"].as<std::string>();
+  }
+};
+
+template <class AnyTanks>
+int run(int count, char** arguments) {
+  AnyTanks tanks;
   if (count < 2) return tla::drive(tanks);
   const std::vector<std::string> failures = tla::test(tanks, arguments[1]);
   for (const std::string& failure : failures) std::cerr << failure << '\n';
   if (failures.empty()) std::cout << "conforms\n";
   return failures.empty() ? 0 : 1;
+}
+
+int main(int count, char** arguments) {
+  return (odd == "deviates and loads" ? run<LoadingTanks> : run<Tanks>)(count, arguments);
 }

@@ -54,7 +54,7 @@ func (t *tanks) fill(tank string, level int) error {
 			os.Exit(3)
 		case "waits for ever":
 			select {}
-		case "deviates":
+		case "deviates", "deviates and loads":
 			return tla.Deviates("the second tank is never full")
 		case "is wrong":
 			level = 1
@@ -68,9 +68,15 @@ func (t *tanks) fill(tank string, level int) error {
 		_ = t.set(true, tank, rest, "spill")
 		return tla.Instead{Action: "Spill", Args: tla.Values{"t": tank}}
 	}
+	if level > 2 && odd == "deviates at a forbidden step" {
+		return tla.Deviates("it overflows")
+	}
 	err := t.set(level <= 2 || tank == "b" && odd == "takes too much", tank, level, "fill")
 	if err == nil && odd == "names the step" {
 		return tla.Instead{Action: "Fill"}
+	}
+	if err == nil && odd == "deviates no more" {
+		return tla.Deviates("it was slow")
 	}
 	if tank == "b" && odd == "refuses and acts" {
 		return tla.ErrRefused
@@ -93,6 +99,14 @@ func (t *tanks) State() (tla.Values, error) {
 	return tla.Values{"level": t.level, "last": t.last}, nil
 }
 
+type loadingTanks struct{ tanks }
+
+func (t *loadingTanks) Load(state tla.Values) error {
+	level := state["level"].(tla.Values)
+	t.level, t.last = map[string]int{"a": level["a"].(int), "b": level["b"].(int)}, state["last"].(string)
+	return nil
+}
+
 // report prints what a test would say.
 type report struct{ hasFailed bool }
 
@@ -104,12 +118,16 @@ func (r *report) Errorf(format string, args ...any) {
 }
 
 func main() {
+	var driver tla.Driver = &tanks{}
+	if odd == "deviates and loads" {
+		driver = &loadingTanks{}
+	}
 	if len(os.Args) == 1 {
-		_ = tla.Drive(&tanks{})
+		_ = tla.Drive(driver)
 		return
 	}
 	var test report
-	tla.Test(&test, os.Args[1], &tanks{})
+	tla.Test(&test, os.Args[1], driver)
 	if test.hasFailed {
 		os.Exit(1)
 	}

@@ -9,8 +9,8 @@ import tla.Tla;
 class Main implements Tla.Driver {
   private static final String ODD = System.getenv().getOrDefault("ODD", "");
 
-  private Map<String, Integer> level;
-  private String last;
+  Map<String, Integer> level;
+  String last;
 
   @Override
   public Set<String> chooses() {
@@ -56,6 +56,7 @@ class Main implements Tla.Driver {
             LockSupport.park();
           }
         case "deviates":
+        case "deviates and loads":
           throw new Tla.Deviates("the second tank is never full");
         case "is wrong":
           now = 1;
@@ -68,8 +69,14 @@ class Main implements Tla.Driver {
       set(true, tank, isTooMuch ? 0 : 1, "spill");
       throw new Tla.Instead("Spill", Map.of("t", tank));
     }
+    if (wanted > 2 && ODD.equals("deviates at a forbidden step")) {
+      throw new Tla.Deviates("it overflows");
+    }
     boolean canTakeMore = tank.equals("b") && ODD.equals("takes too much");
     set(wanted <= 2 || canTakeMore, tank, now, "fill");
+    if (ODD.equals("deviates no more")) {
+      throw new Tla.Deviates("it was slow");
+    }
     if (ODD.equals("names the step")) {
       throw new Tla.Instead("Fill");
     }
@@ -93,12 +100,22 @@ class Main implements Tla.Driver {
         : Map.of("level", level, "last", last);
   }
 
+  static class Loading extends Main implements Tla.LoadingDriver {
+    @Override
+    public void load(Map<String, Object> state) {
+      level = new HashMap<>();
+      ((Map<?, ?>) state.get("level")).forEach((tank, now) -> level.put((String) tank, (int) now));
+      last = (String) state.get("last");
+    }
+  }
+
   public static void main(String[] args) {
+    Main tanks = ODD.equals("deviates and loads") ? new Loading() : new Main();
     if (args.length > 0) {
-      Tla.test(Path.of(args[0]), new Main());
+      Tla.test(Path.of(args[0]), tanks);
       System.out.println("conforms");
     } else {
-      Tla.drive(new Main());
+      Tla.drive(tanks);
     }
   }
 }

@@ -36,7 +36,7 @@ class Tanks(tla.Driver):
                 os._exit(3)
             if ODD == "waits for ever":
                 time.sleep(1000)
-            if ODD == "deviates":
+            if ODD in ("deviates", "deviates and loads"):
                 raise tla.Deviates("the second tank is never full")
             if ODD == "is wrong":
                 level = 1
@@ -44,8 +44,12 @@ class Tanks(tla.Driver):
             rest = 0 if tank == "b" and ODD == "spills too much" else 1
             self.set(True, tank, rest, "spill")
             raise tla.Instead("Spill", {"t": tank})
+        if level > 2 and ODD == "deviates at a forbidden step":
+            raise tla.Deviates("it overflows")
         can = level <= 2 or (tank == "b" and ODD == "takes too much")
         self.set(can, tank, level, "fill")
+        if ODD == "deviates no more":
+            raise tla.Deviates("it was slow")
         if ODD == "names the step":
             raise tla.Instead("Fill")
         if ODD == "refuses and acts" and tank == "b":
@@ -63,8 +67,15 @@ class Tanks(tla.Driver):
         return {"level": self.level, "last": self.last}
 
 
+class LoadingTanks(Tanks):
+    def load(self, state):
+        self.level = dict(state["level"])
+        self.last = state["last"]
+
+
+tanks = LoadingTanks() if ODD == "deviates and loads" else Tanks()
 if len(sys.argv) > 1:
-    tla.check_graph(Tanks(), sys.argv[1])
+    tla.check_graph(tanks, sys.argv[1])
     print("conforms")
 else:
-    tla.drive(Tanks())
+    tla.drive(tanks)

@@ -11,7 +11,7 @@ use tla::{record, At, Driver, Refused, Step, Value};
 struct Tanks {
     odd: String,
     level: BTreeMap<String, u32>,
-    last: &'static str,
+    last: String,
 }
 
 impl Tanks {
@@ -22,7 +22,7 @@ impl Tanks {
                 "throws" => panic!("no such pump"),
                 "ends" => process::exit(3),
                 "waits for ever" => thread::sleep(Duration::from_secs(1000)),
-                "deviates" => return Err(Refused::deviates("the second tank is never full")),
+                "deviates" | "deviates and loads" => return Err(Refused::deviates("the second tank is never full")),
                 "is wrong" => level = 1,
                 _ => {}
             }
@@ -32,9 +32,13 @@ impl Tanks {
             self.set(true, &tank, u32::from(!is_empty), "spill")?;
             return Err(Refused::instead("Spill", &[("t", &tank)]));
         }
+        if level > 2 && self.odd == "deviates at a forbidden step" {
+            return Err(Refused::deviates("it overflows"));
+        }
         let can = level <= 2 || (tank == "b" && self.odd == "takes too much");
         self.set(can, &tank, level, "fill")?;
         match self.odd.as_str() {
+            "deviates no more" => Err(Refused::deviates("it was slow")),
             "names the step" => Err(Refused::instead("Fill", &[])),
             "refuses and acts" if tank == "b" => Err(Refused::new("no")),
             _ => Ok(()),
@@ -46,15 +50,19 @@ impl Tanks {
             return Err(Refused::new("no"));
         }
         self.level.insert(tank.to_owned(), level);
-        self.last = last;
+        self.last = last.to_owned();
         Ok(())
     }
 }
 
 impl Driver for Tanks {
-    fn start(&mut self, _: &Value) {
-        self.level = ["a", "b"].map(|tank| (tank.to_owned(), 0)).into();
-        self.last = "none";
+    fn start(&mut self, state: &Value) {
+        self.level = state["level"].to();
+        self.last = state["last"].to();
+    }
+
+    fn loads(&self) -> bool {
+        self.odd == "deviates and loads"
     }
 
     fn perform(&mut self, step: &Step) -> Result<(), Refused> {
@@ -92,7 +100,7 @@ impl Driver for Tanks {
 
 fn main() -> std::io::Result<()> {
     let odd = env::var("ODD").unwrap_or_default();
-    let tanks = Tanks { odd, level: BTreeMap::new(), last: "none" };
+    let tanks = Tanks { odd, level: BTreeMap::new(), last: String::new() };
     let Some(graph) = env::args().nth(1) else {
         return tla::drive(tanks);
     };

@@ -58,7 +58,7 @@ export const TRACE_CODES = {
   TRC018: code("not JSON", "a line that is not one JSON value", "Write one JSON object a line."),
   TRC019: code(
     "torn last line",
-    "the last line has no newline and is not JSON: the producer stopped while writing it",
+    "the last line has no newline and is not JSON: the producer stopped while writing it. For a log, a warning that it may have",
     "Remove the last line, or record again.",
   ),
 

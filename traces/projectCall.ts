@@ -2,6 +2,7 @@ import { Session, type Runtime } from "node:inspector";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
+import { LateAnswer } from "./lateAnswers.ts";
 
 /** What a function of the project file returned, or why it did not. */
 export type Called<Returned> =
@@ -16,6 +17,7 @@ export const callProject = <Parameters extends readonly unknown[], Returned>(
     const value = call(...parameters);
     return value instanceof Promise ? { ok: false, reason: promiseReason(value) } : { ok: true, value };
   } catch (error) {
+    if (error instanceof LateAnswer) throw error;
     const isError = error instanceof Error;
     const stack = isError ? error.stack : stackOfThrow(() => call(...parameters));
     const text = isError ? error.message : `it threw ${shown(error)}`;

@@ -6,6 +6,7 @@ import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import { hasObject, isEndOfObject, logRecords, tornInside, type LogRecord } from "./logRecords.ts";
 import { LOST_HERE, tracesOf, type LogEntry } from "./logRuns.ts";
 import { takeOpenCalls } from "./openCalls.ts";
+import { patiently, undisturbed } from "./lateAnswers.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
 import { callProject } from "./projectCall.ts";
 import { readRegularFile, unchanged } from "./regularFile.ts";
@@ -20,6 +21,14 @@ interface LogOptions {
   readonly file: string;
   readonly spec: string;
   readonly fromLog: FromLog;
+  readonly before?: EarlierFiles;
+}
+
+/** What the earlier files of a rotated log have said. Reading a file adds to it. */
+export interface EarlierFiles {
+  readonly ids: Set<string>;
+  /** Where they name a run, or its constants. */
+  readonly named: LogEntry[];
 }
 
 /**
@@ -63,7 +72,7 @@ const openLog = (options: LogOptions, goesOn: boolean) => ({
   goesOn,
   earlier: [] as unknown[],
   /** Those of its events. */
-  ids: new Set<string>(),
+  ids: options.before?.ids ?? new Set<string>(),
   forms: new Set<Form>(),
   openLines: new Map() as OpenLines,
   lines: 0,
@@ -120,18 +129,33 @@ const withoutHalves = (text: Buffer): Buffer =>
 
 const HALF = /(?:[\xc2-\xdf]|[\xe0-\xef][\x80-\xbf]?|[\xf0-\xf4][\x80-\xbf]{0,2})(?=\r?\n|$|\0|\{\s*")/g;
 
+/** The number of the last line of a log, if it is text without a newline: nothing shows that it is whole. */
+export const unendedLine = async (file: string): Promise<number | undefined> => {
+  const read = await readLogText(file);
+  if (!read.ok || isTraceStart(read.value) || /[\r\n]$/.test(read.value)) return undefined;
+  const [last] = logRecords(read.value.slice(read.value.lastIndexOf("\n") + 1));
+  return last === undefined || typeof last.value === "object" ? undefined : read.value.split("\n").length;
+};
+
 // 2. The text has records. `fromLog` makes events of them, and these make traces (logRuns.ts).
 
-const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Trace[]>> => {
+const candidatesOf = async (text: string, log: OpenLog): Promise<Result<readonly Candidate[]>> => {
   const candidates: Candidate[] = [];
   for (const [record, place] of placedRecords(text, log)) {
     const { file, line } = place;
-    const events = eventsFrom(record, log.fromLog, place);
+    const events = await patiently(log.fromLog, (fromLog) => eventsFrom(record, fromLog, place));
     if (typeof events === "string") return failure(badRecord({ file, line }, events));
     const fault = events.map(fieldFault).find((one) => one !== undefined);
     if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });
     candidates.push(...candidatesIn(record, events, log.forms));
   }
+  return success(candidates);
+};
+
+const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Trace[]>> => {
+  const read = await undisturbed(() => candidatesOf(text, log));
+  if (!read.ok) return read;
+  const candidates = read.value;
   log.lines += text.split("\n").length - 1;
   const open = log.goesOn ? success([]) : openCallsIn(log);
   if (!open.ok) return open;
@@ -141,8 +165,18 @@ const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Tra
   const lost = candidates.find((candidate) => candidate.lost !== undefined);
   // A log of which nothing could be read is not one with a gap.
   return log.goesOn || lost?.lost === undefined || entries.some(({ event }) => event && isStep(event))
-    ? tracesOf(entries, log)
+    ? tracesOf(continued(entries, log), log)
     : failure(traceProblem("TRC018", { file: log.file, ...lost.place }, lost.lost));
+};
+
+/** A run goes on in the next file of its log, with its constants. */
+const continued = (entries: readonly LogEntry[], { file, before }: OpenLog): readonly LogEntry[] => {
+  if (before === undefined) return entries;
+  const all = [...before.named, ...entries];
+  for (const { place, event: { run, constants } = {} } of entries)
+    if (constants !== undefined || (run !== undefined && run !== before.named.at(-1)?.event?.run))
+      before.named.push({ place: { file, ...place }, event: { run, constants } });
+  return all;
 };
 
 /** The calls that have no answer at the end of a log. */

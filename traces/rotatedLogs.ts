@@ -49,12 +49,15 @@ export const latestFiles = (files: readonly string[]): readonly string[] => {
   return files.filter((file) => latest.has(file));
 };
 
+/** A file beside its compressed form, as `gunzip -k` leaves it, is the same part of a log twice. */
+export const unpackedName = (file: string): string => file.replace(PACKED, "");
+
 /** A file as a part of a log. */
 interface Part {
   readonly file: string;
   /** The name that the log has, or had, while its program writes to it. */
   readonly log: string;
-  /** Its place in the log: the smaller, the earlier. A missing number is 0. */
+  /** Its place in the log: the smaller, the earlier. A missing number is 0. Empty for the file that is written to. */
   readonly key: readonly number[];
   /** Whether its name alone says so. */
   readonly isSure: boolean;
@@ -69,10 +72,10 @@ const compareKeys = (left: readonly number[], right: readonly number[]): number 
   return 0;
 };
 
-const partsOf = (files: readonly string[]): readonly Part[] => {
+export const partsOf = (files: readonly string[]): readonly Part[] => {
   const names = new Set(files.map((file) => path.basename(file)));
   const parts = files.map((file): Part => {
-    const { log, ...place } = placeIn(path.basename(file).replace(PACKED, ""), names);
+    const { log, ...place } = placeIn(unpackedName(path.basename(file)), names);
     return { file, log: path.join(path.dirname(file), log), ...place };
   });
   // logrotate can move old files to another folder (`olddir`). No program writes there.

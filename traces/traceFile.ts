@@ -7,6 +7,7 @@ import { decodeEvents, type DecodedEvents, type EventOptions } from "./decode.ts
 import { isBlank, linesIn, savedChunks } from "./savedText.ts";
 import { success, type Problem, type Result, failure } from "./problem.ts";
 import { fileStamp, isGzip, readRegularFile, systemProblem, unchanged } from "./regularFile.ts";
+import { partsOf, unpackedName } from "./rotatedLogs.ts";
 import type { TraceEvent } from "./schema.ts";
 import { isTraceEvent } from "./shape.ts";
 import type { LocatedEvent } from "./trace.ts";
@@ -181,7 +182,7 @@ const tracesOf = async (path: string): Promise<Result<readonly string[]>> => {
     if (!(await stat(path)).isDirectory()) return success([path]);
     const below = await filesBelow(path);
     const traces = below.filter((file) => file.endsWith(".ndjson"));
-    const found = traces.length > 0 ? traces : below.filter((file) => LOG.test(file));
+    const found = traces.length > 0 ? traces : await logsAmong(below);
     if (found.length > 0) return success(found);
     return failure(
       traceProblem("TRC005", { file: path }, "expected *.ndjson or *.log files in the folder, found none"),
@@ -189,6 +190,22 @@ const tracesOf = async (path: string): Promise<Result<readonly string[]>> => {
   } catch (error) {
     return failure(systemProblem(path, error));
   }
+};
+
+/** With their rotated files, each once. Earlier starts of a trace are not among them: its header says which belong to it. */
+const logsAmong = async (files: readonly string[]): Promise<readonly string[]> => {
+  const all = new Set(files);
+  const isCopy = (file: string): boolean => unpackedName(file) !== file && all.has(unpackedName(file));
+  const logs: string[] = [];
+  for (const { file, log } of partsOf(files))
+    if (LOG.test(file) || (LOG.test(log) && !isCopy(file) && !(await isTrace(file)))) logs.push(file);
+  return logs;
+};
+
+const isTrace = async (file: string): Promise<boolean> => {
+  const { isTraceStart, readLogText } = await import("./readLog.ts");
+  const text = await readLogText(file);
+  return text.ok && isTraceStart(text.value);
 };
 
 /** What is read of a folder without traces. */

@@ -1,5 +1,6 @@
 import { fieldFault, withoutNulls } from "./fromLog.ts";
 import { groupBy } from "./groupBy.ts";
+import { patiently, undisturbed } from "./lateAnswers.ts";
 import type { FromLog, FromRun, LogLine, RunEvent, StoryLine } from "./logEvent.ts";
 import { logRecords } from "./logRecords.ts";
 import { constantsIn, createRefusal, LOST_HERE, tracesOf, type LogEntry } from "./logRuns.ts";
@@ -34,7 +35,8 @@ export const readWholeRun = async (
 ): Promise<Result<WholeRun>> => {
   const logs: Result<readonly LogLine[]>[] = [];
   // One after the other: each text may take 256 MiB.
-  for (const log of rotatedLogs(files.toSorted()).logs) logs.push(await keptOf(log, fromLog));
+  for (const log of rotatedLogs(files.toSorted()).logs)
+    logs.push(await undisturbed(() => keptOf(log, fromLog)));
   const kept = allOf(logs);
   if (!kept.ok) return kept;
   const [file = ""] = files;
@@ -62,7 +64,9 @@ const keptOf = async (log: readonly string[], fromLog: FromLog): Promise<Result<
     const text = await readLogText(file);
     if (!text.ok) return text;
     for (const { line, value } of wholeLines(logRecords(text.value))) {
-      const called = callProject(fromLog, value, { file: log.at(-1) ?? file, line, earlier, isLast: false });
+      const place = { file: log.at(-1) ?? file, line, earlier, isLast: false };
+      const called = await patiently(fromLog, (ask) => callProject(ask, value, place));
+      if (typeof called === "string") return failure(failed("fromLog", called, { file, line }));
       if (!called.ok) return failure(failed("fromLog", called.reason, { file, line }));
       for (const part of [called.value].flat() as readonly unknown[])
         if (typeof part === "object" && part !== null) kept.push({ ...part, file, line });

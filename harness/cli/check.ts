@@ -80,12 +80,13 @@ const checkOne: Check = async (paths, options, context) => {
   const unwritten = coverage
     ? await (await import("./coverage.ts")).writeCoverage(checkReport(found), spec, options)
     : [];
+  const cut = choice.hasLogs ? await (await logFiles()).cutLines(checkReport(found)) : [];
   const judged: Judged = {
     ...{ spec: found.spec, traces: found.traces },
     report: {
       ...found.report,
       explain: explainLine(options),
-      warnings: [...choice.warnings, ...found.report.warnings, ...(cache?.close() ?? [])],
+      warnings: [...choice.warnings, ...found.report.warnings, ...cut, ...(cache?.close() ?? [])],
       errors: [...found.report.errors, ...unwritten],
     },
   };
@@ -177,8 +178,16 @@ interface CheckInput {
   readonly traces: readonly string[];
   /** Those of all machines. */
   readonly files: readonly string[];
+  /** Whether some may be logs. */
+  readonly hasLogs: boolean;
   readonly warnings: readonly Problem[];
 }
+
+/** Loaded only for logs: traces whose verdicts are cached need no code that reads them. */
+const logFiles = () => import("../check/input/logFiles.ts");
+
+const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: Project["declarations"]): boolean =>
+  fromLog !== undefined || (findFromLog !== undefined && files.some((file) => !file.endsWith(".ndjson")));
 
 /** Traces in `failed` come first. */
 const findInput = async (
@@ -195,21 +204,33 @@ const findInput = async (
   const paths = named.length > 0 ? await expanded(named) : await ownTraces(project);
   // Only all logs of a run together show its events.
   const isWhole = declarations.fromRun !== undefined;
+  const isSaid = merge !== undefined || declarations.merge !== undefined;
   if (isWhole || (merge ?? (declarations.merge === true || everyOrder))) {
     const { findRuns, findWholeRuns, runName, runsByFolder } = await import("../check/input/mergedRuns.ts");
     const find = isWhole ? findWholeRuns : findRuns;
     const all = named.length > 0 ? orFail(await find(paths)) : await runsByFolder(paths);
+    const files = all.flatMap((run) => run.files);
+    const hasLogs = mayHaveLogs(files, declarations);
+    const unread = hasLogs ? await (await logFiles()).unreadParts(files) : [];
     return {
       runs: runsOfShard(all, (run) => run.files, shard),
-      traces: all.map(runName),
-      files: all.flatMap((run) => run.files),
-      warnings: merge === true ? [] : all.flatMap(joinedFolders),
+      ...{ traces: all.map(runName), files, hasLogs },
+      warnings: [...(merge === true ? [] : all.flatMap(joinedFolders)), ...unread],
     };
   }
   const found = orFail(await findTraces(paths));
   const files = found.toSorted((left, right) => Number(failed.has(right)) - Number(failed.has(left)));
-  const runs = runsOfShard(files, (file) => [file], shard);
-  return { runs, ahead: createScanAhead(runs), traces: files, files, warnings: [] };
+  const hasLogs = mayHaveLogs(files, declarations);
+  const logs = hasLogs && !isSaid ? await logFiles() : undefined;
+  const all = (await logs?.runsByLog(files)) ?? { runs: files, warnings: [] };
+  const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
+  const runs = runsOfShard(all.runs, filesOf, shard);
+  return {
+    ...{ runs, files, hasLogs },
+    ahead: createScanAhead(runs.filter((run) => typeof run === "string")),
+    traces: all.runs.flatMap((run) => filesOf(run).slice(-1)),
+    warnings: [...all.warnings, ...((await logs?.unreadParts(files)) ?? [])],
+  };
 };
 
 /** A shell turns `runs/*\/*.log` into names of files, and nobody sees any more that they are several runs. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { traceProblem } from "../../../traces/codes.ts";
-import { createContinuedLog } from "../../../traces/continuedLog.ts";
+import { readRotatedLog } from "../../../traces/continuedLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/decode.ts";
 import { findTraces } from "../../../traces/traceFile.ts";
 import { startOf } from "../../../traces/lanes.ts";
@@ -16,6 +16,7 @@ import { readWholeRun } from "../../../traces/wholeRun.ts";
 import { fileStart } from "../../files.ts";
 import { NOTHING_DECLARED, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { areLogs } from "./logFiles.ts";
 import { alone, firstText, readAsLog } from "./source.ts";
 import { composedArguments } from "./composition.ts";
 
@@ -165,28 +166,20 @@ const readMerged = async (run: MergedRun, spec: LoadedSpec): Promise<Result<read
   return read.ok ? mergeNamed(run, { traces: read.value.flat() }, spec) : read;
 };
 
-/** The files of one log. */
+/** The files of one log, or the traces of all starts of a program. */
 const readInTurn = async (
-  log: readonly string[],
+  files: readonly string[],
   spec: LoadedSpec,
 ): Promise<readonly Result<readonly Trace[]>[]> => {
-  const { declarations = NOTHING_DECLARED } = spec;
-  const { fromLog, findFromLog } = declarations;
-  const { next } = createContinuedLog(log.at(-1) ?? "");
-  const read: Result<readonly Trace[]>[] = [];
-  for (const file of log) {
-    const own = {
-      ...declarations,
-      ...(fromLog && { fromLog: next(fromLog) }),
-      ...(findFromLog && {
-        findFromLog: async () => {
-          const found = await findFromLog();
-          return found.ok && found.value ? success(next(found.value)) : found;
-        },
-      }),
-    };
-    read.push(await readPart(file, log.length === 1 ? spec : { ...spec, declarations: own }));
+  const { fromLog, findFromLog } = spec.declarations ?? NOTHING_DECLARED;
+  if (files.length > 1 && (await areLogs(files))) {
+    const found = (await findFromLog?.()) ?? success(fromLog);
+    if (!found.ok) return [found];
+    if (found.value)
+      return [await readRotatedLog(files, { spec: spec.model.rootModule, fromLog: found.value })];
   }
+  const read: Result<readonly Trace[]>[] = [];
+  for (const file of files) read.push(await readPart(file, spec));
   return read;
 };
 

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import { packageFile } from "../../files.ts";
 import { readLog } from "../../../traces/readLog.ts";
 import { readConfig } from "./readConfig.ts";
@@ -67,6 +67,48 @@ it("refuses lines that answer no record", async () => {
       problems: [{ code: "CFG073", message: expect.stringMatching(/more lines than it got/) as unknown }],
     });
   }
+});
+
+it("refuses a line too many after the last part of a list", async () => {
+  const log = path.join(root, "list.log");
+  const event = 'console.log(JSON.stringify({ action: "Acquire" }));';
+  for (const [list, first] of [
+    ['[{"n":1},{"n":2}]', event],
+    ["[1,2]", 'console.log("null");'],
+  ] as const) {
+    writeFileSync(log, `start\n${list}\n`);
+    const answer = `if (Array.isArray(record)) console.log("null");
+      else if (isLast) console.log('null\\n{"action":"Acquire"}'); else if (line === 1) ${event} else ${first}`;
+    expect(await read(log, program("list.cjs", answer))).toMatchObject({
+      problems: [{ code: "CFG073", message: expect.stringMatching(/more lines than it got/) as unknown }],
+    });
+  }
+});
+
+it("asks a slow program once for each part of a record", async () => {
+  const log = path.join(root, "slow.log");
+  writeFileSync(log, "[1,2]\n");
+  const answer = `const args = { n: (globalThis.asked = (globalThis.asked ?? 0) + 1) };
+    setTimeout(() => console.log(JSON.stringify(Array.isArray(record) ? null : { action: "A", args })), 120);`;
+  const traces = await read(log, program("slow.cjs", answer));
+  expect(traces.ok && traces.value[0]?.events.map(({ event }) => event.args)).toEqual([{ n: 2 }, { n: 3 }]);
+});
+
+it.skipIf(process.platform === "win32")("ends the wait and the program after a signal", async () => {
+  const answer = `require("node:fs").writeFileSync("pid", String(process.pid));
+    setInterval(() => undefined, 1000); process.kill(process.ppid, "SIGTERM");`;
+  // As the command line does.
+  const heard = vi.fn();
+  process.on("SIGTERM", heard);
+  try {
+    await expect(read(LOG, program("silent.cjs", answer))).rejects.toThrow(/abort/);
+  } finally {
+    process.off("SIGTERM", heard);
+  }
+  const pid = readFileSync(path.join(root, "pid"), "utf8");
+  // The thread that would collect its exit code is gone, too.
+  const state = (): string => spawnSync("ps", ["-o", "stat=", "-p", pid], { encoding: "utf8" }).stdout.trim();
+  await vi.waitFor(() => expect(state()).toMatch(/^(Z|$)/), 5000);
 });
 
 it("takes null for a field that is left out", async () => {

@@ -1,6 +1,9 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { LateAnswer } from "../../../traces/lateAnswers.ts";
 import type { FromLog, LogEvent, LogPlace } from "../../../traces/logEvent.ts";
 import type { ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
 import { DEFAULT_TIMEOUT, STARTING_MS, startThread } from "../../replay/driverFile/thread.ts";
+import { onShutdown } from "../../tlc/shutdown.ts";
 import type { Heard } from "./logHost.ts";
 
 /**
@@ -16,39 +19,79 @@ export const fromProgram = (program: ProgramStart): FromLog => {
 const running = new Map<string, () => void>();
 
 const startProgram = (program: ProgramStart): FromLog => {
-  const name = JSON.stringify([program.folder, program.command]);
-  running.get(name)?.();
+  const key = JSON.stringify([program.folder, program.command]);
+  running.get(key)?.();
   // Python would keep its answers until it ends.
   const start: ProgramStart = { ...program, environment: { PYTHONUNBUFFERED: "1" } };
   const { port, worker, receive } = startThread("logHost", start, import.meta.url);
-  running.set(name, () => void worker.terminate());
+  running.set(key, () => void worker.terminate());
+  const name = program.command.join(" ");
+  const hear = (wait: number) => receive(wait) as Heard | undefined;
+  const listen = createListener(name, hear, () => void worker.terminate());
   let over: string | undefined;
   const end = (reason: string): never => {
     over ??= reason;
-    throw new ProgramError(`${program.command.join(" ")}: ${over}`);
+    throw new ProgramError(`${name}: ${over}`);
   };
   /** A line too many would be taken for the next answer, and the last records would be lost. */
   const refuseMore = (wait: number): void => {
-    const more = receive(wait) as Heard | undefined;
+    const more = hear(wait);
     if (more === undefined) return;
-    if ("line" in more)
-      end(`it wrote more lines than it got records: ${more.line.slice(0, 200)}. ${ONE_LINE}`);
-    else over = more.end;
+    if ("end" in more) return void (over ??= more.end);
+    over ??= `it wrote more lines than it got records: ${more.line.slice(0, 200)}. ${ONE_LINE}`;
+    // Other errors do not count where a record can be read in another way, such as by its parts.
+    throw new LateAnswer(Promise.resolve(`${name}: ${over}`));
   };
-  let asked: LogPlace | undefined;
+  let limit = STARTING_MS;
   return (record, place) => {
     const { file, line, isLast } = place;
     refuseMore(0);
     if (over !== undefined) end(over);
     port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));
-    const limit = asked === undefined ? STARTING_MS : DEFAULT_TIMEOUT;
-    const silent = { end: `did not answer within ${limit / 1000} s. ${ONE_LINE}` };
-    const answer = (receive(limit) as Heard | undefined) ?? silent;
-    if ("end" in answer) return end(answer.end);
-    // The parts of a record have its place.
-    if (isLast && place !== asked) refuseMore(LATE_MS);
-    asked = place;
-    return eventIn(answer.line);
+    const take = (answer: Heard): ReturnType<FromLog> => {
+      if ("end" in answer) return end(answer.end);
+      limit = DEFAULT_TIMEOUT;
+      if (isLast) refuseMore(LATE_MS);
+      return eventIn(answer.line);
+    };
+    const heard = listen(place, limit);
+    if (!(heard instanceof Promise)) return take(heard);
+    throw new LateAnswer(heard.then((answer) => () => take(answer)));
+  };
+};
+
+/** For so long this thread may sleep, and hear no signal. After `SLOW_MS`, people are told what it waits for. */
+const [DEAF_MS, SLOW_MS] = [100, 3000];
+
+/** Waits for the answer to a record. The promise is rejected after Ctrl-C, which also ends the program. */
+const createListener = (name: string, hear: (wait: number) => Heard | undefined, stop: () => void) => {
+  let [awake, isTold] = [performance.now(), false];
+  const interruption = new AbortController();
+  const interrupt = (): void => {
+    stop();
+    interruption.abort();
+  };
+  const wait = async ({ file, line }: LogPlace, limit: number): Promise<Heard> => {
+    const release = onShutdown({ interrupt, destroy: stop });
+    try {
+      for (const began = performance.now(); ;) {
+        await delay(2, undefined, { signal: interruption.signal });
+        awake = performance.now();
+        const heard = hear(0);
+        if (heard !== undefined) return heard;
+        if (awake - began > limit) return { end: `did not answer within ${limit / 1000} s. ${ONE_LINE}` };
+        if (isTold || awake - began < SLOW_MS) continue;
+        isTold = true;
+        const text = `waiting for ${name} to answer ${file}:${line}. Does it flush its output after each line?`;
+        process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${text}\n`);
+      }
+    } finally {
+      release();
+    }
+  };
+  return (place: LogPlace, limit: number): Heard | Promise<Heard> => {
+    const left = awake + DEAF_MS - performance.now();
+    return (left > 0 ? hear(left) : undefined) ?? wait(place, limit);
   };
 };
 

@@ -1,0 +1,93 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { fromHistory } from "../../../traces/history.ts";
+import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
+import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { runsByLog, unreadParts } from "./logFiles.ts";
+import { findRuns, readRuns } from "./mergedRuns.ts";
+
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(path.join(os.tmpdir(), "log-files-"));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const write = (texts: Readonly<Record<string, string>>): readonly string[] =>
+  Object.entries(texts).map(([name, text]) => {
+    writeFileSync(path.join(folder, name), name.endsWith(".gz") ? gzipSync(text) : text);
+    return path.join(folder, name);
+  });
+
+const asItIs: FromLog = (record) => (typeof record === "string" ? { action: record } : (record as LogEvent));
+
+const readFolder = async (fromLog = asItIs) => {
+  const runs = await findRuns([folder]);
+  const spec = { model: { rootModule: "Count" }, declarations: { ...NOTHING_DECLARED, fromLog } };
+  const { traces, problems } = await readRuns(runs.ok ? runs.value : [], spec as LoadedSpec);
+  const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));
+  return { traces, actions, codes: problems.map(({ code }) => code) };
+};
+
+it("joins a log and its rotated files, and says so", async () => {
+  const [log, other, old] = write({ "app.log": "B\n", "other.log": "A\n", "app.log.1.gz": "A\n" });
+  expect(await runsByLog([log, other, old].map(String))).toMatchObject({
+    runs: [{ files: [old, log] }, other],
+    warnings: [{ code: "TRC065", file: log, message: expect.stringContaining("as one log") as unknown }],
+  });
+});
+
+it("does not join what may as well be runs, or copies", async () => {
+  const header = '{"format":"tla-trace","version":1,"spec":"Count"}\n';
+  for (const [texts, warnings] of [
+    [{ "run-2026-12-20.log": "A\n", "run-2026-12-21.log": "A\n" }, 1],
+    [{ "app.log.gz": "A\n", "app.log": "A\n" }, 1],
+    [{ "node-1.log": "A\n", "node.log": "A\n" }, 0],
+    [{ "a.ndjson.1": header, "a.ndjson": header }, 0],
+  ] as const) {
+    const files = write(texts);
+    expect(await runsByLog(files)).toMatchObject({ runs: files, warnings: { length: warnings } });
+  }
+});
+
+it("names earlier files that are left out", async () => {
+  const [log = "", old = "", older = ""] = write({ "a.log": "C", "a.log.1": "B", "a.log.2.gz": "A" });
+  expect(await unreadParts([log, old])).toMatchObject([
+    { file: log, message: "earlier files of this log are not read: a.log.2.gz" },
+  ]);
+  expect(await unreadParts([log, old, older])).toEqual([]);
+  expect(await unreadParts([old])).toEqual([]);
+});
+
+it("finds the rotated files in a folder, each once", async () => {
+  write({ "a.log": "D\n", "a.log-20261221": "C\n", "a.log.1": "B\n", "a.log.1.gz": "B\n" });
+  write({ "a.log.2.gz": "A\n", "notes.txt.1": "X\n", "b.jsonl.1": '{"format":"tla-trace"}\n' });
+  expect(await readFolder()).toMatchObject({ actions: ["ABCD"], codes: [] });
+});
+
+it("takes files without events, unless the whole log has none", async () => {
+  write({ "a.log": "", "a.1.log": "{}\n" });
+  expect((await readFolder()).codes).toEqual(["CFG074", "CFG074"]);
+  write({ "a.3.log": "A\n", "a.2.log": "B\n" });
+  const { traces, actions } = await readFolder();
+  expect(actions).toEqual(["AB"]);
+  expect(traces[0]?.order?.lanes).toEqual([[0, 1]]);
+});
+
+it("keeps a call that is open when the latest file is empty", async () => {
+  write({ "h.log": "", "h.log.1": '{"process":1,"type":"invoke","f":"write","value":1}\n' });
+  expect((await readFolder(fromHistory({ write: () => ({ action: "W" }) }))).actions).toEqual(["W"]);
+});
+
+it("goes on with the run, its constants and its ids in the next file", async () => {
+  write({
+    "a.log.1": '{"run":"r1","action":"A"}\n{"run":"r2","constants":{"N":2}}\n{"action":"B","id":1}\n',
+    "a.log": '{"action":"C","id":2,"needs":1}\n',
+  });
+  const { traces, ...read } = await readFolder();
+  expect(read).toEqual({ actions: ["A", "BC"], codes: [] });
+  expect(traces[1]?.gap).toBeUndefined();
+});

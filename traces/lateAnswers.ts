@@ -15,23 +15,24 @@ export class LateAnswer extends Error {
   }
 }
 
-/** Runs `read` until it has all answers. It must ask the same each time; `fromLog` gets each question once. */
-export const patiently = async <Read>(
+/**
+ * Runs `read` until it has all answers. It must ask the same each time; `fromLog` gets each question once. Returns a
+ * promise only if an answer is late: a log may have a million records.
+ */
+export const patiently = <Read>(
   fromLog: FromLog,
   read: (fromLog: FromLog) => Read,
-): Promise<Read | string> => {
-  const answers: Answer[] = [];
+  answers: Answer[] = [],
+): Read | Promise<Read | string> => {
   let asked = 0;
-  const remembering: FromLog = (record, place) => (answers[asked++] ??= once(() => fromLog(record, place)))();
-  for (; ; asked = 0)
-    try {
-      return read(remembering);
-    } catch (error) {
-      if (!(error instanceof LateAnswer)) throw error;
-      const answer = await error.answer;
-      if (typeof answer === "string") return answer;
-      answers[asked - 1] = once(answer);
-    }
+  try {
+    return read((record, place) => (answers[asked++] ??= once(() => fromLog(record, place)))());
+  } catch (error) {
+    if (!(error instanceof LateAnswer)) throw error;
+    return error.answer.then((answer) =>
+      typeof answer === "string" ? answer : patiently(fromLog, read, answers.with(asked - 1, once(answer))),
+    );
+  }
 };
 
 const once = (answer: Answer): Answer => {

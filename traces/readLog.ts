@@ -143,7 +143,8 @@ const candidatesOf = async (text: string, log: OpenLog): Promise<Result<readonly
   const candidates: Candidate[] = [];
   for (const [record, place] of placedRecords(text, log)) {
     const { file, line } = place;
-    const events = await patiently(log.fromLog, (fromLog) => eventsFrom(record, fromLog, place));
+    const read = patiently(log.fromLog, (fromLog) => eventsFrom(record, fromLog, place));
+    const events = read instanceof Promise ? await read : read;
     if (typeof events === "string") return failure(badRecord({ file, line }, events));
     const fault = events.map(fieldFault).find((one) => one !== undefined);
     if (fault !== undefined) return failure({ code: "CFG073", file, line, ...fault });

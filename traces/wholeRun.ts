@@ -65,7 +65,8 @@ const keptOf = async (log: readonly string[], fromLog: FromLog): Promise<Result<
     if (!text.ok) return text;
     for (const { line, value } of wholeLines(logRecords(text.value))) {
       const place = { file: log.at(-1) ?? file, line, earlier, isLast: false };
-      const called = await patiently(fromLog, (ask) => callProject(ask, value, place));
+      const read = patiently(fromLog, (ask) => callProject(ask, value, place));
+      const called = read instanceof Promise ? await read : read;
       if (typeof called === "string") return failure(failed("fromLog", called, { file, line }));
       if (!called.ok) return failure(failed("fromLog", called.reason, { file, line }));
       for (const part of [called.value].flat() as readonly unknown[])

@@ -6,11 +6,14 @@ import type { CheckReport } from "../check/checkReport.ts";
 import { toolchain } from "../check/fixtures/judge.ts";
 import { packageFile } from "../files.ts";
 import { check } from "./check.ts";
+import { run as runAll } from "./run.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "check-logs-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const run = async (logs: Readonly<Record<string, string>>, more = "") => {
+const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+
+const projectOf = (logs: Readonly<Record<string, string>>, more: string) => {
   const folder = mkdtempSync(path.join(root, "logs-"));
   for (const [name, text] of Object.entries(logs)) writeFileSync(path.join(folder, name), text);
   const [spec, cfg] = ["tla", "cfg"].map((end) =>
@@ -19,8 +22,12 @@ const run = async (logs: Readonly<Record<string, string>>, more = "") => {
   const config = path.join(folder, "conformance.config.mjs");
   const fromLog = '(line) => ({ action: "Acquire", args: { c: line } })';
   writeFileSync(config, `export default { spec: ${spec}, cfg: ${cfg}, fromLog: ${fromLog}, ${more} };`);
-  const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
-  const { json } = await check([folder], { config, outDir: path.join(root, "out") }, context);
+  return { config, outDir: path.join(root, "out") };
+};
+
+const run = async (logs: Readonly<Record<string, string>>, more = "") => {
+  const options = projectOf(logs, more);
+  const { json } = await check([path.dirname(options.config)], options, context);
   const { traces, warnings } = json as CheckReport;
   const said = warnings.filter(({ code }) => code.startsWith("TRC"));
   return {
@@ -34,6 +41,12 @@ describe.skipIf(!toolchain.ok)("check of logs", () => {
     const logs = { "a.log.1": "c1\n", "a.log": "c2\n" };
     expect(await run(logs)).toEqual({ verdicts: ["diverges"], said: ["TRC065 a.log"] });
     expect(await run(logs, "merge: false")).toEqual({ verdicts: ["conforms", "conforms"], said: [] });
+  });
+
+  it("is the same in `run`", async () => {
+    const options = projectOf({ "a.log.1": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"]');
+    const { json } = await runAll(options, context);
+    expect(json).toMatchObject({ targets: [{ check: { traces: [{ verdict: "diverges" }] } }] });
   });
 
   it("says so if the event that does not fit is from a last line without a newline", async () => {

@@ -1,4 +1,5 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { runsByLog, unreadParts } from "../check/input/logFiles.ts";
 import path from "node:path";
 import { glob } from "tinyglobby";
 import { encodeTrace } from "../../traces/encode.ts";
@@ -238,7 +239,7 @@ const checkOwnTraces = async (
   const problems = [...(shipped.ok ? [] : shipped.problems), ...fresh.problems];
   if (files.length === 0) return { ...NOT_JUDGED, spec, problems, failures };
   session.progress(`${project.name}: judging ${files.length} traces`);
-  const runs = await runsOf(files, spec);
+  const { runs, warnings } = await runsOf(files, spec);
   const judged = await judge(runs, spec, { ...session, ...VERDICTS_ONLY, coverage: true });
   const report = checkReport(judged);
   const good = report.traces.filter(({ expected }) => expected === undefined);
@@ -251,7 +252,10 @@ const checkOwnTraces = async (
     (runs.includes(run) ? run : await readJudged(run, runs, { spec, most: Infinity })) ??
     run;
   return {
-    check: traces.length === 0 ? null : { ...report, traces, verdict, explain },
+    check:
+      traces.length === 0
+        ? null
+        : { ...report, traces, verdict, explain, warnings: [...warnings, ...report.warnings] },
     badTraces: bad.length === 0 ? null : { total: bad.length, refused: bad.filter(({ met }) => met).length },
     mistakes: await mistakesNoticed(traces, readOrdered, spec, below(session, "mistakes")),
     failures,
@@ -266,9 +270,16 @@ type Runs = readonly (string | MergedRun)[];
 
 const isMerged = ({ declarations }: LoadedSpec): boolean => declarations?.merge === true;
 
-/** Each file is a run, or each folder. */
-const runsOf = async (files: readonly string[], spec: LoadedSpec): Promise<Runs> =>
-  isMerged(spec) ? runsByFolder(files) : files;
+/** Each log is a run, or each folder. */
+const runsOf = async (
+  files: readonly string[],
+  spec: LoadedSpec,
+): Promise<{ runs: Runs; warnings: readonly Problem[] }> => {
+  const { merge, fromLog } = spec.declarations ?? {};
+  if (merge === false || (merge === undefined && fromLog === undefined)) return { runs: files, warnings: [] };
+  const all = merge === true ? { runs: await runsByFolder(files), warnings: [] } : await runsByLog(files);
+  return { ...all, warnings: [...all.warnings, ...(fromLog ? await unreadParts(files) : [])] };
+};
 
 /** Problem: CFG075. */
 const outdatedTypes = async (project: Project, session: Session): Promise<readonly Problem[]> => {
@@ -484,7 +495,7 @@ const showByTraces = async (
     problems.push(...recorded.problems.filter(({ code }) => code !== "CFG071"));
   }
   if (owners.size === 0) return;
-  const { traces } = await judge(await runsOf(files, spec), spec, { ...session, ...VERDICTS_ONLY });
+  const { traces } = await judge((await runsOf(files, spec)).runs, spec, { ...session, ...VERDICTS_ONLY });
   for (const { file, outcome } of traces) {
     const { verdict, divergence } = outcome.report;
     const mutant = owners.get(file);

@@ -98,6 +98,14 @@ addopts = ["--import-mode=importlib"]
       failsForTheDriver("python3 -m pytest --import-mode=prepend", folder);
       failsForTheDriver(`${CLI} replay`, folder);
     });
+
+    test("with its package in src needs no install", { tags: "nightly" }, () => {
+      const folder = project("python-src", { ...SPEC, "pyproject.toml": "", "src/shop/__init__.py": "" });
+      done(`${CLI} init`, folder);
+      const driver = path.join(folder, "conformance", "model.py");
+      writeFileSync(driver, readFileSync(driver, "utf8").replace("import tla", "import shop, tla"));
+      failsForTheDriver(`${CLI} replay`, folder);
+    });
   },
 );
 
@@ -289,6 +297,42 @@ describe("with a compiler", { tags: "nightly" }, () => {
       failsForTheDriver(/ {2}(mvn .*?) {2}/.exec(said)?.[1] ?? "", folder);
       // As the workflow does it, where the tool is installed at the top.
       failsForTheDriver(`${CLI} --config services/door/conformance.config.json`, top);
+    },
+    LONGEST_MS,
+  );
+
+  test.skipIf(!isThere("mvn --version && javac --version"))(
+    "two modules with module-info.java and their own folders share one Tla.java",
+    () => {
+      const named = (name: string): string =>
+        `<groupId>shop</groupId><artifactId>${name}</artifactId><version>1</version>`;
+      const pom = (more: string): string => `<project><modelVersion>4.0.0</modelVersion>${more}</project>`;
+      const plugin = (name: string, version: string): string =>
+        `<plugin><artifactId>maven-${name}-plugin</artifactId><version>${version}</version></plugin>`;
+      const parent = `<parent>${named("top")}</parent>`;
+      const top = project("named", {
+        ...SPEC,
+        "pom.xml": pom(`${named("top")}${modules("api", "door")}
+<properties><maven.compiler.release>11</maven.compiler.release></properties>
+<dependencies><dependency>
+  <groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version><scope>test</scope>
+</dependency></dependencies>
+<build><sourceDirectory>code</sourceDirectory><testSourceDirectory>checks</testSourceDirectory>
+<plugins>${plugin("compiler", "3.13.0")}${plugin("surefire", "3.2.5")}</plugins></build>`),
+        "api/pom.xml": pom(parent + named("api")),
+        "api/code/module-info.java": "module api { exports tla; }",
+        "door/pom.xml": pom(
+          `${parent}${named("door")}<dependencies><dependency>${named("api")}</dependency></dependencies>`,
+        ),
+        "door/code/module-info.java": "module door { requires api; }",
+      });
+      const [api = "", door = ""] = ["api", "door"].map((name) => path.join(top, name));
+      done(`${CLI} init --spec ../model/door.tla`, api);
+      rmSync(path.join(api, "checks"), { recursive: true });
+      const said = done(`${CLI} init --spec ../model/door.tla`, door);
+      failsForTheDriver(/ {2}(mvn .*?) {2}/.exec(said)?.[1] ?? "", door);
+      // Tla.java is on the module path.
+      failsForTheDriver(`${CLI} replay`, door);
     },
     LONGEST_MS,
   );

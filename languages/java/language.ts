@@ -1,13 +1,14 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { shellLine } from "../../harness/text.ts";
-import type { Language } from "../language.ts";
-import { aggregators, pomOf } from "./modules.ts";
+import type { Language, Obstacle } from "../language.ts";
+import { JUNIT_4, JUPITER, TEST_NG, textOf, type Build } from "./build.ts";
+import { GRADLE_SCRIPTS, GRADLE_SETTINGS, gradleBuild, gradleModules } from "./gradle.ts";
+import { mavenBuild, mavenModules, mavenTest, pomOf, pomsOf, testFilter } from "./maven.ts";
+import { copyPlace } from "./namedModules.ts";
 import { writeTypes } from "./types.ts";
 
-const GRADLE_SETTINGS = ["settings.gradle", "settings.gradle.kts"];
-const GRADLE_FILES = ["build.gradle", "build.gradle.kts", ...GRADLE_SETTINGS];
+const GRADLE_FILES = [...GRADLE_SCRIPTS, ...GRADLE_SETTINGS];
 
 export const java: Language = {
   name: "java",
@@ -22,33 +23,32 @@ export const java: Language = {
       : null;
   },
   obstacle: () => {
-    // Gradle has too many ways to say it.
-    const version = Number(JAVA_VERSION.exec(buildText())?.[1] ?? OLDEST);
-    return version >= OLDEST
-      ? null
-      : {
-          message: `the project is for Java ${version}, and Tla.java needs ${OLDEST}`,
-          repair: `Set maven.compiler.release to ${OLDEST} or more in pom.xml, and init again.`,
-        };
+    const { buildOf, modules } = buildTool();
+    const build = buildOf(".");
+    return oldJava() ?? build.obstacle ?? sourcesElsewhere(build) ?? copyPlace(modules(), buildOf).obstacle;
   },
   setUp: () => {
-    const { classes, libraries, test } = buildTool();
+    const { buildOf, modules, test } = buildTool();
+    const build = buildOf(".");
+    const copy = copyPlace(modules(), buildOf);
+    const folder = path.posix.join(build.test.folder, "conformance");
+    // The test writes this jar, which names those of the program: the build tool alone knows where they are.
+    const libraries = `${build.output}/libraries.jar`;
+    const annotation = usedAnnotation(build.test.folder) ?? build.annotation;
     return {
       files: {
-        "src/main/java/tla/Tla.java": "src/main/java/tla/Tla.java",
-        "src/test/java/conformance/Model.java": "_init/Model.java",
-        "src/test/java/conformance/ModelTest.java": "_init/ModelTest.java",
+        ...(copy.file !== null && { [copy.file]: "src/main/java/tla/Tla.java" }),
+        [`${folder}/Model.java`]: "_init/Model.java",
+        [`${folder}/ModelTest.java`]: "_init/ModelTest.java",
       },
-      values: { annotation: testAnnotation(), libraries },
+      values: { annotation: annotation ?? JUPITER, libraries },
       program: {
-        driver: "src/test/java/conformance/Model.java",
-        command: ["java", "-cp", `${classes}:${libraries}`, "conformance.Model"],
-        test,
+        driver: `${folder}/Model.java`,
+        command: ["java", "-cp", `${build.classes}:${libraries}`, "conformance.Model"],
+        test: test(),
         hints: [
-          ...(java.marks.some((file) => existsSync(file))
-            ? []
-            : ["pom.xml: write it for your program, with JUnit"]),
-          ...(hasFramework() ? [] : ["pom.xml: add org.junit.jupiter:junit-jupiter, with the scope test"]),
+          ...pomHints(annotation),
+          ...copy.hints,
           "after each change, run the test or compile before you replay: that takes the compiled classes",
         ],
       },
@@ -56,63 +56,90 @@ export const java: Language = {
   },
 };
 
+const MAVEN = { buildOf: mavenBuild, modules: mavenModules, test: mavenTest };
+// Gradle does not know that the test reads the spec and its graph.
+const GRADLE = { buildOf: gradleBuild, modules: gradleModules, test: () => "gradle cleanTest test" };
+
+const buildTool = () =>
+  GRADLE_FILES.some((file) => existsSync(file)) && !existsSync("pom.xml") ? GRADLE : MAVEN;
+
 const OLDEST = 11;
 
 const JAVA_VERSION =
   /<(?:maven\.compiler\.(?:release|source)|java\.version|release|source)>\s*(?:1\.)?(\d+)\s*</;
 
-/** The test writes `libraries`, a jar that names those of the program: the build tool alone knows where they are. */
-const MAVEN = {
-  classes: "target/classes:target/test-classes",
-  libraries: "target/libraries.jar",
-};
-const GRADLE = {
-  classes: "build/classes/java/main:build/classes/java/test",
-  libraries: "build/libraries.jar",
-  // Gradle does not know that the test reads the spec and its graph.
-  test: "gradle cleanTest test",
-};
-
-const buildTool = () => {
-  const isGradle = GRADLE_FILES.some((file) => existsSync(file));
-  return isGradle && !existsSync("pom.xml") ? GRADLE : { ...MAVEN, test: mavenTest() };
+/** Gradle has too many ways to say it. A parent from elsewhere has only a default, which is set in many ways, too. */
+const oldJava = (): Obstacle | null => {
+  const version = Number(JAVA_VERSION.exec(pomsOf(".", { withDownloaded: false }).join("\n"))?.[1] ?? OLDEST);
+  return version >= OLDEST
+    ? null
+    : {
+        message: `the project is for Java ${version}, and Tla.java needs ${OLDEST}`,
+        repair: `Set maven.compiler.release to ${OLDEST} or more in pom.xml, and init again.`,
+      };
 };
 
-/** Maven finds the modules that one depends on only if it builds them, too, from the top. */
-const mavenTest = (): string => {
-  const top = aggregators().at(-1);
-  if (top === undefined) return "mvn -q test";
-  const module = path.relative(top, "").split(path.sep).join("/");
-  return shellLine(["mvn", "-q", "test", "-f", `${top}/pom.xml`, "-pl", module, "-am"]);
+const NO_SOURCES = ["**/{target,build,out,bin,node_modules,runs,docs,examples,resources}/**", "src/it/**"];
+
+/** A test in a folder that the build does not compile would never fail. */
+const sourcesElsewhere = ({ main, test }: Build): Obstacle | null => {
+  if (!java.marks.some((file) => existsSync(file))) return null;
+  const open = [main, test].filter(({ folder, isGuess }) => isGuess && !existsSync(folder));
+  if (open.length === 0) return null;
+  const found = (pattern: string) => globSync(pattern, { ignore: NO_SOURCES, followSymbolicLinks: false });
+  const builds = found(`*/**/{${java.marks.join(",")}}`).map((file) => path.posix.dirname(file));
+  const known = [main.folder, test.folder, ...builds];
+  const others = found("*/**/*.java")
+    .filter(
+      (file) =>
+        !/^src\/\w+\/(?:java\w*|kotlin|scala|groovy)\//.test(file) &&
+        !known.some((one) => file.startsWith(`${one}/`)),
+    )
+    .toSorted();
+  for (const sources of open) {
+    const file = others.find((one) => (annotationOf(one) === undefined ? main : test) === sources);
+    if (file === undefined) continue;
+    const name = sources === main ? "sourceDirectory" : "testSourceDirectory";
+    const where = buildTool() === MAVEN ? `<build><${name}> of this pom.xml` : "srcDirs of this build script";
+    return {
+      message: `there is ${file} but no ${sources.folder}, and the build's files here do not say which folder is compiled`,
+      repair: `Name the folder in ${where}, or make ${sources.folder} if that is compiled. Then init again.`,
+    };
+  }
+  return null;
 };
 
-const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
-
-/** What this project's files say of its build, and then its parents'. */
-const buildText = (): string => {
-  const own = ["pom.xml", "build.gradle", "build.gradle.kts"].map(textOf).join("\n");
-  return own.includes("<parent>") ? own + ["..", ...aggregators()].map(pomOf).join("\n") : own;
+const pomHints = (annotation: string | null): readonly string[] => {
+  if (buildTool() === GRADLE) return [];
+  if (!existsSync("pom.xml")) return ["pom.xml: write it for your program, with JUnit"];
+  const filter = testFilter();
+  const unless = pomsOf(".").at(-1)?.includes("<parent>") === true ? ", unless its parent has it" : "";
+  return [
+    ...(annotation === null
+      ? [`pom.xml: add org.junit.jupiter:junit-jupiter, with the scope test${unless}`]
+      : []),
+    ...(filter === null
+      ? []
+      : [`pom.xml: see that <${filter}> lets conformance.ModelTest run, or Maven succeeds without it`]),
+  ];
 };
 
-/** A parent from elsewhere may bring it, and Gradle has too many ways to say it. */
-const hasFramework = (): boolean => {
-  const pom = textOf("pom.xml");
-  return pom === "" || /<parent>|junit|testng/.test(pom);
+const IMPORTS = [
+  [/^import\s+org\.junit\.jupiter\.api\.(?:Test|\*);/m, JUPITER],
+  [/^import\s+org\.junit\.(?:Test|\*);/m, JUNIT_4],
+  [/^import\s+org\.testng\.annotations\.(?:Test|\*);/m, TEST_NG],
+] as const;
+
+const annotationOf = (file: string): string | undefined => {
+  const text = textOf(file);
+  return IMPORTS.find(([pattern]) => pattern.test(text))?.[1];
 };
 
-const JUPITER = "org.junit.jupiter.api.Test";
-const JUNIT_4 = "org.junit.Test";
-const TEST_NG = "org.testng.annotations.Test";
-
-/** The one that the project's tests have, or else that of the framework which its build names. */
-const testAnnotation = (): string => {
-  for (const file of globSync("src/test/java/**/*.java", { ignore: "src/test/java/conformance/**" })) {
-    const text = textOf(file);
-    const used = [JUPITER, JUNIT_4, TEST_NG].find((name) => text.includes(`import ${name};`));
+/** The one that the project's tests have. */
+const usedAnnotation = (folder: string): string | null => {
+  for (const file of globSync("**/*.java", { cwd: folder, ignore: "conformance/**" })) {
+    const used = annotationOf(path.join(folder, file));
     if (used !== undefined) return used;
   }
-  const build = buildText();
-  if (/jupiter|junit-?5|useJUnitPlatform/i.test(build)) return JUPITER;
-  if (/<artifactId>junit<|junit:junit/.test(build)) return JUNIT_4;
-  return build.includes("testng") ? TEST_NG : JUPITER;
+  return null;
 };

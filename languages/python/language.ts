@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
 import type { Language } from "../language.ts";
@@ -18,7 +18,12 @@ export const python: Language = {
         // Not test_model.py: pytest would run it here.
         [`${folder}/test_model.py`]: "_init/test.py",
       },
-      values: { depth: String(folder.split("/").length) },
+      values: {
+        depth: String(folder.split("/").length),
+        roots: `[${importRoots()
+          .map((root) => JSON.stringify(root))
+          .join(", ")}]`,
+      },
       actionValues: ({ isFirst }) => ({ if: isFirst ? "if" : "elif" }),
       program: {
         driver: `${folder}/model.py`,
@@ -41,11 +46,29 @@ const requirements = (): string => {
 /** `conformance`, unless pytest does not look there, or setuptools would take it for a package of the program. */
 const testFolder = (): string => {
   if (existsSync("conformance/model.py")) return "conformance";
-  const settings = ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg"].map(textOf).join("\n");
-  const [, tests] = /^testpaths\s*=\s*[[\s"']*([\w./-]+)/m.exec(settings) ?? [];
+  const [, tests] = /^testpaths\s*=\s*[[\s"']*([\w./-]+)/m.exec(allSettings()) ?? [];
   if (tests !== undefined) return path.posix.join(tests, "conformance");
   const isBeside = programFiles().length > 0 && packageHints().length > 0;
   return isBeside ? "tests/conformance" : "conformance";
+};
+
+const allSettings = (): string =>
+  ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg", "pytest.toml", "setup.py"].map(textOf).join("\n");
+
+/** The folders that the program is imported from: those that pytest or setuptools are told of, and the usual ones. */
+const importRoots = (): readonly string[] => {
+  const settings = allSettings().replace(/#.*/g, "");
+  // A list, a table, or the rest of the line and the indented ones below it.
+  const values = settings.matchAll(
+    /\b(?:pythonpath|where|package[-_]dir)\s*=[ \t]*(\[[^\]]*|\{[^}]*|.*(?:\n[ \t]+.*)*)/g,
+  );
+  const named = [...values].flatMap(([, value = ""]) =>
+    [...value.matchAll(/"([^"]*)"|'([^']*)'|[\w./-]+/g)].map(
+      ([word, double, single]) => double ?? single ?? word,
+    ),
+  );
+  const roots = [...named, ".", "src"].map((name) => path.posix.join(name, "."));
+  return [...new Set(roots)].filter((root) => statSync(root, { throwIfNoEntry: false })?.isDirectory());
 };
 
 const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");

@@ -21,8 +21,12 @@ public class ModelTest {
   /** So that `npx tla-conformance` starts the driver with the libraries that this test has. */
   private static void nameLibraries() throws IOException {
     StringBuilder libraries = new StringBuilder();
-    for (String file : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      libraries.append(Path.of(file).toUri()).append(' ');
+    for (String path : new String[] {"jdk.module.path", "java.class.path"}) {
+      for (String file : System.getProperty(path, "").split(File.pathSeparator)) {
+        if (!file.isEmpty()) {
+          libraries.append(Path.of(file).toUri()).append(' ');
+        }
+      }
     }
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Name.MANIFEST_VERSION, "1.0");

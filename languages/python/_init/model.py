@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 # Python looks only in the folder of this file for a program that is not installed.
-sys.path.append(str(Path(__file__).parents[{{depth}}]))
+sys.path.extend(str(Path(__file__).parents[{{depth}}] / name) for name in {{roots}})
 
 import tla
 

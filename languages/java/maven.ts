@@ -1,0 +1,175 @@
+import os from "node:os";
+import path from "node:path";
+import { shellLine } from "../../harness/text.ts";
+import { JUNIT_4, JUPITER, TEST_NG, textOf, USUAL, type Build, type Sources } from "./build.ts";
+
+/** Reads the pom.xml of a folder and removes its comments. Returns "" if the file is missing. */
+export const pomOf = (folder: string): string => pomIn(path.join(folder, "pom.xml"));
+
+const pomIn = (file: string): string => textOf(file).replace(/<!--[^]*?-->/g, "");
+
+/** What stands in the first element of that name. */
+const inside = (xml: string, name: string): string | undefined =>
+  new RegExp(`<${name.replaceAll(".", "\\.")}(?:\\s[^>]*)?(?:/>|>([^]*?)</${name}>)`)
+    .exec(xml)
+    ?.map((part: string | undefined) => part?.trim() ?? "")[1];
+
+/** The settings of a plugin may have elements of the same names inside. */
+const without = (xml: string, ...names: readonly string[]): string => {
+  let [rest, depth] = ["", 0];
+  const tags = new RegExp(`(</?(?:${names.join("|")})(?:\\s[^>]*)?(?<!/)>)`);
+  for (const [index, part] of xml.split(tags).entries()) {
+    if (index % 2 === 1) depth += part.startsWith("</") ? -1 : 1;
+    else if (depth === 0) rest += part;
+  }
+  return rest;
+};
+
+/** Without the parts in which the same elements mean something else, or apply only sometimes. */
+const plain = (pom: string): string =>
+  without(pom, "profiles", "dependencyManagement", "plugins", "resources", "testResources", "developers");
+
+const artifactOf = (pom: string): string | undefined =>
+  inside(without(plain(pom), "parent", "dependencies", "build"), "artifactId");
+
+/** The folders above the current one whose pom.xml builds it as a module, or builds such a folder. Nearest first. */
+export const aggregators = (): readonly string[] => {
+  const found: string[] = [];
+  for (let below = ".", folder = ".."; path.resolve(below) !== path.resolve(folder);) {
+    const inner = path.resolve(found.at(-1) ?? ".");
+    if (modulesOf(folder).includes(inner)) found.push(folder);
+    [below, folder] = [folder, `${folder}/..`];
+  }
+  return found;
+};
+
+const modulesOf = (folder: string): readonly string[] =>
+  [...pomOf(folder).matchAll(/<module>([^<]+)</g)].map(([, name = ""]) =>
+    path.resolve(folder, name.trim().replace(/\/pom\.xml$/, "")),
+  );
+
+/** All that is built together with the current folder. */
+export const mavenModules = (): readonly string[] => {
+  const found = new Set([path.resolve(aggregators().at(-1) ?? ".")]);
+  for (const folder of found) for (const module of modulesOf(folder)) found.add(module);
+  return [...found];
+};
+
+/** Maven finds the modules that one depends on only if it builds them, too, from the top. */
+export const mavenTest = (): string => {
+  const top = aggregators().at(-1);
+  if (top === undefined) return "mvn -q test";
+  const module = path.relative(top, "").split(path.sep).join("/");
+  return shellLine(["mvn", "-q", "test", "-f", `${top}/pom.xml`, "-pl", module, "-am"]);
+};
+
+/** As Maven looks for it: at its path, among the modules, and among what it has downloaded. */
+const parentFile = (file: string): string | undefined => {
+  const parent = inside(pomIn(file), "parent");
+  if (parent === undefined) return undefined;
+  const [group = "", artifact = "", version = ""] = ["groupId", "artifactId", "version"].map((name) =>
+    inside(parent, name),
+  );
+  const near = path.resolve(path.dirname(file), inside(parent, "relativePath") ?? "..");
+  const isParent = (one: string): boolean => one !== file && artifactOf(pomIn(one)) === artifact;
+  const downloaded = path.join(os.homedir(), ".m2", "repository", ...group.split("."), artifact, version);
+  return (
+    [near.endsWith(".xml") ? near : path.join(near, "pom.xml")].find(isParent) ??
+    [
+      ...mavenModules().map((folder) => path.join(folder, "pom.xml")),
+      path.join(downloaded, `${artifact}-${version}.pom`),
+    ].find(isParent)
+  );
+};
+
+/** The pom.xml of a folder, and then those that it inherits from, as far as they are on this machine. */
+export const pomsOf = (folder: string, { withDownloaded = true } = {}): readonly string[] => {
+  const files = new Set([path.resolve(folder, "pom.xml")]);
+  for (const file of files) files.add(parentFile(file) ?? file);
+  return [...files].filter((file) => withDownloaded || !file.endsWith(".pom")).map(pomIn);
+};
+
+const MOST_NESTED = 10;
+
+/** What is not known stays as `${name}`. */
+const withProperties = (text: string, valueOf: (name: string) => string | undefined): string => {
+  let result = text;
+  for (let depth = 0; depth < MOST_NESTED; depth++)
+    result = result.replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
+  return result;
+};
+
+export const mavenBuild = (folder: string): Build => {
+  const poms = pomsOf(folder);
+  const first = (part: string, name: string): string | undefined =>
+    poms.map((pom) => inside(inside(plain(pom), part) ?? "", name)).find((value) => value !== undefined);
+  const property = (name: string): string | undefined => {
+    if (/^(?:project\.|pom\.)?basedir$/.test(name)) return path.resolve(folder);
+    if (name === "project.artifactId") return artifactOf(poms[0] ?? "");
+    return name === "project.build.directory"
+      ? (first("build", "directory") ?? "target")
+      : first("properties", name);
+  };
+  const place = (text: string): string =>
+    path
+      .relative(folder, path.resolve(folder, text.replaceAll("\\", "/")))
+      .split(path.sep)
+      .join("/") || ".";
+  const written = (name: string, usual: string): string => {
+    const text = withProperties(first("build", name) ?? usual, property);
+    return text.includes("${") ? usual : place(text);
+  };
+  // A profile may be active or not.
+  const fixed = (name: string): string | undefined =>
+    poms.some((pom) => inside(pom, "profiles")?.includes(`<${name}>`)) ? undefined : property(name);
+  const named = (name: string): string => withProperties(first("build", name) ?? "", fixed);
+  const sources = (name: string, usual: string): Sources =>
+    named(name) === ""
+      ? {
+          folder: usual,
+          isGuess: (poms.at(-1) ?? "").includes("<parent>") || first("build", "sources") !== undefined,
+        }
+      : { folder: place(named(name)), isGuess: false };
+  const output = written("directory", "target");
+  const dependencies = poms
+    .map((pom) => without(inside(plain(pom), "dependencies") ?? "", "exclusions"))
+    .join("");
+  const open = ["sourceDirectory", "testSourceDirectory"].find((name) => named(name).includes("${"));
+  return {
+    main: sources("sourceDirectory", USUAL.main),
+    test: sources("testSourceDirectory", USUAL.test),
+    classes: `${written("outputDirectory", `${output}/classes`)}:${written("testOutputDirectory", `${output}/test-classes`)}`,
+    output,
+    annotation: FRAMEWORKS.find(([pattern]) => pattern.test(dependencies))?.[1] ?? null,
+    dependsOn: (other) => dependencies.includes(`<artifactId>${artifactOf(pomOf(other)) ?? ""}<`),
+    obstacle:
+      open === undefined
+        ? null
+        : {
+            message: `<${open}> is ${first("build", open) ?? ""}, and pom.xml does not say which one folder that is`,
+            repair: `Write the folder into <build><${open}> of this pom.xml, init again, and take it out afterwards.`,
+          },
+  };
+};
+
+const FRAMEWORKS = [
+  [/<artifactId>\s*(?:junit-jupiter|quarkus-junit|micronaut-test-junit5|kotlin-test-junit5)/, JUPITER],
+  [/<artifactId>\s*(?:junit|junit-vintage-engine)\s*</, JUNIT_4],
+  [/<artifactId>\s*testng\s*</, TEST_NG],
+  [/<artifactId>\s*spring-boot-starter-test\s*</, JUPITER],
+] as const;
+
+/** The setting with which Surefire may leave out a new test, and still succeed. */
+export const testFilter = (): string | null => {
+  const plugins = pomsOf(".").flatMap(
+    (pom) => without(pom, "profiles").match(/<plugin>[^]*?<\/plugin>/g) ?? [],
+  );
+  const settings = plugins.filter((plugin) => plugin.includes("maven-surefire-plugin")).join("");
+  const properties = pomsOf(".").map((pom) => inside(plain(pom), "properties") ?? "");
+  const skipped = /<(skipTests|maven\.test\.skip)>\s*true/.exec(properties.join(""));
+  const chosen = /<(suiteXmlFiles|groups|test)>|<(skip|skipTests)>\s*true/.exec(settings);
+  const includes = inside(settings, "includes");
+  if (includes !== undefined && !/\*\*\/\*(?:Test\*?)?(?:\.java|\.class|\.\*)?\s*</.test(includes))
+    return "includes";
+  return skipped?.[1] ?? chosen?.[1] ?? chosen?.[2] ?? null;
+};

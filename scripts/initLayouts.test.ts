@@ -1,0 +1,171 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { java } from "../languages/java/language.ts";
+import type { Language } from "../languages/language.ts";
+import { python } from "../languages/python/language.ts";
+
+// What `init` reads from the files of a build. That the result runs is in init.java.test.ts.
+
+const root = realpathSync(mkdtempSync(path.join(os.tmpdir(), "conf-layouts-")));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+type Files = Readonly<Record<string, string>>;
+
+/** In the folder app. */
+const planOf = (files: Files, language: Language = java) => {
+  const [top, before] = [mkdtempSync(path.join(root, "p")), process.cwd()];
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(top, file)), { recursive: true });
+    writeFileSync(path.join(top, file), text);
+  }
+  process.chdir(path.join(top, "app"));
+  try {
+    const { files: written, values = {}, program } = language.setUp(null);
+    const refusal = language.obstacle?.()?.message;
+    return { refusal, files: Object.keys(written), values, ...program, hints: program?.hints?.join("\n") };
+  } finally {
+    process.chdir(before);
+  }
+};
+
+const tag = (name: string, ...parts: readonly string[]): string => `<${name}>${parts.join("")}</${name}>`;
+const pom = (name: string, ...parts: readonly string[]): string =>
+  tag("project", tag("artifactId", name), ...parts);
+const parent = (name: string, more = ""): string => tag("parent", tag("artifactId", name), more);
+const needs = (name: string): string => tag("dependencies", tag("dependency", tag("artifactId", name)));
+const folders = (main: string, tests: string): string =>
+  tag("build", tag("sourceDirectory", main), tag("testSourceDirectory", tests));
+const gradle = (script: string): Files => ({ "app/build.gradle": script });
+
+describe("the folders of sources", () => {
+  test.each<Files>([
+    { "app/pom.xml": pom("app", folders("${project.basedir}/code", "checks/")) },
+    {
+      "pom.xml": pom("top", folders("${code}", "checks"), tag("properties", tag("code", "other"))),
+      "app/pom.xml": pom("app", parent("top"), tag("properties", tag("code", "code"))),
+    },
+    {
+      "pom.xml": pom("top", tag("modules", tag("module", "base"), tag("module", "app")), folders("a", "b")),
+      "base/pom.xml": pom("base", folders("code", "checks")),
+      "app/pom.xml": pom("app", parent("base", "<relativePath/>")),
+    },
+    gradle(
+      "sourceSets {\n main {\n  resources { srcDirs = ['r'] }\n  java { srcDirs = ['code'] }\n }\n test { java.srcDirs = ['checks'] }\n}",
+    ),
+    gradle(
+      'sourceSets["main"].java.setSrcDirs(listOf("code"))\nsourceSets.test { java { setSrcDirs(listOf("checks")) } }',
+    ),
+    {
+      "settings.gradle": "include 'app'",
+      "build.gradle": "subprojects {\n sourceSets.main.java.srcDirs = [\n'build/made',\n'code']\n}",
+      ...gradle("sourceSets.test.java.srcDirs = ['checks']\n// sourceSets.test.java.srcDirs = ['old']"),
+    },
+  ])("are those of the build: %j", (files) => {
+    expect(planOf(files)).toMatchObject({
+      refusal: undefined,
+      files: ["code/tla/Tla.java", "checks/conformance/Model.java", "checks/conformance/ModelTest.java"],
+    });
+  });
+
+  test.each<Files>([
+    {
+      "app/pom.xml": pom(
+        "app",
+        tag("build", tag("plugins", tag("plugins"), tag("sourceDirectory", "grammar"))),
+      ),
+    },
+    { "pom.xml": pom("top", folders("a", "b")), "app/pom.xml": pom("app", parent("far")) },
+    { ...gradle("sourceSets.main.java.srcDir 'more'"), "app/more/A.java": "" },
+    { ...gradle(""), "app/src/jmh/java/A.java": "", "app/sub/build.gradle": "", "app/sub/x/A.java": "" },
+  ])("stay the usual ones: %j", (files) => {
+    expect(planOf(files)).toMatchObject({
+      refusal: undefined,
+      driver: "src/test/java/conformance/Model.java",
+    });
+  });
+
+  test.each<[Files, string]>([
+    [{ "app/pom.xml": pom("app", folders("${env.CODE}", "t")) }, "<sourceDirectory> is ${env.CODE}"],
+    [{ "app/pom.xml": pom("app", parent("far")), "app/code/A.java": "" }, "no src/main/java"],
+    [{ ...gradle(""), "app/t/A.java": "import org.junit.Test;" }, "no src/test/java"],
+    [gradle("sourceSets.test.java.srcDirs = [somewhere]"), "the source set test"],
+  ])("are not guessed: %j", (files, says) => {
+    expect(planOf(files).refusal).toContain(says);
+  });
+});
+
+test("the driver starts from where Maven compiles to", () => {
+  const build = tag(
+    "build",
+    tag("directory", "out"),
+    tag("outputDirectory", "${project.build.directory}/main"),
+  );
+  expect(planOf({ "app/pom.xml": pom("app", build) }).command).toContain(
+    "out/main:out/test-classes:out/libraries.jar",
+  );
+});
+
+test("init says what may keep Surefire from running the test", () => {
+  const hintsWith = (pattern: string) => {
+    const plugin = tag(
+      "plugin",
+      tag("artifactId", "maven-surefire-plugin"),
+      tag("includes", tag("include", pattern)),
+    );
+    return planOf({ "app/pom.xml": pom("app", tag("plugins", plugin)) }).hints;
+  };
+  expect(hintsWith("**/*Spec.java")).toContain("<includes>");
+  expect(hintsWith("**/*Test.java")).not.toContain("<includes>");
+});
+
+test.each<Files>([
+  { "app/pom.xml": pom("app", tag("dependencyManagement", needs("junit-jupiter")), needs("junit")) },
+  { "app/pom.xml": pom("app", tag("profiles", needs("junit-jupiter")), needs("junit")) },
+  {
+    "base/pom.xml": pom("base", needs("junit")),
+    "app/pom.xml": pom("app", parent("base", tag("relativePath", "../base"))),
+  },
+  { "app/pom.xml": pom("app", parent("far")), "app/src/test/java/A.java": "import org.junit.*;" },
+  { "settings.gradle": "", "build.gradle": "subprojects { 'junit:junit:4.13' }", ...gradle("// no jupiter") },
+])("a project with JUnit 4 gets a test for it: %j", (files) => {
+  expect(planOf(files).values["annotation"]).toBe("org.junit.Test");
+});
+
+describe("where another module has Tla.java", () => {
+  const modules = (info: string, dependencies: string): Files => ({
+    "pom.xml": pom("top", tag("modules", tag("module", "core"), tag("module", "app"))),
+    "core/pom.xml": pom("core"),
+    "core/src/main/java/tla/Tla.java": "",
+    "app/pom.xml": pom("app", dependencies),
+    ...(info !== "" && {
+      "core/src/main/java/module-info.java": info,
+      "app/src/main/java/module-info.java": "module app {}",
+    }),
+  });
+
+  test("a module that needs it uses that copy, once it is exported", () => {
+    expect(planOf(modules("module core {}", needs("core"))).refusal).toContain("../core has the package tla");
+    const { refusal, files } = planOf(modules("module core { exports tla; }", needs("core")));
+    expect([refusal, files.length]).toEqual([undefined, 2]);
+  });
+
+  test("any other has it among its tests, and without module-info.java nothing is in the way", () => {
+    expect(planOf(modules("module core {}", "")).files).toContain("src/test/java/tla/Tla.java");
+    expect(planOf(modules("", needs("core"))).files).toContain("src/main/java/tla/Tla.java");
+  });
+});
+
+test.each<[Files, string]>([
+  [{ "app/setup.py": "" }, '["."]'],
+  [{ "app/src/shop/a.py": "" }, '[".", "src"]'],
+  [{ "app/pyproject.toml": 'pythonpath = [\n  "./lib",\n  "gone",\n]', "app/lib/a.py": "" }, '["lib", "."]'],
+  [
+    { "app/pytest.ini": "pythonpath = a\n  b\nx = c", "app/a/_": "", "app/b/_": "", "app/c/_": "" },
+    '["a", "b", "."]',
+  ],
+  [{ "app/setup.py": 'setup(package_dir={"": "lib"})', "app/lib/a.py": "" }, '[".", "lib"]'],
+])("a driver in Python finds a program that is not installed: %j", (files, roots) => {
+  expect(planOf(files, python).values["roots"]).toBe(roots);
+});

@@ -7,11 +7,12 @@ import { isInside } from "../files.ts";
 import { findConfig } from "./config/project.ts";
 import { interruption } from "./cliInterrupt.ts";
 import { orNull, type CommonOptions } from "./options.ts";
+import { createDataFiles } from "./watchedData.ts";
 import { inputsOf, isInput, type Input } from "./watchedInputs.ts";
 
 // `--watch`: one process watches the files, another one runs the command again and again, which keeps its code
 // and its Java warm.
-// Only when code has changed does that one start anew, because Node never loads a module twice.
+// Only when code or its data has changed does that one start anew, because Node never loads a module twice.
 
 const WORKER = "TLA_CONFORMANCE_WORKER";
 
@@ -20,7 +21,7 @@ export const isWorker = (): boolean => process.env[WORKER] !== undefined;
 
 /** Files that can change a result wherever they are: specs, traces, and programs of the languages that have drivers. */
 const WATCHED = /\.(?:tla|cfg|ndjson|json|[cm]?[jt]s|go|rs|py|sh|java|class|[ch](?:pp|xx|c|h)?)$/;
-const CODE = /\.(?:json|[cm]?[jt]s)$/;
+const CODE = /\.(?:json|[cm]?[jt]sx?)$/;
 const IGNORED = new Set(["node_modules", "runs", "states", ".git"]);
 
 const LOOPING_MS = 1000;
@@ -45,6 +46,10 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
   const known = new Set([root]);
   let inputs: readonly Input[] = [];
   const isChanged = createChangeCheck();
+  const data = createDataFiles();
+  const changed = createChanges((files) =>
+    worker.again(files.some((file) => CODE.test(file) || data.has(file))),
+  );
   const worker = createWorker((read) => {
     inputs = read;
     const outside = read
@@ -52,24 +57,37 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
       .filter((place) => !known.has(place) && !isInside(root, place));
     for (const place of outside) known.add(place);
     watcher.add(outside);
+    const named = read.flatMap(({ place, isData }) => (isData === true && !ignored(place) ? [place] : []));
+    data.afterRun(named.filter((file) => !(CODE.test(file) && isInside(root, file)))).forEach(changed);
   });
-  const changes = new Set<string>();
-  let timer: NodeJS.Timeout | undefined;
-  watcher.on("all", (_, file) => {
-    if (!(WATCHED.test(file) || inputs.some((input) => isInput(file, input))) || !isChanged(file)) return;
-    changes.add(path.relative(process.cwd(), file));
-    clearTimeout(timer);
-    timer = setTimeout(() => {
-      const names = [...changes];
-      changes.clear();
-      process.stdout.write(
-        `\n${new Date().toLocaleTimeString()}  ${names.slice(0, 3).join(", ")}${names.length > 3 ? " ..." : ""}\n`,
-      );
-      worker.again(names);
-    }, SETTLE_MS);
+  watcher.on("all", (_, name) => {
+    const file = path.resolve(name);
+    const isNew = data.has(file)
+      ? !worker.isBusy() && data.hasChanged(file)
+      : (WATCHED.test(file) || inputs.some((input) => isInput(file, input))) && isChanged(file);
+    if (isNew) changed(file);
   });
   // The other process gets Ctrl-C, too, or notices that this one is gone.
   return new Promise<never>(() => interruption.addEventListener("abort", () => process.exit(0)));
+};
+
+/** Collects the files that are saved together, and names them. */
+const createChanges = (onSettled: (files: readonly string[]) => void): ((file: string) => void) => {
+  const changes = new Set<string>();
+  let timer: NodeJS.Timeout | undefined;
+  return (file) => {
+    changes.add(file);
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      const files = [...changes];
+      changes.clear();
+      const names = files.slice(0, 3).map((one) => path.relative(process.cwd(), one));
+      process.stdout.write(
+        `\n${new Date().toLocaleTimeString()}  ${names.join(", ")}${files.length > 3 ? " ..." : ""}\n`,
+      );
+      onSettled(files);
+    }, SETTLE_MS);
+  };
 };
 
 /** A command that writes the same file in each run must not start the next one. */
@@ -85,18 +103,18 @@ const createChangeCheck = (): ((file: string) => boolean) => {
 
 const createWorker = (onDone: (inputs: readonly Input[]) => void) => {
   let isBusy = true;
-  let wanted: readonly string[] = [];
+  let isWanted = false;
   const start = (): ChildProcess => {
     const child = fork(process.argv[1] ?? "", process.argv.slice(2), {
       env: { ...process.env, [WORKER]: "1" },
     });
     isBusy = true;
-    wanted = [];
+    isWanted = false;
     child.on("message", (inputs: readonly Input[]) => {
       isBusy = false;
       onDone(inputs);
       process.stderr.write("watching the files; Ctrl-C ends\n");
-      if (wanted.length > 0) again(wanted);
+      if (isWanted) again(false);
     });
     child.on("exit", (code) => {
       // It ends by itself only where its user says so, or where the command cannot go on.
@@ -104,21 +122,21 @@ const createWorker = (onDone: (inputs: readonly Input[]) => void) => {
     });
     return child;
   };
-  const again = (changed: readonly string[]): void => {
-    if (changed.some((name) => CODE.test(name))) {
+  const again = (isAnew: boolean): void => {
+    if (isAnew) {
       const old = current;
       current = start();
       // It exits, which also ends Java. Only code of the user that loops cannot notice.
       old.disconnect();
       setTimeout(() => old.kill("SIGKILL"), LOOPING_MS).unref();
-    } else if (isBusy) wanted = [...wanted, ...changed];
+    } else if (isBusy) isWanted = true;
     else {
-      [isBusy, wanted] = [true, []];
+      [isBusy, isWanted] = [true, false];
       current.send("again");
     }
   };
   let current = start();
-  return { again };
+  return { again, isBusy: () => isBusy };
 };
 
 /** In the other process: runs the command for the first time, and whenever it is told to. */

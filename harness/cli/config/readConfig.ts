@@ -5,6 +5,7 @@ import { failure, success, type Result } from "../../../traces/problem.ts";
 import { checkOf, MISSING_FIELD, UNKNOWN_FIELD, type Refusal, type Rule } from "../../../traces/rule.ts";
 import { MAX_TIMES } from "../../check/input/composition.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
+import type { ProgramStart } from "../../replay/driverFile/guardedProgram.ts";
 import { parseReporter, REPORTERS, type Reporter } from "../../report/reporter.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import { loadModule } from "../../spec/loadModule.ts";
@@ -244,12 +245,24 @@ const sharedOf = (
       // Records of a log are objects, or else its own texts: a function that expects objects may fail on these.
       fromLog:
         typeof fromLog === "object"
-          ? fromProgram({ ...fromLog, folder: path.dirname(path.resolve(file)) })
+          ? notedProgram({ ...fromLog, folder: path.dirname(path.resolve(file)) })
           : (fromLog as FromLog | undefined),
       compose: new Map(steps),
     },
   };
 };
+
+const programs = new WeakMap<FromLog, ProgramStart>();
+
+const notedProgram = (program: ProgramStart): FromLog => {
+  const fromLog = fromProgram(program);
+  programs.set(fromLog, program);
+  return fromLog;
+};
+
+/** The program behind `fromLog`, if it is one. */
+export const logProgramOf = ({ declarations: { fromLog } }: Project): ProgramStart | undefined =>
+  fromLog && programs.get(fromLog);
 
 const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);

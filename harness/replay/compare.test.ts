@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { fn, int, record, seq, string, type TlaValue } from "../spec/value.ts";
-import { isShown, projectionDifferences } from "./compare.ts";
+import { fn, int, model, record, seq, set, string, type TlaValue } from "../spec/value.ts";
+import { isSameAction, isShown, projectionDifferences } from "./compare.ts";
 import { createDriverContext } from "./driverFile/driverContext.ts";
 
 const spec = { variables: ["f", "queue"], modelValues: new Set(["n1", "n2"]), actions: [] };
@@ -26,4 +26,34 @@ it("compares only the keys that an implementation shows", () => {
   expect(texts(part("f", "n2", 3))).toEqual(["f[n2] 2 3"]);
   expect(texts(part("f", "n3", 3))).toHaveLength(1);
   expect(texts(shown({ f: { "#map": [["n2", 2]] } }))).toEqual(["f[n1] 1 absent"]);
+});
+
+const [NAME, TEXT] = [model("n1"), string("n1")];
+
+const leaves = (value: TlaValue, given: unknown): readonly string[] =>
+  projectionDifferences(new Map([["f", value]]), shown({ f: given })).map(({ path }) => path);
+
+it("takes a name for the model value or the string, whichever the spec has there", () => {
+  expect(leaves(seq([NAME, TEXT]), ["n1", "n1"])).toEqual([]);
+  expect(leaves(set([TEXT, string("z"), model("n2")]), new Set(["n2", "z", "n1"]))).toEqual([]);
+  const byText = record([
+    ["n1", TEXT],
+    ["z", int(1)],
+  ]);
+  const map = (z: number) => new Map(Object.entries({ n1: "n1", z }));
+  expect(leaves(byText, map(1))).toEqual([]);
+  expect(leaves(byText, map(2))).toEqual(["f.z"]);
+  expect(leaves(byText, { "#at": [["n1", "n1"]] })).toEqual([]);
+  expect(leaves(byText, { "#at": [["n1", "n2"]] })).toHaveLength(1);
+  expect(isSameAction({ action: "A", args: { a: TEXT } }, { action: "A", args: { a: NAME } })).toBe(true);
+});
+
+it("does not take one name for both, nor a number for a string", () => {
+  expect(leaves(set([NAME, TEXT]), new Set(["n1"]))).toEqual(["f"]);
+  const both = fn([
+    [NAME, int(1)],
+    [TEXT, int(1)],
+  ]);
+  expect(leaves(both, new Map([["n1", 1]]))).toHaveLength(1);
+  expect(leaves(string("4294967296"), 2 ** 32)).toEqual(["f"]);
 });

@@ -8,6 +8,7 @@ import {
   type TlaValue,
 } from "../spec/value.ts";
 import type { SpecAction, SpecState } from "./driver.ts";
+import { namedAs } from "./sameNames.ts";
 
 const parts = new WeakSet<TlaValue>();
 
@@ -41,9 +42,10 @@ export const comparedPart = (state: SpecState, shown: SpecState): SpecState =>
 
 /** What a variable should show: all of it, or the part that is shown. */
 const wantedOf = (state: SpecState, name: string, shown: TlaValue): TlaValue => {
-  const value = state.get(name);
-  if (value === undefined)
+  const whole = state.get(name);
+  if (whole === undefined)
     throw new Error(`the target compares ${name}, which is not a variable of the spec`);
+  const value = namedAs(shown, whole);
   if (!parts.has(shown)) return value;
   const keys = entriesOf(shown).map(([key]) => key);
   return partAt(value, keys);
@@ -56,7 +58,7 @@ export const isSameAction = (wanted: SpecAction, performed: SpecAction): boolean
     const [value, given] = [wanted.args[name], performed.args[name]];
     const isChosen = wanted.chosen?.includes(name) === true || wanted.own?.includes(name) === true;
     if (given === undefined && isChosen) continue;
-    if (value === undefined || given === undefined || !sameValue(value, given)) return false;
+    if (value === undefined || given === undefined || namedAs(given, value) !== given) return false;
   }
   return true;
 };

@@ -1,4 +1,6 @@
-import { endOf, edgesFrom, type GraphLabel, askedStep } from "./graph/stateGraph.ts";
+import { endOf, edgesFrom, type GraphLabel, askedStep, stepNumber } from "./graph/stateGraph.ts";
+import type { LeafDifference } from "../spec/value.ts";
+import { isSameAction } from "./compare.ts";
 import {
   ACTION_PATH,
   judgePerformed,
@@ -32,12 +34,53 @@ export const takeEdge = <World>(
   const after = graph.stateOf(endOf(graph.to, edge));
   const step = { ...askedStep(graph, edge), before, after };
   const isFree = driver.outcomes !== undefined || driver.chooses?.has(step.action) === true;
-  const outcome = isFree
-    ? judgeOutcomes(engine, world, step, edge)
-    : judgePerformed(driver, world, step, driver.perform(world, step));
+  const outcome = isFree ? judgeOutcomes(engine, world, step, edge) : judgeAsked(engine, world, step, edge);
   const next = (): ReplayPoint<World> | null =>
     outcome.kind === "same" ? { world: outcome.world, before: after } : loadPlace(driver, after);
   return { step, outcome, next };
+};
+
+/** The implementation must show the outcome that it is asked for. If it shows another one of the spec, it is told so. */
+const judgeAsked = <World>(
+  engine: Engine<World>,
+  world: World,
+  step: EdgeStep,
+  edge: number,
+): EdgeOutcome<World> => {
+  const { graph, driver } = engine;
+  const performed = driver.perform(world, step);
+  const outcome = judgePerformed(driver, world, step, performed);
+  if (outcome.kind !== "different" || performed.kind !== "taken") return outcome;
+  const isAllowed =
+    outcome.why.every(({ kind }) => kind === "state" || kind === "action") &&
+    leavesOfEach(
+      engine,
+      edge,
+      performed,
+      (other) => stepNumber(graph, other) === stepNumber(graph, edge),
+    ).some((leaves) => leaves.length === 0);
+  if (!isAllowed) return outcome;
+  const reason = `the spec allows this outcome, too, but another one was asked for: if the implementation makes this choice itself, name ${step.action} in \`chooses\` of the driver`;
+  return { kind: "different", why: [...outcome.why, { kind: "outcome", reason }] };
+};
+
+/** How an outcome differs from each of some edges out of the state where an edge begins. */
+const leavesOfEach = <World>(
+  { graph, driver }: Engine<World>,
+  edge: number,
+  outcome: TakenStep<World>,
+  isWanted: (other: number) => boolean,
+): readonly (readonly LeafDifference[])[] => {
+  const state = endOf(graph.from, edge);
+  const [before, actual] = [graph.stateOf(state), driver.project(outcome.world)];
+  const asked = askedStep(graph, edge);
+  // It may say what it has chosen in place of that.
+  const isAsked = isSameAction(asked, outcome);
+  return [...edgesFrom(graph, state)].filter(isWanted).map((other) => {
+    const isOwn = !isAsked && stepNumber(graph, other) === stepNumber(graph, edge);
+    const after = graph.stateOf(endOf(graph.to, other));
+    return leavesOf({ ...(isOwn ? askedStep(graph, other) : asked), before, after }, outcome, actual);
+  });
 };
 
 /**
@@ -61,7 +104,7 @@ const judgeOutcomes = <World>(
   for (const outcome of taken) {
     const judged = judgePerformed(driver, world, step, outcome);
     if (judged.kind === "different") {
-      const why = whyNotAllowed(engine, step, edge, outcome);
+      const why = whyNotAllowed(engine, edge, outcome);
       if (why !== null) return { kind: "different", why };
     } else if (found.kind === "unobserved") found = judged;
   }
@@ -70,16 +113,13 @@ const judgeOutcomes = <World>(
 
 /** Why an outcome fits none of the edges with this label out of this state; null if the spec may allow it. */
 const whyNotAllowed = <World>(
-  { graph, driver }: Engine<World>,
-  step: EdgeStep,
+  engine: Engine<World>,
   edge: number,
   outcome: TakenStep<World>,
 ): readonly ReplayWhy[] | null => {
+  const { graph } = engine;
   const [state, label] = [endOf(graph.from, edge), endOf(graph.label, edge)];
-  const actual = driver.project(outcome.world);
-  const others = [...edgesFrom(graph, state)]
-    .filter((other) => endOf(graph.label, other) === label)
-    .map((other) => leavesOf({ ...step, after: graph.stateOf(endOf(graph.to, other)) }, outcome, actual));
+  const others = leavesOfEach(engine, edge, outcome, (other) => endOf(graph.label, other) === label);
   const leaves = others.reduce((nearest, other) => (other.length < nearest.length ? other : nearest));
   // The graph does not say where a step leads that leaves the model's constraint.
   const unknown = graph.cutLabels(state).includes(label);

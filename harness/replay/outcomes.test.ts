@@ -117,3 +117,13 @@ describe("an implementation with random behaviour", () => {
     expect(report.failures.map(({ why }) => why[0]?.kind)).toEqual(["forbidden"]);
   });
 });
+
+it("names `chooses` where the spec allows what was done in place of the outcome that was asked for", () => {
+  const hints = (thrown: number): readonly boolean[] => {
+    const perform: ReplayDriver<number>["perform"] = (world, step) =>
+      step.after === undefined ? { kind: "refused", reason: "no" } : taken(world === 0 ? thrown : 0, step);
+    const { failures } = replayGraph(graph, coverGraph(graph), { ...dice(), outcomes: undefined, perform });
+    return failures.map(({ why }) => JSON.stringify(why).includes("name Throw in `chooses`"));
+  };
+  expect([hints(1), hints(7)]).toEqual([[true], [false]]);
+});

@@ -81,7 +81,7 @@ function* replayPart<World>(request: ReplayRequest, driver: ReplayDriver<World>)
       states: graph.states,
       edges: graph.edges,
       edgesCovered: walked.covered,
-      ...outsideOf(graph),
+      ...untriedIn(graph),
       tests: cover.tests.length,
       steps: cover.steps,
       performed: walked.performed,
@@ -184,10 +184,11 @@ function* askTheUnvisited<World>(engine: Engine<World>, walked: Walked, trial: T
   }
 }
 
-const outsideOf = (graph: StateGraph): Pick<ReplayReport, "outside"> => {
+const untriedIn = (graph: StateGraph): Pick<ReplayReport, "outside" | "fromState"> => {
   let outside = 0;
   for (let state = 0; state < graph.states; state += 1) outside += graph.cutLabels(state).length;
-  return outside === 0 ? {} : { outside };
+  const fromState = [...new Set(graph.chosenSteps?.steps.map(({ action }) => action))];
+  return { ...(outside > 0 && { outside }), ...(fromState.length > 0 && { fromState }) };
 };
 
 const deviationsOf = <World>({ deviations }: ReplayDriver<World>, { excused }: Walked) =>

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { bent, counterGraph, type Counter } from "./fixtures/counter.ts";
 import { coverGraph } from "./graph/stateGraph.ts";
 import type { Shard } from "../shard.ts";
 import type { ReplayDriver } from "./driver.ts";
@@ -129,4 +130,20 @@ it("machines on which the implementation does different things are noticed", () 
   const other = driverOf(table, [{ at: 1, action: "B", after: 0, to: 2 }], false);
   const [, second] = partsOf(request, other, 2);
   expect(first && second && mergeReplays([first, second])).toBeNull();
+});
+
+it("deviations with equal ids keep their own counts", () => {
+  const graph = counterGraph();
+  const driver: ReplayDriver<Counter> = {
+    ...bent((world, step) => (step.after === undefined ? { ...step, kind: "taken", world } : null)),
+    deviations: [true, false].map((isInc) => ({
+      ...{ id: "d", reason: "r", where: "w", matches: () => false },
+      allows: ({ step }) => (step.action === "Inc") === isInc,
+    })),
+  };
+  const parts: ReplayPart[] = [];
+  const request = { graph, cover: coverGraph(graph) };
+  for (const index of [1, 2])
+    replayWith({ ...request, shard: { index, of: 2 }, share: (part) => parts.push(part) }, driver);
+  expect(merged(parts).deviations.map(({ pairs }) => pairs)).toEqual([3, 4]);
 });

@@ -20,7 +20,10 @@ export interface ReplayPart {
 interface EdgeFindings
   extends
     Omit<ReplayOutcome, "checked" | "missed" | "failed">,
-    Pick<ReplayReport, "states" | "outside" | "tests" | "steps" | "performed" | "actions" | "compared"> {
+    Pick<
+      ReplayReport,
+      "states" | "outside" | "fromState" | "tests" | "steps" | "performed" | "actions" | "compared"
+    > {
   /** `allows`: whether it may excuse steps that the spec does not have. */
   readonly deviations: readonly (Omit<ReplayedDeviation, "pairs"> & { readonly allows: boolean })[];
   readonly kinds: readonly FailureKind[];
@@ -100,9 +103,7 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
     tally(exempt, reason, count);
   const ended = parts.find((part) => part.ended !== undefined)?.ended;
   // A program that names its deviations where they occur may have shown others on each machine.
-  const deviations = new Map(
-    parts.flatMap(({ edges }) => edges.deviations).map((deviation) => [deviation.id, deviation]),
-  );
+  const deviations = new Map(parts.flatMap(keyedDeviations));
   return {
     edges: { ...first.edges, deviations: [...deviations.values()] },
     forbidden: {
@@ -110,7 +111,7 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
       missed: sum(shares.map(({ missed }) => missed)),
       ignored: sum(shares.map(({ ignored }) => ignored)),
       exempt: Object.fromEntries(exempt),
-      excused: Array.from(deviations.keys(), (id) => sum(parts.map((part) => excusedBy(id, part)))),
+      excused: Array.from(deviations.keys(), (key) => sum(parts.map((part) => excusedBy(key, part)))),
       kinds: mergeKinds(shares.flatMap(({ kinds }) => kinds)),
       failures: sum(shares.map(({ failures }) => failures)),
     },
@@ -119,8 +120,15 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
   };
 };
 
-const excusedBy = (id: string, { edges, forbidden }: ReplayPart): number =>
-  forbidden.excused[edges.deviations.findIndex((deviation) => deviation.id === id)] ?? 0;
+/** Deviations with equal ids are told apart by their order. */
+const keyedDeviations = ({ edges: { deviations } }: ReplayPart) =>
+  deviations.map((deviation, place) => {
+    const earlier = deviations.slice(0, place).filter(({ id }) => id === deviation.id);
+    return [`${earlier.length} ${deviation.id}`, deviation] as const;
+  });
+
+const excusedBy = (key: string, part: ReplayPart): number =>
+  part.forbidden.excused[keyedDeviations(part).findIndex(([its]) => its === key)] ?? 0;
 
 /** What the implementation did on the edges; texts may name files of the machine. */
 const edgesDigest = ({ edges }: ReplayPart): string => {

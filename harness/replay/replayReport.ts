@@ -108,6 +108,8 @@ export interface ReplayReport {
   readonly edgesCovered: number;
   /** Steps that were not tried, because they leave the constraint of the model. They are not edges. */
   readonly outside?: number;
+  /** Actions with arguments from the state. They are not tried with values that the state does not have. */
+  readonly fromState?: readonly string[];
   readonly tests: number;
   /** Total steps of all tests. */
   readonly steps: number;

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
-import { coverGraph } from "../replay/graph/stateGraph.ts";
+import { coverGraph, graphLabel } from "../replay/graph/stateGraph.ts";
 import { counter, counterGraph } from "../replay/fixtures/counter.ts";
 import { replayGraph } from "../replay/replay.ts";
+import { int } from "../spec/value.ts";
 import { replayText, whyText } from "./replayText.ts";
 
 const graph = counterGraph();
@@ -70,4 +71,12 @@ it("says who refuses, and keeps the words of one that still acted", () => {
   expect(whyText({ kind: "refused", reason: "closed" })).toBe("the implementation refuses the step: closed");
   const reason = "the implementation said no (closed), and yet it acted";
   expect(whyText({ kind: "refused", reason, acted: true })).toBe(reason);
+});
+
+it("says that arguments from the state are tried only with what the state has", () => {
+  const steps = [graphLabel("Inc", { by: int(1) }, ["by"])];
+  const chosen = { ...graph, chosenSteps: { steps, byEdge: new Int32Array(graph.edges).fill(-1) } };
+  const line = "not tried: Inc with a value that is nowhere in the state";
+  expect(replayText(replayGraph(chosen, coverGraph(chosen), counter))).toContain(line);
+  expect(replayText(REPORT)).not.toContain("not tried");
 });

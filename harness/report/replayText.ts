@@ -12,7 +12,7 @@ import type { SimulatedReport } from "../replay/random/simulatedReport.ts";
 
 /** `tla-conformance replay` for people. */
 export const replayText = (report: ReplayReport): string => {
-  const { verdict, states, edges, edgesCovered, tests, steps, negative, suite, outside } = report;
+  const { verdict, states, edges, edgesCovered, tests, steps, negative, suite, outside, fromState } = report;
   const more = report.failuresTotal - report.failures.reduce((sum, { count }) => sum + count, 0);
   return asText(
     `${verdict}: ${edgesCovered} of ${edges} edges between ${states} states covered by ${counted(tests, "test")} of ${steps} steps`,
@@ -20,6 +20,8 @@ export const replayText = (report: ReplayReport): string => {
     leftLines(report),
     outside !== undefined &&
       `not tried: ${counted(outside, "step")} out of the bounds of the model (CONSTRAINT); larger bounds try them`,
+    fromState !== undefined &&
+      `not tried: ${fromState.join(", ")} with a value that is nowhere in the state, such as a message that is gone`,
     exemptLines(negative),
     negative.ignored > 0 && `  ${negative.ignored} taken without effect, as declared`,
     deviationLines(report, "edge"),

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { coverGraph } from "../graph/stateGraph.ts";
+import { coverGraph, labelOf } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { randomCommands } from "../random/randomWalks.ts";
 import { replayGraph, replayWith } from "../replay.ts";
@@ -148,6 +148,55 @@ describe("a driver in another language", () => {
   ])("goes on with the other steps when the program %s at one", async (_, odd, reason) => {
     expect(await replayed(program(`${WHEN} { ${odd} }`))).toMatch(
       new RegExp(`^diverges 16/17, 1 failures; at Inc\\(by = 2\\): the implementation ${reason}[^;]*$`),
+    );
+  });
+
+  it("keeps the reason of a crash that many frames follow", async () => {
+    const odd = `${WHEN} { console.error("panic: no room" + "\\n  frame".repeat(50)); process.exit(2); }`;
+    expect(await replayed(program(odd))).toMatch(/exit code 2; it printed:\npanic: no room\n {2}frame/);
+  });
+
+  it("blames a crash that does not come back on the walk in which it happened", async () => {
+    // Many requests are open then, and the program answers each as a whole.
+    const graph = counterGraph(Array.from({ length: 300 }, (_, at) => ({ n: 4, last: `start ${at}` })));
+    const once = `if (state.last === "start 250" && !existsSync("crashed")) { writeFileSync("crashed", ""); process.exit(3); }`;
+    const text = program(once)
+      .replace(
+        "console.log(JSON.stringify({ seq, ...answer }));",
+        "lines.push(JSON.stringify({ seq, ...answer }));",
+      )
+      .replace("  }\n}\nwriteFileSync", '  }\n  console.log(lines.splice(0).join("\\n"));\n}\nwriteFileSync');
+    const loaded = await opened(`import { existsSync } from "node:fs"; const lines = []; ${text}`);
+    if (!loaded.ok) throw new Error("no driver");
+    const found = await driveToEnd(loaded.value, () =>
+      loaded.value.use({ actions: new Set() }, (driven) => replayGraph(graph, coverGraph(graph), driven)),
+    );
+    const starts =
+      found.ok && found.value.failures.map(({ counterexample }) => counterexample[0]?.state["last"]);
+    expect(starts).toEqual(['"start 250"']);
+  });
+
+  it("compares the state after steps that were repeated to drop those sent ahead", async () => {
+    const loaded = await opened(program('if (steps > 1 && step.action === "Inc") step.args.by = 2;'));
+    if (!loaded.ok) throw new Error("no driver");
+    const graph = counterGraph();
+    const [start, before] = [graph.stateOf(0), graph.stateOf(1)];
+    const inc = { ...labelOf(graph, 0), before: start };
+    const found = await driveToEnd(loaded.value, () =>
+      loaded.value.use({ actions: new Set() }, (driven) => {
+        driven.foresee?.(() => [{ start }, { step: inc }, { step: inc }]);
+        const taken = driven.perform(driven.initial(start), inc);
+        return taken.kind === "taken" && driven.perform(taken.world, { ...labelOf(graph, 2), before }).kind;
+      }),
+    );
+    const message = expect.stringMatching(/another state: n = 2, not 1, after Inc\(by = 1\)$/) as unknown;
+    expect(found).toMatchObject({ problems: [{ code: "DRV005", message }] });
+  });
+
+  it("warns of declared actions that the spec does not have", async () => {
+    const hello = '{"protocol":"tla-driver","version":1,"chooses":["inc","Inc"],"ignores":["Stop"]}';
+    expect(await replayed(program("", hello))).toMatch(
+      /^conforms 17\/17, 0 failures; DRV002 chooses names inc, [^;]*; DRV002 ignores names Stop, [^;]*$/,
     );
   });
 

@@ -1,15 +1,16 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
 import { createCommandRacer } from "../parallel/commandRacer.ts";
-import type { CommandEnd, Request } from "./commandHost.ts";
+import type { CommandEnd, Hello, Request } from "./commandHost.ts";
 import { connect, type Connection } from "./connection.ts";
 import { createDriverContext, SILENCE, type DrivenSpec, type DriverContext } from "./driverContext.ts";
 import { loadDriver, type LoadedDriver, type Opening } from "./loadDriver.ts";
 import { plainArgs, plainState } from "./plainValue.ts";
+import { shownLines } from "./printed.ts";
 import { createQuestions } from "./questions.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
 import { askedText, createReader, REFUSE, SEE, sentText, type Answer, type Reader } from "./readAnswer.ts";
-import { wrapStateful, type System } from "./wrapDriver.ts";
+import { requireRepeated, wrapStateful, type System } from "./wrapDriver.ts";
 
 /** A driver in another language: a program that speaks the protocol of docs/replay.md. */
 export interface DriverCommand {
@@ -57,7 +58,7 @@ const loadCommand = async (
     chooses: new Set(chooses),
   };
   const wrapped = wrapStateful(system, declared, context);
-  const warnings: Problem[] = [];
+  const warnings = [...unknownActions(first.hello, context)];
   return success({
     warnings,
     isNative: false,
@@ -79,6 +80,19 @@ const loadCommand = async (
   });
 };
 
+/** No error: one program may serve several specs. */
+const unknownActions = (hello: Hello, { file, spec }: DriverContext): readonly Problem[] =>
+  (["chooses", "ignores"] as const).flatMap((field) =>
+    hello[field]
+      .filter((action) => !spec.actions.includes(action))
+      .map((action) => ({
+        code: "DRV002",
+        file,
+        message: `${field} names ${action}, which is not an action of the spec`,
+        repair: `Actions are ${spec.actions.join(", ")}.`,
+      })),
+  );
+
 const refuseRaces = ({ fail }: DriverContext): never =>
   // DRV009: the driver cannot take steps at the same time, which replay --parallel needs
   fail("DRV009", "it cannot take steps at the same time: it was copied before that was possible", {
@@ -87,10 +101,10 @@ const refuseRaces = ({ fail }: DriverContext): never =>
 
 /** No error: a correct program may have a thread that keeps it alive, or an exit code of its own. */
 const notStopped = (file: string, end: CommandEnd): Problem => ({
-  // DRV010: the program of a driver failed, or did not end, when it was to stop after the replay
+  // DRV010: a driver did not end, or its program failed, when it was to stop after the replay
   code: "DRV010",
   file,
-  message: `when the program was to stop, ${end.reason}${printedText(end, "    ", Infinity)}`,
+  message: `when the program was to stop, ${end.reason}${printedText(end, "    ", end.printed)}`,
   repair: "Look at `stop` of the driver: the steps may have left something behind.",
 });
 
@@ -117,16 +131,23 @@ const createSystem = (
 ): Omit<System, "canLoad"> & { readonly isLost: () => boolean } => {
   const questions = createQuestions(host);
   let shown: SpecState | undefined;
+  /** The steps that led there. */
+  let way: SpecStep[] = [];
   const ask = (request: Request, step: SpecStep | null): Answer => {
     const ended = (end: CommandEnd): never => {
       questions.lose();
       return failAt(context, end, step);
     };
-    for (let before = questions.ask(request); before > 0; before -= 1) host.next(ended);
-    const answer = read(host.next(ended), step, questions.lose);
+    const next = (): Answer => read(host.next(ended), step, questions.lose);
+    let again: SpecState | undefined;
+    for (let before = questions.ask(request); before > 0; before -= 1) again = next().state ?? again;
+    if (shown !== undefined && again !== undefined) requireRepeated(context, way, shown, again);
+    const answer = next();
     if (answer.state !== undefined) ({ state: shown } = answer);
     // A refused step is repeated only if it has changed something.
-    if (answer.refused === undefined || answer.state !== undefined) questions.keep(request);
+    if (answer.refused !== undefined && answer.state === undefined) return answer;
+    questions.keep(request);
+    if (step !== null) way.push(step);
     return answer;
   };
   return {
@@ -138,7 +159,7 @@ const createSystem = (
             : requestOf(request.step);
       }, isSure),
     begin: ({ how, state }) => {
-      shown = undefined;
+      [shown, way] = [undefined, []];
       const { refused } = ask({ kind: how, text: JSON.stringify(plainState(state)) }, null);
       if (refused !== undefined) context.fail("DRV004", `it refused to ${how}: ${refused}`);
     },
@@ -197,9 +218,7 @@ const whereText = ({ at }: CommandEnd, asked: SpecStep | null): string => {
   return ` at ${askedText(asked)} or a little later; step by step, it did not happen again`;
 };
 
-const printedText = ({ printed }: CommandEnd, indent = "    ", most = MOST_LINES): string => {
-  const lines = printed.slice(-most).map((line) => `\n${indent}${line}`);
+const printedText = ({ printed }: CommandEnd, indent = "    ", shown = shownLines(printed)): string => {
+  const lines = shown.map((line) => `\n${indent}${line}`);
   return lines.length === 0 ? "" : `; it printed:${lines.join("")}`;
 };
-
-const MOST_LINES = 8;

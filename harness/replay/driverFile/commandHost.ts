@@ -1,5 +1,6 @@
 import { workerData } from "node:worker_threads";
 import { linesOf, startGuarded, type ProgramStart } from "./guardedProgram.ts";
+import { keepPrinted } from "./printed.ts";
 import { STARTING_MS, type Channel } from "./thread.ts";
 
 // The thread that talks to a driver in another language (docs/replay.md). The engine is synchronous, and says in advance
@@ -31,7 +32,7 @@ export type Posted =
   /** All open requests are dropped. `hasFailed`: the program failed at one of them and was restarted. */
   | { readonly isFree: true; readonly hasFailed: boolean };
 
-interface Hello {
+export interface Hello {
   readonly load: boolean;
   /** Whether it can take steps at the same time. */
   readonly together: boolean;
@@ -51,7 +52,7 @@ export interface CommandEnd {
   readonly reason: string;
   /** The step that it was at, if that is certain. */
   readonly at: Request | null;
-  /** The last lines that it printed. */
+  /** The last lines that it printed, and the reason of a crash. */
   readonly printed: readonly string[];
 }
 
@@ -59,7 +60,6 @@ const { timeout, posted, port, ...programStart } = workerData as CommandStart & 
 
 const FIRST_LINE = JSON.stringify({ protocol: "tla-driver", version: 1 });
 
-const MOST_PRINTED = 20;
 /** Steps of one request: few for a slow program, so that each answer comes in time. */
 const MOST_STEPS = 512;
 const [QUICK_MS, SLOW_MS] = [50, 500];
@@ -84,6 +84,19 @@ interface Sent extends Request {
   readonly isAgain?: true;
 }
 
+/** While the steps before a failure are asked for again, one at a time. */
+interface Search {
+  readonly end: CommandEnd;
+  /** How many are still to be answered. */
+  left: number;
+  /** How many of them belong to later requests than the one whose answers were missing. */
+  readonly later: number;
+  /** The answers from the last step of that request on: it gets the blame if the failure does not come back. */
+  readonly held: string[];
+  /** The milliseconds that they have needed. */
+  took: number;
+}
+
 /** What will be asked, and what has been asked: at least all since the last start. */
 let waiting: Sent[] = [];
 let asked: Sent[] = [];
@@ -95,8 +108,7 @@ let seq = 1;
 let pace = 1;
 /** When it began with the request that it is at, and when it answered last. */
 let [heardAt, aliveAt] = [0, 0];
-/** While the steps before a failure are asked for again, one at a time. `took`: the milliseconds that they have needed. */
-let search: { readonly end: CommandEnd; left: number; took: number } | null = null;
+let search: Search | null = null;
 let isOver = false;
 let isStopped = false;
 let isForgetting = false;
@@ -160,16 +172,22 @@ const answer = (text: string): void => {
   aliveAt = performance.now();
   program.isUsed = true;
   if (request.isAgain === true) return;
-  if (search !== null) search.took += Math.max(0, aliveAt - heardAt - TRIP_MS);
-  if (search !== null && (search.left -= 1) <= 0) {
-    // Slow steps were only too many at once. A silence that they do not explain was a hang, although it has not come back.
-    if (search.end.kind !== "silent" || search.took < timeout / 2) {
-      end({ ...search.end, at: null });
-      return;
-    }
-    [search, pace] = [null, 1];
+  if (search === null) ready.push(text);
+  else answerInSearch(search, text);
+};
+
+const answerInSearch = (current: Search, text: string): void => {
+  current.took += Math.max(0, aliveAt - heardAt - TRIP_MS);
+  current.left -= 1;
+  (current.left > current.later ? ready : current.held).push(text);
+  if (current.left > 0) return;
+  // Slow steps were only too many at once. A silence that they do not explain was a hang, although it has not come back.
+  if (current.end.kind !== "silent" || current.took < timeout / 2) {
+    end({ ...current.end, at: null });
+    return;
   }
-  ready.push(text);
+  ready.push(...current.held);
+  [search, pace] = [null, 1];
 };
 
 /** After each request. */
@@ -196,19 +214,24 @@ const fail = (kind: CommandEnd["kind"], reason: string): void => {
   const first = asked.slice(answered, open[0]);
   const together = first.find(({ kind: of }) => of === "together" || of === "beside");
   // It owes the answers to a request before it goes on to the next one.
-  const suspects = (kind === "silent" ? first : left).findLastIndex((request) => !isBegin(request)) + 1;
+  const owed = untilLastStep(first);
+  const suspects = kind === "silent" ? owed : untilLastStep(left);
   const failure = { kind, reason, at: together ?? left[0] ?? null, printed: program.printed };
   if (together !== undefined || suspects <= 1 || search !== null) {
+    ready.push(...(search?.held ?? []));
     end(failure);
     return;
   }
-  search = { end: failure, left: suspects, took: 0 };
+  search = { end: failure, left: suspects, later: suspects - Math.max(1, owed), held: [], took: 0 };
   const begun = asked.findLastIndex((request, index) => isBegin(request) && index < answered);
   const known = asked
     .slice(Math.max(0, begun), answered)
     .map((request) => ({ ...request, isAgain: true as const }));
   startAgain([...known, ...left, ...waiting]);
 };
+
+const untilLastStep = (requests: readonly Request[]): number =>
+  requests.findLastIndex((request) => !isBegin(request)) + 1;
 
 const startAgain = (steps: Sent[]): void => {
   hasFailed = isForgetting;
@@ -246,11 +269,9 @@ const start = (): Program => {
 const COMPLAINT = "the driver could not stop";
 
 const note = (started: Program, line: string): void => {
-  const { printed } = started;
   if (line.trim() === "") return;
   started.hasComplained ||= line.includes(COMPLAINT);
-  printed.push(line.slice(0, 300));
-  if (printed.length > MOST_PRINTED) printed.shift();
+  keepPrinted(started.printed, line);
 };
 
 const listen = (started: Program): void => {

@@ -1,4 +1,6 @@
-import { isUnchanged } from "../compare.ts";
+import { types } from "node:util";
+import { isUnchanged, projectionDifferences } from "../compare.ts";
+import { actionText } from "../graph/stateGraph.ts";
 import { counted } from "../../text.ts";
 import {
   GivenUp,
@@ -176,8 +178,7 @@ export const wrapStateful = (
       system.foresee?.(() => [{ start: state }, ...[...steps, next].map((step) => ({ step }))], true);
     system.begin(history.begin);
     for (const step of steps) system.perform(step);
-    if (!isUnchanged(history.shown, system.shown()))
-      context.fail("DRV005", "after the same steps from the same start the system shows another state");
+    requireRepeated(context, steps, history.shown, system.shown());
   };
   const take = (history: History, step: SpecStep): Performed<History> => {
     goTo(history, step);
@@ -217,10 +218,37 @@ export const wrapStateful = (
   };
 };
 
+/** Steps of a path that a message names. */
+const MOST_NAMED = 30;
+
+/** A system that has taken the same steps again must show what it showed: else its next answers are about another state. */
+export const requireRepeated = (
+  { fail }: DriverContext,
+  steps: readonly SpecStep[],
+  before: SpecState,
+  now: SpecState,
+): void => {
+  if (isUnchanged(before, now)) return;
+  const [leaf] = projectionDifferences(new Map([...now, ...before]), now);
+  const what =
+    leaf === undefined ? "other variables" : `${leaf.path} = ${leaf.logged}, not ${leaf.expected},`;
+  const named = [...(steps.length > MOST_NAMED ? ["..."] : []), ...steps.slice(-MOST_NAMED).map(actionText)];
+  const where = `${what} ${steps.length === 0 ? "at the start" : `after ${named.join(" > ")}`}`;
+  // DRV005: after the same steps from the same start the system shows another state, or a world that was given changed
+  fail("DRV005", `after the same steps from the same start the system shows another state: ${where}`, {
+    repair:
+      "Let `start` reset everything, and let neither time nor chance decide: seed the random numbers in `start`, or take the choice from the step.",
+  });
+};
+
 /** What `perform` of a single system says. Where it names no other step, it was the one that it was asked for. */
 export const answerOf = (answer: unknown, step: SpecStep, context: DriverContext): SystemAnswer => {
   if (typeof answer === "string") return refusalOf(answer);
   if (answer === true) return { kind: "taken", action: step.action, args: step.args };
+  if (types.isNativeError(answer))
+    return context.fail("DRV004", `perform returned an error ${atStep(step)}: ${answer.message}`, {
+      repair: "Return its message to refuse the step, or throw it if the system has failed.",
+    });
   if (typeof answer === "object" && answer !== null) return { kind: "taken", ...context.taken(answer, step) };
   return context.fail("DRV004", `perform returned neither true nor a reason as text ${atStep(step)}`);
 };

@@ -1,4 +1,5 @@
 import { plainArgs, plainState } from "../driverFile/plainValue.ts";
+import { printedLine } from "../driverFile/printed.ts";
 import type { SpecStep, SystemAnswer } from "../driver.ts";
 import type { CommandEnd, Request } from "../driverFile/commandHost.ts";
 import type { Connection } from "../driverFile/connection.ts";
@@ -83,8 +84,7 @@ const answerOf = (host: Connection): string | CommandEnd => {
 const brokenBy = (end: CommandEnd, at: number | undefined, fail: CommandAsking["fail"]): BrokenOutcome => {
   const isRace = end.at?.kind === "together" || end.at?.kind === "beside";
   if (end.kind === "wrong" || end.kind === "not started" || (!isRace && at === -1)) return fail(end);
-  const [last] = end.printed.slice(-1);
-  const reason = last === undefined ? end.reason : `${end.reason}; it printed last: ${last.trim()}`;
+  const reason = end.reason + printedLine(end.printed);
   return { kind: "broken", reason, at: isRace ? undefined : at };
 };
 

@@ -4,6 +4,7 @@ import type { OpenGraph } from "../replay/graph/graph.ts";
 import { findRaces } from "../replay/parallel/findRaces.ts";
 import { readPlaced } from "../replay/parallel/groupText.ts";
 import { parallelReport } from "../replay/parallel/parallelReport.ts";
+import { passingAlone } from "../replay/proof.ts";
 import { notCompared } from "../replay/replayVerdict.ts";
 import { parallelText } from "../report/replayText.ts";
 import { exitCode } from "../verdict.ts";
@@ -26,7 +27,8 @@ export const replayParallel = async (
   const only = options.path === undefined ? undefined : orFail(readPlaced(graph, options.path));
   if (driver.racer === undefined) throw noRace("its states are values, which do not change");
   const racer = await driver.racer();
-  const declared = driver.use(driveRequest(graph, options.mutant), ({ ignores, exempt, deviations }) => ({
+  const request = driveRequest(graph, options.mutant);
+  const declared = driver.use(request, ({ ignores, exempt, deviations }) => ({
     rules: { ignores, exempt },
     deviations,
   }));
@@ -36,19 +38,16 @@ export const replayParallel = async (
   const variables = spec.model.variables.map(({ name }) => name);
   const unseen = notCompared(races.compared, variables);
   const limits = flagsOf(options, "maxStates", "maxDepth");
+  const racing = { ...limits, "--timeout": options.timeout, "--parallel": true } as const;
   const report = parallelReport(graph, races, {
     seed,
     spec: { file: spec.specFile, cfg: spec.cfgFile },
     commands: {
-      again: (path) =>
-        replayCommand(options, {
-          ...limits,
-          "--timeout": options.timeout,
-          "--parallel": true,
-          "--path": path,
-        }),
+      again: (path) => replayCommand(options, { ...racing, "--path": path }),
+      all: replayCommand(options, { ...racing, ...flagsOf(options, "seed"), "--path": options.path }),
       inTurn: (path) => replayCommand(options, { ...limits, "--path": path }),
     },
+    passing: (paths) => driver.use(request, (driven) => passingAlone({ graph, driver: driven }, paths)),
     // A part of a graph is as good: where it does not say what happens, nothing is called wrong.
     warnings: [...problems, ...unseen, ...(session.cache?.close() ?? [])],
     durationMs: Math.round(performance.now() - started),

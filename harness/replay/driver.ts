@@ -78,6 +78,11 @@ export interface ReplayDriver<World> {
   readonly foresee?: (requests: () => Iterable<SystemRequest>, isSure?: boolean) => void;
   /** Has the next `initial` begin in a new process or thread, as another command would. */
   readonly renew?: () => void;
+  /**
+   * For a driver that runs in this process, and so cannot be renewed: stops it for good, and uses a copy that can.
+   * Null where there is none.
+   */
+  readonly withCopy?: <R>(use: <Copy>(copy: ReplayDriver<Copy>) => R) => R | null;
   /** After the last step: how the system has failed since it answered, in words; null if it has not. */
   readonly lateFailure?: () => string | null;
   /** The compared variables only, by the mapping that records traces. */

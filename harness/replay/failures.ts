@@ -10,7 +10,7 @@ import {
 } from "./groups.ts";
 import type { Engine } from "./judge.ts";
 import { askedPath, labelsAlong, pathText, statesAlong } from "./pathText.ts";
-import { reasonsAnew, reasonsAtEnd } from "./proof.ts";
+import { FRESH_MS, passingAlone, reasonsAnew, reasonsAtEnd } from "./proof.ts";
 import type { ReplayFailure, ReplayWhy } from "./replayReport.ts";
 import { pathAlong, type AskedPath, type Finding, type Path } from "./walk.ts";
 
@@ -34,10 +34,9 @@ interface Context<World> extends Following {
   readonly likeness: Likeness;
   /** Whether a path is followed by a new program, as the printed command will do. */
   readonly isFresh: boolean;
+  /** The path that has shown a failure again. */
+  readonly shownOn: Map<ReplayFailure, AskedPath>;
 }
-
-/** A program may take long to start: the kinds after this time are followed by the one that runs. */
-const FRESH_MS = 3000;
 
 /** Similar failures as a report shows them, with or without the implementation at hand. JSON-serialisable. */
 export interface FailureKind extends Omit<FailureGroup, "nearest"> {
@@ -67,16 +66,39 @@ export const failureKindsOf = <World>(
   const all = groups.all();
   if (all.length === 0) return [];
   const { graph } = engine;
-  const context = { engine, ...following, reached: searchGraph(graph), likeness: likenessOf(graph.labels) };
+  const [reached, likeness] = [searchGraph(graph), likenessOf(graph.labels)];
+  const context = { engine, ...following, reached, likeness, shownOn: new Map<ReplayFailure, AskedPath>() };
   const furthest = all[MAX_FAILURES - 1]?.nearest[0]?.distance ?? Infinity;
   const freshUntil = following.until === Infinity ? performance.now() + FRESH_MS : 0;
-  return all.map((group, rank) => {
+  const kinds = all.map((group, rank) => {
     // Equally near kinds may come in another order once all machines are put together.
     const isReported = following.isShared
       ? (group.nearest[0]?.distance ?? 0) <= furthest
       : rank < MAX_FAILURES;
     return kindOf({ ...context, isFresh: performance.now() < freshUntil }, group, isReported);
   });
+  const hasCommands = following.commandFor(null) !== null;
+  return hasCommands && freshUntil > 0 && engine.driver.withCopy !== undefined
+    ? inCopy(context, kinds)
+    : kinds;
+};
+
+/** A driver in this process may have shown a failure again only because of what its modules remember. */
+const inCopy = <World>(
+  { engine, shownOn, commandFor }: Omit<Context<World>, "isFresh">,
+  kinds: readonly FailureKind[],
+): readonly FailureKind[] => {
+  const passing = passingAlone(engine, [...shownOn.values()]);
+  const checked = (failure: ReplayFailure | null): ReplayFailure | null => {
+    const path = failure === null ? undefined : shownOn.get(failure);
+    if (failure === null || path === undefined || !passing.has(path)) return failure;
+    return { ...failure, passesAlone: true, command: commandFor(null) };
+  };
+  return kinds.map((kind) => ({
+    ...kind,
+    nearest: kind.nearest.map((near) => ({ ...near, shown: checked(near.shown) })),
+    shortened: checked(kind.shortened),
+  }));
 };
 
 /** One failure for all of a kind: the nearest that a shortest path shows, else the nearest. */
@@ -149,14 +171,14 @@ const asFound = <World>(context: Context<World>, finding: Finding): ReplayFailur
 
 /** A failure as if it were the only one; `shown` is null when even the path on which it was found does not show it. */
 const alone = <World>(
-  { engine, seed, commandFor }: Context<World>,
+  { engine, seed, commandFor, shownOn }: Context<World>,
   finding: Finding,
   shown: Shown | null,
 ): ReplayFailure => {
   const found = askedPath(finding);
   const labels = labelsAlong(engine.graph, found);
   const shortest = shown === null ? null : labelsAlong(engine.graph, shown.path);
-  return {
+  const failure = {
     path: labels,
     step: labels.length,
     why: shown?.why ?? finding.why,
@@ -167,6 +189,8 @@ const alone = <World>(
     seed,
     command: commandFor(pathText(engine.graph, shown?.path ?? found)),
   };
+  if (shown !== null) shownOn.set(failure, shown.path);
+  return failure;
 };
 
 interface Shown {

@@ -1,4 +1,4 @@
-import { GivenUp } from "./driver.ts";
+import { GivenUp, type ReplayDriver } from "./driver.ts";
 import { DriverError, PromiseError } from "./driverFile/driverContext.ts";
 import { takeEdge, type TakenEdge } from "./edge.ts";
 import { judgeForbidden } from "./forbidden.ts";
@@ -18,6 +18,24 @@ export const reasonsAnew = <World>(engine: Engine<World>, path: AskedPath): read
   engine.driver.renew?.();
   const why = reasonsAtEnd(engine, path);
   return why?.length === 0 ? unlessEnded(() => lateReasons(engine)) : why;
+};
+
+/** A program may take long to start: no new one is started after this time. */
+export const FRESH_MS = 3000;
+
+/** The paths at whose end nothing fails in a new program. The driver may be of no use afterwards. */
+export const passingAlone = <World>(
+  { graph, driver }: Engine<World>,
+  paths: readonly AskedPath[],
+): ReadonlySet<AskedPath> => {
+  const until = performance.now() + FRESH_MS;
+  const passing = <Any>(fresh: ReplayDriver<Any>): readonly AskedPath[] =>
+    paths.filter(
+      (path, place) =>
+        (place === 0 || performance.now() < until) &&
+        reasonsAnew({ graph, driver: fresh }, path)?.length === 0,
+    );
+  return new Set(paths.length === 0 ? [] : (driver.withCopy?.(passing) ?? passing(driver)));
 };
 
 export const lateReasons = <World>({ driver }: Engine<World>): readonly ReplayWhy[] => {

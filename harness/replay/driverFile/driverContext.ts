@@ -101,7 +101,7 @@ const threw = ({ file, fail }: DriverContext, what: string, error: unknown): nev
 };
 
 const threwAt = ({ file, failAt }: DriverContext, step: SpecAction, error: unknown): never => {
-  if (error instanceof GivenUp) throw error;
+  if (error instanceof DriverError || error instanceof GivenUp) throw error;
   if (error instanceof CrashError) return failAt(step, { code: "DRV003", reason: error.message, cost: 1 });
   if (error instanceof NoAnswerError)
     return failAt(step, { code: "DRV006", reason: `did not answer ${error.message}`, cost: SILENCE });

@@ -1,5 +1,8 @@
+import path from "node:path";
 import { setImmediate, setTimeout as pause } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import type { Problem } from "../../../traces/problem.ts";
+import { errorCode } from "../../files.ts";
 import { loadModule } from "../../spec/loadModule.ts";
 import { thrownText } from "../../text.ts";
 import { runOverlapping, type PlainRace } from "../parallel/overlap.ts";
@@ -24,10 +27,34 @@ export interface DriverCall {
 export type Answer =
   | { readonly value: unknown }
   | { readonly error: unknown }
+  /** Why the driver cannot work in this thread. That is no bug of the implementation. */
+  | { readonly unfit: Problem }
   /** At any time, and besides the answers: what would have ended a process, in words. */
   | { readonly crash: string };
 
 const { file, spec, posted, port } = workerData as DriverSource & Channel;
+
+let unfit: Problem | undefined;
+
+const notTwice = (reason: string): Problem => ({
+  code: "DRV003",
+  file,
+  message: `a driver with promises is loaded a second time, in a thread of its own, and that failed: ${reason}`,
+  repair: "Open ports and files in `start`, or close in `stop` what the module opens.",
+});
+
+// Node has none in a thread. The driver may catch the error, and give it as the reason of a refusal.
+process.chdir = (folder) => {
+  if (path.resolve(folder) === process.cwd()) return;
+  unfit ??= {
+    code: "DRV003",
+    file,
+    message:
+      "process.chdir was called, but a driver with promises runs in a thread, where Node does not allow that",
+    repair: "Use absolute paths, or make the driver a program of its own: docs/replay.md.",
+  };
+  throw new Error(unfit.message);
+};
 
 const load = async (): Promise<Readonly<Record<string, unknown>>> => {
   // DRV001: the driver file cannot be loaded, or has no default export
@@ -47,7 +74,7 @@ let hasCrashed = false;
 
 /** The thread goes on: a crash belongs to a step, and the engine may be about to ask for something else. */
 const crash = (reason: string): void => {
-  if (hasCrashed) return;
+  if (hasCrashed || unfit !== undefined) return;
   hasCrashed = true;
   port.postMessage({ crash: reason } satisfies Answer);
   wake();
@@ -59,9 +86,16 @@ const placeOf = (error: unknown): string => {
   return frame === null ? "" : `\n${frame[1] ?? ""}`;
 };
 
+let starts = 0;
+
 process.on("uncaughtException", (error, origin) => {
   // A program that listens itself lives on.
   if (process.listenerCount("uncaughtException") > 1) return;
+  // Before a second start, the port can hardly be one that the implementation has left open.
+  if (starts <= 1 && errorCode(error) === "EADDRINUSE") {
+    unfit ??= notTwice(error.message);
+    return;
+  }
   const what =
     origin === "unhandledRejection" ? "left a rejection unhandled" : "threw where nobody catches it";
   crash(`${what}, here or a little earlier: ${thrownText(error)}${placeOf(error)}`);
@@ -77,15 +111,33 @@ process.exit = (code) => {
 /** For the timers that the last steps have left. */
 const SETTLE_MS = 30;
 
+/** Waits a moment, and up to `most` milliseconds while a timer is still set. */
+const settle = async (most: number): Promise<null> => {
+  const until = performance.now() + most;
+  do await pause(SETTLE_MS);
+  while (!hasCrashed && performance.now() < until && (await hasTimer()));
+  return null;
+};
+
+const hasTimer = async (): Promise<boolean> => {
+  // The one that has just fired counts until the next turn.
+  await setImmediate();
+  return process.getActiveResourcesInfo().includes("Timeout");
+};
+
 const driver = load();
 // Ready, or not: the first answer then says why.
-driver.then(wake, wake);
+driver.then(wake, (error: unknown) => {
+  unfit ??= notTwice(thrownText(error));
+  wake();
+});
 
 const answerTo = async ({ name, args }: DriverCall): Promise<Answer> => {
   try {
     const made = await driver;
+    if (name === "start" || name === "race") starts += 1;
     if (name === "race") return { value: await runOverlapping(made as never, args[0] as PlainRace) };
-    if (name === "settle") return { value: await pause(SETTLE_MS, null) };
+    if (name === "settle") return { value: await settle(args[0] as number) };
     const use = made[name] as (...args: readonly unknown[]) => unknown;
     return { value: await use.apply(made, [...args]) };
   } catch (error) {
@@ -99,7 +151,7 @@ port.on("message", (question: DriverCall) => {
     if (question.name === "perform" || question.name === "race") await setImmediate();
     const { id } = question;
     try {
-      port.postMessage({ id, ...answer });
+      port.postMessage({ id, ...(unfit === undefined ? answer : { unfit }) });
     } catch (error) {
       const reason = `its answer cannot be sent to another thread: ${String(error)}`;
       port.postMessage({ id, error: new Error(reason) });

@@ -36,6 +36,7 @@ const replayed = async (driver: string): Promise<string> => {
   const loaded = await loadDriver(file, SPEC);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const graph = counterGraph();
+  let found: string;
   try {
     const report = await driveWith(loaded.value, () =>
       loaded.value.use({ actions: new Set() }, (driven) => replayGraph(graph, coverGraph(graph), driven)),
@@ -43,13 +44,14 @@ const replayed = async (driver: string): Promise<string> => {
     const reasons = report.failures.flatMap(({ why: [first] }) =>
       first?.kind === "failed" ? [`; ${first.reason}`] : [],
     );
-    return `${report.verdict} ${report.edgesCovered}/${report.edges}${reasons.join("")}`;
+    found = `${report.verdict} ${report.edgesCovered}/${report.edges}${reasons.join("")}`;
   } catch (error) {
-    if (error instanceof DriverError) return `${error.problem.code} ${error.problem.message}`;
-    throw error;
+    if (!(error instanceof DriverError)) throw error;
+    found = `${error.problem.code} ${error.problem.message}`;
   } finally {
     await loaded.value.stop();
   }
+  return [found, ...(loaded.value.warnings ?? []).map(({ code }) => code)].join("; ");
 };
 
 const notes = (): string => readFileSync(path.join(root, "notes.txt"), "utf8");
@@ -100,12 +102,37 @@ describe("an asynchronous driver", () => {
   it.each([
     ["leaves a rejection", "void Promise.reject(new Error('lost'))", /left a rejection unhandled.*: lost/],
     ["throws in a timer", "setTimeout(() => { throw new Error('late'); }, 10)", /nobody catches it.*: late/],
+    ["throws in a later timer", "setTimeout(() => { throw new Error('late'); }, 300)", /catches it.*: late/],
     ["exits", "process.exit(0)", /ended with exit code 0/],
   ])("that %s has shown a bug", async (_, odd, reason) => {
     const perform = `perform: async (step) => { if (step.action === 'Clear' && state.n === 4) ${odd}; return take(step); }`;
     const found = await replayed(`${START}, ${perform}, ${PROJECT}`);
     expect(found).toMatch(/^diverges/);
     expect(found).toMatch(reason);
+  });
+
+  it.each([
+    ["returns an error", "return new Error('no');", /^DRV004 perform returned an error at \w+.*: no$/],
+    ["changes the folder", "try { process.chdir('/'); } catch { return 'no'; }", /^DRV003 process.chdir was/],
+    ["stays in its folder", "process.chdir('.');", /^conforms/],
+  ])("that %s is not called wrong", async (_, odd, expected) => {
+    const perform = `perform: async (step) => { ${odd} return take(step); }`;
+    expect(await replayed(`${START}, ${perform}, ${PROJECT}`)).toMatch(expected);
+  });
+
+  it("that cannot be loaded twice is told that it is", async () => {
+    const mark = `mark: appendFileSync(${JSON.stringify(path.join(root, "lock"))}, "", { flag: "wx" })`;
+    expect(await replayed(`${mark}, ${START}, perform: async (step) => take(step), ${PROJECT}`)).toMatch(
+      /^DRV003 .*loaded a second time.*EEXIST/,
+    );
+  });
+
+  it.each(["async ", ""])("whose stop never ends keeps its verdict: %sperform", async (how) => {
+    const rest =
+      "start: (initial) => { state = initial; }, project: () => state, stop: () => new Promise(() => {})";
+    expect(await replayed(`${how}perform(step) { return take(step); }, ${rest}`)).toBe(
+      "conforms 17/17; DRV010",
+    );
   });
 
   it("that rejects is reported with its reason", async () => {

@@ -1,4 +1,4 @@
-import { CrashError, NoAnswerError } from "./driverContext.ts";
+import { CrashError, DriverError, NoAnswerError } from "./driverContext.ts";
 import type { Answer, DriverCall, DriverSource } from "./driverHost.ts";
 import { GRACE_MS, watchInterrupts, type Interrupts } from "./interrupts.ts";
 import type { PlainRace, PlainRuns } from "../parallel/overlap.ts";
@@ -7,6 +7,9 @@ import type { StatefulDriver } from "./userDriver.ts";
 
 /** Its module may connect to something, and has been loaded once before. */
 const LOADING_MS = 60_000;
+
+/** How long the timers that the last steps have left are waited for. */
+const LATE_MS = 1000;
 
 export type HostedDriver = ReturnType<typeof hostDriver>;
 
@@ -20,6 +23,8 @@ export const hostDriver = (driver: StatefulDriver, source: DriverSource, signal?
   const open = () => openThread(source, driver.stop === undefined ? null : timeout, interrupts);
   let thread = open();
   let hasCrashed = false;
+  /** Whether a late failure has been waited for since the last call. */
+  let isSettled = false;
   const call = (name: string, ...args: readonly unknown[]): never => callWithin(timeout, name, ...args);
   const callWithin = (limit: number, name: string, ...args: readonly unknown[]): never => {
     if (thread.isOver()) {
@@ -28,6 +33,7 @@ export const hostDriver = (driver: StatefulDriver, source: DriverSource, signal?
       interrupts.heed(0);
       thread = open();
     }
+    isSettled = name === "settle";
     try {
       return thread.ask({ name, args }, limit) as never;
     } catch (error) {
@@ -35,16 +41,8 @@ export const hostDriver = (driver: StatefulDriver, source: DriverSource, signal?
       throw error;
     }
   };
-  const lateFailure = (): string | null => {
-    try {
-      call("settle");
-      return null;
-    } catch (error) {
-      if (error instanceof NoAnswerError) return `did not answer ${error.message}`;
-      if (error instanceof CrashError) return error.message;
-      throw error;
-    }
-  };
+  const lateFailure = (most = LATE_MS): string | null =>
+    failureIn(() => callWithin(timeout + most, "settle", most));
   return {
     end: (): Promise<void> => {
       interrupts.end();
@@ -69,12 +67,24 @@ export const hostDriver = (driver: StatefulDriver, source: DriverSource, signal?
       stop: () => {
         // One that is known to crash may do so again.
         if (interrupts.isCut() || hasCrashed) thread.retire();
-        const late = lateFailure();
+        const late = isSettled ? null : lateFailure();
         if (late !== null) throw new CrashError(late);
         if (driver.stop !== undefined) call("stop");
       },
     } satisfies StatefulDriver,
   };
+};
+
+/** How the system fails during a call, in words; null if it does not. */
+const failureIn = (call: () => unknown): string | null => {
+  try {
+    call();
+    return null;
+  } catch (error) {
+    if (error instanceof NoAnswerError) return `did not answer ${error.message}`;
+    if (error instanceof CrashError) return error.message;
+    throw error;
+  }
 };
 
 const BEGINS: ReadonlySet<string> = new Set(["start", "load", "race"]);
@@ -116,6 +126,10 @@ const openThread = (source: DriverSource, stopping: number | null, interrupts: I
         // It waits for something else, and would not answer `stop` either.
         void end();
         throw crash === null ? new NoAnswerError(`within ${limit / 1000} s`) : new CrashError(crash);
+      }
+      if ("unfit" in answer) {
+        retire();
+        throw new DriverError(answer.unfit);
       }
       if ("error" in answer) throw answer.error;
       if ("value" in answer) return answer.value;

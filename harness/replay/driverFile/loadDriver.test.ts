@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { coverGraph } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
-import { replayGraph } from "../replay.ts";
+import { replayGraph, replayWith } from "../replay.ts";
 import type { ReplayReport } from "../replayReport.ts";
 import { DriverError } from "./driverContext.ts";
 import { loadDriver } from "./loadDriver.ts";
@@ -328,3 +328,19 @@ describe("an invalid driver", () => {
     expect(await replayed(text)).toMatch(/^DRV005 the world that was given changed at Inc/);
   });
 });
+
+it.each([
+  ["what its module remembers", "globalThis.calls = (globalThis.calls ?? 0) + 1) > 2", "all"],
+  ["its path", "n > 0)", "Inc(by = 2) > Reset"],
+])(
+  "a failure of a driver in this process that depends on %s gets a command that shows it",
+  async (_, when, command) => {
+    const loaded = await load(STATEFUL(`if (action === "Reset" && n > 0 && (${when}) return "no";`));
+    if (!loaded.ok) throw new Error("no driver");
+    const { failures } = loaded.value.use({ actions: new Set() }, (driver) =>
+      replayWith({ graph, cover, commandFor: (way) => way ?? "all" }, driver),
+    );
+    await loaded.value.stop();
+    expect(failures.map((failure) => failure.command)).toEqual([command]);
+  },
+);

@@ -9,14 +9,16 @@ import {
   createDriverContext,
   driverProblem,
   lineIn,
+  NoAnswerError,
   PromiseError,
   type DrivenSpec,
   type DriverContext,
 } from "./driverContext.ts";
 import type { Racer } from "../parallel/race.ts";
-import type { HostedDriver } from "./hostedDriver.ts";
+import { hostDriver, type HostedDriver } from "./hostedDriver.ts";
+import { DEFAULT_TIMEOUT } from "./thread.ts";
 import type { PlainDriver, StatefulDriver } from "./userDriver.ts";
-import { systemOf, wrapDeclared, wrapImmutable, wrapStateful } from "./wrapDriver.ts";
+import { systemOf, wrapDeclared, wrapImmutable, wrapStateful, type History } from "./wrapDriver.ts";
 
 /** An implementation that a driver file drives. */
 export interface LoadedDriver {
@@ -164,22 +166,43 @@ const stateful = async (
 ): Promise<LoadedDriver> => {
   const declared = wrapDeclared(driver, context);
   let host: HostedDriver | null = null;
-  let wrapped = wrapStateful(systemOf(driver, context), declared, context);
+  let stopped: Promise<void> | undefined;
+  // What it has started here would be in the way of the same thing in a thread.
+  const stopHere = (): Promise<void> => (stopped ??= stopInTime(driver));
+  const inThread = (source: string) => {
+    const hosted = hostDriver(driver, { file: source, spec: plainSpec(context.spec) }, signal);
+    const { renew, lateFailure } = hosted;
+    const system = { ...systemOf(hosted.driver, context), renew, lateFailure };
+    return { hosted, driven: wrapStateful(system, declared, context) };
+  };
+  const withCopy: ReplayDriver<never>["withCopy"] = (use) => {
+    if (file === undefined) return null;
+    stopHere().catch(() => undefined);
+    const { hosted, driven } = inThread(file);
+    try {
+      return use(driven);
+    } finally {
+      hosted.renew();
+      void hosted.end();
+    }
+  };
+  let wrapped: ReplayDriver<History> = {
+    ...wrapStateful(systemOf(driver, context), declared, context),
+    withCopy,
+  };
   const moveTo = async (source: string): Promise<HostedDriver> => {
-    // What it has started here would be in the way of the same thing there.
-    await Promise.resolve(driver.stop?.()).catch(() => undefined);
-    const { hostDriver } = await import("./hostedDriver.ts");
-    host = hostDriver(driver, { file: source, spec: plainSpec(context.spec) }, signal);
-    const { renew, lateFailure } = host;
-    wrapped = wrapStateful({ ...systemOf(host.driver, context), renew, lateFailure }, declared, context);
+    await stopHere().catch(() => undefined);
+    ({ hosted: host, driven: wrapped } = inThread(source));
     return host;
   };
+  const warnings: Problem[] = [];
   const racerIn = async (source: string): Promise<Racer> => {
     const { createHostedRacer } = await import("../parallel/hostedRacer.ts");
     return createHostedRacer(host ?? (await moveTo(source)), context);
   };
   if (file !== undefined && CALLS.some((name) => isAsync(driver[name]))) await moveTo(file);
   return {
+    warnings,
     isNative: false,
     isTimed: () => host !== null,
     use: (request, use) => use(inModel(wrapped, request)),
@@ -190,12 +213,32 @@ const stateful = async (
       return true;
     },
     racer: file === undefined ? undefined : () => racerIn(file),
-    stop: async () => {
-      const current = host?.driver ?? driver;
-      await context.last("stop", () => current.stop?.()).finally(() => host?.end());
-    },
+    stop: () => stopLast(host?.driver.stop ?? stopHere, context, warnings).finally(() => host?.end()),
   };
 };
+
+/** Calls `stop` in this process. Rejects with NoAnswerError if its promise takes too long. */
+const stopInTime = async (driver: StatefulDriver): Promise<void> => {
+  const { timeout = DEFAULT_TIMEOUT } = driver;
+  let timer: NodeJS.Timeout | undefined;
+  const stopping = driver.stop?.();
+  const silence = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new NoAnswerError(`within ${timeout / 1000} s`)), timeout);
+  });
+  await Promise.race([stopping, silence]).finally(() => clearTimeout(timer));
+};
+
+/** A `stop` that does not end is a warning, as for a program: the verdict stands. */
+const stopLast = (stop: () => unknown, { file, last }: DriverContext, warnings: Problem[]): Promise<void> =>
+  last("stop", async () => {
+    try {
+      await stop();
+    } catch (error) {
+      if (!(error instanceof NoAnswerError)) throw error;
+      const repair = "Look at `stop` of the driver: the steps may have left something behind.";
+      warnings.push({ code: "DRV010", file, message: `stop did not end ${error.message}`, repair });
+    }
+  });
 
 /** Without deviations that cannot occur in the model, and so need not. */
 const inModel = <World>(driver: ReplayDriver<World>, { actions }: DriveRequest): ReplayDriver<World> => ({

@@ -83,7 +83,7 @@ export interface StatefulDriver<Spec extends SpecTypes = AnySpec> extends Declar
   readonly project: () => Shown<Spec> | Promise<Shown<Spec>>;
   /** Puts the system into any state of the spec. */
   readonly load?: (state: Spec["variables"]) => void | Promise<void>;
-  /** Called once, at the end. */
+  /** Called at the end, and before the driver is loaded anew. */
   readonly stop?: () => void | Promise<void>;
 }
 

@@ -6,6 +6,7 @@ import { counterGraph } from "../fixtures/counter.ts";
 import { openDriver } from "../driverFile/commandDriver.ts";
 import { driverProblem } from "../driverFile/driverContext.ts";
 import { searchGraph } from "../graph/stateGraph.ts";
+import { passingAlone } from "../proof.ts";
 import { findRaces, type RaceOptions } from "./findRaces.ts";
 import { placeGroup } from "./groupText.ts";
 import type { Racer } from "./race.ts";
@@ -56,11 +57,14 @@ const report = async (
     const commands = {
       again: (text: string) => `together ${text}`,
       inTurn: (text: string) => `in turn ${text}`,
+      all: "all",
     };
     return parallelReport(graph, races, {
       seed: 1,
       spec: { file: "", cfg: "" },
       commands,
+      passing: (paths) =>
+        loaded.value.use({ actions: new Set() }, (driven) => passingAlone({ graph, driver: driven }, paths)),
       warnings: races.canOverlap ? [] : [{ code: "never", message: "overlapped", repair: "" }],
       durationMs: 0,
     });
@@ -259,6 +263,13 @@ describe("a program that speaks the protocol", () => {
     const { failures } = await report(driver, { only: AFTER_ONE });
     expect(failures).toMatchObject([{ isInTurn: true, command: "in turn Inc(by = 1) > Reset" }]);
     expect(failures[0]?.why).toMatchObject([{ reason: expect.stringMatching(reason) as unknown }]);
+  });
+
+  it("gets no path for what needs the steps of earlier runs", async () => {
+    const odd =
+      'if (one.action === "Reset" && (globalThis.resets = (globalThis.resets ?? 0) + 1) > 5) return;';
+    const { failures } = await report(program(odd), { only: AFTER_ONE, seconds: 20 });
+    expect(failures).toMatchObject([{ isInTurn: true, passesAlone: true, command: "all" }]);
   });
 
   it("keeps the races that were found before a mistake of the driver", async () => {

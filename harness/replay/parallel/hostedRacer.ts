@@ -1,4 +1,4 @@
-import { CrashError, NoAnswerError, type DriverContext } from "../driverFile/driverContext.ts";
+import { CrashError, DriverError, NoAnswerError, type DriverContext } from "../driverFile/driverContext.ts";
 import { thrownText } from "../../text.ts";
 import { GivenUp } from "../driver.ts";
 import type { HostedDriver } from "../driverFile/hostedDriver.ts";
@@ -46,7 +46,7 @@ const run = (host: HostedDriver, race: Asked): PlainRuns => {
 
 /** A call for each step: then it is known at which one the thread has crashed, or has been kept busy. */
 const inTurn = ({ driver, hasCrashed, lateFailure }: HostedDriver, { start, way }: Asked): PlainOutcome => {
-  const late = (): string | null => (hasCrashed() ? lateFailure() : null);
+  const late = (): string | null => (hasCrashed() ? lateFailure(0) : null);
   // What the runs before have left is not the fault of these steps.
   late();
   driver.start(start);
@@ -59,7 +59,7 @@ const inTurn = ({ driver, hasCrashed, lateFailure }: HostedDriver, { start, way 
       wayAnswers.push(answer);
     }
   } catch (error) {
-    if (error instanceof GivenUp) throw error;
+    if (error instanceof GivenUp || error instanceof DriverError) throw error;
     return { broken: reasonOf(error), at: wayAnswers.length };
   }
   const shown = driver.project();

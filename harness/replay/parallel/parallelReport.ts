@@ -64,28 +64,40 @@ interface ParallelCommands {
   readonly again: (path: string) => string;
   /** Takes them one after the other. */
   readonly inTurn: (path: string) => string;
+  /** Repeats the whole search. */
+  readonly all: string;
 }
 
 interface Reporting extends Pick<ParallelReport, "spec" | "warnings" | "durationMs"> {
   readonly seed: number;
   readonly commands: ParallelCommands;
+  /** Of paths that failed one step after the other: those that a new program follows without a failure. */
+  readonly passing: (paths: readonly AskedPath[]) => ReadonlySet<AskedPath>;
 }
 
 /** No difference in so many runs: that proves nothing, and the text says so. */
 export const parallelReport = (
   graph: StateGraph,
   races: Races,
-  { seed, commands, warnings, ...rest }: Reporting,
+  { seed, commands, passing, warnings, ...rest }: Reporting,
 ): ParallelReport => {
   const { groups, runs, open, astray, kinds, isAborted, compared, errors } = races;
   const problems = problemsOf(races);
+  const paths = kinds.map(({ example, inTurn }) => inTurn && stepsInTurn(graph, example, inTurn));
+  const passed = passing(isAborted || errors.length > 0 ? [] : paths.filter((path) => path !== null));
+  const failures = kinds.map((kind, place): ParallelFailure => {
+    const [failure, path = null] = [failureOf(graph, kind, seed, commands), paths[place]];
+    return path !== null && passed.has(path)
+      ? { ...failure, passesAlone: true, command: commands.all }
+      : failure;
+  });
   return {
     command: "replay",
     verdict: kinds.length > 0 ? "diverges" : problems.length === 0 ? "conforms" : "inconclusive",
     states: graph.states,
     edges: graph.edges,
     parallel: { groups, runs, open, astray, seed, isAborted },
-    failures: kinds.map((kind) => failureOf(graph, kind, seed, commands)),
+    failures,
     failuresTotal: kinds.reduce((sum, { failed }) => sum + failed, 0),
     compared,
     warnings: [...problems, ...warnings],

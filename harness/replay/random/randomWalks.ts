@@ -5,7 +5,7 @@ import { GivenUp, type ReplayDriver } from "../driver.ts";
 import { type Engine, judgeInitial, type ReplayPoint } from "../judge.ts";
 import type { Finding, Path } from "../walk.ts";
 import { askedPath } from "../pathText.ts";
-import { reasonsAnew } from "../proof.ts";
+import { passingAlone } from "../proof.ts";
 import { takeEdge } from "../edge.ts";
 import { judgeForbidden } from "../forbidden.ts";
 
@@ -103,7 +103,7 @@ const runBatch = async <World>(
   // An exception in a driver or a graph is a bug, not a difference.
   if (!(error instanceof WalkDifference)) throw error;
   const { finding } = error;
-  const passesAlone = reasonsAnew(walker, askedPath(finding))?.length === 0;
+  const passesAlone = passingAlone(walker, [askedPath(finding)]).size > 0;
   return { finding, seed: details.seed, walks: numRuns, path: path ?? "", shrinks, passesAlone };
 };
 

@@ -216,8 +216,9 @@ const lastBefore = <Ranged extends RangedLane>(
 ): Causes => {
   const isOneClock = lanes.every((own) => lanes.every((other) => other === own || isComparable(own, other)));
   const before = new Map<TraceEvent, Cause[]>();
+  const ending = lanes.filter(({ ranges }) => ranges[0]?.latest !== Infinity);
   for (const own of lanes) {
-    const others = lanes
+    const others = ending
       .filter((other) => other !== own && isComparable(own, other))
       .map(({ lane, ranges }) => ({ events: lane.events, ranges, counts: endedBefore(own.ranges, ranges) }));
     for (const [index, { event }] of others.length === 0 ? [] : own.lane.events.entries()) {

@@ -59,7 +59,7 @@ const splitLane = (lane: Lane, parts: readonly (readonly LocatedEvent[])[]): rea
 
 /**
  * Splits the events of a file into as few sequences as possible in which no event overlaps the next one. Events that are
- * no operations stay together, in the order of their lines.
+ * no operations stay together, in the order of their lines. A call without an answer is alone: it would end a sequence.
  */
 const apart = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
   const operations = events.filter(({ event }) => isOperation(event));
@@ -69,7 +69,8 @@ const apart = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent
   const byBeginning = operations.toSorted((left, right) =>
     compare(rangeOf(left.event).earliest, rangeOf(right.event).earliest),
   );
-  for (const operation of byBeginning) {
+  const open = byBeginning.filter(({ event }) => isOpen(event)).map((operation) => [operation]);
+  for (const operation of byBeginning.filter(({ event }) => !isOpen(event))) {
     const { earliest } = rangeOf(operation.event);
     const free = sequences.filter((sequence) => {
       const last = sequence.at(-1);
@@ -79,7 +80,7 @@ const apart = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent
     if (own === undefined) sequences.push([operation]);
     else own.push(operation);
   }
-  return others.length === 0 ? sequences : [others, ...sequences];
+  return [...(others.length === 0 ? [] : [others]), ...sequences, ...open];
 };
 
 /** Events of the same rank are in different sequences. */

@@ -148,7 +148,7 @@ const parsed = (text: string): { readonly value: unknown } | undefined => {
   }
 };
 
-const VALUE_START = /^\s*(?:[{["]|-?(?:\d+(?:[\s.eE]|$)|Infinity)|true|false|null|NaN)/;
+const VALUE_START = /^\s*(?:\{\s*["}]|[["]|-?(?:\d+(?:[\s.eE]|$)|Infinity)|true|false|null|NaN)/;
 const VALUE_END = /[}\]"\d\s]$|(?:true|false|null|NaN|Infinity)$/;
 
 /** Python writes these, which neither JSON nor TLA+ has. */

@@ -82,7 +82,7 @@ test("calls that overlap have no order, whatever their lines are", () => {
   );
   const run = merged(calls);
   expect(run.events.map(({ line }) => line - 1)).toEqual([2, 3, 1, 4]);
-  expect(known(run)).toEqual(["a2 < a3", "a2 < a4"]);
+  expect(known(run)).toEqual(["a2 < a3", "a3 < a4"]);
   // Whoever has called: the file has one clock.
   const clients = log(
     "a",
@@ -90,9 +90,9 @@ test("calls that overlap have no order, whatever their lines are", () => {
     { node: "y", began: 2, ended: 3 },
     { node: "y", began: 6 },
   );
-  expect(known(merged(clients))).toEqual(["x1 < y3"]);
-  // Calls 2 and 1, and 3 and 4, follow each other.
-  expect(run.order?.lanes.length).toBe(2);
+  expect(known(merged(clients))).toEqual(["x1 < y3", "y2 < y3"]);
+  // Calls 2 and 1 follow each other. The call without an answer is alone.
+  expect(run.order?.lanes).toEqual([[0, 2], [1], [3]]);
 });
 
 test("a collector may have put the lines of several nodes into one file", () => {

@@ -152,7 +152,8 @@ export const pastsOf = ({ lanes, needs }: RunOrder) => {
     const previous = lanes[lane]?.[index - 1];
     for (const other of previous === undefined ? others : [previous, ...others]) {
       const at = places.get(other);
-      pasts[other]?.forEach((count, one) => (past[one] = Math.max(past[one] ?? 0, count)));
+      const known = pasts[other] ?? [];
+      for (let one = 0; one < known.length; one += 1) past[one] = Math.max(past[one] ?? 0, known[one] ?? 0);
       if (at !== undefined) past[at.lane] = Math.max(past[at.lane] ?? 0, at.index + 1);
     }
     pasts.push(past);

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { RunOrder } from "../../../../traces/trace.ts";
-import { directNeeds, pastsOf } from "../../module/laneOrder.ts";
+import { pastsOf } from "../../module/laneOrder.ts";
 
 /** What an event does. Events that do the same share one object. */
 export interface Effect {
@@ -54,58 +54,72 @@ const MOST_POINTS = 2_000_000;
 /** Moves between two pauses, in which an interrupt can arrive. */
 const BREATH = 10_000;
 
+/** Where a search is. */
+interface Point {
+  /** The events that wait for nothing. They also say which events have happened. */
+  readonly ready: readonly number[];
+  readonly matched: number;
+  /** The unanswered calls that have happened, as bits. */
+  readonly used: bigint;
+  /** The event that led here, and the point before it. */
+  readonly place?: number | undefined;
+  readonly from?: Point;
+}
+
 /** Searches depth first, until `goal` of the events that must happen have happened. */
 const search = async (
   walk: ReturnType<typeof createWalk>,
   goal: number,
   mustStop: () => boolean,
 ): Promise<TableOrder | undefined> => {
-  let best = walk.order();
-  /** For each point on the way the moves that are left to try, the next one last. */
-  const left = [walk.initial];
-  for (let turn = 1; walk.matched() < goal; turn += 1) {
-    if (turn % BREATH === 0) {
+  let best = walk.start;
+  /** The points on the way, with the moves that are left to try there, the next one last. */
+  const way = [{ point: best, moves: walk.initial }];
+  for (let turn = 1, last = way.at(-1); last !== undefined && best.matched < goal; last = way.at(-1)) {
+    if ((turn += 1) % BREATH === 0) {
       await setImmediate();
       if (mustStop() || walk.points() > MOST_POINTS) return undefined;
     }
-    const move = left.at(-1)?.pop();
-    if (move !== undefined) left.push(walk.take(move));
-    else {
-      if (walk.matched() > best.matched) best = walk.order();
-      left.pop();
-      if (left.length === 0) return best;
-      walk.undo();
+    const move = last.moves.pop();
+    if (move === undefined) {
+      walk.leave(last.point);
+      way.pop();
+      continue;
     }
+    const next = walk.take(last.point, move);
+    way.push(next);
+    if (next.point.matched > best.matched) best = next.point;
   }
-  return walk.order();
+  const taken: number[] = [];
+  for (let point = best; point.from !== undefined; point = point.from)
+    if (point.place !== undefined) taken.push(point.place);
+  return { taken: taken.reverse(), matched: best.matched };
 };
 
-/** The way that a search has taken so far. Without `usesUp`, an unanswered call can happen again. */
-const createWalk = (
-  { initial, before, waiting, isDue, bitOf, byUrgency, movesIn }: Rules,
-  usesUp: boolean,
-) => {
+/** Takes moves, and remembers where they have led. Without `usesUp`, an unanswered call can happen again. */
+const createWalk = (rules: Rules, usesUp: boolean) => {
+  const { initial, before, waiting, isDue, bitOf, byUrgency, movesIn } = rules;
   const isTaken = new Uint8Array(before.length);
   const isReady = (place: number): boolean => before[place]?.every((one) => isTaken[one] === 1) === true;
-  const start = { ready: [...before.keys()].filter(isReady).sort(byUrgency), matched: 0, used: 0n };
-  /** `ready`: the events that wait for nothing. They also say which events have happened. */
-  const way: (typeof start & { readonly place?: number | undefined })[] = [];
-  /** For each point the sets of unanswered calls with which the search was there. */
+  const start: Point = { ready: [...before.keys()].filter(isReady).sort(byUrgency), matched: 0, used: 0n };
+  /** For each state and its ready events, the sets of unanswered calls with which the search was there. */
   const seen = new Map<string, readonly bigint[]>();
-  const here = () => way.at(-1) ?? start;
-  const after = (place: number | undefined): typeof start => {
-    const { ready, matched, used } = here();
-    if (place === undefined || !(isDue(place) || usesUp)) return here();
+  const after = (from: Point, place: number | undefined): Point => {
+    const { ready, matched, used } = from;
+    if (place === undefined || !(isDue(place) || usesUp)) return { ready, matched, used, place, from };
     isTaken[place] = 1;
     const freed = waiting[place]?.filter(isReady) ?? [];
     const rest = ready.filter((one) => one !== place);
     return {
       ready: freed.length === 0 ? rest : [...rest, ...freed].sort(byUrgency),
-      ...(isDue(place) ? { matched: matched + 1, used } : { matched, used: used | bitOf(place) }),
+      matched: isDue(place) ? matched + 1 : matched,
+      used: isDue(place) ? used : used | bitOf(place),
+      place,
+      from,
     };
   };
   /** A search that was here with fewer unanswered calls could do all that this one can. */
-  const isNew = (state: number, { ready, used }: typeof start): boolean => {
+  const isNew = (state: number, { ready, used }: Point): boolean => {
     const key = [state, ...ready.filter(isDue)].join();
     const earlier = seen.get(key) ?? [];
     if (earlier.some((some) => (some & used) === some)) return false;
@@ -113,21 +127,15 @@ const createWalk = (
     return true;
   };
   return {
+    start,
     initial: initial.map((state): Move => [undefined, state]).reverse(),
-    matched: () => here().matched,
     points: () => seen.size,
-    order: (): TableOrder => {
-      const taken = way.flatMap(({ place }) => place ?? []);
-      return { taken: taken.slice(0, taken.findLastIndex(isDue) + 1), matched: here().matched };
+    take: (from: Point, [place, state]: Move) => {
+      const point = after(from, place);
+      return { point, moves: movesIn(state, point.ready, () => isNew(state, point)).reverse() };
     },
-    /** Returns the moves from there. */
-    take: ([place, state]: Move): Move[] => {
-      const { ready, matched, used } = after(place);
-      way.push({ ready, matched, used, place });
-      return movesIn(state, ready, () => isNew(state, here())).reverse();
-    },
-    undo: (): void => {
-      isTaken[way.pop()?.place ?? -1] = 0;
+    leave: ({ place }: Point): void => {
+      if (place !== undefined) isTaken[place] = 0;
     },
   };
 };
@@ -137,7 +145,7 @@ type Rules = ReturnType<typeof rulesOf>;
 /** What waits for what, and which moves are worth trying. */
 const rulesOf = ({ order, due, effects, initial }: TableRun) => {
   const { isBefore, placeOf } = pastsOf(order);
-  const before = directNeeds(order).map((needs, place) => {
+  const before = order.needs.map((needs, place) => {
     const { lane, index } = placeOf(place);
     return [...new Set([...needs, order.lanes[lane]?.[index - 1] ?? []].flat())];
   });

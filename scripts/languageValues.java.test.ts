@@ -18,7 +18,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const textOf = (plain: unknown): string => canonicalText(fromPlain(plain, new Set(), "v"));
 
-/** Without those that no JSON has, such as a field whose name begins with #. */
+/** Without those that no JSON has. */
 const values = fc.sample(anyValue, { numRuns: 400, seed: 7 }).flatMap((value) => {
   const plain = toPlain(value);
   try {

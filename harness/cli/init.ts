@@ -7,6 +7,7 @@ import type { Language, Program } from "../../languages/language.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { problemLines, shellLine } from "../text.ts";
 import { buildGraph } from "../replay/graph/graph.ts";
+import { graphWarnings } from "../replay/graph/graphProblems.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { command, failOn, misuse, orFail } from "./command.ts";
 import { namedLibraries, openSpec } from "./openProject.ts";
@@ -148,7 +149,7 @@ const writeSmallGraph = async (
   const built = await buildGraph(spec, session, graphRequest(spec, session, limits));
   if (!built.ok) return built.problems;
   const { graph, problems } = built.value;
-  if (problems.length > 0) return problems;
+  if (problems.length > 0) return [...problems, ...graphWarnings(spec)];
   const project = { name: spec.model.rootModule, file: null, libraries };
   const emitted = await emitGraph(file, { spec, graph, project });
   return emitted.ok ? [] : emitted.problems;

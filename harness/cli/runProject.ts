@@ -1,5 +1,4 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { runsByLog, unreadParts } from "../check/input/logFiles.ts";
 import path from "node:path";
 import { glob } from "tinyglobby";
 import { encodeTrace } from "../../traces/encode.ts";
@@ -16,6 +15,7 @@ import {
   runsByFolder,
   type MergedRun,
 } from "../check/input/mergedRuns.ts";
+import { runsByLog, unreadParts } from "../check/input/logFiles.ts";
 import { mutate, type Tally } from "../check/mutate/mutate.ts";
 import { OPERATORS } from "../check/mutate/mutant.ts";
 import { attempt, failed, failOn, isInterrupted, orFail } from "./command.ts";

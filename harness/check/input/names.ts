@@ -187,7 +187,10 @@ const unknownAction = (
       ...place,
       code: "TRC041",
       message: `the action ${action} has no parameter ${name}`,
-      repair: suggestion(name, [...parameters]),
+      repair:
+        parameters.size > 0
+          ? suggestion(name, [...parameters])
+          : `It has none. If it chooses ${name} in its own definition, make that a parameter, or log the state that shows it.`,
     }));
 };
 

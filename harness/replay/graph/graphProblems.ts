@@ -27,6 +27,9 @@ export const graphWarnings = ({ cfg, warnings }: LoadedSpec): readonly Problem[]
       code: "CFG050",
       file: cfg.file,
       message: `${section} ${name} is left out: a node of the graph must be one state, not one of many`,
+      ...(section === "VIEW" && {
+        repair: "If only the VIEW makes the model finite, bound what it hides with a CONSTRAINT.",
+      }),
     });
   }
   return [...warnings, ...leftOut];

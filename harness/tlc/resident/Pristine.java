@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import tlc2.TLCGlobals;
 import tlc2.tool.BuiltInOPs;
 import tlc2.tool.distributed.InternRMI;
+import tlc2.util.BufferedRandomAccessFile;
 import util.InternTable;
 import util.UniqueString;
 
@@ -46,6 +47,7 @@ final class Pristine implements InternRMI {
   private final Field lastToken = field(InternTable.class, "tokenCnt");
   private final Field opCodeTable = field(BuiltInOPs.class, "OpCodeTable");
   private final Field lastCheckpoint = field(TLCGlobals.class, "lastChkpt");
+  private final Object bufferLock = field(BufferedRandomAccessFile.class, "mu").get(null);
   private final Method putOpCode = BuiltInOPs.class.getDeclaredMethod("put", UniqueString.class, int.class);
   private final Constructor<UniqueString> newName = UniqueString.class.getDeclaredConstructor(String.class, int.class);
 
@@ -63,8 +65,15 @@ final class Pristine implements InternRMI {
     for (Class<?> type : classes) for (Field field : fieldsOf(type, true)) keep(field, null);
   }
 
-  @SuppressWarnings("unchecked")
+  /** A finalizer may close a file of an earlier run at any time, which puts its buffer into a static pool. */
   void restore() throws ReflectiveOperationException {
+    synchronized (bufferLock) {
+      restoreAll();
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private void restoreAll() throws ReflectiveOperationException {
     for (Object[] kept : fields) ((Field) kept[0]).set(kept[1], kept[2]);
     for (Map.Entry<Object, Object> kept : contents.entrySet()) {
       Object original = kept.getKey();

@@ -502,6 +502,11 @@ class Counter : public tla::Driver {
       throw tla::Refused("full");
     }
     if (mistake_ == "aborts" && count_ == 1) std::abort();
+    if (mistake_ == "recurses" && count_ == 1) {
+      // Through a pointer, and with work left to do, so that no compiler makes a loop of it.
+      static int (*volatile deeper)(int) = [](int depth) { return deeper(depth + 1) + deeper(depth); };
+      count_ = deeper(0);
+    }
     if (mistake_ == "exits" && count_ == 1) std::exit(0);
     if (mistake_ == "refuses" && count_ == 1) throw tla::Refused("tired");
     count_ += mistake_ == "adds two" && count_ == 0 ? 2 : 1;
@@ -700,6 +705,7 @@ TEST_F(GraphTest, FindsMistakes) {
 
 TEST_F(GraphTest, NamesTheStepsAfterWhichTheProgramEnds) {
   EXPECT_EXIT(failures("aborts"), testing::KilledBySignal(SIGABRT), "the program ended at Add > Add");
+  EXPECT_DEATH(failures("recurses"), "the program ended at Add > Add");
   EXPECT_EXIT(failures("exits"), testing::ExitedWithCode(1), "the program ended at Add > Add");
 }
 

@@ -238,7 +238,8 @@ const modelRow = ({ models }: ModelReport): Row => {
     const texts = wrong.map(({ name, violated, verdict }) =>
       violated === null ? `${name} ${verdict ?? "could not be checked"}` : `${name} violates ${violated}`,
     );
-    return ["models", `${wrong.length} WRONG`, texts.join("; ")];
+    const isOpen = wrong.every(({ verdict }) => verdict === "inconclusive");
+    return ["models", isOpen ? "inconclusive" : `${wrong.length} WRONG`, texts.join("; ")];
   }
   const states = models.reduce((sum, { distinct }) => sum + distinct, 0);
   const violated = models.filter((model) => model.violated !== null).length;

@@ -19,7 +19,7 @@ export const followPath = <World>(engine: Engine<World>, asked: AskedPath): Path
   const wanted = 1 + asked.edges.length + (asked.forbidden === null ? 0 : 1);
   return {
     command: "replay",
-    verdict: verdictOf(steps),
+    verdict: verdictOf(steps, wanted),
     path: pathText(engine.graph, asked),
     steps,
     left: wanted - steps.length,
@@ -27,9 +27,11 @@ export const followPath = <World>(engine: Engine<World>, asked: AskedPath): Path
   };
 };
 
-const verdictOf = (steps: readonly PathStep[]): PathReport["verdict"] => {
+const verdictOf = (steps: readonly PathStep[], wanted: number): PathReport["verdict"] => {
   if (steps.some(({ outcome }) => outcome === "different")) return "diverges";
-  return steps.some(({ outcome }) => outcome === "unobserved") ? "inconclusive" : "conforms";
+  return steps.length < wanted || steps.some(({ outcome }) => outcome === "unobserved")
+    ? "inconclusive"
+    : "conforms";
 };
 
 /** Ends early when no further step can be requested. */
@@ -61,11 +63,15 @@ const reported = <World>(driver: ReplayDriver<World>, world: World, taken: Taken
     label: step.text,
     outcome: outcome.kind,
     why,
-    excuse: outcome.kind === "excused" ? `${outcome.deviation.id}: ${outcome.deviation.reason}` : null,
+    excuse: outcome.kind === "excused" ? excuseText(outcome.deviation) : null,
     // What has failed shows nothing.
     leaves: why[0]?.kind === "failed" ? [] : leavesOf(step.after, shown()),
   };
 };
+
+/** A program gives one text, which is both. */
+const excuseText = ({ id, reason }: { readonly id: string; readonly reason: string }): string =>
+  id === reason ? id : `${id}: ${reason}`;
 
 /** Performed again for its result: worlds are values, so a second call changes nothing. */
 const worldAfter = <World>(driver: ReplayDriver<World>, world: World, step: SpecStep): World =>
@@ -80,7 +86,7 @@ const askForbidden = <World>(engine: Engine<World>, question: ForbiddenQuestion<
   const why = outcomes.flatMap((outcome) => (outcome.kind === "forbidden" ? [outcome.why] : []));
   const hasFailed = why.some((reason) => reason.kind === "forbidden" && reason.failed === true);
   const excuses = outcomes.flatMap((outcome) => {
-    if (outcome.kind === "excused") return [`${outcome.deviation.id}: ${outcome.deviation.reason}`];
+    if (outcome.kind === "excused") return [excuseText(outcome.deviation)];
     return outcome.kind === "exempt" ? [outcome.reason] : [];
   });
   return {

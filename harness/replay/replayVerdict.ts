@@ -60,13 +60,14 @@ export function* warningsOf(outcome: ReplayOutcome): Generator<Problem> {
       repair: "Ask for all of them with --negative all.",
     };
   if (unobserved.edges > 0) yield unobservedWarning(outcome);
-  if (endsAtDeviations && edgesCovered !== edges)
-    yield {
-      code: "INC085",
-      message: `${counted(edges - edgesCovered, "edge")} not covered: the way there may lead through steps at which the driver deviates`,
-      repair: "Write `load`, which puts the system into any state of the spec.",
-    };
+  if (endsAtDeviations && edgesCovered !== edges) yield behindDeviations(edges - edgesCovered);
 }
+
+export const behindDeviations = (edges: number): Problem => ({
+  code: "INC085",
+  message: `${counted(edges, "edge")} not covered: the way there may lead through steps at which the driver deviates`,
+  repair: "Write `load`, which puts the system into any state of the spec.",
+});
 
 const unobservedWarning = ({ unobserved, edgesCovered, ...graph }: ReplayOutcome): Problem => {
   const { edges, chosen, actions } = unobserved;

@@ -141,7 +141,8 @@ export const parallelText = (report: ParallelReport): string => {
   return asText(
     `${verdict}${verdict === "conforms" ? ", as far as it was tried" : ""}: ${found}; ${counted(groups, "group")} of steps at the same time, ${seconds(report.durationMs)} (seed ${seed})`,
     verdict === "conforms" && "A race needs luck to show. More time tries more: --timeout sets the seconds",
-    open > 0 && `${counted(open, "run")} led where the graph does not say what is right`,
+    open > 0 &&
+      `${counted(open, "run")} led where the graph does not say what is right: beyond its bounds, or to a deviation`,
     failures.flatMap(failureLines),
     report.warnings.map(warningLine),
     errorLines(report.errors ?? []),
@@ -153,7 +154,7 @@ export const pathReportText = ({ verdict, steps, left }: PathReport): string =>
   asText(
     `${verdict}: a path of ${counted(steps.length - 1 + left, "step")}`,
     steps.flatMap(stepLines),
-    left > 0 && `${left} more could not be requested after the difference`,
+    left > 0 && `${left} more could not be requested after the difference: the driver cannot load a state`,
   );
 
 /** At the ends of the path all leaves, in between what the step changes, and always what differs. */

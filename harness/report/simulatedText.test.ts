@@ -49,6 +49,7 @@ const report = (failures: readonly ReplayFailure[], unobserved = {}, from = simu
       behaviours: 3,
       steps: 20,
       covered: 18,
+      behind: 0,
       unobserved,
       deviations: [],
       failures,

@@ -4,6 +4,7 @@ import type { SimulatedBehaviour } from "../graph/simulate/simulateReader.ts";
 import { graphLabel, edgesFrom } from "../graph/stateGraph.ts";
 import { int } from "../../spec/value.ts";
 import type { Deviation, ReplayDriver } from "../driver.ts";
+import { followPath } from "../followPath.ts";
 import { createBehaviourReplay, type Followed, chainOf, labelInstances } from "./behaviourReplay.ts";
 
 // The spec: a counter up to 9. Inc is written in two places of it, Jump may add 2 or 3.
@@ -195,8 +196,14 @@ describe("createBehaviourReplay", () => {
       load: (state: Parameters<typeof counter.initial>[0]) => counter.initial(state),
     };
     const followed = follow(odd, [behaviourOf(1, [0, 0, 0])]);
-    expect(followed).toMatchObject({ steps: 3, covered: 3, failuresTotal: 0 });
+    expect(followed).toMatchObject({ steps: 3, covered: 3, behind: 0, failuresTotal: 0 });
     expect(followed.deviations).toMatchObject([{ id: "three", edges: 1 }]);
+    const stuck = { ...odd, load: undefined };
+    expect(follow(stuck, [behaviourOf(1, [0, 0, 0])])).toMatchObject({ covered: 1, behind: 2 });
+    const graph = chainOf(behaviourOf(1, [0, 0, 0]), labelInstances(instances));
+    const path = { start: 0, edges: [0, 1, 2], forbidden: null };
+    expect(followPath({ graph, driver: odd }, path).verdict).toBe("conforms");
+    expect(followPath({ graph, driver: stuck }, path)).toMatchObject({ verdict: "inconclusive", left: 2 });
   });
 
   it("requests a share where there are many labels, and none with rate 0", () => {

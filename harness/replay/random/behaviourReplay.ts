@@ -34,6 +34,8 @@ export interface Followed extends Pick<
   readonly steps: number;
   /** Of those: the implementation did the same, or what a deviation excuses. */
   readonly covered: number;
+  /** Steps that were not tried because the driver deviates before them, and cannot load a state. */
+  readonly behind: number;
   /**
    * By action: steps that the implementation never takes, because it chooses another outcome that the spec may allow.
    */
@@ -71,7 +73,7 @@ export const createBehaviourReplay = <World>(
   const known = labelInstances(instances);
   const { seed, negative: rate = defaultRate(known.labels.length) } = options;
   const failures = createBehaviourFailures(known.labels, options);
-  const sums = { behaviours: 0, steps: 0, covered: 0 };
+  const sums = { behaviours: 0, steps: 0, covered: 0, behind: 0 };
   const negative = { pairs: 0, checked: 0, ignored: 0 };
   const [exempt, unobserved] = [new Map<string, number>(), new Map<string, number>()];
   const excused = new Map(driver.deviations.map((deviation) => [deviation, { edges: 0, pairs: 0 }]));
@@ -91,6 +93,7 @@ export const createBehaviourReplay = <World>(
     sums.behaviours += 1;
     sums.steps += graph.edges;
     sums.covered += walked.covered;
+    if (driver.load === undefined && walked.excused.size > 0) sums.behind += graph.edges - walked.covered;
     negative.pairs += sample.pairs;
     negative.checked += refusals.checked;
     negative.ignored += refusals.ignored;

@@ -103,8 +103,9 @@ const warningsOf = ({ stopped, walks, open }: RandomWalks, wanted: number): read
   if (open > 0)
     warnings.push({
       code: "INC091",
-      message: `in ${open} walks the implementation chose an outcome that the graph does not follow; they ended there`,
-      repair: "Let the constraint of the configuration keep more of the model.",
+      message: `in ${open} walks the implementation deviated, or chose an outcome that the graph does not follow; they ended there`,
+      repair:
+        "For a deviation, write `load`. Otherwise let the constraint of the configuration keep more of the model.",
     });
   return warnings;
 };

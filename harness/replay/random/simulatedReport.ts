@@ -7,6 +7,7 @@ import {
 } from "../graph/simulate/simulate.ts";
 import { endedIn } from "../ending.ts";
 import type { ReplayReport } from "../replayReport.ts";
+import { behindDeviations } from "../replayVerdict.ts";
 import type { Followed } from "./behaviourReplay.ts";
 
 /**
@@ -32,10 +33,11 @@ export const simulatedReport = (
   },
 ): SimulatedReport => {
   const { request, chooses, ...rest } = run;
-  const { behaviours, steps, covered, ended, ...shown } = followed;
+  const { behaviours, steps, covered, behind, ended, ...shown } = followed;
   const { warnings, errors } = endedIn(ended);
   const open = Object.keys(followed.unobserved).filter((action) => !chooses.has(action));
-  const whole = ended === undefined && simulated.problems.length === 0 && steps > 0 && open.length === 0;
+  const whole =
+    ended === undefined && simulated.problems.length === 0 && steps > 0 && open.length + behind === 0;
   return {
     command: "replay",
     verdict: followed.failuresTotal > 0 ? "diverges" : whole ? "conforms" : "inconclusive",
@@ -47,7 +49,11 @@ export const simulatedReport = (
     ...shown,
     seed: request.seed,
     simulated: simulatedPart(simulated.figures, request),
-    warnings: [...warnings, ...warningsOf(simulated, open)],
+    warnings: [
+      ...warnings,
+      ...warningsOf(simulated, open),
+      ...(behind > 0 ? [behindDeviations(behind)] : []),
+    ],
     errors: [...errors, ...simulated.problems],
     ...rest,
   };

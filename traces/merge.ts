@@ -87,8 +87,9 @@ const mergeLanes = (
   const waiting = gap === undefined ? circle(heads, merge.places) : [];
   if (waiting.length > 0) return failure(...waiting);
   if (gap !== undefined) merge.takeBegun();
+  const known = isComplete && lost === undefined ? events : withLost(events, order, { lanes, causes });
   const run = {
-    events: isComplete && lost === undefined ? events : withLost(events, order, { lanes, causes }),
+    events: gap !== undefined && timed.includes(false) ? withUnread(known, merge) : known,
     order: withInitial(order, initial),
   };
   if (gap === undefined) return success(run);
@@ -207,6 +208,24 @@ const lostCause = (heads: readonly Head[]): LocatedGap | undefined =>
     const reason = `${lost.what} is in no log: the log may be missing, or its program was killed before it wrote that`;
     return [{ file: next.file ?? lane.file, line: next.line, skipped: 0, reason }];
   })[0];
+
+/**
+ * A gap ends all lanes. If neither times nor messages say what came first, the events that are left in the other lanes may
+ * explain those that were taken.
+ */
+const withUnread = (events: readonly LocatedEvent[], { heads }: Merge): readonly LocatedEvent[] => {
+  const isRelated = ({ event }: LocatedEvent): boolean =>
+    (event.received ?? event.after ?? event.clock) !== undefined;
+  if (heads.some(({ lane }) => lane.events.some(isRelated))) return events;
+  return events.map((located) => {
+    const other = heads.find(({ lane, next }) => next !== undefined && lane.file !== located.file);
+    if (other === undefined || isInitial(located.event)) return located;
+    return {
+      lacks: `${other.lane.file} may have come first, and a gap in another log has ended the run`,
+      ...located,
+    };
+  });
+};
 
 /** Marks the events that may have come after one that no file has. Those that its process has logged came before. */
 const withLost = (

@@ -192,3 +192,12 @@ test("a call that ends as another action keeps the arguments that this action ta
   const run = mergeTraces([calls], undefined, undefined, (action) => (action === "Full" ? ["key"] : []));
   expect(run.ok && run.value.events.map(({ event }) => event.args)).toEqual([{ key: "a" }]);
 });
+
+test("before a gap nothing is wrong that the unread events of another log may explain", () => {
+  const torn = { ...log("a", { action: "Read" }), gap: { line: 3, reason: "torn", skipped: 0 } };
+  const lacks = (...others: readonly Trace[]) => merged(torn, ...others).events.map((one) => one.lacks);
+  expect(lacks()).toEqual([undefined]);
+  expect(lacks(log("b", { action: "Write" }))).toEqual([
+    expect.stringContaining("b.ndjson may have come first"),
+  ]);
+});

@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { traceProblem } from "../../traces/codes.ts";
@@ -17,12 +18,12 @@ import { specDigests } from "../spec/models.ts";
 import { sha256 } from "../tlc/cache/store.ts";
 import { commandLine, counted } from "../text.ts";
 import { exitCode, strictVerdicts } from "../verdict.ts";
-import { command, misuse, orFail } from "./command.ts";
+import { command, failOn, misuse, orFail } from "./command.ts";
 import type { Project } from "./config/project.ts";
 import { requestedBlob } from "./blob.ts";
 import type { CoverageOptions } from "./coverage.ts";
 import { groupNamed, openProject } from "./openProject.ts";
-import { flagsOf, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
+import { flagsOf, orNull, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
 import { expanded, readJudged } from "./userFiles.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {
@@ -120,6 +121,11 @@ const ownTraces = async ({ traces }: Project): Promise<readonly string[]> => {
 };
 
 /** `check --follow`: ends when an event does not fit, or with Ctrl-C. */
+const notFollowed = (folder: string): Problem => ({
+  ...traceProblem("TRC003", { file: folder }, "--follow takes files, and this is a folder"),
+  repair: `Name a pattern in quotes, such as "${path.join(folder, "*.log*")}".`,
+});
+
 const follow: Check = async (paths, options, context) => {
   // The systems of a group judge the same logs.
   const [system] = await groupNamed(options);
@@ -136,7 +142,17 @@ const follow: Check = async (paths, options, context) => {
     return followWhole(logs, judge, context);
   }
   const { judgeLive } = await import("../check/judge/live/live.ts");
-  return checkResult(checkReport(await judgeLive(() => expanded(logs), spec, session)), options);
+  const { followedTogether, unreadParts } = await logFiles();
+  const files = await expanded(logs);
+  const folder = files.find((file) => orNull(() => statSync(file).isDirectory()));
+  failOn(folder === undefined ? null : notFollowed(folder));
+  const warnings = [
+    ...followedTogether(files, options.merge ?? spec.declarations?.merge),
+    ...(await unreadParts(files)),
+  ];
+  for (const { message } of warnings) context.progress(message);
+  const report = checkReport(await judgeLive(() => expanded(logs), spec, session));
+  return checkResult({ ...report, warnings: [...warnings, ...report.warnings] }, options);
 };
 
 /** What is said of all traces together only `merge` can say. */
@@ -211,7 +227,7 @@ const findInput = async (
     const all = named.length > 0 ? orFail(await find(paths)) : await runsByFolder(paths);
     const files = all.flatMap((run) => run.files);
     const hasLogs = mayHaveLogs(files, declarations);
-    const unread = hasLogs ? await (await logFiles()).unreadParts(files) : [];
+    const unread = await (await logFiles()).unreadParts(files, true);
     return {
       runs: runsOfShard(all, (run) => run.files, shard),
       ...{ traces: all.map(runName), files, hasLogs },

@@ -58,7 +58,7 @@ const addChecks = (program: Command, perform: Perform): void => {
     .option("--lcov <file>", "write the coverage line by line, as lcov and genhtml read it")
     .option("--strict", "exit 1 if there is any warning (docs/verdicts.md)")
     .option("--merge", "the files named, and those of each folder, are one run each: one file a node, say")
-    .option("--every-order", "each order that the logs of a run allow must fit, not only one")
+    .option("--every-order", "the logs are one run, and each order that they allow must fit")
     .option("--follow", "judge the logs of one run while they grow, until an event does not fit or Ctrl-C")
     .addHelpText("after", CHECK_EXAMPLE)
     .action(perform(async () => (await import("./check.ts")).check));
@@ -66,7 +66,7 @@ const addChecks = (program: Command, perform: Perform): void => {
     .description("why a trace diverges: event, frontier, false conjunct, values")
     .argument("<traces...>")
     .option("--merge", "the files named, and those of each folder, are one run each")
-    .option("--every-order", "each order that the logs of a run allow must fit, not only one")
+    .option("--every-order", "the logs are one run, and each order that they allow must fit")
     .option("--strict", "exit 1 if there is any warning, too")
     .action(perform(async () => (await import("./check.ts")).explain));
 };

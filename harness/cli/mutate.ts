@@ -3,6 +3,7 @@ import path from "node:path";
 import { findTraces } from "../../traces/traceFile.ts";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { Trace } from "../../traces/trace.ts";
+import { partsApart } from "../check/input/logFiles.ts";
 import { mutate as mutateTraces, type MutateReport } from "../check/mutate/mutate.ts";
 import { OPERATORS, type Mutant, type OperatorName } from "../check/mutate/mutant.ts";
 import { EXIT_CODES, exitCode } from "../verdict.ts";
@@ -31,7 +32,8 @@ export const mutate = command(
     });
     const { files, minScore, ...chosen } = choice;
     const keep = out === undefined ? undefined : keepIn(out);
-    const report = await mutateTraces(files, spec, { ...chosen, seed: session.seed, session, keep });
+    const mutated = await mutateTraces(files, spec, { ...chosen, seed: session.seed, session, keep });
+    const report = { ...mutated, warnings: [...(await partsApart(files)), ...mutated.warnings] };
     return { json: report, text: mutateText(report, verbose), exitCode: codeOf(report, minScore) };
   },
 );

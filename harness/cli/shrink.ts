@@ -1,6 +1,7 @@
 import path from "node:path";
 import { encodeTrace } from "../../traces/encode.ts";
 import type { Trace } from "../../traces/trace.ts";
+import { partsApart } from "../check/input/logFiles.ts";
 import { shrink as shrinkTrace } from "../check/shrink/shrink.ts";
 import { shrinkText } from "../report/shrinkText.ts";
 import { exitCode } from "../verdict.ts";
@@ -25,7 +26,8 @@ export const shrink = command(
     });
     const out = options.out ?? path.join(session.runDir, shrunkName(file));
     const write = async (trace: Trace) => (await writeText(out, encodeTrace(trace), force)) ?? out;
-    const report = await shrinkTrace(file, spec, { session, write });
+    const shrunk = await shrinkTrace(file, spec, { session, write });
+    const report = { ...shrunk, warnings: [...(await partsApart([file])), ...shrunk.warnings] };
     const verdicts = report.verdict === null ? [] : [report.verdict];
     return { json: report, text: shrinkText(report, verbose), exitCode: exitCode(verdicts, report.errors) };
   },

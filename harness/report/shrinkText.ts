@@ -1,6 +1,6 @@
 import type { ShrinkReport, ShrinkSide, ShrunkSide } from "../check/shrink/phases.ts";
 import { divergenceLines } from "./divergenceText.ts";
-import { counted, seconds } from "../text.ts";
+import { counted, seconds, warningLine } from "../text.ts";
 import { asText, errorLines } from "./lines.ts";
 
 /** `tla-conformance shrink` for people: both divergences side by side, and the steps from one to the other. */
@@ -14,6 +14,8 @@ export const shrinkText = (
     original !== null && sideLines("original", original, verbose),
     report.steps.map(({ step, events, facts }) => `  ${STEPS[step]}: ${size({ events, facts })}`),
     shrunk !== null && shrunkLines(shrunk, verbose),
+    // The others are about what a pass is worth.
+    report.warnings.filter(({ code }) => code.startsWith("TRC")).map(warningLine),
     report.interrupted && "stopped early: this is the best so far",
     `${counted(report.tlc.runs, "TLC run")}, ${seconds(report.durationMs)}`,
   );

@@ -7,7 +7,7 @@ import { fromHistory } from "../../../traces/history.ts";
 import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { runsByLog, unreadParts } from "./logFiles.ts";
+import { followedTogether, partsApart, runsByLog, unreadParts } from "./logFiles.ts";
 import { findRuns, readRuns } from "./mergedRuns.ts";
 
 let folder = "";
@@ -90,4 +90,21 @@ it("goes on with the run, its constants and its ids in the next file", async () 
   const { traces, ...read } = await readFolder();
   expect(read).toEqual({ actions: ["A", "BC"], codes: [] });
   expect(traces[1]?.gap).toBeUndefined();
+});
+
+it("names the earlier start of a trace that a merged run leaves out", async () => {
+  const files = ["a.ndjson.1", "a.ndjson"].map((name) => path.join(folder, name));
+  for (const file of files) writeFileSync(file, '{"format":"tla-trace","version":1,"spec":"Spec"}\n');
+  expect(await unreadParts(files.slice(1))).toEqual([]);
+  expect(await unreadParts(files.slice(1), true)).toMatchObject([{ code: "TRC065" }]);
+});
+
+it("warns where a command reads the parts of a log alone, or several runs as one", async () => {
+  const files = ["a.log.1", "a.log", "b.log"].map((name) => path.join(folder, name));
+  for (const file of files) writeFileSync(file, "line\n");
+  expect(await partsApart(files)).toMatchObject([{ code: "TRC065", file: files[1] }]);
+  expect(followedTogether(files, undefined)).toMatchObject([{ code: "TRC065", file: files[1] }]);
+  expect(followedTogether(files, true)).toEqual([]);
+  expect(followedTogether(files.slice(1), undefined)).toEqual([]);
+  expect(followedTogether(files.slice(1), false)).toHaveLength(1);
 });

@@ -52,8 +52,14 @@ const currentFiles = (files: readonly string[]): ReadonlySet<string> =>
 const listed = (files: readonly string[]): string =>
   (files.length > 4 ? [...files.slice(0, 2), `${files.length - 3} more`, files.at(-1)] : files).join(", ");
 
-/** A pattern such as `*.log` leaves out `app.log.1`: then `app.log` is judged as if the run began with it. */
-export const unreadParts = async (files: readonly string[]): Promise<readonly Problem[]> => {
+/**
+ * A pattern such as `*.log` leaves out `app.log.1`: then `app.log` is judged as if the run began with it. `isMerged`: the
+ * earlier starts of a trace are missing, too.
+ */
+export const unreadParts = async (
+  files: readonly string[],
+  isMerged = false,
+): Promise<readonly Problem[]> => {
   const warnings: Problem[] = [];
   for (const [folder, some] of groupBy(files, (file) => path.dirname(file))) {
     const read = new Set(some.map((file) => unpackedName(path.basename(file))));
@@ -64,7 +70,7 @@ export const unreadParts = async (files: readonly string[]): Promise<readonly Pr
       const unread = log.filter((one) => !read.has(unpackedName(one)));
       const file = path.join(folder, name);
       if (unread.length === 0 || unread.includes(name) || !current.has(name)) continue;
-      if (!(await areLogs([file]))) continue;
+      if (!isMerged && !(await areLogs([file]))) continue;
       warnings.push({
         ...traceProblem("TRC065", { file }, `earlier files of this log are not read: ${listed(unread)}`),
         repair: "Name them, too. If they are of other runs, keep them in another folder.",
@@ -72,6 +78,30 @@ export const unreadParts = async (files: readonly string[]): Promise<readonly Pr
     }
   }
   return warnings;
+};
+
+/** For commands that read one file at a time. */
+export const partsApart = async (files: readonly string[]): Promise<readonly Problem[]> =>
+  (await unreadParts([...currentFiles(files.filter((file) => !file.endsWith(".ndjson")))])).map(
+    (warning) => ({
+      ...warning,
+      repair: "This command reads each file alone. If they are one log, join them into one file first.",
+    }),
+  );
+
+/** `check --follow` makes one run of all its files, also where `check` might make several. */
+export const followedTogether = (
+  files: readonly string[],
+  merge: boolean | undefined,
+): readonly Problem[] => {
+  const { logs } = rotatedLogs(files);
+  const doubtful = merge === undefined ? logs : merge ? [] : [files];
+  return doubtful
+    .filter((some) => some.length > 1)
+    .map((some) => ({
+      ...traceProblem("TRC065", { file: some.at(-1) ?? "" }, `--follow judges ${listed(some)} as one run`),
+      repair: "If that is right, say --merge. Otherwise name the logs of one run only.",
+    }));
 };
 
 /** Where what is wrong comes from the last line of a log, which a crash may have cut: `n=12` has become `n=1`. */

@@ -138,6 +138,36 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
     },
   );
 
+  test("take no silent step between a step and the state before it", async () => {
+    const write = { node: "a", action: "Write", args: { v: 3 }, began: 1, ended: 2 };
+    const read = (register: number) => ({
+      ...write,
+      action: "Read",
+      args: { v: 0 },
+      before: { register },
+      began: 3,
+      ended: 4,
+    });
+    // In one order; in a table; and with a queue, which has no end of states, in TLC's search.
+    const others = [
+      [],
+      [{ ...write, node: "b", action: "SwapFails", args: { old: 1 } }],
+      [{ ...write, node: "b", action: "Put" }],
+    ];
+    const runs = others.flatMap((other, kind) =>
+      [0, 3].map((before) => traceOf(`${kind}-${before}`, [write, ...other, read(before)])),
+    );
+    const { traces } = await inFolder(async (folder) => {
+      const declarations = { silent: ["Fade"], compose: new Map() };
+      return reportOn(
+        runs,
+        { ...(await fixtureSpec("Objects", folder)), declarations },
+        sessionIn(`${folder}/run`),
+      );
+    });
+    expect(traces.map(({ verdict }) => verdict)).toEqual(others.flatMap(() => ["conforms", "diverges"]));
+  });
+
   test("of 20 busy clients are refused at the wrong call", async () => {
     const history = randomHistory("register", 2, 200, 20);
     const wrong = history.findLastIndex(({ action, ended }) => action === "Read" && ended !== undefined);

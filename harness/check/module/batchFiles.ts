@@ -53,7 +53,12 @@ export const writeBatchFiles = (
     ...{ ...batch, runDir, goesOn },
     name: "Conf_Check",
     lines: [],
-    silent: plan && { plan, path: true, needed: onlyNeeded ? next : undefined },
+    silent: plan && {
+      plan,
+      path: true,
+      needed: onlyNeeded ? next : undefined,
+      following: orders && "Conf_Inc(Conf_took)",
+    },
     recorders: [
       ...(hasTrail(spec, options) ? [trailRecorder(registers)] : []),
       ...(coverage === undefined ? [] : [branchRecorder(spec, coverage, registers, traces.length)]),

@@ -79,9 +79,12 @@ const traceData = (tables: BatchTables): readonly string[] => [
   `Conf_T == ${tupleText(tables.traces.map(tuple))}`,
   `Conf_End == <<${tables.traces.map(({ length }, index) => length + 1 - (tables.unanswered[index] ?? 0)).join(", ")}>>`,
   ...(saysInitial(tables) ? [`Conf_First == ${tupleText(tables.firsts)}`] : []),
+  ...(hasDirect(tables) ? [`Conf_Direct == ${tupleText(tables.direct.map(tlaSet))}`] : []),
   `Conf_GoesOn == ${tlaSet(tables.more.flatMap((more, index) => (more ? [index + 1] : [])))}`,
   ...(isWhole(tables) ? [] : [`Conf_Starts == ${tupleText(tables.starts.map(tupleText))}`]),
 ];
+
+const hasDirect = ({ direct }: BatchTables): boolean => direct.some((steps) => steps.length > 0);
 
 /** Whether all traces begin in the spec's initial states. */
 const isWhole = ({ starts }: BatchTables): boolean => starts.every((states) => states.length === 0);
@@ -115,7 +118,7 @@ const followLines = (
   const [now, at] = [all("now"), all("at")];
   const isSilent = silent !== undefined;
   const steps = notes.steps ?? { of: occurrenceText, any: `(${spec.behaviour.nextText})`, stutter: "TRUE" };
-  const quiet = silent && silentLines(silent, steps.of);
+  const quiet = silent && silentLines(silent, steps.of, hasDirect(tables));
   const silentSteps = quiet?.steps.map((step) => `(${[...all("silentStep"), step].join(" /\\ ")})`) ?? [];
   const variables = spec.model.variables.map(({ name }) => name);
   return [

@@ -15,6 +15,8 @@ export interface SilentOptions {
    * (Conf_Needed): the possible numbers of the next event, as text.
    */
   readonly needed?: string;
+  /** The number of the step that would directly follow the last one, as text; default: the one whose turn it is. */
+  readonly following?: string | undefined;
 }
 
 export const silentRecorder = (
@@ -39,7 +41,11 @@ export const silentRecorder = (
 };
 
 /** Defines the silent steps; their texts are the alternatives to an event. */
-export const silentLines = ({ plan, path, needed }: SilentOptions, step: RecordedSteps["of"]) => {
+export const silentLines = (
+  { plan, path, needed, following = "Conf_l" }: SilentOptions,
+  step: RecordedSteps["of"],
+  hasDirect: boolean,
+) => {
   const alternatives = plan.occurrences.map((occurrence, index) => {
     const args = occurrence.args.map(({ text }) => text).join(", ");
     const via = `Conf_via' = <<${index + 1}, <<${args}>>>>`;
@@ -55,6 +61,7 @@ export const silentLines = ({ plan, path, needed }: SilentOptions, step: Recorde
       ...(needed === undefined ? [] : mayHelpLines(needed)),
       // Bound, so that the text is built once and not at every use.
       "Conf_Quietly == \\E Conf_h \\in {Conf_BeenHere(Conf_Here)} :",
+      ...(hasDirect ? [`  /\\ ${following} \\notin Conf_Direct[Conf_tid]`] : []),
       "  /\\ Conf_Quiet(Conf_h)",
       `  /\\ (${alternatives.join(" \\/ ")})`,
       "  /\\ Conf_StepHolds",

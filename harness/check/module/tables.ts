@@ -39,6 +39,8 @@ export interface BatchTables {
   readonly optional: boolean;
   /** Per trace the numbers of its events, from 1. */
   readonly traces: readonly (readonly number[])[];
+  /** Per trace the steps, from 1, whose event has logged the state before them: no silent step comes in between. */
+  readonly direct: readonly (readonly number[])[];
   /** Per trace how many of its events need not happen. */
   readonly unanswered: readonly number[];
   /** Per trace its possible first states `<<value, ...>>`; none: the spec's initial states. */
@@ -105,6 +107,11 @@ export const buildTables = (
     constants: new Set(Object.keys(constants ?? {})),
     starts: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(values.print)))),
     firsts: whole.map((trace) => firstValues(trace, spec, values)),
+    direct: traces.map(({ events: steps }) =>
+      steps.flatMap(({ checks, goesOn }, index) =>
+        checks !== undefined && goesOn === true ? index + 2 : [],
+      ),
+    ),
     unanswered: traces.map((trace) => trace.events.length - countDue(trace.events)),
     more: traces.map(({ more }) => more === true),
   };

@@ -39,8 +39,11 @@ export const createEffects = (
   const after = (states: States, step: number): States => [
     ...new Set(states.flatMap((state) => rows[state]?.[step] ?? [])),
   ];
-  const afterSilent = (states: States, step: number): States =>
-    after(isInitial(step) ? states : states.flatMap((state) => reached[state] ?? []), step);
+  // Nor does one come between a step and the check of the state before it.
+  const afterSilent = (states: States, step: number, index: number, event: readonly number[]): States => {
+    const isDirect = isInitial(step) || steps[event[index - 1] ?? -1]?.event.action === CHECK;
+    return after(isDirect ? states : states.flatMap((state) => reached[state] ?? []), step);
+  };
   return remembered(
     (event: readonly number[]) => ({
       next: rows.map((_, state) => event.reduce(afterSilent, [state])),

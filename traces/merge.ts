@@ -7,7 +7,7 @@ import { failure, success, type Problem, type Result } from "./problem.ts";
 import { latestFiles } from "./rotatedLogs.ts";
 import { previousIn, withTimes } from "./runOrder.ts";
 import type { TraceHeader, TraceEvent } from "./schema.ts";
-import { compare, hasTimes, isOpen, isOperation, rangeOf } from "./times.ts";
+import { compare, hasCalls, hasTimes, isOpen, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
 
 /**
@@ -216,7 +216,12 @@ const lostCause = (heads: readonly Head[]): LocatedGap | undefined =>
 const withUnread = (events: readonly LocatedEvent[], { heads }: Merge): readonly LocatedEvent[] => {
   const isRelated = ({ event }: LocatedEvent): boolean =>
     (event.received ?? event.after ?? event.clock) !== undefined;
-  if (heads.some(({ lane }) => lane.events.some(isRelated))) return events;
+  // Calls are made to something that all share, whatever messages there are besides.
+  if (
+    heads.some(({ lane }) => lane.events.some(isRelated)) &&
+    heads.every(({ lane }) => !hasCalls(lane.events))
+  )
+    return events;
   return events.map((located) => {
     const other = heads.find(({ lane, next }) => next !== undefined && lane.file !== located.file);
     if (other === undefined || isInitial(located.event)) return located;

@@ -201,3 +201,14 @@ test("before a gap nothing is wrong that the unread events of another log may ex
     expect.stringContaining("b.ndjson may have come first"),
   ]);
 });
+
+test("a call may send a message long before it ends", () => {
+  const sender = log("a", { began: 1, ended: 30, sent: ["m"] });
+  const run = mergeTraces([sender, log("b", { at: 10, received: "m" }), log("c", { at: 20 })], 0);
+  expect(run.ok && run.value.events.map(({ event }) => `${event.seq} ${event.node}`)).toEqual([
+    "1 a",
+    "2 b",
+    "3 c",
+  ]);
+  expect(run.ok && known(run.value)).toEqual(["a1 < b1", "b1 < c1"]);
+});

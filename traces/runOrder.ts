@@ -1,5 +1,5 @@
 import { traceProblem } from "./codes.ts";
-import { failure, success, type Result } from "./problem.ts";
+import { failure, success, type Problem, type Result } from "./problem.ts";
 import { endedBefore, rangesOf } from "./times.ts";
 import type { RunOrder, Trace } from "./trace.ts";
 
@@ -33,24 +33,52 @@ export const withTimes = (trace: Trace, skew: number): Result<Trace> => {
     ),
   }));
   const needs = order.needs.map((before) => [...before]);
+  /** For the first event that stands before one which had ended. */
+  let problem: Problem | undefined;
   for (const own of lanes)
     for (const other of lanes) {
       if (other === own) continue;
       for (const [index, count] of endedBefore(own.ranges, other.ranges, skew).entries()) {
         const [place = 0, last = -1] = [own.lane[index], other.lane[count - 1]];
-        if (last > place) {
-          const [cause, effect] = [events[place], events[last]];
-          const [began = 0, ended = 0] = [own.ranges[index]?.earliest, other.ranges[count - 1]?.latest];
-          const apart = Math.ceil(began - ended);
-          const after = `${cause?.file ?? file}:${cause?.line ?? 0}`;
-          const text = `at: expected clocks at most ${skew} ms apart, found ${apart}: by the messages this event comes after ${after}`;
-          return failure({
-            ...traceProblem("TRC066", { file: effect?.file ?? file, line: effect?.line ?? 0 }, text),
-            repair: `Set skew to ${apart} or more.`,
-          });
-        }
         if (last >= 0) needs[place]?.push(last);
+        if (last <= place || problem !== undefined) continue;
+        const [cause, effect] = [events[place], events[last]];
+        const [began = 0, ended = 0] = [own.ranges[index]?.earliest, other.ranges[count - 1]?.latest];
+        const apart = Math.ceil(began - ended);
+        const after = `${cause?.file ?? file}:${cause?.line ?? 0}`;
+        const text = `at: expected clocks at most ${skew} ms apart, found ${apart}: by the messages this event comes after ${after}`;
+        problem = {
+          ...traceProblem("TRC066", { file: effect?.file ?? file, line: effect?.line ?? 0 }, text),
+          repair: `Set skew to ${apart} or more.`,
+        };
       }
     }
-  return success({ ...trace, order: { ...order, needs } });
+  if (problem === undefined) return success({ ...trace, order: { ...order, needs } });
+  // A call is merged at its end, but may have sent a message long before. Only a circle is a contradiction.
+  const sorted = sortedBy(events, { ...order, needs });
+  return sorted === undefined ? failure(problem) : success({ ...trace, ...sorted });
+};
+
+/** The events in an order that fits, with new numbers; undefined if there is none. */
+const sortedBy = (
+  events: Trace["events"],
+  { lanes, needs }: RunOrder,
+): Pick<Trace, "events" | "order"> | undefined => {
+  const places = new Map<number, number>();
+  const left = lanes.map((lane) => lane.toReversed());
+  const isReady = (place = -1): boolean => needs[place]?.every((one) => places.has(one)) === true;
+  while (places.size < events.length) {
+    const ready = left.filter((lane) => isReady(lane.at(-1)));
+    const next = ready.toSorted((one, other) => (one.at(-1) ?? 0) - (other.at(-1) ?? 0))[0]?.pop();
+    if (next === undefined) return undefined;
+    places.set(next, places.size);
+  }
+  const renumbered = (some: readonly number[] = []): number[] => some.map((one) => places.get(one) ?? 0);
+  return {
+    events: [...places].flatMap(([old, place]) => {
+      const located = events[old];
+      return located === undefined ? [] : { ...located, event: { ...located.event, seq: place + 1 } };
+    }),
+    order: { lanes: lanes.map(renumbered), needs: [...places.keys()].map((old) => renumbered(needs[old])) },
+  };
 };

@@ -2,7 +2,7 @@ import { type Problem, type Result, failure, success } from "../../../traces/pro
 import type { TraceHeader } from "../../../traces/schema.ts";
 import { traceProblem } from "../../../traces/codes.ts";
 import { isLook, isRecorded, joinCalls } from "../../../traces/calls.ts";
-import { hasClocks, isOperation, rangeOf } from "../../../traces/times.ts";
+import { hasClocks, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/trace.ts";
 import { listCursor, scanTraceFile, SHORT_FILE, type EventCursor } from "../../../traces/traceFile.ts";
 import { fileSize } from "../../files.ts";
@@ -138,16 +138,18 @@ const MAX_PROBLEMS = 100;
 
 /** Asked of each event in turn. Where calls overlap, or stand in another order, the order of the lines says nothing. */
 const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
-  let latest = -Infinity;
+  let [latest, ended] = [-Infinity, -Infinity];
   return ({ event }) => {
     // What nobody heard the answer to may have happened after all that follows.
     if (!isOperation(event) && latest < Infinity) {
       latest = Math.max(latest, event.at ?? latest);
-      return false;
+      return (event.at ?? Infinity) < ended;
     }
     const range = rangeOf(event);
-    const overlaps = range.earliest <= latest;
-    latest = Math.max(latest, range.latest);
+    // Only a search can leave out what an unanswered call says about the state.
+    const overlaps =
+      range.earliest <= latest || (isOpen(event) && (event.before ?? event.state) !== undefined);
+    [latest, ended] = [Math.max(latest, range.latest), Math.max(ended, range.latest)];
     return overlaps;
   };
 };
@@ -165,7 +167,7 @@ export const readRun = async (file: string, spec: Spec): Promise<Result<Trace>> 
   const line = only.events.find(createOverlapTest())?.line;
   if (line === undefined) return success(only);
   const message =
-    "this call began before the end of one above it: the order of the lines is not that of the steps";
+    "this event began before the end of a call above it: the order of the lines is not that of the steps";
   return failure(traceProblem("TRC067", { file, line }, message));
 };
 

@@ -37,8 +37,9 @@ export const followIn = async (
   return result;
 };
 
-/** Whether the events of a run may have happened in another order. */
-export const hasOrders = ({ order }: Trace): boolean => order !== undefined && !isTotal(order);
+/** Whether the events of a run may have happened in another order, or some of them not at all. */
+export const hasOrders = (trace: Trace): boolean =>
+  trace.order !== undefined && (!isTotal(trace.order) || uncertainCalls(trace).length > 0);
 
 /** A run in the order that was found. */
 export interface OrderedRun {

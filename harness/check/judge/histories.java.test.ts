@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/trace.ts";
 import { isPossible, OBJECT_NAMES, randomHistory, type Call } from "../fixtures/histories.ts";
-import { fixtureSpec, inFolder, isFull, reportOn, sessionIn, toolchain } from "../fixtures/judge.ts";
+import { fixtureSpec, inFolder, isFull, judge, reportOn, sessionIn, toolchain } from "../fixtures/judge.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createMeter } from "../result/judged.ts";
 import { findOrders, findOrdersInTables, isUnanswered, type OrderedRun } from "./findOrders.ts";
@@ -166,6 +166,28 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       );
     });
     expect(traces.map(({ verdict }) => verdict)).toEqual(others.flatMap(() => ["conforms", "diverges"]));
+  });
+
+  test("may come after a step that is logged below them", async () => {
+    const read = (at: number) => ({ action: "Read", args: { v: 0 }, at });
+    const write = { action: "Write", args: { v: 1 }, began: 1, ended: 5 };
+    const { report } = await judge(
+      [3, 7].map((at) => ({ name: `${at}`, events: [write, read(at)] })),
+      "Objects",
+    );
+    expect(report.traces.map(({ verdict }) => verdict)).toEqual(["conforms", "diverges"]);
+  });
+
+  test("say nothing about the state if they have no answer, and need not have happened", async () => {
+    const said = [{ before: { register: 2 } }, { state: { register: 2 } }];
+    const calls = ["Write", "Put"].flatMap((action) =>
+      said.map((more) => ({ action, args: { v: 1 }, began: 1, ...more })),
+    );
+    const { report } = await judge(
+      calls.map((call, index) => ({ name: `${index}`, events: [call] })),
+      "Objects",
+    );
+    expect(report.traces.map(({ verdict }) => verdict)).toEqual(calls.map(() => "conforms"));
   });
 
   test("of 20 busy clients are refused at the wrong call", async () => {

@@ -36,7 +36,7 @@ export const mergeTraces = (
   const lanes = lanesOf(sorted, skew !== undefined);
   const causes = createCauses(lanes, silent);
   if (causes.problems.length > 0) return failure(...causes.problems);
-  const merged = mergeLanes(lanes, causes, skew !== undefined);
+  const merged = mergeLanes(lanes, causes, skew);
   if (!merged.ok) return merged;
   const run = {
     file: latestFiles(sorted.map(({ file }) => file)).join(" + "),
@@ -71,7 +71,7 @@ const mergedHeader = (first: TraceHeader, traces: readonly Trace[]): TraceHeader
 const mergeLanes = (
   lanes: readonly Lane[],
   causes: Causes,
-  hasSkew: boolean,
+  skew: number | undefined,
 ): Result<Pick<Trace, "events" | "gap" | "order">> => {
   const merge = new Merge(lanes, causes);
   // Each file may begin with the initial state, which comes before all steps of the run.
@@ -79,14 +79,14 @@ const mergeLanes = (
     if (next !== undefined && isInitial(next.event)) merge.take(index);
   const initial = [...merge.events.keys()];
   const timed = lanes.map(({ events }) => hasTimes(events));
-  const isTimed = hasSkew ? timed.includes(true) : !timed.includes(false);
+  const isTimed = skew === undefined ? !timed.includes(false) : timed.includes(true);
   while (merge.gap() === undefined && (isTimed ? merge.takeEarliest() : merge.takeFirst()));
   const { heads, events, order, isComplete } = merge;
   const lost = lostCause(heads);
   const gap = merge.gap() ?? lost;
   const waiting = gap === undefined ? circle(heads, merge.places) : [];
   if (waiting.length > 0) return failure(...waiting);
-  if (gap !== undefined) merge.takeBegun();
+  if (gap !== undefined) merge.takeBegun(skew);
   const known = isComplete && lost === undefined ? events : withLost(events, order, { lanes, causes });
   const run = {
     events: gap !== undefined && timed.includes(false) ? withUnread(known, merge) : known,
@@ -169,7 +169,7 @@ class Merge {
   }
 
   /** Calls that were under way at a gap may explain what others saw before it, or may have happened after it. */
-  takeBegun(): void {
+  takeBegun(skew = 0): void {
     const { heads, events } = this;
     const now = events.reduce(
       (most, { event }) => Math.max(most, event.ended ?? event.at ?? most),
@@ -177,7 +177,7 @@ class Merge {
     );
     for (const [index, { next }] of heads.entries()) {
       const { began = Infinity } = next?.event ?? {};
-      if (next === undefined || (began > now && !isOpen(next.event)) || !this.take(index)) continue;
+      if (next === undefined || (began > now + skew && !isOpen(next.event)) || !this.take(index)) continue;
       const taken = events.pop() ?? next;
       events.push({ ...taken, event: { ...taken.event, ended: undefined } });
     }

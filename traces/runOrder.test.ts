@@ -212,3 +212,12 @@ test("a call may send a message long before it ends", () => {
   ]);
   expect(run.ok && known(run.value)).toEqual(["a1 < b1", "b1 < c1"]);
 });
+
+test("a call that began soon after a gap may have come before it, if the clocks are apart", () => {
+  const torn = { ...log("a", { began: 1, ended: 2 }), gap: { line: 3, reason: "torn", skipped: 0 } };
+  const counts = [0, 5].map((skew) => {
+    const run = mergeTraces([torn, log("b", { began: 4, ended: 9 })], skew);
+    return run.ok && run.value.events.length;
+  });
+  expect(counts).toEqual([1, 2]);
+});

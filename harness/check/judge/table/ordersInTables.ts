@@ -22,6 +22,9 @@ import { askForTables } from "./stepTable.ts";
 /** A table may cost TLC about as much as the shortest search would: so many steps, and so many for each event. */
 const STEPS = { least: 3000, each: 10, most: 60_000 };
 
+/** Silent steps may lead from each state to all others. */
+const MOST_STATES = 2000;
+
 /** The runs that a table of TLC's steps decides. */
 export const ordersInTables = async (
   segments: readonly Segment[],
@@ -33,7 +36,8 @@ export const ordersInTables = async (
     const objects = grouped(runs, createObjectKey(runs[0], spec)).map((some) => withSteps(some, spec));
     const events = runs.reduce((sum, run) => sum + run.events.length, 0);
     const affordable = Math.min(STEPS.most, STEPS.least + STEPS.each * events);
-    const mostStates = Math.floor(affordable / Math.max(...objects.map(({ steps }) => steps.length)));
+    const widest = Math.max(...objects.map(({ steps }) => steps.length));
+    const mostStates = Math.min(MOST_STATES, Math.floor(affordable / widest));
     if (mostStates <= 2 * objects.length) continue;
     const runDir = path.join(session.runDir, `table-${batch + 1}`);
     const tables = await askForTables(objects, mostStates, spec, { ...session, runDir });

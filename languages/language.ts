@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from "node:fs";
 import type { SpecNames } from "../harness/spec/types/specNames.ts";
 
 /** What the tool knows of a language. Everything else about it stands in the folder of its name. */
@@ -82,3 +83,6 @@ export interface Program {
   /** The step of a workflow on GitHub that the test needs, if any. `{{within}}` is the way to the project's folder. */
   readonly workflowStep?: string;
 }
+
+/** Reads a file of the user's project. Returns "" if it is missing. */
+export const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import type { Obstacle } from "../language.ts";
 
 /** What the files of Maven or Gradle say of one module. Paths are relative to its folder. */
@@ -28,5 +27,3 @@ export const USUAL = { main: "src/main/java", test: "src/test/java" };
 export const JUPITER = "org.junit.jupiter.api.Test";
 export const JUNIT_4 = "org.junit.Test";
 export const TEST_NG = "org.testng.annotations.Test";
-
-export const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");

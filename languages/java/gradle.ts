@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { JUNIT_4, JUPITER, TEST_NG, textOf, USUAL, type Build, type Sources } from "./build.ts";
+import { textOf } from "../language.ts";
+import { JUNIT_4, JUPITER, TEST_NG, USUAL, type Build, type Sources } from "./build.ts";
 
 // A build of Gradle is a program. Only its plain forms are read.
 

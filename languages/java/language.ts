@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import type { Language, Obstacle } from "../language.ts";
-import { JUNIT_4, JUPITER, TEST_NG, textOf, type Build } from "./build.ts";
+import { textOf, type Language, type Obstacle } from "../language.ts";
+import { JUNIT_4, JUPITER, TEST_NG, type Build } from "./build.ts";
 import { GRADLE_SCRIPTS, GRADLE_SETTINGS, gradleBuild, gradleModules } from "./gradle.ts";
 import { mavenBuild, mavenModules, mavenTest, pomOf, pomsOf, testFilter } from "./maven.ts";
 import { copyPlace } from "./namedModules.ts";

@@ -1,7 +1,8 @@
 import os from "node:os";
 import path from "node:path";
 import { shellLine } from "../../harness/text.ts";
-import { JUNIT_4, JUPITER, TEST_NG, textOf, USUAL, type Build, type Sources } from "./build.ts";
+import { textOf } from "../language.ts";
+import { JUNIT_4, JUPITER, TEST_NG, USUAL, type Build, type Sources } from "./build.ts";
 
 /** Reads the pom.xml of a folder and removes its comments. Returns "" if the file is missing. */
 export const pomOf = (folder: string): string => pomIn(path.join(folder, "pom.xml"));

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import type { Obstacle } from "../language.ts";
-import { textOf, type Build } from "./build.ts";
+import { textOf, type Obstacle } from "../language.ts";
+import type { Build } from "./build.ts";
 
 // With module-info.java, Java refuses to start where two modules have the same package, exported or not.
 

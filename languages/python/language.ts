@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import type { Language } from "../language.ts";
+import { textOf, type Language } from "../language.ts";
 import { writeTypes } from "./types.ts";
 
 export const python: Language = {
@@ -55,7 +55,7 @@ const testFolder = (): string => {
 const allSettings = (): string =>
   ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg", "pytest.toml", "setup.py"].map(textOf).join("\n");
 
-/** The folders that the program is imported from: those that pytest or setuptools are told of, and the usual ones. */
+/** Lists the folders to import the program from: those in the settings of pytest or setuptools, then `.` and `src`. */
 const importRoots = (): readonly string[] => {
   const settings = allSettings().replace(/#.*/g, "");
   // A list, a table, or the rest of the line and the indented ones below it.
@@ -70,8 +70,6 @@ const importRoots = (): readonly string[] => {
   const roots = [...named, ".", "src"].map((name) => path.posix.join(name, "."));
   return [...new Set(roots)].filter((root) => statSync(root, { throwIfNoEntry: false })?.isDirectory());
 };
-
-const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
 /** What setuptools finds of the program: packages, or else modules. */
 const programFiles = (): readonly string[] => {

@@ -14,7 +14,8 @@ import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
  * One trace from the files of one run, usually one per node, and one for each start of its program. `order` says what is
  * known about the order of its events: that of each file (`a.ndjson.1` before `a.ndjson`), nodeSeq within each node,
  * clocks, every receive after its send. `events` have one that fits this, whatever the order of the arguments: the
- * earliest first, if every file has times, or some with `skew`; otherwise a file continues until it must wait, then comes the first by name
+ * earliest first, if every file has times. With `skew`, one file with times is enough.
+ * Otherwise a file continues until it must wait, then comes the first by name
  * that need not. Events are renumbered and keep file and line; the header is the first file's without `expect`. With
  * `skew`, times order events, too (runOrder.ts), also those of several nodes in one file. With `silent`, the actions that have
  * no records, an event that no file has is a gap; otherwise it is refused. Problems: TRC054, TRC055, TRC060

@@ -59,7 +59,7 @@ export const withTimes = (trace: Trace, skew: number): Result<Trace> => {
   return sorted === undefined ? failure(problem) : success({ ...trace, ...sorted });
 };
 
-/** The events in an order that fits, with new numbers; undefined if there is none. */
+/** Sorts the events so that each comes after those that it needs, and renumbers them. Returns undefined for a cycle. */
 const sortedBy = (
   events: Trace["events"],
   { lanes, needs }: RunOrder,

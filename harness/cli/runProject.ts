@@ -278,16 +278,8 @@ const runsOf = async (
   const { merge, fromLog } = spec.declarations ?? {};
   if (merge === false || (merge === undefined && fromLog === undefined)) return { runs: files, warnings: [] };
   const all = merge === true ? { runs: await runsByFolder(files), warnings: [] } : await runsByLog(files);
-  return {
-    ...all,
-    warnings: [
-      ...all.warnings,
-      ...(await unreadParts(
-        all.runs.flatMap((run) => (typeof run === "string" ? run : run.files)),
-        merge,
-      )),
-    ],
-  };
+  const read = all.runs.flatMap((run) => (typeof run === "string" ? run : run.files));
+  return { ...all, warnings: [...all.warnings, ...(await unreadParts(read, merge))] };
 };
 
 /** Problem: CFG075. */

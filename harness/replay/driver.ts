@@ -80,7 +80,7 @@ export interface ReplayDriver<World> {
   readonly renew?: () => void;
   /**
    * For a driver that runs in this process, and so cannot be renewed: stops it for good, and uses a copy that can.
-   * Null where there is none.
+   * Returns null if the driver has no file to load a copy from.
    */
   readonly withCopy?: <R>(use: <Copy>(copy: ReplayDriver<Copy>) => R) => R | null;
   /** After the last step: how the system has failed since it answered, in words; null if it has not. */

@@ -40,7 +40,7 @@ export const takeEdge = <World>(
   return { step, outcome, next };
 };
 
-/** The implementation must show the outcome that it is asked for. If it shows another one of the spec, it is told so. */
+/** The implementation must show the requested outcome. If it shows another allowed one, the report suggests `chooses`. */
 const judgeAsked = <World>(
   engine: Engine<World>,
   world: World,

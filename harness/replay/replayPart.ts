@@ -120,7 +120,7 @@ export const mergeReplays = (parts: readonly ReplayPart[]): ReplayPart | null =>
   };
 };
 
-/** Deviations with equal ids are told apart by their order. */
+/** Gives each deviation a key. If several have the same id, the key also has their position. */
 const keyedDeviations = ({ edges: { deviations } }: ReplayPart) =>
   deviations.map((deviation, place) => {
     const earlier = deviations.slice(0, place).filter(({ id }) => id === deviation.id);

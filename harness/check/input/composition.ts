@@ -70,8 +70,10 @@ const stepsOf = (
   const steps = action === undefined ? undefined : compose.get(action);
   // A call whose answer nobody heard may have had no effect.
   const { happened } = located;
-  const optional = { afterSilent: true, ...(happened === false && { isLeftOut: true }) };
-  const open = isOpen(event) && happened !== true ? { optional } : undefined;
+  const open =
+    isOpen(event) && happened !== true
+      ? { optional: { afterSilent: true, ...(happened === false && { isLeftOut: true }) } }
+      : undefined;
   if (action === undefined || steps === undefined)
     return [open === undefined ? located : { ...located, event, ...open }];
   const all = steps.flatMap((step, index) => {

@@ -60,7 +60,7 @@ const startProgram = (program: ProgramStart): FromLog => {
   };
 };
 
-/** For so long this thread may sleep, and hear no signal. After `SLOW_MS`, people are told what it waits for. */
+/** This thread blocks for at most `DEAF_MS`, so that it notices signals. After `SLOW_MS` it prints what it waits for. */
 const [DEAF_MS, SLOW_MS] = [100, 3000];
 
 /** Waits for the answer to a record. The promise is rejected after Ctrl-C, which also ends the program. */

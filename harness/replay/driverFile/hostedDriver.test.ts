@@ -120,7 +120,7 @@ describe("an asynchronous driver", () => {
     expect(await replayed(`${START}, ${perform}, ${PROJECT}`)).toMatch(expected);
   });
 
-  it("that cannot be loaded twice is told that it is", async () => {
+  it("that fails when it is loaded twice gets a message that says so", async () => {
     const mark = `mark: appendFileSync(${JSON.stringify(path.join(root, "lock"))}, "", { flag: "wx" })`;
     expect(await replayed(`${mark}, ${START}, perform: async (step) => take(step), ${PROJECT}`)).toMatch(
       /^DRV003 .*loaded a second time.*EEXIST/,

@@ -86,7 +86,7 @@ const createTableReader = (steps: number) => {
     if (printed.kind === "to") rows.get(from)?.[printed.position - 1]?.add(names.number(printed.state) - 1);
     if (printed.kind !== "from") return;
     from = names.number(printed.state) - 1;
-    // Two states with one name could not be told apart.
+    // If two states have the same name, the table would mix them up.
     if (rows.has(from)) isWhole = false;
     rows.set(
       from,

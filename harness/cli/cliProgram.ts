@@ -16,6 +16,7 @@ import {
 import { takeStdout } from "./ownStdout.ts";
 import { packageFile, packageVersion } from "../files.ts";
 import type { Report } from "../report/report.ts";
+import { choresDone } from "../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../verdict.ts";
 import { problemLines, suggestion, thrownText } from "../text.ts";
 import type { Problem } from "../../traces/problem.ts";
@@ -95,6 +96,7 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
     if (options.json === true) unwritten.forEach(writeError);
     await print(options.json === true ? JSON.stringify(result.json, null, 2) : text);
     pending = null;
+    if (!interruption.aborted) await choresDone();
     process.exit(unwritten.length > 0 ? EXIT_CODES.tool : result.exitCode);
   } finally {
     pending = null;

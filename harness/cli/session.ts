@@ -35,7 +35,7 @@ export const openSession = async (
   const limits = readLimits(options);
   const isCached = options.cache !== false;
   const { tla2tools } = options;
-  const toolchain = orFail(await findToolchain({ env, progress, afresh: !isCached, tla2tools }));
+  const toolchain = orFail(await findToolchain({ env, progress, tla2tools }));
   const runDir = await makeRunDir(command, options.outDir);
   if (options.outDir !== undefined) progress(`the files of this run are in ${runDir}`);
   // A run of TLC on the same modules prints the same.

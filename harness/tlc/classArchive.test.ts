@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { archiveFolder, archiveOptions, classArchive, type Installation } from "./classArchive.ts";
 import { script } from "./fixtures/fakes.ts";
+import { choresDone } from "./shutdown.ts";
 
 let root = "";
 beforeEach(() => {
@@ -43,6 +44,14 @@ describe("the class archive", () => {
     expect([await later.kept(), await later.made()]).toEqual([file, file]);
     expect(await starts()).toBe(1);
     expect(archiveOptions(file)).toContain(`-XX:SharedArchiveFile=${file ?? ""}`);
+  });
+
+  it("is built by the second command that misses it, which finishes it before it exits", async () => {
+    const asked = await request(["sleep 0.2", `printf 'all classes' >"$archive"`]);
+    const command = async () => [await classArchive(asked).kept(), await choresDone().then(starts)];
+    expect(await command()).toEqual([undefined, 0]);
+    expect(await command()).toEqual([undefined, 1]);
+    expect(await command()).toEqual([expect.stringMatching(/\.jsa$/u), 1]);
   });
 
   it("differs for another Java and another jar", async () => {

@@ -5,7 +5,7 @@ import { makeFolder, replaceFile, type Environment } from "../files.ts";
 import { digestOf } from "./cache/store.ts";
 import { canRunTwice, type Jar } from "./jar.ts";
 import { type Java, remember, remembered } from "./java.ts";
-import { withScratch } from "./shutdown.ts";
+import { finishBeforeExit, withScratch } from "./shutdown.ts";
 import { ownJar, quickJavaArguments, RESIDENT, residentRequest, runProgram } from "./program.ts";
 
 /**
@@ -15,7 +15,10 @@ import { ownJar, quickJavaArguments, RESIDENT, residentRequest, runProgram } fro
 export interface ClassArchive {
   /** The file; built first if there is none yet. Undefined if none can be built. */
   readonly made: () => Promise<string | undefined>;
-  /** The file without waiting: undefined while it is being built. */
+  /**
+   * The file without waiting. The second command that misses it builds it meanwhile: the first may be the only one, as
+   * in a container, and building slows a short check by half.
+   */
   readonly kept: () => Promise<string | undefined>;
 }
 
@@ -38,10 +41,12 @@ export const classArchive = (request: Installation): ClassArchive => {
   });
   return {
     made,
-    kept: async () => {
-      void made();
-      return (await found()).file;
-    },
+    kept: once(async () => {
+      const { file, place, isNew } = await found();
+      if (isNew === true) await remember(`${place}.json`, { checksum: WANTED });
+      else if (place !== undefined) finishBeforeExit(made());
+      return file;
+    }),
   };
 };
 
@@ -64,6 +69,8 @@ interface ArchiveState {
   readonly file?: string;
   /** Where to build one: the path without its extension. */
   readonly place?: string;
+  /** No command has missed it yet. */
+  readonly isNew?: true;
 }
 
 const find = async ({ java, jar, folder }: Installation): Promise<ArchiveState> => {
@@ -74,7 +81,7 @@ const find = async ({ java, jar, folder }: Installation): Promise<ArchiveState> 
   const name = digestOf(java.identity, jar.path, jar.sha256, ownJar(), times);
   const place = path.join(archiveFolder(folder), name);
   const answer = await remembered(`${place}.json`, { checksum: 0 });
-  if (answer === undefined) return { place };
+  if (answer === undefined) return { place, isNew: true };
   if (answer.checksum === NONE) return {};
   const file = fileOf(place, answer.checksum);
   return (await checksumOf(file)) === answer.checksum ? { file } : { place };
@@ -86,8 +93,8 @@ const timeOf = (file: string): Promise<number> =>
     () => 0,
   );
 
-/** In the place of a checksum: this Java cannot make an archive. */
-const NONE = -1;
+/** In the place of a checksum: this Java cannot make an archive, or a command has missed it. */
+const [NONE, WANTED] = [-1, -2];
 
 /** The checksum is part of the name: if two processes build one at once, each finds its own. */
 const fileOf = (place: string, checksum: number): string => `${place}-${checksum.toString(16)}.jsa`;

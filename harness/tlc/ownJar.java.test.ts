@@ -22,7 +22,9 @@ test.skipIf(tlc === "" || !hasCompiler)("own.jar is what the compiler makes of o
     );
     const options = ["--release", "11", "-g:none", "-XDstringConcat=inline", "-cp", tlc, "-d", folder];
     execFileSync("javac", [...options, ...sources], { cwd: HERE });
-    const names = readdirSync(folder).toSorted();
+    const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .filter((name) => name.endsWith(".class"))
+      .toSorted();
     if (process.env["UPDATE_GOLDEN"] === "1")
       execFileSync("jar", ["--create", "--no-manifest", "--file", JAR, ...names], { cwd: folder });
     const compiled = new Map(names.map((name) => [name, readFileSync(path.join(folder, name))]));

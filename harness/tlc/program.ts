@@ -87,10 +87,8 @@ export const ownJar = (): string => packageFile("dist", "own.jar");
 export const classPathOf = (jar: string, more: readonly string[] = []): string =>
   [jar, ownJar(), ...more].join(path.delimiter);
 
-/** Starts Resident.java, without Java's flight recorder and its beans for monitors: they take a quarter of a first run. */
+/** Starts Resident.java, and allows it to switch off Java's beans for monitors. */
 export const RESIDENT: readonly string[] = [
-  // The switch is deprecated.
-  ...["-XX:+IgnoreUnrecognizedVMOptions", "-XX:-PrintWarnings", "-XX:-FlightRecorder"],
   "--add-opens=java.management/java.lang.management=ALL-UNNAMED",
   "Resident",
 ];

@@ -85,7 +85,7 @@ const parse = async (scratch: string, request: SanyRequest, module: string): Pro
 const runSany = async (scratch: string, request: SanyRequest, program: string[], isShared = false) => {
   const { toolchain, timeoutSeconds = TIMEOUT_SECONDS, signal } = request;
   const cwd = path.dirname(path.resolve(request.module));
-  // SANY gains little from it; while it parses, the archive is built for the TLC runs that follow.
+  // SANY gains too little from the archive to wait for it.
   const archive = isShared ? undefined : await toolchain.classes?.kept();
   const args = [...archiveOptions(archive), ...quickJavaArguments(toolchain.jar.path, scratch), ...program];
   const child = await (isShared

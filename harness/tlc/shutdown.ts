@@ -46,6 +46,14 @@ export const withoutInterrupts = async <T>(work: () => Promise<T>): Promise<T> =
 
 let unfinished = 0;
 
+const chores: Promise<unknown>[] = [];
+
+/** For work that only later commands gain from. If each command broke it off, each would begin it again. */
+export const finishBeforeExit = (work: Promise<unknown>): void => void chores.push(work);
+
+/** A command calls this when it has printed its result. */
+export const choresDone = (): Promise<unknown> => Promise.allSettled(chores);
+
 /**
  * Runs synchronous work, during which signal handlers cannot run. If we have nothing to clean up, signals end this
  * process immediately in the meantime, as if there were no handlers: otherwise work that never ends could not be

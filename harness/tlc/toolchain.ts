@@ -1,7 +1,7 @@
 import path from "node:path";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { classArchive, type ClassArchive, type Installation } from "./classArchive.ts";
-import { DOWNLOADS, type Downloads, findJar, type Jar } from "./jar.ts";
+import { DOWNLOADS, type Downloads, findJar, type Jar, MAVEN_RELEASE } from "./jar.ts";
 import { cacheFolder, packageFile, type Environment } from "../files.ts";
 import { findJava, type Java, memoryProblem, remember, remembered } from "./java.ts";
 import { scratchProblem, withScratch } from "./shutdown.ts";
@@ -67,7 +67,8 @@ export const findToolchain = async (request: ToolchainRequest): Promise<Result<T
   if (!java.ok) return failure(...java.problems, ...(jar.ok ? [] : jar.problems));
   if (!jar.ok) return jar;
   const installation = { java: java.value, jar: jar.value, env, folder };
-  const facts = await probeTlc(installation);
+  const isKnown = jar.value.sha256 === MAVEN_RELEASE.sha256 && request.afresh !== true;
+  const facts = isKnown ? success(MAVEN_FACTS) : await probeTlc(installation);
   if (!facts.ok) return facts;
   const classes = classArchive(installation);
   return success({ java: java.value, jar: { ...jar.value, ...facts.value }, classes });
@@ -75,6 +76,9 @@ export const findToolchain = async (request: ToolchainRequest): Promise<Result<T
 
 /** What a jar's TLC says about itself. */
 type TlcFacts = Required<Pick<Toolchain["jar"], "version" | "noGenerateSpecTE">>;
+
+/** Every new machine would ask this jar, which comes with the package. */
+const MAVEN_FACTS: TlcFacts = { version: "2.18 of 20 March 2023", noGenerateSpecTE: false };
 
 const PROBE_SECONDS = 60;
 const BANNER = /\bVersion (.+)$/m;

@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.invoke.MethodHandles;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ForkJoinWorkerThread;
 import javax.management.MBeanServerFactory;
@@ -50,6 +53,7 @@ public final class Resident {
         flush();
       }
     });
+    spareFlightRecorder();
     spareMonitors();
     Pristine pristine = new Pristine();
     boolean isTraining = args.length > 0;
@@ -63,6 +67,15 @@ public final class Resident {
     if (isTraining) System.exit(0);
     FileUtil.deleteDir(new File(System.getProperty("java.io.tmpdir")), true);
     Runtime.getRuntime().halt(1);
+  }
+
+  /** Java takes 0.1 s to prepare its flight recorder for TLC's first message, even if the recorder is off. */
+  private static void spareFlightRecorder() throws IOException, ReflectiveOperationException {
+    // TLC's jar comes first on the class path, and ours last.
+    List<URL> classes = Collections.list(ClassLoader.getSystemResources("util/TLAFlightRecorder.class"));
+    try (InputStream ours = classes.get(classes.size() - 1).openStream()) {
+      MethodHandles.privateLookupIn(ToolIO.class, MethodHandles.lookup()).defineClass(ours.readAllBytes());
+    }
   }
 
   /** TLC registers with Java's server for monitoring tools. An empty one will do: Java's own beans take 0.1 s to make. */

@@ -46,9 +46,12 @@ export const createCauses = (lanes: readonly Lane[], silent?: readonly string[])
   ];
   return {
     problems: kinds.flatMap(({ problems }) => problems),
-    of: (event) => kinds.flatMap((causes) => causes.of(event)),
+    // Several times as fast as flatMap.
+    of: (event) => NONE.concat(...kinds.map((causes) => causes.of(event))),
   };
 };
+
+const NONE: readonly Cause[] = [];
 
 /** Whether some messages are sent by an action of these names. */
 const isSentBy = (events: readonly LaneEvent[], names: readonly string[] = []): boolean =>

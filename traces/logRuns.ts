@@ -57,18 +57,19 @@ const traceOf = async (
   { name, constants, entries }: LogRun,
   { file, spec }: { readonly file: string; readonly spec: string },
 ): Promise<Result<readonly Trace[]>> => {
-  const steps = withOpenAtGap(
-    entries.filter(({ event, lost }) => event === undefined || lost !== undefined || isStep(event)),
-    isGap,
+  const logged = entries.filter(
+    ({ event, lost }) => event === undefined || lost !== undefined || isStep(event),
   );
-  if (steps.length === 0) return success([]);
+  if (logged.length === 0) return success([]);
   const header = {
     format: TRACE_FORMAT,
     version: TRACE_VERSION,
     spec,
     constants: Object.keys(constants).length > 0 ? fieldsOf(constants) : undefined,
   };
-  const decoded = await decodeTrace(file, piecesOf(header, steps));
+  const first = await decodeTrace(file, piecesOf(header, logged));
+  const steps = first.ok && first.value.gap === undefined ? logged : withOpenAtGap(logged, isGap);
+  const decoded = steps === logged ? first : await decodeTrace(file, piecesOf(header, steps));
   const placeOf = (line: number): EntryPlace => steps[line - 2]?.place ?? { line: 1 };
   if (!decoded.ok)
     return failure(
@@ -95,7 +96,7 @@ const traceOf = async (
 };
 
 const isGap = ({ event, lost }: LogEntry): boolean =>
-  lost !== undefined || "gap" in JSON.parse(lineOrGap({ ...event, seq: 1 }));
+  lost !== undefined || "gap" in JSON.parse(lineOrGap(event ?? {}, 1));
 
 const LINES_AT_ONCE = 1000;
 
@@ -104,7 +105,7 @@ function* piecesOf(header: object, steps: readonly LogEntry[]): Generator<Buffer
   let lines = [JSON.stringify(header)];
   for (const [index, { event = {}, lost }] of steps.entries()) {
     const seq = index + 1;
-    lines.push(lost === undefined ? lineOrGap({ ...event, seq }) : gapLine(seq, lost));
+    lines.push(lost === undefined ? lineOrGap(event, seq) : gapLine(seq, lost));
     if (lines.length < LINES_AT_ONCE) continue;
     yield Buffer.from(`${lines.join("\n")}\n`);
     lines = [];
@@ -113,12 +114,13 @@ function* piecesOf(header: object, steps: readonly LogEntry[]): Generator<Buffer
 }
 
 /** A value that TLA+ does not have is as good as missing. */
-const lineOrGap = (step: LogEvent & { readonly seq: number }): string => {
+const lineOrGap = (step: LogEvent, seq: number): string => {
   try {
     const { clock, id, after, before } = step;
     // Often a number that only says whether a record is missing.
-    const line = eventLine({ ...step, id: id === undefined ? undefined : String(id) });
+    const line = eventLine({ ...step, seq, id: id === undefined ? undefined : String(id) });
     // The recorder does not write these.
+    if (clock === undefined && before === undefined && after === undefined) return line;
     const more = JSON.stringify({
       clock,
       before: before && fieldsOf(before),
@@ -126,7 +128,7 @@ const lineOrGap = (step: LogEvent & { readonly seq: number }): string => {
     });
     return more === "{}" ? line : `${line.slice(0, -1)},${more.slice(1)}`;
   } catch (error) {
-    return gapLine(step.seq, error instanceof Error ? error.message : String(error));
+    return gapLine(seq, error instanceof Error ? error.message : String(error));
   }
 };
 

@@ -13,14 +13,14 @@ import { wholeLines } from "./splitLines.ts";
 import type { Trace } from "./trace.ts";
 
 /** How a project file explains logs that only make sense together. */
-interface Explained {
+export interface Explained {
   readonly spec: string;
   readonly fromLog: FromLog;
   readonly fromRun: FromRun;
 }
 
 /** One trace for each node, and what happened in words. */
-interface WholeRun {
+export interface WholeRun {
   readonly traces: readonly Trace[];
   readonly story?: readonly StoryLine[] | undefined;
 }

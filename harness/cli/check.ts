@@ -6,9 +6,10 @@ import type { Trace } from "../../traces/trace.ts";
 import { findTraces } from "../../traces/traceFile.ts";
 import type { CheckReport, TraceReport } from "../check/checkReport.ts";
 import { checkReport, type Judged } from "../check/result/judged.ts";
+import { isFile } from "../check/judge/inOrder.ts";
 import { judge } from "../check/judge/judge.ts";
 import type { MergedRun } from "../check/input/mergedRuns.ts";
-import { createScanAhead, type ScanAhead } from "../check/judge/scanAhead.ts";
+import { createRunsAhead, createScanAhead, type ScanAhead } from "../check/judge/scanAhead.ts";
 import { fileSize, sha256OfFile } from "../files.ts";
 import type { Behaviour } from "../report/behaviour/behaviour.ts";
 import { checkText } from "../report/checkText.ts";
@@ -70,8 +71,7 @@ const checkOne: Check = async (paths, options, context) => {
   const { session, spec, choice } = await openProject("check", options, context, {
     purpose: "traces",
     choose: (project) => findInput(paths, project, options, context.failed),
-    // The meaning of composed events depends on the spec.
-    ahead: ({ ahead }, { declarations }) => (declarations.compose.size === 0 ? ahead : undefined),
+    ahead: ({ ahead, runsAhead }) => ahead ?? runsAhead,
   });
   const { cache } = session;
   const { ahead, runs, traces, files } = choice;
@@ -189,7 +189,8 @@ const explainLine = (options: CheckOptions): string => {
 interface CheckInput {
   /** This machine's share of them. */
   readonly runs: readonly (string | MergedRun)[];
-  readonly ahead?: ScanAhead;
+  readonly ahead?: ScanAhead | undefined;
+  readonly runsAhead?: Pick<ScanAhead, "start" | "stop"> | undefined;
   /** The names of all traces in reports, in order. */
   readonly traces: readonly string[];
   /** Those of all machines. */
@@ -229,7 +230,10 @@ const findInput = async (
     const hasLogs = mayHaveLogs(files, declarations);
     const unread = await (await logFiles()).unreadParts(files, true);
     return {
-      runs: runsOfShard(all, (run) => run.files, shard),
+      ...withReadAhead(
+        runsOfShard(all, (run) => run.files, shard),
+        project,
+      ),
       ...{ traces: all.map(runName), files, hasLogs },
       warnings: [...(merge === true ? [] : all.flatMap(joinedFolders)), ...unread],
     };
@@ -243,10 +247,20 @@ const findInput = async (
   const runs = runsOfShard(all.runs, filesOf, shard);
   return {
     ...{ runs, files, hasLogs },
-    ahead: createScanAhead(runs.filter((run) => typeof run === "string")),
+    // The meaning of composed events depends on the spec.
+    ahead: declarations.compose.size > 0 ? undefined : createScanAhead(runs.filter(isFile)),
     traces: all.runs.flatMap((run) => filesOf(run).slice(-1)),
     warnings: [...all.warnings, ...((await logs?.unreadParts(files)) ?? [])],
   };
+};
+
+const withReadAhead = (
+  runs: readonly MergedRun[],
+  { specFile, declarations: { fromLog, fromRun } }: Project,
+) => {
+  if (fromLog === undefined || fromRun === undefined) return { runs };
+  const runsAhead = createRunsAhead(runs, { spec: path.basename(specFile, ".tla"), fromLog, fromRun });
+  return { runsAhead, runs: runs.map((run) => ({ ...run, take: () => runsAhead.take(run) })) };
 };
 
 /** A shell turns `runs/*\/*.log` into names of files, and nobody sees any more that they are several runs. */

@@ -20,7 +20,7 @@ interface Opening<Choice> {
   /** Reads the command's own options and files: mistakes in them are reported before anything is started. */
   readonly choose?: (project: Project) => Choice | Promise<Choice>;
   /** Reads on while SANY parses the spec. */
-  readonly ahead?: (choice: Choice, project: Project) => Pick<ScanAhead, "start" | "stop"> | undefined;
+  readonly ahead?: (choice: Choice) => Pick<ScanAhead, "start" | "stop"> | undefined;
 }
 
 export interface OpenProject<Choice> {
@@ -47,7 +47,7 @@ export const openProject = async <Choice = undefined>(
   });
   const session = await openSession(command, options, context);
   if (isOwnGraph) session.progress(`configuration: ${path.relative(process.cwd(), project.cfgFile)}`);
-  const reader = ahead?.(choice, project);
+  const reader = ahead?.(choice);
   const loading = { ...session, whileParsing: reader?.start };
   const spec = await (purpose === "traces" ? openDeclaredSpec : openSpec)(project, loading);
   reader?.stop();

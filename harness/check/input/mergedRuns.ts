@@ -12,21 +12,20 @@ import { gapLine } from "../../../traces/recordLine.ts";
 import { latestFiles, rotatedLogs } from "../../../traces/rotatedLogs.ts";
 import type { TraceHeader } from "../../../traces/schema.ts";
 import type { Trace } from "../../../traces/trace.ts";
-import { readWholeRun } from "../../../traces/wholeRun.ts";
+import { readWholeRun, type WholeRun } from "../../../traces/wholeRun.ts";
 import { fileStart } from "../../files.ts";
 import { NOTHING_DECLARED, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { areLogs } from "./logFiles.ts";
-import { alone, firstText, readAsLog } from "./source.ts";
+import { alone, firstText, readAsLog, type RunFiles } from "./source.ts";
 import { composedArguments } from "./composition.ts";
 
 /**
  * The files of one run, usually one per node, and one for each start of its program; the run of a folder has the
  * folder's name.
  */
-export interface MergedRun {
+export interface MergedRun extends RunFiles {
   readonly folder?: string | undefined;
-  readonly files: readonly string[];
 }
 
 /**
@@ -155,15 +154,17 @@ export const readRuns = async (
 
 /** There are several if the logs say so. */
 const readMerged = async (run: MergedRun, spec: LoadedSpec): Promise<Result<readonly Trace[]>> => {
-  const { files } = run;
+  const parts = await (run.take?.() ?? readParts(run.files, spec));
+  return parts.ok ? mergeNamed(run, parts.value, spec) : parts;
+};
+
+const readParts = async (files: readonly string[], spec: LoadedSpec): Promise<Result<WholeRun>> => {
   const { fromLog, fromRun } = spec.declarations ?? NOTHING_DECLARED;
-  if (fromLog !== undefined && fromRun !== undefined) {
-    const whole = await readWholeRun(files, { spec: spec.model.rootModule, fromLog, fromRun });
-    return whole.ok ? mergeNamed(run, whole.value, spec) : whole;
-  }
+  if (fromLog !== undefined && fromRun !== undefined)
+    return readWholeRun(files, { spec: spec.model.rootModule, fromLog, fromRun });
   const logs = await Promise.all(rotatedLogs(files).logs.map((log) => readInTurn(log, spec)));
   const read = allOf(logs.flat());
-  return read.ok ? mergeNamed(run, { traces: read.value.flat() }, spec) : read;
+  return read.ok ? success({ traces: read.value.flat() }) : read;
 };
 
 /** The files of one log, or the traces of all starts of a program. */
@@ -186,7 +187,7 @@ const readInTurn = async (
 /** The parts of each run together. */
 const mergeNamed = (
   run: MergedRun,
-  { traces, story }: { readonly traces: readonly Trace[]; readonly story?: Trace["story"] },
+  { traces, story }: WholeRun,
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
   const { skew, silent } = spec.declarations ?? NOTHING_DECLARED;

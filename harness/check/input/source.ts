@@ -5,6 +5,7 @@ import { isLook, isRecorded, joinCalls } from "../../../traces/calls.ts";
 import { hasClocks, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/trace.ts";
 import { listCursor, scanTraceFile, SHORT_FILE, type EventCursor } from "../../../traces/traceFile.ts";
+import type { WholeRun } from "../../../traces/wholeRun.ts";
 import { fileSize } from "../../files.ts";
 import { unfoldNext } from "../../spec/actions.ts";
 import { NOTHING_DECLARED, type Declarations } from "../../spec/actionContext.ts";
@@ -34,6 +35,13 @@ export interface TraceSource {
   readonly read: () => EventCursor;
 }
 
+/** The files of a run whose events have to be merged. */
+export interface RunFiles {
+  readonly files: readonly string[];
+  /** Returns their content if it has been read already, but only once: it may be large. */
+  readonly take?: () => Promise<Result<WholeRun>> | undefined;
+}
+
 /**
  * Reads a trace file once from start to end, so that all its errors are known before TLC starts. Its names are checked
  * against the spec later.
@@ -56,23 +64,23 @@ export const scanSource = async (
 };
 
 /**
- * A trace file that can be judged by a spec; scanned now unless it already was. Null if its lines are not the order of its
- * steps: it has several runs, or calls that overlap. Rejects when interrupted.
+ * A trace file that can be judged by a spec; scanned now unless it already was. A run to merge if its lines are not the
+ * order of its steps: it has several runs, or calls that overlap. Rejects when interrupted.
  */
 export const fileSource = async (
   file: string,
   spec: LoadedSpec,
   { ahead, signal }: { readonly ahead?: Promise<Result<TraceSource>>; readonly signal?: AbortSignal } = {},
-): Promise<Result<TraceSource | null>> => {
+): Promise<Result<TraceSource | RunFiles>> => {
   // To read a short file takes hardly longer than to look whether it is a trace.
   const early = ahead ?? (isShort(file) ? scanSource(file, spec.declarations) : undefined);
   const log = (await early)?.ok === true ? undefined : await readAsLog(file, spec);
   if (log !== undefined) {
     if (!log.ok) return log;
     const [run, ...others] = log.value;
-    return run !== undefined && others.length === 0 && hasOneOrder(run)
-      ? traceSource(run, spec)
-      : success(null);
+    if (run !== undefined && others.length === 0 && hasOneOrder(run)) return traceSource(run, spec);
+    const read = [Promise.resolve(success({ traces: log.value }))];
+    return success({ files: [file], take: () => read.pop() });
   }
   const overlaps = createOverlapTest();
   const unknown: Problem[] = [];
@@ -97,7 +105,7 @@ export const fileSource = async (
   const problems = [...unknownHeaderNames({ file, header }, spec), ...unknown];
   if (problems.length > 0) return failure(...problems);
   const isPlain = !seen.overlap && !(seen.looks && isRecorded({ header }));
-  return success(isPlain ? scanned.value : null);
+  return success(isPlain ? scanned.value : { files: [file] });
 };
 
 /** A pipe has no size. */

@@ -114,8 +114,10 @@ const segmentOf = (trace: Trace, spec: LoadedSpec): Segment => setUnansweredApar
 
 const withParts = (traces: readonly Trace[], spec: LoadedSpec) => {
   const footprint = createFootprints(spec);
-  const footprintOf = (located: LocatedEvent): Footprint =>
-    expandEvent(located, spec.declarations).flatMap(({ event }) => footprint(event));
+  const footprintOf = (located: LocatedEvent): Footprint => {
+    const steps = expandEvent(located, spec.declarations).map(({ event }) => footprint(event));
+    return (steps.length === 1 ? steps[0] : undefined) ?? steps.flat();
+  };
   const silent = spec.declarations?.silent.map((action) => footprint({ seq: 0, action }));
   return traces.map((trace) => ({
     trace,

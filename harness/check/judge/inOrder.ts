@@ -5,7 +5,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import { fileSize, makeFolder } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TraceSource } from "../input/source.ts";
+import type { RunFiles, TraceSource } from "../input/source.ts";
 import { planCoverage } from "../module/coveragePlan.ts";
 import { VERDICTS_FILE } from "../result/coverageFiles.ts";
 import { effortOf, judgedSpec, type Judged, type Meter } from "../result/judged.ts";
@@ -33,7 +33,7 @@ type OneTrace = string | Trace;
 interface JudgedInOrder extends Judged {
   readonly outcomes: ReadonlyMap<OneTrace, TraceOutcome>;
   /** Files whose lines are not the order of their steps: these are not judged. */
-  readonly open: readonly string[];
+  readonly open: readonly RunFiles[];
 }
 
 /**
@@ -108,7 +108,7 @@ const judgeUnknown = async (
   { keep, verdicts, ahead, ...session }: UnknownSession,
 ) => {
   /** What became of the traces that are not judged. */
-  const reading = { errors: [] as Problem[], open: [] as string[], unread: 0 };
+  const reading = { errors: [] as Problem[], open: [] as RunFiles[], unread: 0 };
   if (traces.length === 0) return { ...reading, warnings: [] };
   const { EVENT_BYTES, fileSource, traceSource } = await import("../input/source.ts");
   const { judgeBatches } = await import("./batches.ts");
@@ -138,7 +138,7 @@ const judgeUnknown = async (
         return;
       }
       if (!source.ok) reading.errors.push(...source.problems);
-      else if (source.value === null) reading.open.push(nameOf(trace));
+      else if ("files" in source.value) reading.open.push(source.value);
       else {
         read.set(source.value, trace);
         yield source.value;

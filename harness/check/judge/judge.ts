@@ -27,7 +27,7 @@ export const judge = async (
     (await import("./severalLogs.ts")).judgeRuns(some, spec, own);
   if (others.length > 0 && files.length === 0) return judgeRuns(others, session);
   const judged = await judgeInOrder(files, spec, { ...session, meter: createMeter() });
-  const rest = [...judged.open.map((file) => ({ files: [file] })), ...others];
+  const rest = [...judged.open, ...others];
   const first = { ...judged, reordered: new Map<string, Trace>() };
   if (rest.length === 0) return withRestarts(first);
   const more = await judgeRuns(rest, { ...session, runDir: path.join(session.runDir, "any-order") });

@@ -6,6 +6,7 @@ import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { BrokenLaw, TraceReport, WaitingEvent } from "../checkReport.ts";
 import { isCalled, pathsOf, readRuns, runName, type MergedRun } from "../input/mergedRuns.ts";
+import { EVENT_BYTES } from "../input/source.ts";
 import { createMeter, isWrong, type Judged } from "../result/judged.ts";
 import type { JudgedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { findBrokenLaws } from "./brokenLaws.ts";
@@ -34,20 +35,16 @@ export const judgeRuns = async (
   const read = await readRuns(logs, spec);
   const traces = [...runs.filter((run) => "events" in run), ...read.traces];
   const metered = { ...session, meter: createMeter() };
-  const judged = await (everyOrder ? judgeEveryOrder : judgeAnyOrder)(traces, spec, metered);
+  const [judged, known] = await Promise.all([
+    (everyOrder ? judgeEveryOrder : judgeAnyOrder)(traces, spec, metered),
+    describeRuns(read.traces, logs, spec),
+  ]);
   // Who writes times by hand may know that the clocks say nothing; the recorders write them unasked.
   const isDoubted = (trace: Trace): boolean =>
     isRecorded(trace) || judged.reordered.get(trace.file)?.undecided !== undefined;
   const wrong = new Set(judged.traces.filter(isWrong).map(({ file }) => file));
   const restarts = logs.filter((run) => wrong.has(runName(run))).flatMap(restartsIn);
   const untimed = spec.declarations?.skew === undefined ? read.traces.filter(isDoubted) : [];
-  const known = new Map<string, Partial<TraceReport>>();
-  for (const { file, story, events } of read.traces) {
-    const run = logs.find((one) => isCalled(one, file));
-    const files = run && (await pathsOf(file, run, spec))?.toSorted();
-    const unanswered = events.filter(({ event }) => isOpen(event)).length;
-    known.set(file, { ...(files && { files }), story, ...(unanswered > 0 && { unanswered }) });
-  }
   return {
     ...judged,
     traces: judged.traces.map((trace) => withReport(trace, known.get(trace.file) ?? {})),
@@ -62,6 +59,18 @@ export const judgeRuns = async (
       errors: [...read.problems, ...judged.report.errors],
     },
   };
+};
+
+/** What the report says about each run, whatever its verdict is. */
+const describeRuns = async (traces: readonly Trace[], logs: readonly MergedRun[], spec: LoadedSpec) => {
+  const known = new Map<string, Partial<TraceReport>>();
+  for (const { file, story, events } of traces) {
+    const run = logs.find((one) => isCalled(one, file));
+    const files = run && (await pathsOf(file, run, spec))?.toSorted();
+    const unanswered = events.filter(({ event }) => isOpen(event)).length;
+    known.set(file, { ...(files && { files }), story, ...(unanswered > 0 && { unanswered }) });
+  }
+  return known;
 };
 
 /** Adds to what is said about a trace. */
@@ -105,6 +114,7 @@ const judgeAnyOrder = async (
   const last: MeteredSession = {
     ...{ ...session, coverage },
     ...(open.every((trace) => orders.get(trace)?.stopped !== undefined) && { search: "thorough" }),
+    ...(others.length === 0 && { shareBytes: TABLED_SHARE }),
     // Nobody will see what an event looks like if another order may fit.
     ...(best.every(({ undecided }) => undecided !== undefined) && { looksLike: false }),
   };
@@ -115,6 +125,9 @@ const judgeAnyOrder = async (
   };
   return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };
 };
+
+/** Steps that fit into a table are cheap: TLC follows 15,000 of them before a second Java is up to speed. */
+const TABLED_SHARE = 15_000 * EVENT_BYTES;
 
 /** `known`: the outcomes of runs that need no other order than the merged one. `found`: the orders of the others. */
 const searchWithTlc = async (

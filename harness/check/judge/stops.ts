@@ -13,9 +13,8 @@ interface Next {
   readonly located: LocatedEvent;
   /** What must come before it, and has not happened either. */
   readonly after: LocatedEvent | undefined;
-  /** The run up to this event, and the same with all others after it. */
-  readonly trace: Trace;
-  readonly whole: Trace;
+  /** The run up to this event, or `isWhole`, with all others after it. Most of these copies are never needed. */
+  readonly run: (isWhole: boolean) => Trace;
 }
 
 /** For how many events TLC is asked why they cannot happen, in all runs together. */
@@ -48,22 +47,25 @@ export const findStops = async (
     .slice(0, MOST_ASKED);
   // Where every search is long, because of silent steps, one answer has to do.
   const isWhole = (spec.declarations?.silent.length ?? 0) > 0;
-  const question = ({ trace, whole }: Next): Trace => (isWhole ? whole : trace);
+  const questions = new Map(asked.map((one) => [one, one.run(isWhole)]));
   const answers =
     asked.length === 0
       ? undefined
-      : await judgeInOrder(asked.map(question), spec, {
+      : await judgeInOrder([...questions.values()], spec, {
           ...{ ...session, runDir: path.join(session.runDir, "waiting"), search: "thorough" },
           ...{ looksLike: false, reasons: isWhole ? "all" : "own" },
         });
-  const outcomeOf = (one: Next): TraceOutcome | undefined => answers?.outcomes.get(question(one));
+  const outcomeOf = (one: Next): TraceOutcome | undefined => {
+    const question = questions.get(one);
+    return question && answers?.outcomes.get(question);
+  };
   const whyOf = (one: Next): WaitingEvent["why"] => outcomeOf(one)?.report.divergence?.why ?? [];
   const stops = new Map<Trace, Stop>();
   for (const [run, some] of next) {
     const [nearest, ...others] = some.toSorted((left, right) => missBy(whyOf(left)) - missBy(whyOf(right)));
     if (nearest === undefined) continue;
     const waiting = others.map((one) => waitingEvent(one, whyOf(one), spec));
-    stops.set(run, { trace: nearest.whole, waiting, outcome: isWhole ? outcomeOf(nearest) : undefined });
+    stops.set(run, { trace: nearest.run(true), waiting, outcome: isWhole ? outcomeOf(nearest) : undefined });
   }
   return stops;
 };
@@ -90,13 +92,15 @@ const nextOf = (run: Trace, { trace, places, among }: OrderedRun, stopped: numbe
   return places
     .filter((place) => isConcerned(place) && !isUnanswered(run, place) && !isLate(place))
     .flatMap((place) => {
-      const events = inOrder(all, [...before, place]);
-      const located = events.at(-1);
+      const located = all[place];
       if (located === undefined) return [];
       const first = needs[place]?.find((one) => !taken.has(one));
       const after = first === undefined ? undefined : run.events[first];
-      const whole = inOrder(all, [...new Set([...before, place, ...places])]);
-      return [{ located, after, trace: { ...trace, events }, whole: { ...trace, events: whole } }];
+      const withIt = (isWhole: boolean): Trace => ({
+        ...trace,
+        events: inOrder(all, [...new Set([...before, place, ...(isWhole ? places : [])])]),
+      });
+      return [{ located, after, run: withIt }];
     });
 };
 

@@ -31,6 +31,8 @@ interface FollowerModule extends Omit<GeneratedModule, "behaviour" | "view"> {
   readonly silent?: SilentOptions;
   /** Properties forbid nothing, but for this one if it is named: it is only printed where they do not hold. */
   readonly goesOn?: boolean | string;
+  /** True in states from which an earlier run has taken the same steps. TLC cannot fail there, so it prints less. */
+  readonly isFamiliar?: string;
   /** The next-state relation: by default it only follows the traces. */
   readonly next?: string;
 }
@@ -110,7 +112,7 @@ export const withoutStateText = (tables: BatchTables): string =>
 /** `Conf_Take(event)` takes the step of an event, `Conf_Follow` the next step of any trace. */
 const followLines = (
   spec: LoadedSpec,
-  { tables, silent, registers, goesOn = false }: FollowerModule,
+  { tables, silent, registers, goesOn = false, isFamiliar }: FollowerModule,
   notes: ReturnType<typeof recorded>,
   isLate: boolean,
 ): readonly string[] => {
@@ -144,7 +146,7 @@ const followLines = (
     ...(quiet?.lines ?? []),
     ...junction("Conf_Working", [
       ...all("working"),
-      now.length === 0 ? "Conf_Turn" : `Conf_PrintNow(${tuple(now)})`,
+      now.length === 0 ? turnText(isFamiliar) : `Conf_PrintNow(${tuple(now)})`,
     ]),
     // Of every state: whether properties allow it, and how far it follows the trace.
     ...junction("Conf_Progress", [
@@ -165,6 +167,9 @@ const followLines = (
     ]),
   ];
 };
+
+const turnText = (isFamiliar: string | undefined): string =>
+  isFamiliar === undefined ? "Conf_Turn" : `(IF ${isFamiliar} THEN TRUE ELSE Conf_Turn)`;
 
 /** A definition that is a list of conjuncts. */
 const junction = (head: string, conjuncts: readonly string[], around = ""): readonly string[] => [

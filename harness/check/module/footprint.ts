@@ -11,7 +11,7 @@ import {
 } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isStandardModule, originOf } from "../../spec/specModel.ts";
-import { remembered } from "../../distinct.ts";
+import { once, remembered } from "../../distinct.ts";
 import { CHECK } from "../input/composition.ts";
 import { replacedBy } from "./coveragePlan.ts";
 
@@ -33,8 +33,9 @@ export interface Access {
 type Known = string | ReadonlyMap<string, Known> | null;
 
 /** Equal for equal footprints: many events have the same. */
-export const footprintText = (footprint: Footprint): string =>
-  JSON.stringify(footprint, (_, value: unknown) => (value instanceof Map ? [...value] : value));
+export const footprintText = once((footprint: Footprint): string =>
+  JSON.stringify(footprint, (_, value: unknown) => (value instanceof Map ? [...value] : value)),
+);
 
 /** Whether the order of two events can matter. */
 export const canClash = (one: Footprint, other: Footprint): boolean =>
@@ -81,18 +82,25 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
     }
     return occurrences.length === 0 && action !== CHECK ? null : touched;
   });
-  return ({ action, args, state = {} }) => {
-    const touched = touchedBy({ action, args })?.slice();
-    if (touched === undefined || Object.keys(state).some((name) => !names.includes(name))) return everything;
-    for (const [variable, logged] of Object.entries(state)) {
-      const parts = isPoints(logged) ? logged["#at"].map(([point]) => knownValue(point)) : [null];
-      touched.push(...parts.map((part) => ({ variable, part, how: "read" }) as const));
-    }
-    return touched.flatMap((access) =>
-      access.how === "limit" ? limitRead(access, touched) : { ...access, how: access.how },
-    );
+  const withoutState = once(accessesOf);
+  return ({ action, args, state }) => {
+    const own = touchedBy({ action, args });
+    if (own === null) return everything;
+    // Equal events get the same object, so that what follows from it is computed once.
+    if (state === undefined) return withoutState(own);
+    if (Object.keys(state).some((name) => !names.includes(name))) return everything;
+    const logged = Object.entries(state).flatMap(([variable, value]) => {
+      const parts = isPoints(value) ? value["#at"].map(([point]) => knownValue(point)) : [null];
+      return parts.map((part) => ({ variable, part, how: "read" }) as const);
+    });
+    return accessesOf([...own, ...logged]);
   };
 };
+
+const accessesOf = (touched: readonly Touched[]): Footprint =>
+  touched.flatMap((access) =>
+    access.how === "limit" ? limitRead(access, touched) : { ...access, how: access.how },
+  );
 
 /** An access while an action is read. `limit`: whether a counter is below a limit. */
 interface Touched extends Omit<Access, "how"> {

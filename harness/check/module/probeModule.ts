@@ -39,6 +39,8 @@ export const writeProbeFiles = async (
     name: "Conf_Explain",
     silent: plan && { plan, path: false },
     lines: probeLines(spec, { tables, probes, depths, questions, definitions }),
+    // The last step leads to the state in which the guards are evaluated.
+    isFamiliar: "Conf_Less(Conf_Inc(Conf_l), Conf_End[Conf_tid])",
     next: "Conf_FollowOrProbe",
     constraint: "Conf_Report",
     fixed: ["Conf_Budget"],

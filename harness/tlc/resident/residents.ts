@@ -54,11 +54,18 @@ const waiting: Resident[] = [];
 
 const LONGEST_WAIT_MILLISECONDS = 15 * 60_000;
 
+/** Each collection copies the tables that earlier runs have left to TLC's finalizers. With more room there are fewer. */
+const youngOptions = (memoryMiB: number): readonly string[] => {
+  const young = Math.floor(Math.min(400, memoryMiB / 4));
+  // Java warns on stdout if options in the environment disagree.
+  return [`-XX:NewSize=${young}m`, "-Xlog:all=off:stdout"];
+};
+
 const spawnJava = async ({ toolchain, memoryMiB = LEAST_MIB }: JavaNeeded) => {
   const archive = archiveOptions(await toolchain.classes?.kept());
   const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
   const options = tlcJavaArguments({ toolchain, memoryMiB, short: true }, scratch);
-  const java = spawn(toolchain.java.path, [...archive, ...options, ...RESIDENT], {
+  const java = spawn(toolchain.java.path, [...archive, ...youngOptions(memoryMiB), ...options, ...RESIDENT], {
     cwd: scratch,
     detached: process.platform !== "win32",
     windowsHide: true,

@@ -55,6 +55,7 @@ export const runRepairs = async (
     recorders: [VARIANT],
     silent: plan && { plan, path: false },
     lines: [...repairLines(spec, batch.tables), ...paths(plan), ...resultLines()],
+    isFamiliar: "Conf_Less(Conf_l, Conf_TryB[Conf_tid])",
     next: "Conf_TryRepair",
     constraint: "Conf_TryRepairs",
     data: tables.lines,

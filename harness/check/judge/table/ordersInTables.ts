@@ -60,8 +60,10 @@ const createObjectKey = ({ header }: Segment, spec: LoadedSpec) => {
   const values = createLoggedValues(spec, createModelValueNames(), ALL_CLASH, header.constants);
   const footprint = createFootprints(spec);
   return (run: Segment): string => {
-    const accesses = new Set(run.events.flatMap(({ event }) => (isOperation(event) ? footprint(event) : [])));
-    const parts = new Set([...accesses].map((access) => footprintText([{ ...access, how: "read" }])));
+    const calls = new Set(
+      run.events.filter(({ event }) => isOperation(event)).map(({ event }) => footprint(event)),
+    );
+    const parts = new Set([...calls].flat().map((access) => footprintText([{ ...access, how: "read" }])));
     return [firstValues(run, spec, values), ...[...parts].sort()].join();
   };
 };

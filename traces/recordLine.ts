@@ -49,7 +49,13 @@ const fieldsText = (fields: object): string => {
   return `{${text}}`;
 };
 
-const quoted = (name: string): string => (/^\w*$/.test(name) ? `"${name}"` : JSON.stringify(name));
+const quoted = (name: string): string => {
+  for (let index = 0; index < name.length; index += 1) {
+    const code = name.charCodeAt(index);
+    if (code < 0x23 || code === 0x5c || code > 0x7e) return JSON.stringify(name);
+  }
+  return `"${name}"`;
+};
 
 const limited = (line: string): string => {
   if (line.length > LONGEST_LINE) throw new Error("the step is longer than 8 MiB");

@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fixtureSpec, judge, KEPT_SPECS, sessionIn, toolchain } from "../check/fixtures/judge.ts";
+import { fixtureFile, fixtureSpec, judge, judgeLoaded, KEPT_SPECS, sessionIn, toolchain } from "../check/fixtures/judge.ts";
 import { loadSpec, type LoadedSpec } from "./loadSpec.ts";
 
 /** `Work(k) in Next/Daily`, `-` for an operator that only combines others. */
@@ -233,6 +233,26 @@ describe.skipIf(!toolchain.ok)(
     });
   },
 );
+
+describe.skipIf(!toolchain.ok)("a PlusCal translation with other checksums than its algorithm", () => {
+  test.each([
+    ["a resident", 1024],
+    ["a Java of its own", 256],
+  ])("is named by SANY in %s", async (name, memoryMiB) => {
+    const files = { specFile: fixtureFile("Calls.tla"), cfgFile: fixtureFile("Calls.cfg") };
+    const loaded = await loadSpec({ ...files, ...sessionIn(path.join(folder, name), { memoryMiB }) });
+    expect(loaded.ok && loaded.value.warnings).toMatchObject([{ code: "SPC057", file: files.specFile }]);
+  });
+
+  test("is not parsed again in the runs of TLC", async () => {
+    const spec = await fixtureSpec("Calls", path.join(folder, "calls"));
+    const session = sessionIn(path.join(folder, "calls", "run"));
+    await judgeLoaded([{ name: "call", events: [{ action: "m1" }] }], spec, { folder, session });
+    const printed = await readFile(path.join(session.runDir, "batch-1", "follow-1", "tlc.out"), "utf8");
+    expect(printed).toContain("Calls.tla");
+    expect(printed).not.toContain("PlusCal");
+  });
+});
 
 describe.skipIf(!toolchain.ok)("names that the spec does not have", () => {
   test("are refused before TLC starts, with the line and the nearest name", async () => {

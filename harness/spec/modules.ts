@@ -1,6 +1,7 @@
 import { mkdir, opendir, writeFile, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { allOf, failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { once } from "../distinct.ts";
 import { RESERVED_PREFIX } from "./moduleText.ts";
 import { errorCode } from "../files.ts";
 import { codeFault, encodingProblem, moduleCode, readCode } from "./readInput.ts";
@@ -329,11 +330,22 @@ export const staleTranslations = (doubts: readonly string[], modules: SpecModule
     return { code: "SPC057", file, message, repair: translate(file ?? "the module") };
   });
 
+const CHECKSUMS = /\\\*+\s*BEGIN TRANSLATION.*\bch(?:ec)?ksum.*/gi;
+
 /** Whether a module has a translation with checksums. */
 export const hasChecksums = (modules: SpecModules): boolean =>
-  [...modules.byName.values()].some(({ bytes }) =>
-    /\\\*+\s*BEGIN TRANSLATION.*\bch(?:ec)?ksum/i.test(bytes.toString()),
-  );
+  [...modules.byName.values()].some(({ bytes }) => bytes.toString("latin1").search(CHECKSUMS) >= 0);
+
+/** TLC would parse the PlusCal again in each run, only to repeat SANY's warning. That takes longer than the TLA+. */
+export const withoutChecksums = once((modules: SpecModules): SpecModules => {
+  const hide = (line: string): string =>
+    line.replaceAll(/ch(?:ec)?ksum/gi, (word) => "x".repeat(word.length));
+  const byName = [...modules.byName].map(([name, module]) => {
+    const text = module.bytes.toString("latin1").replaceAll(CHECKSUMS, hide);
+    return [name, { ...module, bytes: Buffer.from(text, "latin1") }] as const;
+  });
+  return { ...modules, byName: new Map(byName) };
+});
 
 const translate = (file: string): string =>
   `Translate it with your editor, or with java -cp tla2tools.jar pcal.trans -nocfg ${file}.`;

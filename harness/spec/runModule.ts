@@ -4,7 +4,7 @@ import type { LoadedSpec } from "./loadSpec.ts";
 import { classify, inOneLine, type TlcOutcome } from "../tlc/outcome.ts";
 import type { TlcJob, TlcSession } from "../tlc/job.ts";
 import { runTlc, type TlcRun } from "../tlc/run.ts";
-import { writeModules } from "./modules.ts";
+import { withoutChecksums, writeModules } from "./modules.ts";
 import { ownPlaces } from "./specXml.ts";
 import { isStandardModule } from "./specModel.ts";
 import type { SourceRange } from "../tlc/messages.ts";
@@ -31,7 +31,7 @@ export const runGenerated = async (
   session: TlcSession,
 ): Promise<TlcRun> => {
   const { module, config, dump, checkpoints, simulate, onUserLine, onShown, long = false, workers = 1 } = run;
-  await writeModules(path.dirname(module), spec.modules);
+  await writeModules(path.dirname(module), withoutChecksums(spec.modules));
   return runTlc({
     ...session,
     ...{ module, config, dump, checkpoints, simulate },

@@ -5,7 +5,7 @@ import type { SpecModel } from "./expression.ts";
 import { moduleText, RESERVED_PREFIX } from "./moduleText.ts";
 import { parseSpecModel } from "./specModel.ts";
 import { isIdentifier } from "./value.ts";
-import { exportXml, parseWarnings } from "../tlc/sany.ts";
+import { exportXml } from "../tlc/sany.ts";
 import type { Toolchain } from "../tlc/toolchain.ts";
 import { folderForModules, writeModules, type SpecModules, hasChecksums } from "./modules.ts";
 
@@ -50,13 +50,12 @@ export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>>
   const copy = await writeModules(folder, modules);
   const view = path.join(folder, `${VIEW}.tla`);
   await writeFile(view, moduleText(VIEW, [`EXTENDS ${root}`]));
-  const request = { toolchain, runDir, memoryMiB, signal, module: view };
-  const [xml, stale] = await Promise.all([
-    exportXml({ ...request, extended: copy, onStarted: whileParsing }),
-    hasChecksums(modules) ? parseWarnings(request) : [],
-  ]);
-  if (!xml.ok) return failure(...ownPlaces(xml.problems, source));
-  return success({ ...parseSpecModel(xml.value, root), stale });
+  const exported = await exportXml({
+    ...{ toolchain, runDir, memoryMiB, signal },
+    ...{ module: view, extended: copy, onStarted: whileParsing, mayWarn: hasChecksums(modules) },
+  });
+  if (!exported.ok) return failure(...ownPlaces(exported.problems, source));
+  return success({ ...parseSpecModel(exported.value.xml, root), stale: exported.value.warnings });
 };
 
 /** SANY splits lists of folders at these characters, wherever they come from, and reads names line by line. */

@@ -132,18 +132,19 @@ export const parseJavaVersion = (text: string): JavaVersion | undefined => {
 
 /**
  * Hexadecimal digits that change with every other or updated Java. They cover the real path, size and time of the
- * executable and of its main parts, the text of the `release` file that comes with every Java, and the options it takes
- * from the environment. Undefined without such a file, or if the executable is a script: the Java it starts can change
- * while the script does not.
+ * executable and of its main parts, the text of its `release` file (conda's Java has none), and the options it takes
+ * from the environment. Undefined if the executable is a script, or has none of these beside it: the Java that it starts
+ * can change while it does not.
  */
 export const javaIdentity = async (file: string, env: Environment): Promise<string | undefined> => {
   try {
     const real = await realpath(file);
     const home = path.dirname(path.dirname(real));
-    const release = await readFile(path.join(home, "release"), "utf8");
-    if (await isScript(real)) return undefined;
-    const parts = await Promise.all([real, ...PARTS.map((part) => path.join(home, part))].map(stampOf));
-    return digestOf(real, release, parts, javaOptions(env));
+    const release = await readFile(path.join(home, "release"), "utf8").catch(() => null);
+    const parts = await Promise.all(PARTS.map((part) => stampOf(path.join(home, part))));
+    if ((await isScript(real)) || (release === null && parts.every((part) => part === null)))
+      return undefined;
+    return digestOf(real, release, [await stampOf(real), ...parts], javaOptions(env));
   } catch {
     return undefined;
   }

@@ -44,8 +44,10 @@ it("stays the same while nothing changes, and differs after any change", async (
   expect(new Set(all).size).toBe(all.length);
 });
 
-it("is unknown for a script, a Java without a release file, and a missing Java", async () => {
+it("is unknown for a script, a launcher without the parts of a Java, and a missing Java", async () => {
   rmSync(at("jdk/release"));
+  expect(await identity()).toBeDefined();
+  rmSync(at("jdk/lib"), { recursive: true });
   expect(await identity()).toBeUndefined();
   writeFileSync(at("jdk/release"), "");
   rmSync(at("jdk/bin/java"));

@@ -49,8 +49,8 @@ describe.skipIf(!found.ok)("the real toolchain", () => {
 describe.skipIf(!found.ok)("exportXml", () => {
   it("returns the XML of a module and what it extends, including text in other alphabets", async () => {
     const xml = await exportXml(request(path.join(SPECS, "Prints.tla")));
-    expect(xml.ok && xml.value).toMatch(/^<\?xml .*<RootModule>Prints<\/RootModule>/);
-    expect(xml.ok && xml.value).toContain("héllo → ü");
+    expect(xml.ok && xml.value.xml).toMatch(/^<\?xml .*<RootModule>Prints<\/RootModule>/);
+    expect(xml.ok && xml.value.xml).toContain("héllo → ü");
     expect(readdirSync(path.join(root, "run")).sort()).toEqual(["sany.out", "sany.xml"]);
   });
 

@@ -23,7 +23,14 @@ export interface SanyRequest {
   readonly memoryMiB?: number;
   /** Called when SANY has started: it takes a third of a second, which the caller can use. */
   readonly onStarted?: () => void;
+  /** Whether SANY's warnings are worth a second Java. A resident passes them on in any case. */
+  readonly mayWarn?: boolean;
   readonly signal?: AbortSignal;
+}
+
+interface Exported {
+  readonly xml: string;
+  readonly warnings: readonly string[];
 }
 
 const TIMEOUT_SECONDS = 120;
@@ -33,7 +40,7 @@ const TIMEOUT_SECONDS = 120;
  * TLC002 if SANY itself fails. The exporter alone does not report errors reliably: it swallows the text of syntax
  * errors, and exports modules with level errors with status 0 (README.md).
  */
-export const exportXml = async (request: SanyRequest): Promise<Result<string>> => {
+export const exportXml = async (request: SanyRequest): Promise<Result<Exported>> => {
   const unreadable = await fileProblem(request.module, ".tla");
   if (unreadable.length > 0) return failure(...unreadable);
   if (request.signal?.aborted === true) return failure(INTERRUPTED);
@@ -41,16 +48,12 @@ export const exportXml = async (request: SanyRequest): Promise<Result<string>> =
   return withScratch((scratch) => exportIn(scratch, request));
 };
 
-/** What SANY warns about, which the exporter does not print. */
-export const parseWarnings = async (request: SanyRequest): Promise<readonly string[]> =>
-  sanyWarnings(await withScratch((scratch) => parse(scratch, request, request.module)));
-
-const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<string>> => {
-  const exported = await runExporter(scratch, request);
+const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<Exported>> => {
+  const [exported, printed] = await runExporter(scratch, request);
   await writeFile(path.join(request.runDir, "sany.out"), exported.stderr);
   if (isWhole(exported) && sanyProblems(exported.stderr).length === 0) {
     await writeFile(path.join(request.runDir, "sany.xml"), exported.stdout);
-    return success(exported.stdout);
+    return success({ xml: exported.stdout, warnings: sanyWarnings(printed) });
   }
   if (exported.stopped === "aborted") return failure(INTERRUPTED);
   if (exported.stopped === "timeout")
@@ -64,16 +67,18 @@ const exportIn = async (scratch: string, request: SanyRequest): Promise<Result<s
   return failure(...(own === undefined ? problems : [notUnpacked(own, scratch)]));
 };
 
-const runExporter = async (scratch: string, request: SanyRequest): Promise<ProgramRun> => {
+/** Also returns a text with SANY's warnings, which the exporter itself hides. */
+const runExporter = async (scratch: string, request: SanyRequest): Promise<[ProgramRun, string]> => {
   const file = path.resolve(request.module);
   // It finds modules next to the one that it reads only if their folder is given.
   const program = ["tla2sany.xml.XMLExporter", "-I", path.dirname(file), "-o", file];
-  const isShared = canShareJava(request);
-  const exported = await runSany(scratch, request, program, isShared);
-  // A Java of its own may take more.
-  return isShared && exported.stderr.includes("OutOfMemoryError")
-    ? runSany(scratch, request, program)
-    : exported;
+  const shared = canShareJava(request) ? await runSany(scratch, request, program, true) : undefined;
+  // A Java of its own may take more memory.
+  if (shared?.stderr.includes("OutOfMemoryError") === false) return [shared, shared.stderr];
+  return Promise.all([
+    runSany(scratch, request, program),
+    request.mayWarn === true ? withScratch((own) => parse(own, request, file)) : "",
+  ]);
 };
 
 /** All that SANY itself prints about a module. */

@@ -164,8 +164,13 @@ public final class Resident {
     }
 
     private static int export(String[] args) throws Exception {
-      // The exporter hides what SANY prints, by a trick that works only before ToolIO is loaded.
-      ToolIO.out = new PrintStream(OutputStream.nullOutputStream());
+      // The exporter hides what SANY prints, by a trick that works only before ToolIO is loaded. We keep the warnings.
+      ToolIO.out = new PrintStream(OutputStream.nullOutputStream()) {
+        @Override
+        public void println(String line) {
+          if (line != null && line.startsWith("!! WARNING")) ERR.println(line);
+        }
+      };
       XMLExporter.main(args);
       return 0;
     }

@@ -133,7 +133,7 @@ describe.skipIf(!found.ok || !canShareJava({ toolchain: found.value, memoryMiB: 
         exportXml({ toolchain: toolchain(), memoryMiB: 512, module: path.join(SPECS, name), runDir: root });
       const { pid } = await fixture("Counter.ok");
       expect(await read("BadSyntax.tla")).toEqual(await plainly(() => read("BadSyntax.tla")));
-      expect(await read("Counter.tla")).toMatchObject({ value: expect.stringMatching(/^<\?xml/) as string });
+      expect(await read("Counter.tla")).toMatchObject({ value: { xml: expect.stringMatching(/^<\?xml/) as string } });
       expect(await fixture("Counter.ok")).toMatchObject({ pid, status: 0, stderrTail: "" });
     });
 

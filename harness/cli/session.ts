@@ -122,6 +122,9 @@ const isMadeNow = async (folder: string): Promise<boolean> => {
   }
 };
 
+/** It stays the same as long as this process lives, however many checks `--watch` makes. */
+let runningCode: string | undefined;
+
 /** Cached results of this user's earlier checks on this machine. See docs/maintainers/decisions.md. */
 type ResultCache = Awaited<ReturnType<typeof openResultCache>>;
 
@@ -156,7 +159,7 @@ export const openResultCache = async (toolchain: Toolchain, env: Environment) =>
   const folders = storeFolders(env);
   const verdicts = await openStore(folders.verdicts, VERDICT_LIMITS);
   const specs = await openStore(folders.specs, MODEL_LIMITS);
-  const tool = toolKey(toolDigest(), toolchain, env);
+  const tool = toolKey((runningCode ??= toolDigest()), toolchain, env);
   const models = createModels(specs, tool);
   const isSameJar = createJarCheck(toolchain);
   const graphs = openGraphStore(folders.graphs);

@@ -79,9 +79,9 @@ const firstChecks = async (bench: Bench, toolchain: Toolchain, rounds: number): 
   return alone;
 };
 
-/** A running command. `answer` saves a file, and resolves to the text of the next verdict. */
+/** A running command. `answer` saves a file, and resolves to the text of the next report. */
 interface Waiting {
-  readonly answer: (save: () => void) => Promise<string>;
+  readonly answer: (save: () => void, onProgress: (text: string) => void) => Promise<string>;
   readonly close: () => Promise<unknown>;
 }
 
@@ -95,7 +95,7 @@ const watching = async (cwd: string, env: Environment): Promise<Waiting> => {
     env,
   });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  child.stderr.resume();
+  const progress = createInterface({ input: child.stderr });
   const verdict = async (): Promise<string> => {
     for (let line = await lines.next(); line.done !== true; line = await lines.next())
       if (line.value.startsWith("1 trace: ")) return line.value;
@@ -103,7 +103,11 @@ const watching = async (cwd: string, env: Environment): Promise<Waiting> => {
   };
   await verdict();
   return {
-    answer: (save) => (save(), verdict()),
+    answer: (save, onProgress) => {
+      progress.removeAllListeners("line").on("line", onProgress);
+      save();
+      return verdict();
+    },
     close: () => (child.stop("aborted"), child.stdout.resume(), child.ended),
   };
 };
@@ -113,10 +117,16 @@ const asking = async (cwd: string, env: Environment): Promise<Waiting> => {
   await client.connect(
     new StdioClientTransport({ command: process.execPath, args: [CLI, "mcp"], cwd, env, stderr: "ignore" }),
   );
-  const verdict = async (): Promise<string> =>
-    JSON.stringify((await client.callTool({ name: "check", arguments: { paths: ["run.ndjson"] } })).content);
-  await verdict();
-  return { answer: (save) => (save(), verdict()), close: () => client.close() };
+  const question = { name: "check", arguments: { paths: ["run.ndjson"] } };
+  const answer: Waiting["answer"] = async (save, onProgress) => {
+    save();
+    const { content } = await client.callTool(question, {
+      onprogress: ({ message = "" }) => onProgress(message),
+    });
+    return JSON.stringify(content);
+  };
+  await client.callTool(question);
+  return { answer, close: () => client.close() };
 };
 
 interface Saving {
@@ -146,17 +156,32 @@ const afterSaving = async (
   };
   bench.print(`${name}: from a saved file to the verdict, against TLC alone`);
   for (const [what, save] of Object.entries(saves)) {
-    const times: number[] = [];
+    const [verdicts, reports]: [number[], number[]] = [[], []];
     for (let round = 1; round <= rounds; round++) {
-      // Nobody types faster.
-      await new Promise((resolve) => setTimeout(resolve, 300));
-      let text = "";
-      times.push(await secondsOf(async () => (text = await answer(() => save(round)))));
+      const { text, verdict, report } = await timeAnswer(answer, () => save(round));
       bench.promise(text.includes(what === "a bad trace" ? "1 diverge" : "1 conform"), `${what}: ${text}`);
+      verdicts.push(verdict);
+      reports.push(report);
     }
-    bench.compare(`${what}, ${median(times).toFixed(2)} s`, median(times) / alone, { most: 0.5 });
+    const compare = (words: string, times: readonly number[], most: number): void =>
+      bench.compare(`${words}, ${median(times).toFixed(2)} s`, median(times) / alone, { most });
+    compare(what, verdicts, what === "the spec" ? 0.5 : 0.2);
+    if (what === "a bad trace") compare("with its reason", reports, 0.5);
   }
   await close();
+};
+
+/** Seconds until the report, and until the verdict: progress names the line that does not fit before the reason is known. */
+const timeAnswer = async (answer: Waiting["answer"], save: () => void) => {
+  // Nobody types faster.
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  const started = performance.now();
+  const seconds = (): number => (performance.now() - started) / 1000;
+  let early: number | undefined;
+  const text = await answer(save, (line) => {
+    if (line.includes("does not fit the spec")) early ??= seconds();
+  });
+  return { text, verdict: early ?? seconds(), report: seconds() };
 };
 
 /** A trace of the example, after somebody has taken and returned the lock so many times. */

@@ -6,7 +6,7 @@ import { Writable } from "node:stream";
 import { McpServer } from "@modelcontextprotocol/server";
 import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { glob } from "tinyglobby";
-import { z } from "zod";
+import * as z from "zod";
 import { packageVersion } from "../../files.ts";
 import { NO_SOURCES } from "../drift/changes.ts";
 import { findConfig } from "../config/project.ts";

@@ -1,6 +1,6 @@
 import { rmSync, statSync } from "node:fs";
 import path from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { findTraces } from "../../../traces/traceFile.ts";
 import type { Change, State } from "../../debug/answers.ts";
 import type { Debugger } from "../../debug/debugger.ts";

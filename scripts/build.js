@@ -39,13 +39,15 @@ const VIEWER = {
   page: "harness/debug/viewer/page.html",
 };
 
-/** What every module that the tool generates extends, and what those that follow traces do. */
+/** What the modules that the tool generates extend, and a spec that warms Java up. */
 const MODULES = [
   "harness/spec/Conf_Lib.tla",
   "harness/check/module/Conf_Follower.tla",
   "harness/check/module/Conf_Silent.tla",
   "harness/check/module/Conf_Budget.tla",
   "harness/check/module/Conf_Lanes.tla",
+  "harness/tlc/Training.tla",
+  "harness/tlc/Training.cfg",
 ];
 
 /** Our Java classes, compiled: a JRE has no compiler. */

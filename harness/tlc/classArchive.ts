@@ -6,7 +6,14 @@ import { digestOf } from "./cache/store.ts";
 import { canRunTwice, type Jar } from "./jar.ts";
 import { type Java, remember, remembered } from "./java.ts";
 import { finishBeforeExit, withScratch } from "./shutdown.ts";
-import { ownJar, quickJavaArguments, RESIDENT, residentRequest, runProgram } from "./program.ts";
+import {
+  ownJar,
+  quickJavaArguments,
+  RESIDENT,
+  residentRequest,
+  runProgram,
+  trainingSpec,
+} from "./program.ts";
 
 /**
  * A file with the classes of TLC and SANY as Java lays them out in memory (class-data sharing). Java maps it instead of
@@ -134,9 +141,7 @@ const SECONDS = 60;
  * Java that cannot write its archive exits with status 1, whatever TLC found. Undefined: this Java cannot make one.
  */
 const train = async ({ java, jar, env }: Installation, scratch: string): Promise<Buffer | undefined> => {
-  const spec = path.join(scratch, "Training.tla");
-  await writeFile(spec, SPEC);
-  await writeFile(path.join(scratch, "Training.cfg"), "INIT Init\nNEXT Next\nINVARIANT Sound\n");
+  const spec = trainingSpec();
   const archive = path.join(scratch, "classes.jsa");
   const tlc = ["tlc2.TLC", "-tool", "-deadlock", "-metadir", path.join(scratch, "states"), spec];
   const requests = [["tla2sany.xml.XMLExporter", "-o", spec], tlc].map((run) =>
@@ -151,19 +156,3 @@ const train = async ({ java, jar, env }: Installation, scratch: string): Promise
   if (run.stopped !== undefined || run.status === null) throw new Error("Java was stopped");
   return run.status === 0 ? readFile(archive).catch(() => undefined) : undefined;
 };
-
-/** Evaluates a bit of everything that trace checks use: a class that is not loaded here is not in the archive. */
-const SPEC = `---- MODULE Training ----
-EXTENDS Naturals, Sequences, FiniteSets, TLC
-VARIABLES n, log
-ASSUME TLCSet(1, <<{}, [a |-> 0]>>)
-Init == n \\in 0 .. 1 /\\ log = <<>>
-Add(by) == n < 3 /\\ n' = n + 1 /\\ log' = Append(log, [at |-> n, by |-> by])
-Next == \\E by \\in {"a", "b"} : IF n = 2 THEN Add(by) ELSE Add("c") /\\ TLCSet(1, <<{n}, TLCGet(1)[2]>>)
-Sound ==
-  /\\ \\A i \\in DOMAIN log : \\E k \\in {log[i].at} \\cup {9} : k \\in Nat /\\ ~ (k = 8)
-  /\\ LET last == [i \\in 1 .. Len(log) |-> log[i].by] IN
-     CASE log = <<>> -> TRUE
-       [] OTHER -> PrintT(<<ToString(last), [log[1] EXCEPT !.at = Cardinality({1} \\ {n})]>>)
-====
-`;

@@ -83,6 +83,9 @@ export const tlcJavaArguments = (java: TlcJava, scratch: string): readonly strin
 /** Our own classes: Resident and Distributed. */
 export const ownJar = (): string => packageFile("dist", "own.jar");
 
+/** A small spec with which Java loads most classes of TLC. */
+export const trainingSpec = (): string => packageFile("dist", "tla", "Training.tla");
+
 /** A class archive fits only if the class path begins as it did when the archive was made. */
 export const classPathOf = (jar: string, more: readonly string[] = []): string =>
   [jar, ownJar(), ...more].join(path.delimiter);

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
-import { createScanAhead } from "./scanAhead.ts";
+import { createRunsAhead, createScanAhead } from "./scanAhead.ts";
 import { scanSource } from "../input/source.ts";
 
 let folder = "";
@@ -37,6 +37,30 @@ describe("reading ahead", () => {
     if (!taken.ok || !known.ok) throw new Error("sound traces");
     expect({ ...taken.value, read: null }).toEqual({ ...known.value, read: null });
     expect(await ahead.take(wrong)).toMatchObject({ ok: false, problems: [{ code: "TRC051", line: 3 }] });
+  });
+
+  test("reads the runs of fromRun in their order, and none from the first long one on", async () => {
+    const logs = { first: "a", second: "b", long: "c".repeat(2_000_000), last: "d" };
+    const runs = await Promise.all(
+      Object.entries(logs).map(async ([name, line]) => ({ files: [await write(`${name}.log`, [line])] })),
+    );
+    const seen: unknown[] = [];
+    const ahead = createRunsAhead(runs, {
+      spec: "S",
+      fromLog: (record) => typeof record === "string" && seen.push(record) > 0 && { action: record },
+      fromRun: (kept) => kept,
+    });
+    ahead.start();
+    const [first, second, ...others] = runs.map((run) => () => ahead.take(run));
+    expect(await vi.waitUntil(() => second?.(), { timeout: 20_000 })).toMatchObject({
+      value: { traces: [{ header: { spec: "S" }, events: [{ event: { action: "b" } }] }] },
+    });
+    expect(await first?.()).toMatchObject({ ok: true });
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect([seen, others.map((take) => take())]).toEqual([
+      ["a", "b"],
+      [undefined, undefined],
+    ]);
   });
 
   test("stops on request", async () => {

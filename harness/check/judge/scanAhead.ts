@@ -34,10 +34,7 @@ export const createScanAhead = (files: readonly string[]): ScanAhead =>
 /** For runs that `fromRun` explains, which needs only the name of the spec. */
 export const createRunsAhead = (runs: readonly RunFiles[], explained: Explained) =>
   readAhead<RunFiles, WholeRun>(runs, async () => {
-    const [{ readWholeRun }] = await Promise.all([
-      import("../../../traces/wholeRun.ts"),
-      import("./severalLogs.ts"),
-    ]);
+    const { readWholeRun } = await import("../../../traces/wholeRun.ts");
     return {
       sizeOf: ({ files }) => files.reduce((sum, file) => sum + fileSize(file), 0),
       read: ({ files }) => readWholeRun(files, explained),

@@ -35,10 +35,15 @@ import util.ToolIO;
 public final class Resident {
   /** Ends the output of a run. UTF-8 has no such byte. */
   private static final int END = 0xff;
+  private static final String CHECKER = "tlc2.TLC";
   private static final int FLUSH_MILLISECONDS = 5;
   private static final int WIND_DOWN_MILLISECONDS = 200;
   /** Java would not give back a larger heap while it waits. */
   private static final long LARGE_HEAP = 1L << 30;
+  /** A command that has not asked for TLC so long after SANY is still reading its traces. */
+  private static final int IDLE_MILLISECONDS = 100;
+
+  private static volatile int requests;
 
   private static final PrintStream OUT = stream(FileDescriptor.out);
   private static final PrintStream ERR = stream(FileDescriptor.err);
@@ -59,7 +64,8 @@ public final class Resident {
     boolean isTraining = args.length > 0;
     InputStream in = new BufferedInputStream(isTraining ? new FileInputStream(args[0]) : System.in);
     for (List<String> request; (request = read(in)) != null; ) {
-      Thread serving = new Serving(request, pristine);
+      requests += 1;
+      Thread serving = new Serving(request, pristine, requests == 1);
       serving.start();
       // Otherwise this thread reads on, to notice when the process that started it is gone.
       if (isTraining) serving.join();
@@ -109,53 +115,81 @@ public final class Resident {
   private static final class Serving extends Thread {
     private final List<String> request;
     private final Pristine pristine;
+    private final boolean isFirst;
 
-    Serving(List<String> request, Pristine pristine) {
+    Serving(List<String> request, Pristine pristine, boolean isFirst) {
       this.request = request;
       this.pristine = pristine;
+      this.isFirst = isFirst;
     }
 
     @Override
     public void run() {
-      Run run = new Run(request);
       try {
-        pristine.restore();
-        run.start();
-        while (run.isAlive()) {
-          run.join(FLUSH_MILLISECONDS);
-          flush();
+        Run run = new Run(request, false);
+        synchronized (pristine) {
+          finish(run);
+          if (run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown(WIND_DOWN_MILLISECONDS))
+            System.exit(run.status);
         }
-        if (run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown())
-          System.exit(run.status);
+        OUT.write(END);
+        ERR.write(END);
+        ERR.println(run.status);
+        flush();
+        if (isFirst && !request.get(1).equals(CHECKER)) warmUp();
       } catch (ReflectiveOperationException | InterruptedException | Error error) {
         error.printStackTrace();
         System.exit(1);
       }
-      OUT.write(END);
-      ERR.write(END);
-      ERR.println(run.status);
-      flush();
+    }
+
+    /** TLC's first run takes 0.25 s longer than the others. A request that comes meanwhile loses next to nothing. */
+    private void warmUp() throws ReflectiveOperationException, InterruptedException {
+      String spec = System.getProperty("training");
+      if (spec == null) return;
+      Thread.sleep(IDLE_MILLISECONDS);
+      String scratch = System.getProperty("java.io.tmpdir");
+      String states = new File(scratch, "training").getPath();
+      Run run = new Run(List.of(scratch, CHECKER, "-tool", "-deadlock", "-metadir", states, spec), true);
+      synchronized (pristine) {
+        if (requests > 1) return;
+        finish(run);
+        // An exit would end a request that waits, so a slow machine gets more time.
+        if (run.hasCrashed || !run.windDown(50 * WIND_DOWN_MILLISECONDS)) System.exit(1);
+      }
+    }
+
+    private void finish(Run run) throws ReflectiveOperationException, InterruptedException {
+      pristine.restore();
+      run.start();
+      while (run.isAlive()) {
+        run.join(FLUSH_MILLISECONDS);
+        flush();
+      }
     }
   }
 
   /** A folder, TLC or the exporter, and its arguments. A thread of its own has no thread-local values of an earlier run. */
   private static final class Run extends Thread {
     private final List<String> request;
+    private final boolean isSilent;
     private final ThreadGroup threads = getThreadGroup();
     int status = 1;
     boolean hasCrashed = true;
 
-    Run(List<String> request) {
+    Run(List<String> request, boolean isSilent) {
       super(new ThreadGroup("run"), "main");
       this.request = request;
+      this.isSilent = isSilent;
     }
 
     @Override
     public void run() {
       ToolIO.setUserDir(request.get(0));
+      if (isSilent) ToolIO.out = ToolIO.err = new PrintStream(OutputStream.nullOutputStream());
       String[] args = request.subList(2, request.size()).toArray(new String[0]);
       try {
-        status = request.get(1).equals("tlc2.TLC") ? check(args) : export(args);
+        status = request.get(1).equals(CHECKER) ? check(args) : export(args);
       } catch (Exception error) {
         error.printStackTrace();
       }
@@ -184,14 +218,14 @@ public final class Resident {
     }
 
     /** Ends the threads that TLC leaves behind. False if one goes on: it might print into the next run. */
-    boolean windDown() throws InterruptedException {
+    boolean windDown(int milliseconds) throws InterruptedException {
       if (TLCGlobals.mainChecker instanceof ModelChecker)
         ((ModelChecker) TLCGlobals.mainChecker).theStateQueue.finishAll();
       Thread[] left = new Thread[threads.activeCount() + 8];
       for (int index = threads.enumerate(left) - 1; index >= 0; index--) {
         // Idle threads of pools, which Java ends itself.
         if (left[index].getName().startsWith("pool-") || left[index] instanceof ForkJoinWorkerThread) continue;
-        left[index].join(WIND_DOWN_MILLISECONDS);
+        left[index].join(milliseconds);
         if (left[index].isAlive()) return false;
       }
       return true;

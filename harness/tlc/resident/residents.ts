@@ -7,7 +7,7 @@ import { archiveOptions } from "../classArchive.ts";
 import { canRunTwice } from "../jar.ts";
 import { javaOptions } from "../java.ts";
 import { killGroup } from "../killGroup.ts";
-import { RESIDENT, residentRequest, tlcJavaArguments } from "../program.ts";
+import { RESIDENT, residentRequest, tlcJavaArguments, trainingSpec } from "../program.ts";
 import { onShutdown, REMOVE } from "../shutdown.ts";
 import { supervise, type Child, type ChildEnd, type ChildLimits } from "../supervise.ts";
 import type { Toolchain } from "../toolchain.ts";
@@ -65,7 +65,8 @@ const spawnJava = async ({ toolchain, memoryMiB = LEAST_MIB }: JavaNeeded) => {
   const archive = archiveOptions(await toolchain.classes?.kept());
   const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
   const options = tlcJavaArguments({ toolchain, memoryMiB, short: true }, scratch);
-  const java = spawn(toolchain.java.path, [...archive, ...youngOptions(memoryMiB), ...options, ...RESIDENT], {
+  const own = [...youngOptions(memoryMiB), `-Dtraining=${trainingSpec()}`];
+  const java = spawn(toolchain.java.path, [...archive, ...own, ...options, ...RESIDENT], {
     cwd: scratch,
     detached: process.platform !== "win32",
     windowsHide: true,

@@ -39,9 +39,12 @@ const run = async (logs: Readonly<Record<string, string>>, more = "") => {
 describe.skipIf(!toolchain.ok)("check of logs", () => {
   it("reads a log of calls that overlap only once", async () => {
     // A second reading would name a client that the spec does not have.
-    const call = '{ action: "Acquire", args: { c: (globalThis.reads = (globalThis.reads ?? 0) + 1) > 1 ? "c9" : "c1" } }';
+    const call =
+      '{ action: "Acquire", args: { c: (globalThis.reads = (globalThis.reads ?? 0) + 1) > 1 ? "c9" : "c1" } }';
     const fromLog = `(line) => ({ began: 1, ended: 2, ...(line === "in" ? ${call} : { action: "Release" }) })`;
-    expect(await run({ "a.log": "out\nin\n" }, `fromLog: ${fromLog}`)).toMatchObject({ verdicts: ["conforms"] });
+    expect(await run({ "a.log": "out\nin\n" }, `fromLog: ${fromLog}`)).toMatchObject({
+      verdicts: ["conforms"],
+    });
   });
 
   it("judges a rotated log as one run, unless the project file says no", async () => {

@@ -2,7 +2,15 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fixtureFile, fixtureSpec, judge, judgeLoaded, KEPT_SPECS, sessionIn, toolchain } from "../check/fixtures/judge.ts";
+import {
+  fixtureFile,
+  fixtureSpec,
+  judge,
+  judgeLoaded,
+  KEPT_SPECS,
+  sessionIn,
+  toolchain,
+} from "../check/fixtures/judge.ts";
 import { loadSpec, type LoadedSpec } from "./loadSpec.ts";
 
 /** `Work(k) in Next/Daily`, `-` for an operator that only combines others. */

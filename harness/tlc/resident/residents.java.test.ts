@@ -133,19 +133,29 @@ describe.skipIf(!found.ok || !canShareJava({ toolchain: found.value, memoryMiB: 
         exportXml({ toolchain: toolchain(), memoryMiB: 512, module: path.join(SPECS, name), runDir: root });
       const { pid } = await fixture("Counter.ok");
       expect(await read("BadSyntax.tla")).toEqual(await plainly(() => read("BadSyntax.tla")));
-      expect(await read("Counter.tla")).toMatchObject({ value: { xml: expect.stringMatching(/^<\?xml/) as string } });
+      expect(await read("Counter.tla")).toMatchObject({
+        value: { xml: expect.stringMatching(/^<\?xml/) as string },
+      });
       expect(await fixture("Counter.ok")).toMatchObject({ pid, status: 0, stderrTail: "" });
     });
 
-    it.each([150, 1500])("prints nothing of its warm-up to a run that comes %i ms after SANY", async (pause) => {
-      // No resident with this much memory is waiting.
-      const memoryMiB = 512 + pause;
-      await exportXml({ toolchain: toolchain(), memoryMiB, module: path.join(SPECS, "Counter.tla"), runDir: root });
-      await new Promise((resolve) => setTimeout(resolve, pause));
-      const { text, stderrTail } = await fixture("Counter.ok", { memoryMiB });
-      expect(stderrTail).toBe("");
-      expect(lasting(text)).toBe(lasting((await plainly(() => fixture("Counter.ok", { memoryMiB }))).text));
-    });
+    it.each([150, 1500])(
+      "prints nothing of its warm-up to a run that comes %i ms after SANY",
+      async (pause) => {
+        // No resident with this much memory is waiting.
+        const memoryMiB = 512 + pause;
+        await exportXml({
+          toolchain: toolchain(),
+          memoryMiB,
+          module: path.join(SPECS, "Counter.tla"),
+          runDir: root,
+        });
+        await new Promise((resolve) => setTimeout(resolve, pause));
+        const { text, stderrTail } = await fixture("Counter.ok", { memoryMiB });
+        expect(stderrTail).toBe("");
+        expect(lasting(text)).toBe(lasting((await plainly(() => fixture("Counter.ok", { memoryMiB }))).text));
+      },
+    );
 
     it("is not asked for coverage, nor how long a run has taken", async () => {
       const { pid } = await fixture("Counter.ok");

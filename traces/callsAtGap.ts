@@ -1,4 +1,7 @@
+import { isRecorded } from "./calls.ts";
 import type { LogEvent } from "./logEvent.ts";
+import { hasCalls } from "./times.ts";
+import type { LocatedEvent, Trace } from "./trace.ts";
 
 // A call that was open at a gap may explain what others saw before it. In a log with the calls of all clients, it counts as
 // one without an answer, wherever its line is.
@@ -10,20 +13,55 @@ const isHistory = (events: readonly Call[]): boolean =>
   events.every(({ began, id }) => began !== undefined && id === undefined) &&
   new Set(events.map(({ node }) => node)).size > 1;
 
-/** Puts those before the first gap that stand after it. */
-export const withOpenAtGap = <Step extends { readonly event?: LogEvent }>(
-  steps: readonly Step[],
-  isGap: (step: Step) => boolean,
-): readonly Step[] => {
-  const gap = isHistory(steps.flatMap(({ event }) => event ?? [])) ? steps.findIndex(isGap) : -1;
-  if (gap < 0) return steps;
-  const [before, after] = [steps.slice(0, gap), steps.slice(gap + 1)];
+interface Step {
+  readonly event?: LogEvent;
+  readonly place: Pick<LocatedEvent, "line" | "file" | "also">;
+}
+
+const unanswered = <One extends Step>(step: One): One => ({
+  ...step,
+  event: { ...step.event, ended: undefined },
+});
+
+/** Takes the answers from the calls that were open at the first gap, and puts all these calls before it. */
+export const withOpenAtGap = <One extends Step>(
+  steps: readonly One[],
+  isGap: (step: One) => boolean,
+): readonly One[] => {
+  const index = steps.some(({ event }) => event?.began !== undefined) ? steps.findIndex(isGap) : -1;
+  const gap = steps[index];
+  if (gap === undefined) return steps;
+  // A call of two records stands where it began.
+  const endsLater = ({ event, place: { file, also = [] } }: One): boolean =>
+    event?.began !== undefined && file === gap.place.file && also.some((line) => line > gap.place.line);
+  const before = steps.slice(0, index).map((step) => (endsLater(step) ? unanswered(step) : step));
+  const after = steps.slice(index + 1);
   const latest = before.reduce((most, { event }) => Math.max(most, event?.ended ?? -Infinity), -Infinity);
-  const wasOpen = ({ event }: Step): boolean => (event?.began ?? Infinity) <= latest;
+  const isOneHistory = isHistory(steps.flatMap(({ event }) => event ?? []));
+  const wasOpen = ({ event }: One): boolean => isOneHistory && (event?.began ?? Infinity) <= latest;
   return [
     ...before,
-    ...after.filter(wasOpen).map((step) => ({ ...step, event: { ...step.event, ended: undefined } })),
-    ...steps.slice(gap, gap + 1),
+    ...after.filter(wasOpen).map(unanswered),
+    gap,
     ...after.filter((step) => !wasOpen(step)),
   ];
+};
+
+/**
+ * A log that has a call only at its end may have lost one that began long before the gap. Other clients may have seen its
+ * effect, so none of their calls can be called wrong. `traces`: the files of a run, with one event for each call.
+ */
+export const withLostCall = (
+  events: readonly LocatedEvent[],
+  traces: readonly Trace[],
+): readonly LocatedEvent[] => {
+  const torn = traces.find(({ gap, events: own, header }) => {
+    if (gap === undefined || gap.logsBeginnings === true || isRecorded({ header })) return false;
+    // If nothing comes before its gap, the other logs show the form.
+    const sample = own.length > 0 ? own : events;
+    return hasCalls(sample) && sample.every(({ also }) => also === undefined);
+  });
+  if (torn?.gap === undefined) return events;
+  const lacks = `the call that is lost in ${torn.gap.file ?? torn.file}:${torn.gap.line} may have come first`;
+  return events.map((located) => ({ lacks, ...located }));
 };

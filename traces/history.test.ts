@@ -140,6 +140,40 @@ describe("fromHistory", () => {
     expect(await runsOf(["{:process 7, :ty", ...EDN])).toMatchObject([{ gap: 2 }]);
   });
 
+  describe("with a lost record", () => {
+    const asIs: FromLog = (record) => record as RunEvent;
+    const merged = async (lines: readonly string[], fromLog: FromLog) => {
+      const runs = await readLog(saved(lines), { spec: "Register", fromLog });
+      const run = runs.ok ? mergeTraces(runs.value) : runs;
+      if (!run.ok) throw new Error(run.problems[0]?.message);
+      return run.value.events.map(({ event, lacks }) => ({ ended: event.ended, lacks }));
+    };
+    const call = (node: string, more: object) => JSON.stringify({ node, action: "Write", began: 1, ...more });
+    const LOST = '{"lost":true}';
+
+    it("can call nothing wrong if a call has only one line", async () => {
+      expect(await merged([call("a", { ended: 2 }), LOST], asIs)).toEqual([
+        { ended: 2, lacks: expect.stringMatching(/^the call that is lost in .*history:2 may/) as string },
+      ]);
+    });
+
+    it("judges what comes before it if beginnings are logged", async () => {
+      const events = await merged([...EDN.slice(0, 4), "{:process 7, :ty"], read);
+      expect(events).toEqual([{ ended: 3 }, {}]);
+    });
+
+    it("takes a call for unanswered if its second line comes after the gap", async () => {
+      const [a, b] = [
+        (more = {}) => call("a", { step: 1, ...more }),
+        (more = {}) => call("b", { step: 2, ...more }),
+      ];
+      expect(await merged([a(), b(), a({ ended: 2 }), LOST, b({ ended: 4 })], asIs)).toEqual([
+        { ended: 2 },
+        {},
+      ]);
+    });
+  });
+
   it("keeps every call that began before a gap in the run", async () => {
     const lines = ["0 :invoke :read nil", "1 :invoke :write 1", "0 :ok :read 1", "0 :invoke :write 2"];
     const file = saved([...lines, "2 :invoke :read nil", "2 :ok :read 2", "3 :inv", "0 :ok :write 2"]);

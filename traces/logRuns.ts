@@ -32,6 +32,7 @@ interface Log {
   readonly ids: Set<string>;
   /** There will be more. */
   readonly goesOn?: boolean;
+  readonly logsBeginnings?: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -55,7 +56,7 @@ export const tracesOf = async (
 /** Returns the trace of a run, and an empty list if its records are not steps. */
 const traceOf = async (
   { name, constants, entries }: LogRun,
-  { file, spec }: { readonly file: string; readonly spec: string },
+  { file, spec, logsBeginnings }: Log & { readonly spec: string },
 ): Promise<Result<readonly Trace[]>> => {
   const logged = entries.filter(
     ({ event, lost }) => event === undefined || lost !== undefined || isStep(event),
@@ -80,7 +81,7 @@ const traceOf = async (
   const log = name === undefined ? {} : { file };
   const located = ({ events, gap }: Pick<Trace, "events" | "gap">): Pick<Trace, "events" | "gap"> => ({
     events: events.map(({ line, event }) => ({ ...log, ...placeOf(line), event })),
-    ...(gap && { gap: { ...log, ...gap, ...placeOf(gap.line) } }),
+    ...(gap && { gap: { ...log, ...gap, ...placeOf(gap.line), ...(logsBeginnings && { logsBeginnings }) } }),
   });
   const { late, ...trace } = decoded.value;
   // Where records are sorted, a lost one comes first, whenever it happened.

@@ -1,4 +1,5 @@
 import { joinCalls, type ParametersOf } from "./calls.ts";
+import { withLostCall } from "./callsAtGap.ts";
 import { createCauses, type Cause, type Causes } from "./causes.ts";
 import { traceProblem } from "./codes.ts";
 import { canonicalText, excerpt } from "./jsonValue.ts";
@@ -43,6 +44,7 @@ export const mergeTraces = (
     file: latestFiles(sorted.map(({ file }) => file)).join(" + "),
     header: mergedHeader(first.header, sorted),
     ...merged.value,
+    events: withLostCall(merged.value.events, sorted),
   };
   return skew === undefined ? success(run) : withTimes(run, skew);
 };

@@ -23,6 +23,9 @@ const takersOf = (earlier: readonly unknown[]): Take[] => {
 export const atEndOfLog = (earlier: readonly unknown[], take: Take): void =>
   void takersOf(earlier).push(take);
 
+/** Whether the calls of a log have a record for their beginning, and one for their end. */
+export const tracksOpenCalls = (earlier: readonly unknown[]): boolean => takersOf(earlier).length > 0;
+
 /** The log has ended. Throws what the functions of the project file throw. */
 export const takeOpenCalls = (earlier: readonly unknown[]): readonly OpenCall[] =>
   takersOf(earlier).flatMap((take) => take());

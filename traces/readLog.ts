@@ -5,7 +5,7 @@ import { isObject } from "./jsonValue.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import { hasObject, isEndOfObject, logRecords, tornInside, type LogRecord } from "./logRecords.ts";
 import { LOST_HERE, tracesOf, type LogEntry } from "./logRuns.ts";
-import { takeOpenCalls } from "./openCalls.ts";
+import { takeOpenCalls, tracksOpenCalls } from "./openCalls.ts";
 import { patiently, undisturbed } from "./lateAnswers.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
 import { callProject } from "./projectCall.ts";
@@ -166,7 +166,7 @@ const tracesIn = async (text: string, log: OpenLog): Promise<Result<readonly Tra
   const lost = candidates.find((candidate) => candidate.lost !== undefined);
   // A log of which nothing could be read is not one with a gap.
   return log.goesOn || lost?.lost === undefined || entries.some(({ event }) => event && isStep(event))
-    ? tracesOf(continued(entries, log), log)
+    ? tracesOf(continued(entries, log), { ...log, logsBeginnings: tracksOpenCalls(log.earlier) })
     : failure(traceProblem("TRC018", { file: log.file, ...lost.place }, lost.lost));
 };
 

@@ -41,6 +41,8 @@ export interface LocatedGap {
   readonly reason: string;
   /** Events after it, which are not read. */
   readonly skipped: number;
+  /** The log has a record for the beginning of each call, although its events do not show that. */
+  readonly logsBeginnings?: true;
 }
 
 /** An event and its location. */

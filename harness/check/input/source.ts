@@ -2,7 +2,7 @@ import { type Problem, type Result, failure, success } from "../../../traces/pro
 import type { TraceHeader } from "../../../traces/schema.ts";
 import { traceProblem } from "../../../traces/codes.ts";
 import { isLook, isRecorded, joinCalls } from "../../../traces/calls.ts";
-import { hasClocks, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
+import { hasCalls, hasClocks, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/trace.ts";
 import { listCursor, scanTraceFile, SHORT_FILE, type EventCursor } from "../../../traces/traceFile.ts";
 import type { WholeRun } from "../../../traces/wholeRun.ts";
@@ -84,10 +84,11 @@ export const fileSource = async (
   }
   const overlaps = createOverlapTest();
   const unknown: Problem[] = [];
-  const seen = { looks: false, overlap: false };
+  const seen = { looks: false, overlap: false, calls: false };
   const look = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     seen.looks ||= isLook(located.event);
+    seen.calls ||= isOperation(located.event);
     seen.overlap ||= overlaps(located);
     if (unknown.length < MAX_PROBLEMS) unknown.push(...unknownEventNames({ file }, located, spec));
   };
@@ -104,7 +105,7 @@ export const fileSource = async (
   }
   const problems = [...unknownHeaderNames({ file, header }, spec), ...unknown];
   if (problems.length > 0) return failure(...problems);
-  const isPlain = !seen.overlap && !(seen.looks && isRecorded({ header }));
+  const isPlain = !seen.overlap && !(isRecorded({ header }) ? seen.looks : seen.calls && gap !== undefined);
   return success(isPlain ? scanned.value : { files: [file] });
 };
 
@@ -114,8 +115,9 @@ export const isShort = (file: string): boolean => {
   return size > 0 && size <= SHORT_FILE;
 };
 
-/** Equal times and vector clocks leave the order open. */
-const hasOneOrder = ({ events }: Trace): boolean =>
+/** Equal times and vector clocks leave the order open, and so does a call that is lost. */
+const hasOneOrder = ({ events, gap }: Trace): boolean =>
+  (gap === undefined || !hasCalls(events)) &&
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
   !hasClocks(events.map(({ event }) => event)) &&
   !events.some(createOverlapTest());

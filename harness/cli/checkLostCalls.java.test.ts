@@ -1,0 +1,85 @@
+// @module-tag nightly
+import { mkdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import type { CheckReport } from "../check/checkReport.ts";
+import { isPossible, OBJECT_NAMES, randomHistory, type Call } from "../check/fixtures/histories.ts";
+import { fixtureFile, inFolder, toolchain } from "../check/fixtures/judge.ts";
+import { check } from "./check.ts";
+
+/** A record of a log, and when it was written. */
+type Line = readonly [at: number, record: object];
+
+/** The ways in which programs log a call. */
+const FORMS: Readonly<Record<string, (call: Call, step: number) => readonly Line[]>> = {
+  "a line at its end": (call) => [[call.ended ?? Infinity, call]],
+  "two lines": ({ ended, ...asked }, step) => [
+    [asked.began, { ...asked, step }],
+    ...(ended === undefined ? [] : [[ended, { ...asked, step, ended }] as const]),
+  ],
+};
+
+const FILES: Readonly<Record<string, (call: Call) => string>> = {
+  "one log": () => "all.log",
+  "a log for each client": ({ node }) => `${node.replaceAll("+", "")}.log`,
+};
+
+const SEEDS = Array.from({ length: 150 }, (_, seed) => seed);
+
+const cases = Object.keys(FORMS).flatMap((form) =>
+  Object.keys(FILES).flatMap((files) => OBJECT_NAMES.map((object) => ({ form, files, object }))),
+);
+
+/** Writes the logs of a history. If `lost` is a number, one record is lost, and the log says so. */
+const writeRun = (
+  folder: string,
+  history: readonly Call[],
+  layout: (typeof cases)[number],
+  lost?: number,
+) => {
+  const lines = history
+    .flatMap((call, step) =>
+      (FORMS[layout.form]?.(call, step) ?? []).map(([at, record]) => ({ at, record, call })),
+    )
+    .toSorted((left, right) => left.at - right.at || 0);
+  const fileOf = ({ call }: (typeof lines)[number]): string => FILES[layout.files]?.(call) ?? "";
+  // A log without any readable record is refused.
+  const losable = lines.filter((line) =>
+    lines.some((other) => other !== line && fileOf(other) === fileOf(line)),
+  );
+  mkdirSync(folder);
+  for (const line of lines) {
+    const isLost = lost !== undefined && line === losable[lost % losable.length];
+    const text = JSON.stringify(isLost ? { lost: true } : line.record);
+    writeFileSync(path.join(folder, fileOf(line)), `${text}\n`, { flag: "a" });
+  }
+};
+
+const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+
+describe.skipIf(!toolchain.ok)("logs of calls", () => {
+  test.for(cases)("have no wrong verdict, whole or with a lost record: $object, $form, $files", (layout) =>
+    inFolder(async (folder) => {
+      const allowed = new Map<string, readonly string[]>();
+      for (const seed of SEEDS) {
+        const history = randomHistory(layout.object, seed, 12);
+        const isRight = isPossible(layout.object, history);
+        const [whole, torn] = [path.join(folder, `whole-${seed}`), path.join(folder, `torn-${seed}`)];
+        writeRun(whole, history, layout);
+        writeRun(torn, history, layout, 7 * seed + 3);
+        allowed.set(whole, [isRight ? "conforms" : "diverges"]);
+        allowed.set(torn, isRight ? ["inconclusive"] : ["inconclusive", "diverges"]);
+      }
+      const config = path.join(folder, "conformance.config.mjs");
+      const project = { spec: fixtureFile("Objects.tla"), cfg: fixtureFile("Objects.cfg"), skew: 0 };
+      writeFileSync(config, `export default { ...${JSON.stringify(project)}, fromLog: (record) => record };`);
+      const options = { config, merge: true, outDir: path.join(folder, "out") };
+      const { traces, errors } = (await check([...allowed.keys()], options, context)).json as CheckReport;
+      expect([errors, traces.length]).toEqual([[], allowed.size]);
+      const wrong = traces.filter(({ file, verdict }) => allowed.get(file)?.includes(verdict) !== true);
+      expect(wrong.map(({ file, verdict }) => `${path.basename(file)} ${verdict}`)).toEqual([]);
+      const isRefused = traces.some(({ file, verdict }) => file.includes("torn-") && verdict === "diverges");
+      expect(isRefused).toBe(layout.form === "two lines");
+    }),
+  );
+});

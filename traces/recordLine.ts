@@ -49,7 +49,10 @@ const fieldsText = (fields: object): string => {
   return `{${text}}`;
 };
 
-const quoted = (name: string): string => {
+const quoted = (name: unknown): string => {
+  // Programs without types may give anything.
+  if (typeof name !== "string")
+    return JSON.stringify(typeof name === "object" && name !== null ? name : String(name));
   for (let index = 0; index < name.length; index += 1) {
     const code = name.charCodeAt(index);
     if (code < 0x23 || code === 0x5c || code > 0x7e) return JSON.stringify(name);

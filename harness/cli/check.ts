@@ -254,12 +254,9 @@ const findInput = async (
   };
 };
 
-const withReadAhead = (
-  runs: readonly MergedRun[],
-  { specFile, declarations: { fromLog, fromRun } }: Project,
-) => {
+const withReadAhead = (runs: readonly MergedRun[], { declarations: { fromLog, fromRun } }: Project) => {
   if (fromLog === undefined || fromRun === undefined) return { runs };
-  const runsAhead = createRunsAhead(runs, { spec: path.basename(specFile, ".tla"), fromLog, fromRun });
+  const runsAhead = createRunsAhead(runs, { fromLog, fromRun });
   return { runsAhead, runs: runs.map((run) => ({ ...run, take: () => runsAhead.take(run) })) };
 };
 

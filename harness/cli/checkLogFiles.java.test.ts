@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -37,6 +37,15 @@ const run = async (logs: Readonly<Record<string, string>>, more = "") => {
 };
 
 describe.skipIf(!toolchain.ok)("check of logs", () => {
+  it("reads logs for fromRun while SANY parses a spec whose file has another name than its module", async () => {
+    const spec = path.join(root, "Lock_v2.tla");
+    copyFileSync(packageFile("docs", "example", "Lock.tla"), spec);
+    const options = projectOf({}, `spec: ${JSON.stringify(spec)}, fromRun: (kept) => kept`);
+    writeFileSync(path.join(root, "run.log"), "c1\n");
+    const { json } = await check([path.join(root, "run.log")], { ...options, cache: false }, context);
+    expect(json).toMatchObject({ verdict: "conforms" });
+  });
+
   it("reads a log of calls that overlap only once", async () => {
     // A second reading would name a client that the spec does not have.
     const call =

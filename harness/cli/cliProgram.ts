@@ -90,13 +90,14 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
     const complete = withFormerWarnings(await run(context), options);
     if (options.outDir !== undefined) await copyAbove(complete, options.outDir);
     const result = (await isInterrupted(interruption)) ? afterInterrupt(complete, options) : complete;
+    // Not after the result: the user's code could still print, or throw.
+    if (!interruption.aborted) await choresDone();
     progress.clear();
     giveBack();
     const { text, unwritten } = await reported(result, options);
     if (options.json === true) unwritten.forEach(writeError);
     await print(options.json === true ? JSON.stringify(result.json, null, 2) : text);
     pending = null;
-    if (!interruption.aborted) await choresDone();
     process.exit(unwritten.length > 0 ? EXIT_CODES.tool : result.exitCode);
   } finally {
     pending = null;

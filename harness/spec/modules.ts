@@ -338,8 +338,7 @@ export const hasChecksums = (modules: SpecModules): boolean =>
 
 /** TLC would parse the PlusCal again in each run, only to repeat SANY's warning. That takes longer than the TLA+. */
 export const withoutChecksums = once((modules: SpecModules): SpecModules => {
-  const hide = (line: string): string =>
-    line.replaceAll(/ch(?:ec)?ksum/gi, (word) => "x".repeat(word.length));
+  const hide = (line: string): string => line.replaceAll(/\bchksum(?=\((?:pcal|tla)\))/g, "unused");
   const byName = [...modules.byName].map(([name, module]) => {
     const text = module.bytes.toString("latin1").replaceAll(CHECKSUMS, hide);
     return [name, { ...module, bytes: Buffer.from(text, "latin1") }] as const;

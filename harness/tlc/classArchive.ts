@@ -23,7 +23,7 @@ export interface ClassArchive {
   /** The file; built first if there is none yet. Undefined if none can be built. */
   readonly made: () => Promise<string | undefined>;
   /**
-   * The file without waiting. The second command that misses it builds it meanwhile: the first may be the only one, as
+   * The file without waiting. If there is none, the second command builds it meanwhile: the first may be the only one, as
    * in a container, and building slows a short check by half.
    */
   readonly kept: () => Promise<string | undefined>;
@@ -76,7 +76,7 @@ interface ArchiveState {
   readonly file?: string;
   /** Where to build one: the path without its extension. */
   readonly place?: string;
-  /** No command has missed it yet. */
+  /** No command has looked for it before. */
   readonly isNew?: true;
 }
 
@@ -100,8 +100,11 @@ const timeOf = (file: string): Promise<number> =>
     () => 0,
   );
 
-/** In the place of a checksum: this Java cannot make an archive, or a command has missed it. */
-const [NONE, WANTED] = [-1, -2];
+/** In the place of a checksum: this Java cannot make an archive. */
+const NONE = -1;
+
+/** In the place of a checksum: one command has run without an archive, so the next one builds it. */
+const WANTED = -2;
 
 /** The checksum is part of the name: if two processes build one at once, each finds its own. */
 const fileOf = (place: string, checksum: number): string => `${place}-${checksum.toString(16)}.jsa`;

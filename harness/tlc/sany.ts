@@ -23,7 +23,7 @@ export interface SanyRequest {
   readonly memoryMiB?: number;
   /** Called when SANY has started: it takes a third of a second, which the caller can use. */
   readonly onStarted?: () => void;
-  /** Whether SANY's warnings are worth a second Java. A resident passes them on in any case. */
+  /** Without a resident, a second Java must parse the module to get SANY's warnings. It runs only if this is true. */
   readonly mayWarn?: boolean;
   readonly signal?: AbortSignal;
 }

@@ -51,7 +51,7 @@ const chores: Promise<unknown>[] = [];
 /** For work that only later commands gain from. If each command broke it off, each would begin it again. */
 export const finishBeforeExit = (work: Promise<unknown>): void => void chores.push(work);
 
-/** A command calls this when it has printed its result. */
+/** A command waits for this when it has its result. */
 export const choresDone = (): Promise<unknown> => Promise.allSettled(chores);
 
 /**

@@ -38,7 +38,7 @@ export interface ToolchainRequest {
   /** Path of a jar; overrides TLA2TOOLS_JAR, the cache and the downloads. */
   readonly tla2tools?: string;
   readonly env: Environment;
-  /** Ask Java again, even if its answer is remembered. */
+  /** Ask Java and the packaged jar for their versions, even if these are known. */
   readonly afresh?: boolean;
   readonly progress?: (text: string) => void;
   /** How to download; tests pass their own. */
@@ -77,7 +77,7 @@ export const findToolchain = async (request: ToolchainRequest): Promise<Result<T
 /** What a jar's TLC says about itself. */
 type TlcFacts = Required<Pick<Toolchain["jar"], "version" | "noGenerateSpecTE">>;
 
-/** Every new machine would ask this jar, which comes with the package. */
+/** What the packaged jar answers. This saves a start of Java on a new machine. */
 const MAVEN_FACTS: TlcFacts = { version: "2.18 of 20 March 2023", noGenerateSpecTE: false };
 
 const PROBE_SECONDS = 60;

@@ -126,7 +126,8 @@ const ask = async (
     if (run.outcome.kind === "finished") return runs;
     const obstacle = untriedFor(run.outcome);
     // A few failing traces are exceptions; more of them, or one that takes all the time, are the rule.
-    const culprit = open[run.culprit?.index ?? -1];
+    // TLC does not say where it is on the way to the failed events, and that way alone may use up the time.
+    const culprit = open[run.culprit?.index ?? (run.outcome.kind === "stopped" ? 0 : -1)];
     if (culprit !== undefined) failed.add(culprit);
     const rule = run.outcome.kind === "stopped" || failed.size > MAX_EXCEPTIONS;
     const next = askLess(open, culprit, rule);

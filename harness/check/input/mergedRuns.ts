@@ -154,8 +154,19 @@ export const readRuns = async (
 
 /** There are several if the logs say so. */
 const readMerged = async (run: MergedRun, spec: LoadedSpec): Promise<Result<readonly Trace[]>> => {
-  const parts = await (run.take?.() ?? readParts(run.files, spec));
-  return parts.ok ? mergeNamed(run, parts.value, spec) : parts;
+  const early = await run.take?.();
+  const parts = early ?? (await readParts(run.files, spec));
+  if (!parts.ok) return parts;
+  // Logs may have been read before SANY had found the name of the module.
+  const named = (trace: Trace): Trace => ({
+    ...trace,
+    header: { ...trace.header, spec: spec.model.rootModule },
+  });
+  return mergeNamed(
+    run,
+    early ? { ...parts.value, traces: parts.value.traces.map(named) } : parts.value,
+    spec,
+  );
 };
 
 const readParts = async (files: readonly string[], spec: LoadedSpec): Promise<Result<WholeRun>> => {

@@ -38,7 +38,7 @@ export interface TraceSource {
 /** The files of a run whose events have to be merged. */
 export interface RunFiles {
   readonly files: readonly string[];
-  /** Returns their content if it has been read already, but only once: it may be large. */
+  /** Returns the content of logs that have been read already, but only once: it may be large. */
   readonly take?: () => Promise<Result<WholeRun>> | undefined;
 }
 

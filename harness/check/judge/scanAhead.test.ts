@@ -46,14 +46,13 @@ describe("reading ahead", () => {
     );
     const seen: unknown[] = [];
     const ahead = createRunsAhead(runs, {
-      spec: "S",
       fromLog: (record) => typeof record === "string" && seen.push(record) > 0 && { action: record },
       fromRun: (kept) => kept,
     });
     ahead.start();
     const [first, second, ...others] = runs.map((run) => () => ahead.take(run));
     expect(await vi.waitUntil(() => second?.(), { timeout: 20_000 })).toMatchObject({
-      value: { traces: [{ header: { spec: "S" }, events: [{ event: { action: "b" } }] }] },
+      value: { traces: [{ events: [{ event: { action: "b" } }] }] },
     });
     expect(await first?.()).toMatchObject({ ok: true });
     await new Promise((resolve) => setTimeout(resolve, 50));

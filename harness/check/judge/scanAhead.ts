@@ -31,13 +31,13 @@ export const createScanAhead = (files: readonly string[]): ScanAhead =>
     };
   });
 
-/** For runs that `fromRun` explains, which needs only the name of the spec. */
-export const createRunsAhead = (runs: readonly RunFiles[], explained: Explained) =>
+/** For runs that `fromRun` explains. Whoever takes them must put the name of the spec into their headers. */
+export const createRunsAhead = (runs: readonly RunFiles[], explained: Omit<Explained, "spec">) =>
   readAhead<RunFiles, WholeRun>(runs, async () => {
     const { readWholeRun } = await import("../../../traces/wholeRun.ts");
     return {
       sizeOf: ({ files }) => files.reduce((sum, file) => sum + fileSize(file), 0),
-      read: ({ files }) => readWholeRun(files, explained),
+      read: ({ files }) => readWholeRun(files, { ...explained, spec: "Unknown" }),
     };
   });
 

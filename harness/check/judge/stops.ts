@@ -13,7 +13,7 @@ interface Next {
   readonly located: LocatedEvent;
   /** What must come before it, and has not happened either. */
   readonly after: LocatedEvent | undefined;
-  /** The run up to this event, or `isWhole`, with all others after it. Most of these copies are never needed. */
+  /** Makes the run that ends with this event; with `isWhole`, all other events follow it. */
   readonly run: (isWhole: boolean) => Trace;
 }
 

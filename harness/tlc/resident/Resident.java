@@ -40,7 +40,7 @@ public final class Resident {
   private static final int WIND_DOWN_MILLISECONDS = 200;
   /** Java would not give back a larger heap while it waits. */
   private static final long LARGE_HEAP = 1L << 30;
-  /** A command that has not asked for TLC so long after SANY is still reading its traces. */
+  /** A command that has not asked for TLC this long after SANY is still reading its traces. */
   private static final int IDLE_MILLISECONDS = 100;
 
   private static volatile int requests;

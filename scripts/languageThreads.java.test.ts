@@ -1,0 +1,71 @@
+// @module-tag nightly
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { promisify } from "node:util";
+import { afterAll, describe, expect, test } from "vitest";
+import type { CheckReport } from "../harness/check/checkReport.ts";
+import { toolchain } from "../harness/check/fixtures/judge.ts";
+import { packageFile } from "../harness/files.ts";
+import { runProgram } from "../harness/tlc/program.ts";
+import { buildTrial, TRIALS } from "./languageTrials.ts";
+
+// Real threads in each language: right runs raise no alarm, and a missing lock is found.
+
+const root = mkdtempSync(path.join(os.tmpdir(), "conf-threads-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const fixture = (name: string): string => packageFile("harness", "replay", "parallel", "fixtures", name);
+
+const tool = (args: readonly string[], LOCK = "yes") =>
+  runProgram({
+    file: process.execPath,
+    args: [
+      packageFile("dist", "cli.js"),
+      ...args,
+      "--spec",
+      fixture("Stock.tla"),
+      "--cfg",
+      fixture("Stock.cfg"),
+    ],
+    cwd: root,
+    env: { ...process.env, LOCK },
+  });
+
+const RUNS = 170;
+
+/** Whether a call begins before the one above it has ended. */
+const overlaps = (file: string): boolean => {
+  const begins = readFileSync(file, "utf8")
+    .split("\n")
+    .map((line) => line.includes('"began"') && !line.includes('"ended"'));
+  return begins.some((isBeginning, index) => isBeginning && begins[index + 1] === true);
+};
+
+describe.skipIf(!toolchain.ok).each(TRIALS)("threads in $name", { timeout: 600_000 }, (trial) => {
+  const built = buildTrial(trial, "threads", path.join(root, trial.name));
+  // A driver in JavaScript is a module.
+  const driver = trial.name === "javascript" ? fixture("stock.ts") : built.run;
+  const race = (seed: number, lock: string) =>
+    tool(["replay", "--parallel", "--driver", driver, "--seed", `${seed}`, "--timeout", "2"], lock);
+
+  test.skipIf(built.isMissing)("record runs that all conform", async () => {
+    expect(built.problem).toBe("");
+    const cwd = path.join(root, trial.name, "recorded");
+    mkdirSync(cwd);
+    await promisify(execFile)("sh", ["-c", built.run], { cwd, env: { ...process.env, RUNS: `${RUNS}` } });
+    expect(readdirSync(cwd).filter((name) => overlaps(path.join(cwd, name))).length).toBeGreaterThan(
+      RUNS / 4,
+    );
+    const { traces } = JSON.parse((await tool(["check", cwd, "--json"])).stdout) as CheckReport;
+    expect(traces.map(({ verdict }) => verdict)).toEqual(Array(RUNS).fill("conforms"));
+  });
+
+  test.skipIf(built.isMissing)("lose an update without a lock, which replay --parallel finds", async () => {
+    const codes: (number | null)[] = [];
+    for (let seed = 1; seed <= 10; seed += 1) codes.push((await race(seed, "no")).status);
+    expect(codes.filter((code) => code === 1).length, codes.join()).toBeGreaterThanOrEqual(9);
+    expect((await race(1, "yes")).status).toBe(0);
+  });
+});

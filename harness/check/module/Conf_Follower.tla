@@ -26,7 +26,8 @@ Conf_IsOver == Conf_l = Conf_End[Conf_tid]
 (* Where TLC is working: if it hangs or runs out of memory, that trace is  *)
 (* the culprit. Printing is slow, and an event may have a million states,  *)
 (* so Conf_Turn prints only when the event changes, with the number of     *)
-(* states found so far.                                                    *)
+(* states found so far. Runs that ask for reasons leave it out on the way  *)
+(* to the failed event.                                                    *)
 (***************************************************************************)
 Conf_Turn ==
   IF TLCGet(Conf_Latest) = <<Conf_tid, Conf_l>> THEN TRUE

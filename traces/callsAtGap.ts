@@ -23,7 +23,7 @@ const unanswered = <One extends Step>(step: One): One => ({
   event: { ...step.event, ended: undefined },
 });
 
-/** Takes the answers from the calls that were open at the first gap, and puts all these calls before it. */
+/** Moves the calls that were open at the first gap before it, and removes their answers. */
 export const withOpenAtGap = <One extends Step>(
   steps: readonly One[],
   isGap: (step: One) => boolean,

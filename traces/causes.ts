@@ -46,7 +46,7 @@ export const createCauses = (lanes: readonly Lane[], silent?: readonly string[])
   ];
   return {
     problems: kinds.flatMap(({ problems }) => problems),
-    // Several times as fast as flatMap.
+    // This runs for every event, and flatMap is slow.
     of: (event) => NONE.concat(...kinds.map((causes) => causes.of(event))),
   };
 };

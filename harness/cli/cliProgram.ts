@@ -90,7 +90,7 @@ const runOnce = async (options: CommonOptions, run: Run): Promise<void> => {
     const complete = withFormerWarnings(await run(context), options);
     if (options.outDir !== undefined) await copyAbove(complete, options.outDir);
     const result = (await isInterrupted(interruption)) ? afterInterrupt(complete, options) : complete;
-    // Not after the result: the user's code could still print, or throw.
+    // We wait before we print: afterwards, the user's code could still spoil the output or the exit code.
     if (!interruption.aborted) await choresDone();
     progress.clear();
     giveBack();

@@ -122,7 +122,7 @@ const isMadeNow = async (folder: string): Promise<boolean> => {
   }
 };
 
-/** It stays the same as long as this process lives, however many checks `--watch` makes. */
+/** The hash of our code. `--watch` makes many checks, and computes it once. */
 let runningCode: string | undefined;
 
 /** Cached results of this user's earlier checks on this machine. See docs/maintainers/decisions.md. */

@@ -48,7 +48,7 @@ let unfinished = 0;
 
 const chores: Promise<unknown>[] = [];
 
-/** For work that only later commands gain from. If each command broke it off, each would begin it again. */
+/** Registers work that speeds up later commands. If a command broke it off, the next one would begin it again. */
 export const finishBeforeExit = (work: Promise<unknown>): void => void chores.push(work);
 
 /** A command waits for this when it has its result. */

@@ -126,7 +126,7 @@ const ask = async (
     if (run.outcome.kind === "finished") return runs;
     const obstacle = untriedFor(run.outcome);
     // A few failing traces are exceptions; more of them, or one that takes all the time, are the rule.
-    // TLC does not say where it is on the way to the failed events, and that way alone may use up the time.
+    // TLC prints no progress before the failed events, so a run can time out without a culprit.
     const culprit = open[run.culprit?.index ?? (run.outcome.kind === "stopped" ? 0 : -1)];
     if (culprit !== undefined) failed.add(culprit);
     const rule = run.outcome.kind === "stopped" || failed.size > MAX_EXCEPTIONS;

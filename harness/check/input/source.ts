@@ -64,8 +64,8 @@ export const scanSource = async (
 };
 
 /**
- * A trace file that can be judged by a spec; scanned now unless it already was. A run to merge if its lines are not the
- * order of its steps: it has several runs, or calls that overlap. Rejects when interrupted.
+ * A trace file that can be judged by a spec; scanned now unless it already was. Returns a run to merge if its lines are
+ * not the order of its steps: it has several runs, or calls that overlap. Rejects when interrupted.
  */
 export const fileSource = async (
   file: string,

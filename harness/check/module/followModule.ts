@@ -31,7 +31,7 @@ interface FollowerModule extends Omit<GeneratedModule, "behaviour" | "view"> {
   readonly silent?: SilentOptions;
   /** Properties forbid nothing, but for this one if it is named: it is only printed where they do not hold. */
   readonly goesOn?: boolean | string;
-  /** True in states from which an earlier run has taken the same steps. TLC does not report that it is there. */
+  /** TLA+ that is true in the states which an earlier run has explored. TLC prints no progress for them. */
   readonly isFamiliar?: string;
   /** The next-state relation: by default it only follows the traces. */
   readonly next?: string;

@@ -6,7 +6,7 @@ import "./cli/cliInterrupt.ts";
 (module as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
 
 // Node 20 optimises code so early that a command of a few seconds spends a third of its processor time on that, while
-// TLC needs the core. Later versions do not have this flag. It slows the loading of Node's own modules, so it comes late.
+// TLC needs the core. Later versions do not have this flag. We set it late, because it slows the loading of modules.
 const optimiseLater = async () => (await import("node:v8")).setFlagsFromString("--interrupt-budget=1000000");
 if (process.versions.node.startsWith("20.")) setTimeout(() => void optimiseLater(), 300).unref();
 

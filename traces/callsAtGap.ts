@@ -31,7 +31,7 @@ export const withOpenAtGap = <One extends Step>(
   const index = steps.some(({ event }) => event?.began !== undefined) ? steps.findIndex(isGap) : -1;
   const gap = steps[index];
   if (gap === undefined) return steps;
-  // A call of two records stands where it began.
+  // A call with two records has the position of its first one.
   const endsLater = ({ event, place: { file, also = [] } }: One): boolean =>
     event?.began !== undefined && file === gap.place.file && also.some((line) => line > gap.place.line);
   const before = steps.slice(0, index).map((step) => (endsLater(step) ? unanswered(step) : step));
@@ -57,7 +57,7 @@ export const withLostCall = (
 ): readonly LocatedEvent[] => {
   const torn = traces.find(({ gap, events: own, header }) => {
     if (gap === undefined || gap.logsBeginnings === true || isRecorded({ header })) return false;
-    // If nothing comes before its gap, the other logs show the form.
+    // If this log has no event before its gap, we look at the calls of the other logs.
     const sample = own.length > 0 ? own : events;
     return hasCalls(sample) && sample.every(({ also }) => also === undefined);
   });

@@ -120,12 +120,12 @@ const ownTraces = async ({ traces }: Project): Promise<readonly string[]> => {
   );
 };
 
-/** `check --follow`: ends when an event does not fit, or with Ctrl-C. */
 const notFollowed = (folder: string): Problem => ({
   ...traceProblem("TRC003", { file: folder }, "--follow takes files, and this is a folder"),
   repair: `Name a pattern in quotes, such as "${path.join(folder, "*.log*")}".`,
 });
 
+/** `check --follow`: ends when an event does not fit, or with Ctrl-C. */
 const follow: Check = async (paths, options, context) => {
   // The systems of a group judge the same logs.
   const [system] = await groupNamed(options);

@@ -23,8 +23,8 @@ export interface ClassArchive {
   /** The file; built first if there is none yet. Undefined if none can be built. */
   readonly made: () => Promise<string | undefined>;
   /**
-   * The file without waiting. If there is none, the second command builds it meanwhile: the first may be the only one, as
-   * in a container, and building slows a short check by half.
+   * Returns the archive if it exists, and never waits for one. The first command that finds none only makes a note. The
+   * second one builds it in the background. Building slows a short check by half, and a container may run only one.
    */
   readonly kept: () => Promise<string | undefined>;
 }
@@ -76,7 +76,7 @@ interface ArchiveState {
   readonly file?: string;
   /** Where to build one: the path without its extension. */
   readonly place?: string;
-  /** No command has looked for it before. */
+  /** True if this is the first command that looks for the archive. */
   readonly isNew?: true;
 }
 
@@ -103,7 +103,7 @@ const timeOf = (file: string): Promise<number> =>
 /** In the place of a checksum: this Java cannot make an archive. */
 const NONE = -1;
 
-/** In the place of a checksum: one command has run without an archive, so the next one builds it. */
+/** We store this instead of a checksum when a command has found no archive. The next command builds it. */
 const WANTED = -2;
 
 /** The checksum is part of the name: if two processes build one at once, each finds its own. */

@@ -133,8 +133,8 @@ export const parseJavaVersion = (text: string): JavaVersion | undefined => {
 /**
  * Hexadecimal digits that change with every other or updated Java. They cover the real path, size and time of the
  * executable and of its main parts, the text of its `release` file (conda's Java has none), and the options it takes
- * from the environment. Undefined if the executable is a script, or has none of these beside it: the Java that it starts
- * can change while it does not.
+ * from the environment. Returns undefined for a script, and for a launcher without any of these files: either may start
+ * another Java tomorrow.
  */
 export const javaIdentity = async (file: string, env: Environment): Promise<string | undefined> => {
   try {

@@ -83,7 +83,7 @@ export const tlcJavaArguments = (java: TlcJava, scratch: string): readonly strin
 /** Our own classes: Resident and Distributed. */
 export const ownJar = (): string => packageFile("dist", "own.jar");
 
-/** A small spec with which Java loads most classes of TLC. */
+/** The path of a small spec. Checking it makes Java load most classes of TLC. */
 export const trainingSpec = (): string => packageFile("dist", "tla", "Training.tla");
 
 /** A class archive fits only if the class path begins as it did when the archive was made. */

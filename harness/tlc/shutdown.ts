@@ -51,7 +51,7 @@ const chores: Promise<unknown>[] = [];
 /** Registers work that speeds up later commands. If a command broke it off, the next one would begin it again. */
 export const finishBeforeExit = (work: Promise<unknown>): void => void chores.push(work);
 
-/** A command waits for this when it has its result. */
+/** Waits for that work. A command calls this before it prints its result. */
 export const choresDone = (): Promise<unknown> => Promise.allSettled(chores);
 
 /**

@@ -77,7 +77,7 @@ export const findToolchain = async (request: ToolchainRequest): Promise<Result<T
 /** What a jar's TLC says about itself. */
 type TlcFacts = Required<Pick<Toolchain["jar"], "version" | "noGenerateSpecTE">>;
 
-/** What the packaged jar answers. This saves a start of Java on a new machine. */
+/** We know what the packaged jar would answer, so a new machine need not start Java to ask it. */
 const MAVEN_FACTS: TlcFacts = { version: "2.18 of 20 March 2023", noGenerateSpecTE: false };
 
 const PROBE_SECONDS = 60;

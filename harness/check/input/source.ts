@@ -38,7 +38,7 @@ export interface TraceSource {
 /** The files of a run whose events have to be merged. */
 export interface RunFiles {
   readonly files: readonly string[];
-  /** Returns the content of logs that have been read already, but only once: it may be large. */
+  /** Returns the logs if we have read them already. It returns them only once, so that their memory can be freed. */
   readonly take?: () => Promise<Result<WholeRun>> | undefined;
 }
 
@@ -115,7 +115,7 @@ export const isShort = (file: string): boolean => {
   return size > 0 && size <= SHORT_FILE;
 };
 
-/** Equal times and vector clocks leave the order open, and so does a call that is lost. */
+/** Equal times, vector clocks and lost calls leave the order open. */
 const hasOneOrder = ({ events, gap }: Trace): boolean =>
   (gap === undefined || !hasCalls(events)) &&
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&

@@ -31,7 +31,7 @@ export const createScanAhead = (files: readonly string[]): ScanAhead =>
     };
   });
 
-/** For runs that `fromRun` explains. Whoever takes them must put the name of the spec into their headers. */
+/** Reads ahead the runs that `fromRun` explains. The caller must put the name of the spec into their headers. */
 export const createRunsAhead = (runs: readonly RunFiles[], explained: Omit<Explained, "spec">) =>
   readAhead<RunFiles, WholeRun>(runs, async () => {
     const { readWholeRun } = await import("../../../traces/wholeRun.ts");

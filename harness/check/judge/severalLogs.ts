@@ -61,7 +61,7 @@ export const judgeRuns = async (
   };
 };
 
-/** What the report says about each run, whatever its verdict is. */
+/** Collects each run's files, story and unanswered calls for the report. */
 const describeRuns = async (traces: readonly Trace[], logs: readonly MergedRun[], spec: LoadedSpec) => {
   const known = new Map<string, Partial<TraceReport>>();
   for (const { file, story, events } of traces) {
@@ -126,7 +126,7 @@ const judgeAnyOrder = async (
   return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };
 };
 
-/** Steps that fit into a table are cheap: TLC follows 15,000 of them before a second Java is up to speed. */
+/** Steps that fit into a table are cheap: TLC follows 15,000 of them in the time that a second Java needs to warm up. */
 const TABLED_SHARE = 15_000 * EVENT_BYTES;
 
 /** `known`: the outcomes of runs that need no other order than the merged one. `found`: the orders of the others. */

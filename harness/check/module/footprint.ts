@@ -86,7 +86,7 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
   return ({ action, args, state }) => {
     const own = touchedBy({ action, args });
     if (own === null) return everything;
-    // Equal events get the same object, so that what follows from it is computed once.
+    // Equal events get the same object, so that callers can cache their results by it.
     if (state === undefined) return withoutState(own);
     if (Object.keys(state).some((name) => !names.includes(name))) return everything;
     const logged = Object.entries(state).flatMap(([variable, value]) => {

@@ -143,7 +143,7 @@ public final class Resident {
       }
     }
 
-    /** TLC's first run takes 0.25 s longer than the others. A request that comes meanwhile loses next to nothing. */
+    /** TLC's first run takes 0.25 s longer than the others. So we make it while the command is still reading. */
     private void warmUp() throws ReflectiveOperationException, InterruptedException {
       String spec = System.getProperty("training");
       if (spec == null) return;

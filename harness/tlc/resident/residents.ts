@@ -54,7 +54,7 @@ const waiting: Resident[] = [];
 
 const LONGEST_WAIT_MILLISECONDS = 15 * 60_000;
 
-/** Each collection copies the tables that earlier runs have left to TLC's finalizers. With more room there are fewer. */
+/** Each garbage collection copies the tables of earlier runs. A larger young generation needs fewer collections. */
 const youngOptions = (memoryMiB: number): readonly string[] => {
   const young = Math.floor(Math.min(400, memoryMiB / 4));
   // Java warns on stdout if options in the environment disagree.

@@ -1,9 +1,7 @@
 // @module-tag nightly
-import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { promisify } from "node:util";
 import { afterAll, describe, expect, test } from "vitest";
 import type { CheckReport } from "../harness/check/checkReport.ts";
 import { toolchain } from "../harness/check/fixtures/judge.ts";
@@ -54,7 +52,9 @@ describe.skipIf(!toolchain.ok).each(TRIALS)("threads in $name", { timeout: 600_0
     expect(built.problem).toBe("");
     const cwd = path.join(root, trial.name, "recorded");
     mkdirSync(cwd);
-    await promisify(execFile)("sh", ["-c", built.run], { cwd, env: { ...process.env, RUNS: `${RUNS}` } });
+    const env = { ...process.env, RUNS: `${RUNS}` };
+    const { status, stderr } = await runProgram({ file: "sh", args: ["-c", built.run], cwd, env });
+    expect(status, stderr).toBe(0);
     expect(readdirSync(cwd).filter((name) => overlaps(path.join(cwd, name))).length).toBeGreaterThan(
       RUNS / 4,
     );

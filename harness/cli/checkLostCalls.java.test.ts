@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { compare } from "../../traces/times.ts";
 import type { CheckReport } from "../check/checkReport.ts";
 import { isPossible, OBJECT_NAMES, randomHistory, type Call } from "../check/fixtures/histories.ts";
 import { fixtureFile, inFolder, toolchain } from "../check/fixtures/judge.ts";
@@ -41,7 +42,7 @@ const writeRun = (
     .flatMap((call, step) =>
       (FORMS[layout.form]?.(call, step) ?? []).map(([at, record]) => ({ at, record, call })),
     )
-    .toSorted((left, right) => left.at - right.at || 0);
+    .toSorted((left, right) => compare(left.at, right.at));
   const fileOf = ({ call }: (typeof lines)[number]): string => FILES[layout.files]?.(call) ?? "";
   // A log without any readable record is refused.
   const losable = lines.filter((line) =>

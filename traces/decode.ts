@@ -37,19 +37,36 @@ export const decodeTrace = async (
   source: string | AsyncIterable<Buffer> | Iterable<Buffer>,
   options: DecodeOptions = {},
 ): Promise<Result<Trace>> => {
+  const { handlers, traceOf } = createCollector(file);
+  return traceOf(await decodeEvents(file, source, { ...options, ...handlers }));
+};
+
+/** `decodeTrace` for lines that `JSON.stringify` has just written. They are whole, and have no key twice. */
+export const decodeOwnLines = (file: string, lines: Iterable<string>): Result<Trace> => {
+  const { handlers, traceOf } = createCollector(file);
+  const trace = new TraceReader(createProblemList(file), handlers);
+  let number = 0;
+  for (const text of lines) if (!trace.read({ number: (number += 1) }, parseOwnLine(text))) break;
+  return traceOf(trace.end());
+};
+
+/** Keeps the events that a reader passes on, and makes a trace of them. */
+const createCollector = (file: string) => {
   const [events, late]: [LocatedEvent[], LocatedEvent[]] = [[], []];
-  const decoded = await decodeEvents(file, source, {
-    ...options,
+  const handlers: EventOptions = {
     onEvent: (event) => events.push(event),
     onLate: (event) => late.push(event),
-  });
-  if (!decoded.ok) return decoded;
-  const { header, gap, next } = decoded.value;
-  return success({
-    ...{ file, header, events },
-    ...(gap && { gap }),
-    ...(late.length > 0 && { late: { events: late, ...(next && { gap: next }) } }),
-  });
+  };
+  const traceOf = (decoded: Result<DecodedEvents>): Result<Trace> => {
+    if (!decoded.ok) return decoded;
+    const { header, gap, next } = decoded.value;
+    return success({
+      ...{ file, header, events },
+      ...(gap && { gap }),
+      ...(late.length > 0 && { late: { events: late, ...(next && { gap: next }) } }),
+    });
+  };
+  return { handlers, traceOf };
 };
 
 /** The header of a trace, and the number of events after it. */
@@ -120,9 +137,12 @@ class TraceReader {
   /** Returns false if nothing that follows can be understood. */
   readLine(line: RawLine): boolean {
     // Editors and shells leave blank lines. They cannot hide a lost event: `seq` has no holes.
-    if (!line.tooLong && isBlank(line.bytes)) return true;
+    return (!line.tooLong && isBlank(line.bytes)) || this.read(line, parseLine(line));
+  }
+
+  /** The same for a line that is parsed already. */
+  read(line: Numbered, parsed: JsonLine): boolean {
     const isFirst = this.#lines++ === 0;
-    const parsed = parseLine(line);
     if (!parsed.ok) {
       this.#problems.add(parsed.code, parsed.text, line.number);
       // An unreadable first line counts as the header: it has no number.
@@ -135,7 +155,7 @@ class TraceReader {
       : this.#readEvent(line, value);
   }
 
-  #readHeader(line: RawLine, value: unknown): boolean {
+  #readHeader(line: Numbered, value: unknown): boolean {
     this.#headerLine = line.number;
     if (!isHeaderLike(value)) {
       this.#problems.add("TRC020", `expected a header, found ${excerpt(value)}`, line.number);
@@ -153,7 +173,7 @@ class TraceReader {
     return mismatch === undefined;
   }
 
-  #readEvent(line: RawLine, value: unknown): boolean {
+  #readEvent(line: Numbered, value: unknown): boolean {
     const { maxEvents = MOST_EVENTS } = this.#options;
     if (this.#events >= maxEvents) {
       this.#problems.add("TRC016", `expected at most ${maxEvents} events, found more`, line.number);
@@ -175,7 +195,7 @@ class TraceReader {
     return true;
   }
 
-  #refuse(line: RawLine, findings: readonly Finding[]): void {
+  #refuse(line: Numbered, findings: readonly Finding[]): void {
     for (const { code, text } of findings) this.#problems.add(code, text, line.number);
   }
 
@@ -232,6 +252,8 @@ class TraceReader {
   }
 }
 
+type Numbered = Pick<RawLine, "number">;
+
 type OpenGap = { -readonly [Key in keyof LocatedGap]: LocatedGap[Key] };
 
 const ANY_REASON: Finding = { code: "TRC026", text: "" };
@@ -240,7 +262,7 @@ const ANY_REASON: Finding = { code: "TRC026", text: "" };
 type JsonLine = { readonly ok: true; readonly value: unknown } | ({ readonly ok: false } & Finding);
 
 /** Reads one line as exactly one JSON value without losing anything: no duplicate keys, no broken characters. */
-const parseLine = (line: RawLine): JsonLine => {
+const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   if (line.tooLong)
     return refused("TRC014", `expected a line of at most ${MOST_LINE_BYTES} bytes, found a longer one`);
   const fault = encodingFault(line.bytes);
@@ -263,9 +285,16 @@ const parseLine = (line: RawLine): JsonLine => {
   return refused("TRC027", `expected every key once, found ${key} twice in one object`);
 };
 
+/** A short line cannot exceed a limit: each level of nesting takes two characters. */
+const parseOwnLine = (text: string): JsonLine => {
+  if (text.length <= 2 * MOST_LEVELS) return { ok: true, value: JSON.parse(text) };
+  const bytes = Buffer.from(text);
+  return parseLine({ bytes, terminated: true, tooLong: bytes.length > MOST_LINE_BYTES });
+};
+
 const refused = (code: TraceCodeName, text: string): JsonLine => ({ ok: false, code, text });
 
-const torn = ({ bytes }: RawLine): JsonLine =>
+const torn = ({ bytes }: Pick<RawLine, "bytes">): JsonLine =>
   refused(
     "TRC019",
     `expected JSON and a newline, found the file's end after ${bytes.length} bytes of the line`,

@@ -40,7 +40,7 @@ export const readItf = async (file: string, spec: ItfSpec): Promise<Result<Trace
     return failure(noRun(file, jsonFault(text.value)?.message ?? reason));
   }
   const events = [{ constants: run.constants }, ...run.events];
-  const traces = await tracesOf(
+  const traces = tracesOf(
     events.map((event) => ({ place: { line: 1 }, event })),
     { file, spec: spec.name, ids: new Set() },
   );

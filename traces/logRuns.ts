@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { withOpenAtGap } from "./callsAtGap.ts";
-import { decodeTrace } from "./decode.ts";
+import { decodeOwnLines } from "./decode.ts";
 import { isStep, orderOf, type Order } from "./fromLog.ts";
 import { TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "./itf.ts";
 import { canonicalText, excerpt } from "./jsonValue.ts";
@@ -38,26 +38,24 @@ interface Log {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The traces of all runs in a log. `constants`: what other logs say. */
-export const tracesOf = async (
+export const tracesOf = (
   entries: readonly LogEntry[],
   log: Log & { readonly spec: string; readonly constants?: Fields },
-): Promise<Result<readonly Trace[]>> => {
+): Result<readonly Trace[]> => {
   const runs = runsIn(entries, log);
   if (!runs.ok) return runs;
   for (const { event } of entries) if (event?.id !== undefined) log.ids.add(String(event.id));
   const traces = allOf(
-    await Promise.all(
-      runs.value.map((run) => traceOf({ ...run, constants: { ...log.constants, ...run.constants } }, log)),
-    ),
+    runs.value.map((run) => traceOf({ ...run, constants: { ...log.constants, ...run.constants } }, log)),
   );
   return traces.ok ? success(traces.value.flat()) : traces;
 };
 
 /** Returns the trace of a run, and an empty list if its records are not steps. */
-const traceOf = async (
+const traceOf = (
   { name, constants, entries }: LogRun,
   { file, spec, logsBeginnings }: Log & { readonly spec: string },
-): Promise<Result<readonly Trace[]>> => {
+): Result<readonly Trace[]> => {
   const logged = entries.filter(
     ({ event, lost }) => event === undefined || lost !== undefined || isStep(event),
   );
@@ -68,9 +66,9 @@ const traceOf = async (
     spec,
     constants: Object.keys(constants).length > 0 ? fieldsOf(constants) : undefined,
   };
-  const first = await decodeTrace(file, piecesOf(header, logged));
+  const first = decodeOwnLines(file, linesOf(header, logged));
   const steps = first.ok && first.value.gap === undefined ? logged : withOpenAtGap(logged, isGap);
-  const decoded = steps === logged ? first : await decodeTrace(file, piecesOf(header, steps));
+  const decoded = steps === logged ? first : decodeOwnLines(file, linesOf(header, steps));
   const placeOf = (line: number): EntryPlace => steps[line - 2]?.place ?? { line: 1 };
   if (!decoded.ok)
     return failure(
@@ -99,27 +97,20 @@ const traceOf = async (
 const isGap = ({ event, lost }: LogEntry): boolean =>
   lost !== undefined || "gap" in JSON.parse(lineOrGap(event ?? {}, 1));
 
-const LINES_AT_ONCE = 1000;
-
-/** The trace as text, in pieces: in its line 2 is the first step. */
-function* piecesOf(header: object, steps: readonly LogEntry[]): Generator<Buffer> {
-  let lines = [JSON.stringify(header)];
-  for (const [index, { event = {}, lost }] of steps.entries()) {
-    const seq = index + 1;
-    lines.push(lost === undefined ? lineOrGap(event, seq) : gapLine(seq, lost));
-    if (lines.length < LINES_AT_ONCE) continue;
-    yield Buffer.from(`${lines.join("\n")}\n`);
-    lines = [];
-  }
-  yield Buffer.from(`${lines.join("\n")}\n`);
+/** The trace as text: in its line 2 is the first step. */
+function* linesOf(header: object, steps: readonly LogEntry[]): Generator<string> {
+  yield JSON.stringify(header);
+  for (const [index, { event = {}, lost }] of steps.entries())
+    yield lost === undefined ? lineOrGap(event, index + 1) : gapLine(index + 1, lost);
 }
 
 /** A value that TLA+ does not have is as good as missing. */
 const lineOrGap = (step: LogEvent, seq: number): string => {
   try {
-    const { clock, id, after, before } = step;
+    const { node, action, args, state, received, sent, at, began, ended, clock, after, before } = step;
     // Often a number that only says whether a record is missing.
-    const line = eventLine({ ...step, seq, id: id === undefined ? undefined : String(id) });
+    const id = step.id === undefined ? undefined : String(step.id);
+    const line = eventLine({ seq, node, action, args, state, received, sent, at, id, began, ended });
     // The recorder does not write these.
     if (clock === undefined && before === undefined && after === undefined) return line;
     const more = JSON.stringify({

@@ -6,7 +6,7 @@ import { canonicalText, excerpt } from "./jsonValue.ts";
 import { isInitial, lanesOf, type Lane } from "./lanes.ts";
 import { failure, success, type Problem, type Result } from "./problem.ts";
 import { latestFiles } from "./rotatedLogs.ts";
-import { previousIn, withTimes } from "./runOrder.ts";
+import { laneNumbers, previousIn, withTimes } from "./runOrder.ts";
 import type { TraceHeader, TraceEvent } from "./schema.ts";
 import { compare, hasCalls, hasTimes, isOpen, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "./trace.ts";
@@ -144,7 +144,9 @@ class Merge {
     this.isComplete &&= causes.every(({ event }) => event !== undefined);
     const place = events.length;
     order.lanes[index]?.push(place);
-    order.needs.push(causes.flatMap(({ event }) => (event && places.get(event)) ?? []));
+    order.needs.push(
+      causes.map(({ event }) => event && places.get(event)).filter((one) => one !== undefined),
+    );
     places.set(next.event, place);
     events.push({ ...next, file: next.file ?? lane.file, event: { ...next.event, seq: place + 1 } });
     this.heads[index] = this.#headOf(lane, at + 1, time);
@@ -152,10 +154,10 @@ class Merge {
   }
 
   takeEarliest(): boolean {
-    let [earliest, time] = [-1, Infinity];
-    for (const [index, head] of this.heads.entries())
-      if ((earliest < 0 || head.time < time) && this.#isReady(head)) [earliest, time] = [index, head.time];
-    return this.take(earliest);
+    let earliest: Head | undefined;
+    for (const head of this.heads)
+      if ((earliest === undefined || head.time < earliest.time) && this.#isReady(head)) earliest = head;
+    return earliest !== undefined && this.take(this.heads.indexOf(earliest));
   }
 
   #isReady({ next, causes }: Head): boolean {
@@ -269,13 +271,13 @@ const withLost = (
 
 /** Without lanes that have no events, and with what comes before the first one of each other. */
 const withInitial = ({ lanes, needs }: RunOrder, initial: readonly number[]): RunOrder => {
-  const laneOf = new Map(lanes.flatMap((lane, number) => lane.map((place) => [place, number] as const)));
+  const laneOf = laneNumbers(lanes);
   const first = new Set(lanes.flatMap((lane) => lane.find((place) => !initial.includes(place)) ?? []));
   return {
     lanes: lanes.filter((lane) => lane.length > 0),
     needs: needs.map((before, place) => {
-      const known = new Set([...(first.has(place) ? initial : []), ...before]);
-      return [...known].filter((other) => laneOf.get(other) !== laneOf.get(place));
+      const all = first.has(place) ? [...initial, ...before] : before;
+      return all.filter((other, index) => laneOf[other] !== laneOf[place] && all.indexOf(other) === index);
     }),
   };
 };

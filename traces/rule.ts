@@ -153,9 +153,15 @@ export const fieldsOf = (
 ): Check => {
   // A map, so that keys such as __proto__ and constructor find nothing.
   const fields = new Map(checks);
+  const isRight = (content: Readonly<Record<string, unknown>>): boolean => {
+    for (const name of Object.keys(content)) if (fields.get(name)?.(content[name]).length !== 0) return false;
+    return required.every((name) => Object.hasOwn(content, name));
+  };
   return (value) => {
     if (typeOf(value) !== type) return refused(type, value);
     const content = value as Readonly<Record<string, unknown>>;
+    // This runs for every event, and nearly all of them are right.
+    if (isRight(content)) return ACCEPTED;
     const keyOf = (name: string): string | number => (type === "array" ? Number(name) : name);
     const unknown = Object.keys(content)
       .filter((name) => !fields.has(name))

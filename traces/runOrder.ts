@@ -7,12 +7,18 @@ import type { RunOrder, Trace } from "./trace.ts";
 export const previousIn = (lanes: RunOrder["lanes"]): ReadonlyMap<number, number | undefined> =>
   new Map(lanes.flatMap((lane) => lane.map((place, at) => [place, lane[at - 1]] as const)));
 
+/** For each event the number of its lane. */
+export const laneNumbers = (lanes: RunOrder["lanes"]): ArrayLike<number> => {
+  const numbers = new Int32Array(lanes.reduce((sum, lane) => sum + lane.length, 0));
+  for (const [number, lane] of lanes.entries()) for (const place of lane) numbers[place] = number;
+  return numbers;
+};
+
 /** Whether the run can have had one order only. */
 export const isTotal = ({ lanes, needs }: RunOrder): boolean => {
-  const laneOf = new Map(lanes.flatMap((lane, number) => lane.map((index) => [index, number] as const)));
+  const laneOf = laneNumbers(lanes);
   return needs.every(
-    (before, index) =>
-      index === 0 || laneOf.get(index) === laneOf.get(index - 1) || before.includes(index - 1),
+    (before, index) => index === 0 || laneOf[index] === laneOf[index - 1] || before.includes(index - 1),
   );
 };
 

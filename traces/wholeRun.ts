@@ -52,7 +52,7 @@ export const readWholeRun = async (
       message: "fromLog and fromRun of the project file found no event in these logs",
       repair: "Compare what they look for with the lines of the logs.",
     });
-  const traces = await tracesOfNodes(events, spec);
+  const traces = tracesOfNodes(events, spec);
   return traces.ok ? success({ traces: traces.value, story }) : traces;
 };
 
@@ -87,10 +87,7 @@ const failed = (name: "fromLog" | "fromRun", reason: string, place: Partial<LogL
 });
 
 /** The constants of a run are those of all its events. */
-const tracesOfNodes = async (
-  events: readonly RunEvent[],
-  spec: string,
-): Promise<Result<readonly Trace[]>> => {
+const tracesOfNodes = (events: readonly RunEvent[], spec: string): Result<readonly Trace[]> => {
   const entries: LogEntry[] = [];
   for (const { file, line, also, ...event } of events.map(withoutNulls)) {
     const fault = fieldFault(event);
@@ -105,7 +102,7 @@ const tracesOfNodes = async (
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
   for (const [node, own] of groupBy(entries, ({ event }) => event?.node)) {
-    const read = await tracesOf(own, { file: node ?? own[0].place.file ?? "", spec, ids, constants });
+    const read = tracesOf(own, { file: node ?? own[0].place.file ?? "", spec, ids, constants });
     if (!read.ok) return read;
     traces.push(...read.value);
   }

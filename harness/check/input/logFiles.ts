@@ -1,4 +1,4 @@
-import { readdir } from "node:fs/promises";
+import { readdirSync } from "node:fs";
 import path from "node:path";
 import { traceProblem } from "../../../traces/codes.ts";
 import { isItfFile } from "../../../traces/fromItf.ts";
@@ -63,7 +63,7 @@ export const unreadParts = async (
   const warnings: Problem[] = [];
   for (const [folder, some] of groupBy(files, (file) => path.dirname(file))) {
     const read = new Set(some.map((file) => unpackedName(path.basename(file))));
-    const names = await readdir(folder).catch(() => []);
+    const names = namesIn(folder);
     const current = currentFiles(names);
     for (const log of rotatedLogs(names).logs) {
       const name = log.at(-1) ?? "";
@@ -78,6 +78,15 @@ export const unreadParts = async (
     }
   }
   return warnings;
+};
+
+/** A check may have thousands of small folders. Reading one takes less time than passing the call to a thread. */
+const namesIn = (folder: string): readonly string[] => {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
 };
 
 /** For commands that read one file at a time. */

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { existsSync, readdirSync } from "node:fs";
+import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { traceProblem } from "../../../traces/codes.ts";
 import { readRotatedLog } from "../../../traces/continuedLog.ts";
@@ -60,7 +60,7 @@ export const findWholeRuns = async (paths: readonly string[]): Promise<Result<re
 /** Without what has zeros near its beginning, such as the files of a database. */
 const textsBelow = async (folder: string): Promise<readonly string[]> => {
   const texts: string[] = [];
-  for (const entry of await readdir(folder, { withFileTypes: true })) {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const file = path.join(folder, entry.name);
     if (entry.isDirectory()) texts.push(...(await textsBelow(file)));
     else if ((await firstText(file))?.includes("\0") !== true) texts.push(file);

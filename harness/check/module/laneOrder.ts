@@ -141,23 +141,26 @@ export const createFixed = (order: RunOrder | undefined): ((place: number) => bo
  * `placeOf`: where an event stands in its lane.
  */
 export const pastsOf = ({ lanes, needs }: RunOrder) => {
-  const places = new Map(
-    lanes.flatMap((events, lane) => events.map((event, index) => [event, { lane, index }] as const)),
-  );
+  const places = new Map<number, { readonly lane: number; readonly index: number }>();
+  lanes.forEach((events, lane) => events.forEach((event, index) => places.set(event, { lane, index })));
   const placeOf = (event: number) => places.get(event) ?? { lane: 0, index: 0 };
-  const pasts: Int32Array[] = [];
-  for (const [event, others] of needs.entries()) {
+  // One allocation for all: there may be a million events.
+  const counts = new Int32Array(needs.length * lanes.length);
+  const pasts = needs.map((_, event) => counts.subarray(event * lanes.length, (event + 1) * lanes.length));
+  const learn = (past: Int32Array, other: number): void => {
+    const at = places.get(other);
+    // If an event is in the past already, so is its own past.
+    if (at === undefined || (past[at.lane] ?? 0) > at.index) return;
+    const known = pasts[other] ?? [];
+    for (let one = 0; one < known.length; one += 1) past[one] = Math.max(past[one] ?? 0, known[one] ?? 0);
+    past[at.lane] = at.index + 1;
+  };
+  pasts.forEach((past, event) => {
     const { lane, index } = placeOf(event);
-    const past = new Int32Array(lanes.length);
-    const previous = lanes[lane]?.[index - 1];
-    for (const other of previous === undefined ? others : [previous, ...others]) {
-      const at = places.get(other);
-      const known = pasts[other] ?? [];
-      for (let one = 0; one < known.length; one += 1) past[one] = Math.max(past[one] ?? 0, known[one] ?? 0);
-      if (at !== undefined) past[at.lane] = Math.max(past[at.lane] ?? 0, at.index + 1);
-    }
-    pasts.push(past);
-  }
+    if (index > 0) past.set(pasts[lanes[lane]?.[index - 1] ?? 0] ?? []);
+    past[lane] = index;
+    for (const other of needs[event] ?? []) learn(past, other);
+  });
   const isBefore = (event: number, other: number): boolean => {
     const { lane, index } = placeOf(event);
     return index < (pasts[other]?.[lane] ?? 0);

@@ -7,11 +7,10 @@ import { pastsOf } from "./laneOrder.ts";
 
 /** The places of the calls without an answer that need not have happened. A call that others refer to did happen. */
 export const uncertainCalls = ({ events, order }: Trace): readonly number[] => {
-  const referred = new Set(order?.needs.flat());
-  return (order?.lanes ?? [])
-    .flatMap((lane) => lane.slice(-1))
-    .filter((last) => !referred.has(last) && isOpen(events[last]?.event ?? { seq: 0 }))
-    .sort((left, right) => left - right);
+  const lasts = (order?.lanes ?? []).flatMap((lane) => lane.slice(-1));
+  const open = new Set(lasts.filter((last) => isOpen(events[last]?.event ?? { seq: 0 })));
+  for (const before of order?.needs ?? []) for (const referred of before) open.delete(referred);
+  return [...open].sort((left, right) => left - right);
 };
 
 /**

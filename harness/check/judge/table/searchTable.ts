@@ -147,7 +147,8 @@ const rulesOf = ({ order, due, effects, initial }: TableRun) => {
   const { isBefore, placeOf } = pastsOf(order);
   const before = order.needs.map((needs, place) => {
     const { lane, index } = placeOf(place);
-    return [...new Set([...needs, order.lanes[lane]?.[index - 1] ?? []].flat())];
+    const previous = index === 0 ? undefined : order.lanes[lane]?.[index - 1];
+    return [...new Set(previous === undefined ? needs : [...needs, previous])];
   });
   const waiting = before.map((): number[] => []);
   for (const [place, others] of before.entries()) for (const other of others) waiting[other]?.push(place);

@@ -60,4 +60,15 @@ export interface LocatedEvent extends FurtherLines {
   readonly lacks?: string;
   /** Of a call without an answer: whether it happens in the order that a search has found. */
   readonly happened?: boolean;
+  readonly deadEnd?: DeadEnd;
+}
+
+/** A search has found that a run can go no further than this event. TLC need not follow the run again to say why. */
+export interface DeadEnd {
+  /** All states before the event, as TLC prints them. */
+  readonly states: readonly string[];
+  /** All states so many events earlier. Repairs begin there: leaving out an event before that changes nothing. */
+  readonly earlier?: { readonly events: number; readonly states: readonly string[] } | undefined;
+  /** The next events of other processes, which cannot happen there either. Each is one step of the spec. */
+  readonly others: readonly LocatedEvent[];
 }

@@ -2,6 +2,8 @@ import path from "node:path";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Explanation, SegmentResult } from "../follow/follow.ts";
+import type { Segment } from "../input/composition.ts";
+import { fromMark } from "../module/marks.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
 import { divergenceOf, initialDivergence, knowsSuccessors } from "./divergence.ts";
 import { runProbe, type AskingSession, type Findings } from "./probeRun.ts";
@@ -55,10 +57,16 @@ export const explainTraces = async (
 ): Promise<Explained> => {
   const depth = firstDepth(session);
   const questions = stopped.map((one): Question => ({ stopped: one, depth, finished: false }));
-  const runs = await ask(questions, spec, session);
+  const others = stopped.map(questionsOnOthers);
+  const runs = await ask([...questions, ...others.flat()], spec, session);
   const explanations = new Map<Trace, Explanation>();
-  for (const question of questions)
-    explanations.set(question.stopped.trace, explanationOf(question, spec, session));
+  for (const [index, question] of questions.entries()) {
+    const whyOthers = others[index]?.map(
+      (other) => explanationOf(other, spec, session).divergence?.why ?? [],
+    );
+    const explanation = explanationOf(question, spec, session);
+    explanations.set(question.stopped.trace, whyOthers?.length ? { ...explanation, whyOthers } : explanation);
+  }
   if (session.looksLike === false) return { explanations, runs };
   // For an initial state the expected values say everything.
   const diverging = questions.flatMap((one) => {
@@ -78,6 +86,20 @@ export const explainTraces = async (
     });
   }
   return { explanations, runs: runs + repairs.runs };
+};
+
+/** At a dead end, we ask about each other event as if it stood in the place of the failed one. */
+const questionsOnOthers = (stopped: SegmentResult): readonly Question[] => {
+  const { deadEnd } = stopped.trace.events[stopped.matched] ?? {};
+  return (deadEnd?.others ?? []).map((other) => ({
+    stopped: {
+      ...stopped,
+      trace: { ...stopped.trace, events: [{ ...other, deadEnd }] },
+      matched: 0,
+      laws: [],
+    },
+    ...{ depth: DEPTHS.own, finished: false },
+  }));
 };
 
 const explanationOf = (
@@ -139,11 +161,12 @@ const ask = async (
   return runs;
 };
 
-/** The trace up to the event that could not happen. */
-const upToFailure = ({ trace, matched }: SegmentResult): Trace => ({
-  ...trace,
-  events: trace.events.slice(0, matched + 1),
-});
+/** The trace up to the event that could not happen. At a dead end it is that event alone. */
+const upToFailure = ({ trace, matched }: SegmentResult): Segment => {
+  const cut = { ...trace, events: trace.events.slice(0, matched + 1) };
+  const states = trace.events[matched]?.deadEnd?.states;
+  return states === undefined ? cut : fromMark(cut, { matched, states });
+};
 
 /** Traces that may be asked less while the rest of the batch is still asked everything. */
 const MAX_EXCEPTIONS = 3;

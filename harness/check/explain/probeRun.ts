@@ -1,4 +1,4 @@
-import type { Trace } from "../../../traces/trace.ts";
+import { createNumbering } from "../../distinct.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { actionsIn, type ActionOccurrence } from "../../spec/actionContext.ts";
 import { stateText, type TlaValue } from "../../spec/value.ts";
@@ -8,7 +8,7 @@ import { runOnTraces, type TraceRun } from "../follow/runFollow.ts";
 import type { Guard } from "../module/guardTable.ts";
 import type { FailedGuard, Printed } from "../module/printed.ts";
 import { writeProbeFiles, type ProbeDepth } from "../module/probeModule.ts";
-import type { ComposedEvent } from "../input/composition.ts";
+import type { ComposedEvent, Segment } from "../input/composition.ts";
 import type { StateShape } from "../module/demandedValue.ts";
 
 export type Successor = Extract<Printed, { kind: "next" }>;
@@ -57,10 +57,42 @@ export type AskingSession = TlcSession & { readonly clashes: Risks };
 
 /** Follows each trace to its second-to-last event, and asks what could have come instead of the last one. */
 export const runProbe = async (
-  traces: readonly Trace[],
+  traces: readonly Segment[],
   spec: LoadedSpec,
   { session, depths }: { readonly session: AskingSession; readonly depths: readonly ProbeDepth[] },
-): Promise<TraceRun & { readonly findings: readonly Findings[] }> => {
+): Promise<ProbeRun> => {
+  const all = traces.map((trace, index) => ({ trace, index, depth: depths[index] ?? 0 }));
+  const different = createNumbering(questionKey);
+  const numbers = all.map(different.number);
+  const { outcome, culprit, findings } = await askOnce(different.items, spec, session);
+  return {
+    outcome,
+    culprit: culprit && { ...culprit, index: different.items[culprit.index]?.index ?? -1 },
+    findings: numbers.flatMap((number) => findings[number - 1] ?? []),
+  };
+};
+
+type ProbeRun = TraceRun & { readonly findings: readonly Findings[] };
+
+interface Probed {
+  readonly trace: Segment;
+  readonly index: number;
+  readonly depth: ProbeDepth;
+}
+
+/** Many runs of a small object stop at the same call in the same state. TLC is asked about them once. */
+const questionKey = ({ trace: { events }, index, depth }: Probed): string => {
+  const [first] = events;
+  if (first?.deadEnd === undefined) return String(index);
+  return JSON.stringify([first.deadEnd.states, first.event.action, first.event.args, depth]);
+};
+
+const askOnce = async (
+  asked: readonly Probed[],
+  spec: LoadedSpec,
+  session: AskingSession,
+): Promise<ProbeRun> => {
+  const [traces, depths] = [asked.map(({ trace }) => trace), asked.map(({ depth }) => depth)];
   const named = new Set(traces.flatMap(({ events }) => actionsIn(events.at(-1)?.event.action ?? "")));
   const probes = spec.shape.occurrences.filter(({ leaf, name }) => leaf || named.has(name));
   const { runDir, clashes } = session;

@@ -2,6 +2,7 @@ import path from "node:path";
 import type { Fault } from "../../spec/fault.ts";
 import { falseAssumption, faultOf, faultText } from "../../spec/runModule.ts";
 import type { Problem } from "../../../traces/problem.ts";
+import type { DeadEnd } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
 import type { TlcOutcome } from "../../tlc/outcome.ts";
@@ -48,6 +49,8 @@ export interface SegmentResult extends Pick<
 export interface Found extends Pick<SegmentResult, "ended" | "forbidden" | "reason" | "fault"> {
   /** The places of the events that it has taken, in their order. */
   readonly taken: readonly number[];
+  /** Where these events lead, if the run can go no further. Only a search in a table knows that. */
+  readonly deadEnd?: Omit<DeadEnd, "others">;
 }
 
 export interface Explanation {
@@ -59,6 +62,8 @@ export interface Explanation {
   readonly answered: boolean;
   /** Why it is unknown what the trace looks like, if that was requested. */
   readonly untried?: string;
+  /** At a dead end: why each of the other events cannot happen. */
+  readonly whyOthers?: readonly Divergence["why"][];
 }
 
 export interface FollowResult {

@@ -183,7 +183,9 @@ const withOtherStart = (one: SegmentResult, spec: LoadedSpec): SegmentResult => 
 
 /** To follow a wide search again would take as long as the first time: some of the states have to do. */
 const sampleOf = (one: SegmentResult): Mark | undefined =>
-  sum(one.states) > MANY_STATES ? one.sample?.(one.matched) : undefined;
+  sum(one.states) > MANY_STATES && deadEndOf(one) === undefined ? one.sample?.(one.matched) : undefined;
+
+const deadEndOf = ({ trace, matched }: SegmentResult) => trace.events[matched]?.deadEnd;
 
 const withOpenStates = (explained: Explanation, one: SegmentResult): Explanation => {
   const { divergence } = explained;
@@ -212,7 +214,11 @@ const BEFORE = 2 * WINDOW;
 
 /** The end of a long trace, as far as it matters for the failed event. */
 const endOf = (one: SegmentResult): SegmentResult => {
-  const mark = sampleOf(one) ?? markBefore(one.marks, one.matched - BEFORE);
+  const { earlier } = deadEndOf(one) ?? {};
+  const known = earlier && earlier.events <= one.matched;
+  const mark = known
+    ? { matched: one.matched - earlier.events, states: earlier.states }
+    : (sampleOf(one) ?? markBefore(one.marks, one.matched - BEFORE));
   if (mark === undefined) return one;
   return { ...one, trace: fromMark(one.trace, mark), matched: one.matched - mark.matched };
 };

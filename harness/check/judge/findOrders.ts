@@ -1,5 +1,5 @@
 import path from "node:path";
-import { isTotal } from "../../../traces/runOrder.ts";
+import { isTotal, laneNumbers } from "../../../traces/runOrder.ts";
 import { hasCalls, isOpen } from "../../../traces/times.ts";
 import type { LocatedEvent, RunOrder, Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -48,6 +48,7 @@ export interface OrderedRun {
   readonly places: readonly number[];
   /** How many of them happened, if no order leads further. */
   readonly stopped?: number;
+  readonly deadEnd?: Found["deadEnd"];
   /** The places of those that cannot go on, if the others have nothing to do with them. */
   readonly among?: readonly number[];
 }
@@ -184,7 +185,7 @@ const joinedParts = (
     const culprit = ready.find((place) => places.includes(place));
     // A property may only be broken because the other parts are missing.
     if (found?.ended === "rejected" && found.forbidden !== true && culprit !== undefined)
-      return { ...ordered(trace, { found: { ...found, taken }, culprit }), among: places };
+      return { ...ordered(trace, { found: { ended: "rejected", taken }, culprit }), among: places };
   }
   const isFitting = ended.filter(({ found }) => found?.ended === "accepted").length === parts.length;
   // What was too much for a part is too much for the whole.
@@ -266,11 +267,11 @@ const FEW = 20_000;
 const hasFewOrders = (order: RunOrder | undefined): boolean => {
   if (order === undefined) return true;
   const isFixed = createFixed(order);
-  const laneOf = new Map(order.lanes.flatMap((lane, index) => lane.map((event) => [event, index] as const)));
+  const laneOf = laneNumbers(order.lanes);
   let open = order.lanes.map(() => 1);
   let states = 0;
   for (const event of order.needs.keys()) {
-    const lane = laneOf.get(event) ?? 0;
+    const lane = laneOf[event] ?? 0;
     open[lane] = (open[lane] ?? 1) + 1;
     if (!isFixed(event)) continue;
     states += open.reduce((all, one) => all * one, 1);
@@ -345,7 +346,7 @@ const ordered = (trace: Trace, { found, culprit, orders }: Partial<Tried> = {}):
       ...(!isKnown && { undecided: undecidedText(trace, found) }),
     },
     places,
-    ...(found?.ended === "rejected" && { stopped: taken.size }),
+    ...(found?.ended === "rejected" && { stopped: taken.size, deadEnd: found.deadEnd }),
   };
 };
 

@@ -5,6 +5,8 @@ import { fixtureSpec, inFolder, isFull, judge, reportOn, sessionIn, toolchain } 
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createMeter } from "../result/judged.ts";
 import { findOrders, findOrdersInTables, isUnanswered, type OrderedRun } from "./findOrders.ts";
+import { judgeInOrder } from "./inOrder.ts";
+import { findStops } from "./stops.ts";
 import { mergeTraces } from "../../../traces/merge.ts";
 
 /** A history as a trace in which only the times of the calls say what came first. */
@@ -67,6 +69,23 @@ const endOf = (trace: Trace, run: OrderedRun | undefined) =>
     ? (run?.trace.undecided ?? "whole")
     : run.places.slice(0, run.stopped).filter((place) => !isUnanswered(trace, place)).length;
 
+const meteredIn = (folder: string) => ({ ...sessionIn(folder), meter: createMeter() });
+
+/** All that reports say about runs that can go no further. */
+const reasonsOf = async (orders: ReadonlyMap<Trace, OrderedRun>, spec: LoadedSpec, folder: string) => {
+  const stops = [...(await findStops(orders, spec, meteredIn(folder))).values()];
+  const { outcomes } = await judgeInOrder(
+    stops.map(({ toJudge }) => toJudge),
+    spec,
+    meteredIn(folder),
+  );
+  const reasons = stops.map(({ trace, toJudge, waiting }) => {
+    const outcome = outcomes.get(toJudge);
+    return [trace.file, outcome && { ...outcome.report, waiting: waiting(outcome) }] as const;
+  });
+  return Object.fromEntries(reasons);
+};
+
 describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
   test.for(OBJECT_NAMES)(
     "have the verdict of a search through all orders: %s",
@@ -99,7 +118,7 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       const [tabled, searched] = await inFolder(async (folder) => {
         const loaded = await fixtureSpec("Objects", folder);
         const spec = { ...loaded, ...change?.(loaded) };
-        const session = { ...sessionIn(`${folder}/run`), meter: createMeter() };
+        const session = meteredIn(`${folder}/run`);
         return [await findOrdersInTables(traces, spec, session), await findOrders(traces, spec, session)];
       });
       const ends = (orders: typeof tabled) => [...tabled.keys()].map((one) => endOf(one, orders.get(one)));
@@ -109,6 +128,47 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       expect(ends(tabled)).toEqual(ends(searched));
     },
   );
+
+  test.for(Object.entries(VARIANTS).filter(([name]) => name !== "a silent step"))(
+    "get the same reasons from the states in a table as when TLC follows them again: %s",
+    { timeout: 600_000 },
+    async ([, { object, change, call = (one: Call) => one }]) => {
+      const seeds = Array.from({ length: isFull ? 200 : 20 }, (_, seed) => seed);
+      const traces = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
+      await inFolder(async (folder) => {
+        const loaded = await fixtureSpec("Objects", folder);
+        const spec = { ...loaded, ...change?.(loaded) };
+        const orders = await findOrdersInTables(traces, spec, meteredIn(`${folder}/table`));
+        const wrong = [...orders].filter(([, { deadEnd }]) => deadEnd !== undefined);
+        expect(wrong.length).toBeGreaterThan(2);
+        // Without a table, only some of the waiting events get a reason.
+        for (let from = 0; from < wrong.length; from += 10) {
+          const some = wrong.slice(from, from + 10);
+          const without = some.map(([trace, run]) => [trace, { ...run, deadEnd: undefined }] as const);
+          const known = await reasonsOf(new Map(some), spec, `${folder}/known-${from}`);
+          expect(known).toEqual(await reasonsOf(new Map(without), spec, `${folder}/followed-${from}`));
+        }
+      });
+    },
+  );
+
+  test("say why the other calls wait, in four runs of TLC", async () => {
+    const call = (node: string, action: string, v: number, began: number): Call => ({
+      ...{ node, action, args: { v } },
+      ...{ began, ended: began + 2 },
+    });
+    const history = [
+      ...[call("a", "Write", 1, 1), call("a", "Read", 1, 4), call("b", "Write", 2, 7)],
+      ...[call("a", "Read", 1, 10), call("b", "Read", 3, 11)],
+    ];
+    const report = await inFolder(async (folder) =>
+      reportOn([traceOf("lost", history)], await fixtureSpec("Objects", folder), sessionIn(`${folder}/run`)),
+    );
+    const [{ divergence, waiting } = {}] = report.traces;
+    expect(divergence).toMatchObject({ line: 5, frontier: [{ register: "2" }] });
+    expect(waiting).toMatchObject([{ line: 6, why: [{ kind: "guard" }] }]);
+    expect(report.tlc.runs).toBe(4);
+  });
 
   // Add has no end of states, so that TLC has to search.
   test.for(["Set", "Add"])(

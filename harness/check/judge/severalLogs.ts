@@ -4,7 +4,7 @@ import { traceProblem } from "../../../traces/codes.ts";
 import { hasCalls, isOpen } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { BrokenLaw, TraceReport, WaitingEvent } from "../checkReport.ts";
+import type { BrokenLaw, TraceReport } from "../checkReport.ts";
 import { isCalled, pathsOf, readRuns, runName, type MergedRun } from "../input/mergedRuns.ts";
 import { EVENT_BYTES } from "../input/source.ts";
 import { createMeter, isWrong, type Judged } from "../result/judged.ts";
@@ -13,7 +13,7 @@ import { findBrokenLaws } from "./brokenLaws.ts";
 import { findMisfits, findOrders, findOrdersInTables } from "./findOrders.ts";
 import { judgeInOrder, type JudgeSession, type MeteredSession } from "./inOrder.ts";
 import { restartsIn, unclearLogs, unusedTimes } from "./restarts.ts";
-import { findStops } from "./stops.ts";
+import { findStops, type Stop } from "./stops.ts";
 
 export interface RunSession extends JudgeSession {
   /** Every order that the logs of a run allow must fit; default: one. */
@@ -97,7 +97,7 @@ const judgeAnyOrder = async (
   const open = traces.filter((trace) => known.get(trace)?.report.verdict !== "conforms");
   const stops = await findStops(orders, spec, session);
   const reordered = new Map<string, Trace>();
-  const waiting = new Map<string, readonly WaitingEvent[]>();
+  const waiting = new Map<string, Stop["waiting"]>();
   const best = traces.map((trace) => {
     const stop = stops.get(trace);
     const ordered = stop?.trace ?? orders.get(trace)?.trace;
@@ -109,7 +109,7 @@ const judgeAnyOrder = async (
     reordered.set(trace.file, ordered);
     if (stop !== undefined) waiting.set(trace.file, stop.waiting);
     if (stop?.outcome !== undefined && coverage !== true) known.set(ordered, stop.outcome);
-    return ordered;
+    return stop?.toJudge ?? ordered;
   });
   const last: MeteredSession = {
     ...{ ...session, coverage },
@@ -120,7 +120,7 @@ const judgeAnyOrder = async (
   };
   const judged = await judgeInOrder(best, spec, last, known);
   const withWaiting = (trace: JudgedTrace): JudgedTrace => {
-    const next = waiting.get(trace.file) ?? [];
+    const next = waiting.get(trace.file)?.(trace.outcome) ?? [];
     return isWrong(trace) && next.length > 0 ? withReport(trace, { waiting: next }) : trace;
   };
   return { spec: judged.spec, reordered, traces: judged.traces.map(withWaiting), report: judged.report };

@@ -5,6 +5,8 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { judgeInOrder, type MeteredSession } from "./inOrder.ts";
 import type { WaitingEvent } from "../checkReport.ts";
 import { modelValuesIn } from "../explain/divergence.ts";
+import { WINDOW } from "../explain/repairs/variant.ts";
+import { expandEvent } from "../input/composition.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import { inOrder, isUnanswered, type OrderedRun } from "./findOrders.ts";
 
@@ -17,13 +19,16 @@ interface Next {
   readonly run: (isWhole: boolean) => Trace;
 }
 
-/** For how many events TLC is asked why they cannot happen, in all runs together. */
+/** For how many events TLC follows a run to say why they cannot happen, in all runs together. */
 const MOST_ASKED = 50;
 
 /** A run that can go no further, with the event first whose log is nearest to what is possible. */
-interface Stop {
+export interface Stop {
   readonly trace: Trace;
-  readonly waiting: readonly WaitingEvent[];
+  /** The same run for TLC to judge. It may say what we know of the dead end. */
+  readonly toJudge: Trace;
+  /** Lists the next events of the other processes, given the outcome of `toJudge`. */
+  readonly waiting: (outcome: TraceOutcome) => readonly WaitingEvent[];
   /** What there is to say of the first event, if it was asked in full. */
   readonly outcome?: TraceOutcome;
 }
@@ -37,16 +42,66 @@ export const findStops = async (
   spec: LoadedSpec,
   session: MeteredSession,
 ): Promise<ReadonlyMap<Trace, Stop>> => {
-  const isAsked = (session.reasons ?? "all") === "all";
-  const next = [...orders].flatMap(([run, ordered]) =>
-    isAsked && ordered.stopped !== undefined ? [[run, nextOf(run, ordered, ordered.stopped)] as const] : [],
-  );
-  const asked = next
-    .flatMap(([, some]) => (some.length > 1 ? some : []))
+  const stops = new Map<Trace, Stop>();
+  const unranked = new Map<Trace, readonly Next[]>();
+  for (const [run, ordered] of (session.reasons ?? "all") === "all" ? orders : []) {
+    if (ordered.stopped === undefined) continue;
+    const next = nextOf(run, ordered, ordered.stopped);
+    const stop = knownStop(next, ordered, spec);
+    if (stop === undefined) unranked.set(run, next);
+    else stops.set(run, stop);
+  }
+  return new Map([...stops, ...(await rankedStops(unranked, spec, session))]);
+};
+
+/**
+ * Events that log no state are all equally far from what is possible. If we also know the states before them, TLC needs
+ * no runs of its own for them: it explains them together with the first one.
+ */
+const knownStop = (
+  next: readonly Next[],
+  { deadEnd: known, stopped = 0 }: OrderedRun,
+  spec: LoadedSpec,
+): Stop | undefined => {
+  const [first, ...others] = next;
+  const isPlain = (located: LocatedEvent): boolean =>
+    located.event.state === undefined && expandEvent(located, spec.declarations)[0] === located;
+  // The first event of a run may be its initial state.
+  if (first === undefined || known === undefined || stopped === 0) return undefined;
+  if (hasSilent(spec) || !next.every(({ located }) => isPlain(located))) return undefined;
+  const ready = others.filter(({ after }) => after === undefined);
+  const trace = first.run(true);
+  // Before a call, the only repair of a plain event is to leave it out.
+  const isSimple =
+    isOperation(first.located.event) &&
+    trace.events.slice(Math.max(0, stopped - WINDOW - 1), stopped).every(isPlain);
+  const earlier = isSimple ? known.earlier : undefined;
+  const deadEnd = { states: known.states, earlier, others: ready.map(({ located }) => located) };
+  return {
+    trace,
+    toJudge: {
+      ...trace,
+      events: trace.events.map((one, at) => (at === stopped ? { ...one, deadEnd } : one)),
+    },
+    waiting: ({ whyOthers = [] }) =>
+      others.map((one) => waitingEvent(one, whyOthers[ready.indexOf(one)] ?? [], spec)),
+  };
+};
+
+const hasSilent = ({ declarations }: LoadedSpec): boolean => (declarations?.silent.length ?? 0) > 0;
+
+/** Has TLC follow each run up to each of its next events, and puts the nearest miss first. */
+const rankedStops = async (
+  next: ReadonlyMap<Trace, readonly Next[]>,
+  spec: LoadedSpec,
+  session: MeteredSession,
+): Promise<ReadonlyMap<Trace, Stop>> => {
+  const asked = [...next.values()]
+    .flatMap((some) => (some.length > 1 ? some : []))
     .filter(({ after }) => after === undefined)
     .slice(0, MOST_ASKED);
   // Where every search is long, because of silent steps, one answer has to do.
-  const isWhole = (spec.declarations?.silent.length ?? 0) > 0;
+  const isWhole = hasSilent(spec);
   const questions = new Map(asked.map((one) => [one, one.run(isWhole)]));
   const answers =
     asked.length === 0
@@ -64,8 +119,9 @@ export const findStops = async (
   for (const [run, some] of next) {
     const [nearest, ...others] = some.toSorted((left, right) => missBy(whyOf(left)) - missBy(whyOf(right)));
     if (nearest === undefined) continue;
-    const waiting = others.map((one) => waitingEvent(one, whyOf(one), spec));
-    stops.set(run, { trace: nearest.run(true), waiting, outcome: isWhole ? outcomeOf(nearest) : undefined });
+    const trace = nearest.run(true);
+    const waiting = () => others.map((one) => waitingEvent(one, whyOf(one), spec));
+    stops.set(run, { trace, toJudge: trace, waiting, outcome: isWhole ? outcomeOf(nearest) : undefined });
   }
   return stops;
 };

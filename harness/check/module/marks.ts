@@ -102,10 +102,11 @@ export const fromMark = (trace: Segment, { matched, states }: Mark): Segment => 
   start: states.map(readState),
 });
 
-/** The text is part of a string literal. */
+/** The text is part of a string literal. It holds the state, or a string with the text of the state. */
 export const readState = (text: string): readonly TlaValue[] => {
-  const literal = parseTlaValue(`"${text}"`);
-  const value = literal.kind === "string" ? decodeStrings(parseTlaValue(literal.value)) : literal;
+  let parsed = parseTlaValue(`"${text}"`);
+  while (parsed.kind === "string") parsed = parseTlaValue(parsed.value);
+  const value = decodeStrings(parsed);
   if (value.kind !== "seq") throw new Error("a mark is not a list of values");
   return value.elements;
 };

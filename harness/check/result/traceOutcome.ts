@@ -9,7 +9,7 @@ import {
   withinBound,
   silentSteps,
 } from "../module/silentSteps.ts";
-import type { SegmentResult } from "../follow/follow.ts";
+import type { Explanation, SegmentResult } from "../follow/follow.ts";
 import type { TraceSource } from "../input/source.ts";
 import type { TraceFacts } from "../input/facts.ts";
 import { countWhole } from "../input/composition.ts";
@@ -22,6 +22,7 @@ export interface TraceOutcome {
   readonly idle: boolean;
   /** Why it is unknown what the trace looks like (INC070). */
   readonly untried?: string;
+  readonly whyOthers?: Explanation["whyOthers"];
   /** A property stands in the way: without it the trace may fit. */
   readonly forbidden?: boolean;
   /** Whether its header says that it must diverge. */
@@ -97,7 +98,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
   };
   const outcome: TraceTally["outcome"] = () => {
     if (last === undefined) throw new Error("a trace without a piece has no outcome");
-    const untried = last.followed.explained?.untried;
+    const { untried, whyOthers } = last.followed.explained ?? {};
     return {
       report: reportOf(source, last, { matched, stuttering, silent }),
       facts: source.facts,
@@ -108,6 +109,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
       circles,
       ...(coverage && { coverage: coverage.counts() }),
       ...(untried !== undefined && { untried }),
+      ...(whyOthers && { whyOthers }),
       ...(last.followed.ended === "rejected" && last.followed.forbidden === true && { forbidden: true }),
     };
   };

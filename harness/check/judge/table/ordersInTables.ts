@@ -4,6 +4,7 @@ import { createNumbering, grouped } from "../../../distinct.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../../spec/moduleText.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
+import { WINDOW } from "../../explain/repairs/variant.ts";
 import type { Found } from "../../follow/follow.ts";
 import { constantsKey } from "../../input/batching.ts";
 import { countWhole, type ComposedEvent, type Segment } from "../../input/composition.ts";
@@ -12,9 +13,9 @@ import { firstValues } from "../../module/initialValues.ts";
 import { createLoggedValues } from "../../module/loggedValues.ts";
 import { ALL_CLASH } from "../../module/typeClashes.ts";
 import type { MeteredSession } from "../inOrder.ts";
-import { searchTable, type TableRun } from "./searchTable.ts";
+import { searchTable, type Effect } from "./searchTable.ts";
 import { createEffects } from "./effects.ts";
-import { askForTables } from "./stepTable.ts";
+import { askForTables, type StepTable } from "./stepTable.ts";
 
 // A register has six states, and a history of calls to it has millions of orders. TLC would compute the same few steps
 // again and again. So TLC computes each step once, and we only look them up while we try the orders.
@@ -47,8 +48,8 @@ export const ordersInTables = async (
       const effectOf = table && createEffects(table, steps, spec);
       if (table === undefined || effectOf === undefined) continue;
       for (const { run, events: own } of numbered) {
-        const one = await searchRun(run, { effects: own.map(effectOf), initial: table.initial }, session);
-        if (one !== undefined) found.set(run, { ...one, forbidden: table.isForbidding });
+        const one = await searchRun(run, table, own.map(effectOf), session);
+        if (one !== undefined) found.set(run, one);
       }
     }
   }
@@ -93,14 +94,46 @@ const withSteps = (runs: readonly [Segment, ...Segment[]], spec: LoadedSpec) => 
 
 const searchRun = async (
   { events, order }: Segment,
-  given: Pick<TableRun, "effects" | "initial">,
+  table: StepTable,
+  effects: readonly Effect[],
   { signal, timeoutSeconds = Infinity }: TlcSession,
 ): Promise<Found | undefined> => {
   if (order === undefined) return undefined;
   const unanswered = countWhole(events.filter((step) => step.unanswered === true));
   const end = performance.now() + 1000 * timeoutSeconds;
   const mustStop = (): boolean => signal?.aborted === true || performance.now() > end;
-  const best = await searchTable({ ...given, order, due: order.lanes.length - unanswered }, mustStop);
-  const isWhole = best?.matched === given.effects.length - unanswered;
-  return best && { ended: isWhole ? "accepted" : "rejected", taken: best.taken };
+  const { initial, isForbidding: forbidden } = table;
+  const best = await searchTable({ effects, initial, order, due: order.lanes.length - unanswered }, mustStop);
+  if (best === undefined) return undefined;
+  const { taken, matched } = best;
+  if (matched === effects.length - unanswered) return { ended: "accepted", taken, forbidden };
+  const deadEnd = deadEndAfter(
+    taken.flatMap((place) => effects[place] ?? []),
+    table,
+  );
+  return { ended: "rejected", taken, forbidden, deadEnd };
+};
+
+/** Where some events lead, and which of the last ones may have led the run astray. */
+const deadEndAfter = (taken: readonly Effect[], table: StepTable): Found["deadEnd"] => {
+  const after = (states: readonly number[], { next }: Effect) => [
+    ...new Set(states.flatMap((state) => next[state] ?? [])),
+  ];
+  const texts = (states: readonly number[]) => states.map((state) => table.states[state] ?? "");
+  const first = Math.max(0, taken.length - WINDOW - 1);
+  const last = taken.slice(first);
+  const start = taken.slice(0, first).reduce(after, table.initial);
+  const reached = last.reduce(after, start);
+  const matters = (_: Effect, index: number): boolean =>
+    last
+      .toSpliced(index, 1)
+      .reduce(after, start)
+      .some((state) => !reached.includes(state));
+  // One event more shows whether the suspect repeats the one before it.
+  const skipped = Math.max(0, (last.some(matters) ? last.findIndex(matters) : last.length) - 1);
+  const earlier = {
+    events: last.length - skipped,
+    states: texts(last.slice(0, skipped).reduce(after, start)),
+  };
+  return { states: texts(reached), earlier: first + skipped > 0 ? earlier : undefined };
 };

@@ -11,6 +11,8 @@ import { ALL_CLASH } from "../../module/typeClashes.ts";
 
 /** Where each of some steps leads, in each state that they can reach. States are numbers from 0. */
 export interface StepTable {
+  /** Each state as TLC has printed it. */
+  readonly states: readonly string[];
   readonly initial: readonly number[];
   /** For each state, and each step by its index, the next states. */
   readonly next: readonly (readonly (readonly number[])[])[];
@@ -98,7 +100,7 @@ const createTableReader = (steps: number) => {
   const table = (): StepTable | undefined => {
     if (!isWhole || rows.size === 0) return undefined;
     const next = names.items.map((_, state) => rows.get(state)?.map(lawful) ?? []);
-    return { initial: lawful(initial), next, isForbidding };
+    return { states: names.items, initial: lawful(initial), next, isForbidding };
   };
   return { note, table };
 };

@@ -40,5 +40,6 @@ with tempfile.TemporaryDirectory() as folder:
     logging.shutdown()
 
 walk = json.dumps(WALK).encode()
-measure("step of a replay", lambda: list(tla._converse(QueueDriver(), [walk])), 501)
+system = tla._System(QueueDriver())
+measure("step of a replay", lambda: list(tla._converse(system, [walk])), 501)
 measure("graph of 39 states", lambda: tla.check_graph(QueueDriver(), GRAPH))

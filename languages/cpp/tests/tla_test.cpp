@@ -171,6 +171,9 @@ TEST(Values, ThatTlaDoesNotHaveAreRefused) {
   Value deep;
   for (int level = 0; level < 70; ++level) deep = std::vector<Value>{deep};
   EXPECT_NE(refusal(deep).find("this value is nested too deeply"), std::string::npos);
+  deep = 1;
+  for (int level = 0; level < 70; ++level) deep = Value{{"a", deep}};
+  EXPECT_NE(refusal(deep).find("this value is nested too deeply"), std::string::npos);
 }
 
 TEST(Values, BrokenJsonIsRefused) {
@@ -439,6 +442,25 @@ TEST_F(Record, HasWhatForkedProcessesDo) {
     ASSERT_EQ(event["args"]["count"], counts[event["args"]["process"]]++);
   }
   EXPECT_EQ(ids.size(), 2502U);
+}
+
+TEST_F(Record, HasWhatProcessesDoThatAreForkedBeforeTheFirstStep) {
+  // This style starts a new process, in which no other test has recorded a step.
+  testing::FLAGS_gtest_death_test_style = "threadsafe";
+  const auto record = [&] {
+    tla::Trace trace("Queue", file);
+    const pid_t child = fork();
+    for (int count = 0; count < 20'000; ++count) trace.step("Put");
+    if (child == 0) std::_Exit(0);
+    waitpid(child, nullptr, 0);
+    const std::vector<std::string> found = lines();
+    bool is_whole = found.size() == 40'001;
+    for (std::size_t seq = 1; is_whole && seq < found.size(); ++seq)
+      is_whole = found[seq] == R"({"seq":)" + std::to_string(seq) + R"(,"action":"Put"})";
+    fs::remove_all(folder);
+    std::_Exit(is_whole ? 0 : 1);
+  };
+  EXPECT_EXIT(record(), testing::ExitedWithCode(0), "");
 }
 
 TEST_F(Record, HasWholeLinesAfterAProcessWasKilledInOne) {

@@ -33,6 +33,12 @@ type logEntry struct {
 	hidden int
 }
 
+func TestLargeIntegersAreText(t *testing.T) {
+	if text := encode(int64(math.MinInt64)); text != `{"#bigint":"-9223372036854775808"}` {
+		t.Error(text)
+	}
+}
+
 func TestEqual(t *testing.T) {
 	leader := "s1"
 	var held struct {
@@ -50,6 +56,7 @@ func TestEqual(t *testing.T) {
 		{logEntry{Term: 2, Leader: &leader}, &logEntry{Term: 2, Leader: &leader, hidden: 1}, Values{"Leader": "s1", "term": 2},
 			Function{{"term", 2}, {"Leader", "s1"}}},
 		{Set{2, 10, 2}, Set{10, 2}, map[int]struct{}{2: {}, 10: {}}},
+		{Set{"#a"}, map[string]struct{}{"#a": {}}},
 		{color(1), "Green"},
 		{3, &held.Free},
 		{Values{"a": []int{1}}, &held.Seen},

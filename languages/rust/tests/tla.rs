@@ -505,6 +505,7 @@ fn speaks_the_protocol() {
 {{"seq":7,"steps":[{{"action":"Crash","args":{{}}}},{add}]}}
 {{"seq":8,"start":{{"x":null}},"steps":[]}}
 {{"seq":9,"#
+{{"seq":9,"\u00é":1}}
 {{"seq":10,"start":{{"x":1}},"steps":[{add}]}}
 {{"seq":12,"steps":[{{"together":[{add},{add}]}}]}}
 "##
@@ -523,6 +524,7 @@ fn speaks_the_protocol() {
             r#"{"seq":7,"error":"no Crash (tests/tla.rs:N)"}"#,
             r#"{"seq":8,"error":"null is no value of TLA+ (at byte 26)"}"#,
             r#"{"seq":9,"error":"a string has no end (at byte 10)"}"#,
+            r#"{"seq":10,"error":"invalid digit found in string (at byte 11)"}"#,
             r#"{"seq":10,"state":{"x":1}}"#,
             r#"{"seq":11,"state":{"x":2}}"#,
             r#"{"seq":12,"error":"only a SharedDriver takes steps at the same time"}"#,

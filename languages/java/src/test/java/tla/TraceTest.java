@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -276,5 +277,36 @@ class TraceTest {
         trace.flush();
       }
     }
+  }
+
+  @Test
+  void saysThatItHasEndedInAnInterruptedThread() throws IOException {
+    Tla.Trace trace = Tla.trace("Queue").maxBytes(1000).to(file.toString());
+    Thread.currentThread().interrupt();
+    for (int count = 0; count < 100; count++) {
+      trace.step("Put", Map.of());
+    }
+    assertTrue(Thread.interrupted());
+    List<String> lines = Files.readAllLines(file);
+    assertTrue(lines.get(lines.size() - 1).contains("has reached its limit"));
+  }
+
+  @Test
+  void writesTheSameDigitsInEveryCountry() throws IOException {
+    Locale before = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
+    try {
+      Tla.trace("Queue").to(file.toString()).close();
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, before);
+    }
+    assertTrue(Files.readString(file).contains("\"start\":1}"));
+  }
+
+  @Test
+  void recordsNothingWithoutASpec() {
+    Tla.trace(null).to(file.toString()).step("Put", Map.of());
+    assertFalse(Files.exists(file));
+    assertEquals(1, warnings.size());
   }
 }

@@ -35,7 +35,9 @@ with tempfile.TemporaryDirectory() as folder:
     measure("line of logging", lambda: log.info("Put %s %s", args, state))
     measure("recorded step", lambda: on.step("Put", args, state))
     measure("recorded step of a named node", lambda: node.step("Put", args, state))
+    measure("recorded call", lambda: on.begin("Put", args).end())
     measure("step without a file", lambda: off.step("Put", args, state))
+    measure("call without a file", lambda: off.begin("Put", args).end())
     measure("nothing", lambda: None)
     logging.shutdown()
 

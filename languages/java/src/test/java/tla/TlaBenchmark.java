@@ -111,7 +111,7 @@ public class TlaBenchmark {
     buffered.begin("Put", Map.of("item", "a")).end();
   }
 
-  /** What a call costs at most twice. */
+  /** A call writes two such lines, and reads the clock for each. */
   @Benchmark
   public String stepWithoutState() {
     return buffered.step("Put", Map.of("item", "a"));

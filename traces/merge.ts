@@ -276,8 +276,8 @@ const withInitial = ({ lanes, needs }: RunOrder, initial: readonly number[]): Ru
   return {
     lanes: lanes.filter((lane) => lane.length > 0),
     needs: needs.map((before, place) => {
-      const all = first.has(place) ? [...initial, ...before] : before;
-      return all.filter((other, index) => laneOf[other] !== laneOf[place] && all.indexOf(other) === index);
+      const known = new Set(first.has(place) ? [...initial, ...before] : before);
+      return [...known].filter((other) => laneOf[other] !== laneOf[place]);
     }),
   };
 };

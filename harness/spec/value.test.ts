@@ -131,6 +131,26 @@ describe("what TLC prints", () => {
     expect(parseTlaValue(printed)).toEqual(value);
   });
 
+  test.each([
+    ["SUBSET 1..2", "{{}, {1}, {2}, {1, 2}}"],
+    ["<<SUBSET (SUBSET {}), 1>>", "<<{{}, {{}}}, 1>>"],
+    ["(1..2 \\X {a} \\X {b})", "{<<1, a, b>>, <<2, a, b>>}"],
+    ["[a: 1..2, b: {x}]", "{[a |-> 1, b |-> x], [a |-> 2, b |-> x]}"],
+    [
+      '[{"k", "l"} -> 0..1]',
+      "{[k |-> 0, l |-> 0], [k |-> 0, l |-> 1], [k |-> 1, l |-> 0], [k |-> 1, l |-> 1]}",
+    ],
+  ])("a set that TLC does not list: %s", (printed, listed) => {
+    expect(parseTlaValue(printed)).toEqual(parseTlaValue(listed));
+  });
+
+  test.each(["SUBSET 1..40", "[1..9 -> 1..9]", "SUBSET 1", "[a: 1]"])(
+    "no set that we list: %s",
+    (printed) => {
+      expect(readTlaValue(printed)).toBeNull();
+    },
+  );
+
   test.each(["", "{1", "<<1,>>", "[a |-> ]", "1 2", '"open', "(1 :> )", '1.."a"', "a = b", "0..1000000"])(
     "not a value: %s",
     (printed) => {

@@ -60,16 +60,80 @@ const parseAtom = (cursor: Cursor): TlaValue => {
   if (accept(cursor, '"')) return string(unescaped(restOfString(cursor)));
   if (accept(cursor, "{")) return set(parseList(cursor, "}", parseFunctionSum));
   if (accept(cursor, "<<")) return seq(parseList(cursor, ">>", parseFunctionSum));
-  if (accept(cursor, "[")) return record(parseList(cursor, "]", parseField));
+  if (accept(cursor, "["))
+    return isAt(cursor, RECORD) ? record(parseList(cursor, "]", parseField)) : parseSetInBrackets(cursor);
   if (accept(cursor, "(")) {
-    const value = parseFunctionSum(cursor);
+    const first = parseFunctionSum(cursor);
+    const factors = [first];
+    while (accept(cursor, "\\X")) factors.push(parseOperand(cursor));
     expect(cursor, ")");
-    return value;
+    return factors.length === 1 ? first : set(combinations(factors, cursor).map(seq));
   }
   const word = parseWord(cursor);
+  if (word === "SUBSET") return subsetsOf(elementsOf(parseOperand(cursor), cursor), cursor);
   if (/^-?\d+$/.test(word)) return int(Number(word));
   return word === "TRUE" || word === "FALSE" ? bool(word === "TRUE") : model(word);
 };
+
+// TLC does not list a large set that an operator has made. It prints `SUBSET 1..8`, `(A \X B)`, `[a: A]` or `[A -> B]`.
+
+/** We list such sets up to this size. An explanation may read hundreds of states that have one. */
+const MOST_ELEMENTS = 5000;
+
+/** A set of records, or of functions. */
+const parseSetInBrackets = (cursor: Cursor): TlaValue => {
+  if (isAt(cursor, RECORDS)) {
+    const fields = parseList(cursor, "]", (own) => parseField(own, ":"));
+    const sets = fields.map(([, values]) => values);
+    return set(
+      combinations(sets, cursor).map((values) =>
+        record(
+          zip(
+            fields.map(([name]) => name),
+            values,
+          ),
+        ),
+      ),
+    );
+  }
+  const domain = elementsOf(parseOperand(cursor), cursor);
+  expect(cursor, "->");
+  const range = parseOperand(cursor);
+  expect(cursor, "]");
+  const ranges = domain.map(() => range);
+  return set(combinations(ranges, cursor).map((images) => fn(zip(domain, images))));
+};
+
+const subsetsOf = (elements: readonly TlaValue[], cursor: Cursor): TlaValue => {
+  const choices = elements.map((element) => set([set([]), set([element])]));
+  return set(
+    combinations(choices, cursor).map((parts) => set(parts.flatMap((part) => elementsOf(part, cursor)))),
+  );
+};
+
+/** Lists each way to take one element from each set. */
+const combinations = (sets: readonly TlaValue[], cursor: Cursor): readonly (readonly TlaValue[])[] => {
+  const lists = sets.map((one) => elementsOf(one, cursor));
+  if (
+    Math.max(
+      lists.length,
+      lists.reduce((size, { length }) => size * length, 1),
+    ) > MOST_ELEMENTS
+  )
+    throw new ValueSyntaxError("set too large", cursor.at);
+  return lists.reduce<readonly (readonly TlaValue[])[]>(
+    (ways, elements) => ways.flatMap((way) => elements.map((element) => [...way, element])),
+    [[]],
+  );
+};
+
+const elementsOf = (value: TlaValue, { at }: Cursor): readonly TlaValue[] => {
+  if (value.kind !== "set") throw new ValueSyntaxError("expected a set", at);
+  return value.elements;
+};
+
+const zip = <Key>(keys: readonly Key[], values: readonly TlaValue[]) =>
+  keys.map((key, index) => [key, values[index] ?? seq([])] as const);
 
 /** Not by a pattern, which would exhaust the stack on a long string. */
 const restOfString = (cursor: Cursor): string => {
@@ -88,9 +152,9 @@ const parseList = <T>(cursor: Cursor, close: string, parseItem: (cursor: Cursor)
   return items;
 };
 
-const parseField = (cursor: Cursor): readonly [string, TlaValue] => {
+const parseField = (cursor: Cursor, sign = "|->"): readonly [string, TlaValue] => {
   const name = accept(cursor, '"') ? unescaped(restOfString(cursor)) : parseWord(cursor, FIELD);
-  expect(cursor, "|->");
+  expect(cursor, sign);
   return [name, parseFunctionSum(cursor)];
 };
 
@@ -99,6 +163,15 @@ const WORD = /-?\d+(?![A-Za-z_0-9])|[A-Za-z0-9_]+(?:![A-Za-z0-9_]+)*/y;
 
 /** TLC prints a function on strings as a record if they have only letters and digits, of whatever alphabet. */
 const FIELD = /[\w!\u0080-\uFFFF]+/y;
+
+/** What follows the bracket of a record, and that of a set of records. */
+const RECORD = /\s*(?:[\]"]|[\w!\u0080-\uFFFF]+\s*\|->)/y;
+const RECORDS = /\s*\w+\s*:/y;
+
+const isAt = ({ text, at }: Cursor, pattern: RegExp): boolean => {
+  pattern.lastIndex = at;
+  return pattern.test(text);
+};
 
 const parseWord = (cursor: Cursor, pattern = WORD): string => {
   skipSpace(cursor);

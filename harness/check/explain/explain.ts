@@ -98,7 +98,8 @@ const questionsOnOthers = (stopped: SegmentResult): readonly Question[] => {
       matched: 0,
       laws: [],
     },
-    ...{ depth: DEPTHS.own, finished: false },
+    depth: DEPTHS.own,
+    finished: false,
   }));
 };
 

@@ -117,6 +117,7 @@ const createNotes = () => {
     if (printed.kind === "law" && printed.state !== undefined)
       lawless.push({ state: printed.state, property: printed.name });
     if (printed.kind === "more") more.add(printed.what);
+    if (printed.kind === "unreadable") more.add("successors").add("steps");
     if (printed.kind === "guards")
       failed.push(...printed.failed.map((guard) => ({ ...guard, state: frontier.size })));
   };

@@ -151,7 +151,10 @@ const settle = (run: FollowRun, spec: LoadedSpec, goOn: boolean): readonly Segme
   const arrived = all.filter(({ ended }) => ended === "accepted");
   const othersAre = (changes: Partial<SegmentResult>): readonly SegmentResult[] =>
     all.map((one) => (one.ended === "accepted" ? one : { ...one, ...changes }));
-  if (run.outcome.kind === "finished") return othersAre({ ended: "rejected" });
+  if (run.outcome.kind === "finished")
+    return all.map((one) =>
+      one.ended === "accepted" || one.reason === UNREADABLE ? one : { ...one, ended: "rejected" },
+    );
   if (goOn) return arrived;
   const failed = failedTrace(run, spec, all);
   if (failed !== undefined) return [...arrived, failed];
@@ -159,17 +162,21 @@ const settle = (run: FollowRun, spec: LoadedSpec, goOn: boolean): readonly Segme
   return othersAre({ reason: `${isInitial ? "no trace can begin: " : ""}${describe(run.outcome, spec)}` });
 };
 
+const UNREADABLE =
+  "this trace is judged in pieces, and a set in the state between two pieces is too large to pass on";
+
 const followedSoFar = (found: FollowedTrace, { outcome }: FollowRun, spec: LoadedSpec): SegmentResult => {
-  const { trace, matched, cutAt, stuttering, ends, marks, broken, ...others } = found;
+  const { trace, matched, cutAt, stuttering, ends, marks, broken, isUnreadable, ...others } = found;
   // If the trace continues, all matching states count, and TLC has only seen all of them when it has finished.
   const isFinished = outcome.kind === "finished";
-  const isOpen = trace.more === true && !isFinished;
+  const isOpen = trace.more === true && (!isFinished || isUnreadable === true);
   // Silent steps can lead to further states of an event after later events have matched.
   const hasAllMarks = found.narrowedAt === undefined && (isFinished || silentSteps(spec) === undefined);
   const names = broken.filter(({ event }) => event === matched + 1).map(({ name }) => name);
   return {
     ...{ ...others, trace, matched, broken },
     ended: matched < countDue(trace.events) || isOpen ? "unknown" : "accepted",
+    ...(isUnreadable && { reason: UNREADABLE }),
     cut: cutAt <= matched,
     stuttering: stuttering.filter(
       (event) =>

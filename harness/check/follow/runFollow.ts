@@ -48,6 +48,8 @@ interface Progress {
   readonly broken: { readonly event: number; readonly name: string }[];
   /** The states at the end of a piece if the trace continues, by their text. */
   readonly ends: Map<string, readonly TlaValue[]>;
+  /** Whether `ends` lacks a state that we could not read. */
+  isUnreadable?: boolean;
   readonly marks: MarkKeeper;
 }
 
@@ -149,6 +151,7 @@ const note = (printed: Printed, trace: Progress, plan: ReturnType<typeof silentS
   if (printed.kind === "at" || printed.kind === "now")
     trace.matched = Math.max(trace.matched, printed.position - 1);
   if (printed.kind === "frontier") trace.ends.set(stateText(printed.state), printed.state);
+  if (printed.kind === "unreadable") trace.isUnreadable = true;
   if (printed.kind === "cut") trace.cutAt = Math.min(trace.cutAt, printed.position);
   if (printed.kind === "same") trace.stuttering.push(printed.position);
   if (printed.kind === "narrowed") trace.narrowedAt = printed.position;

@@ -215,8 +215,9 @@ const BEFORE = 2 * WINDOW;
 /** The end of a long trace, as far as it matters for the failed event. */
 const endOf = (one: SegmentResult): SegmentResult => {
   const { earlier } = deadEndOf(one) ?? {};
-  const known = earlier && earlier.events <= one.matched;
-  const mark = known
+  // The earlier states may lie in the piece before this one.
+  const isInPiece = earlier !== undefined && earlier.events <= one.matched;
+  const mark = isInPiece
     ? { matched: one.matched - earlier.events, states: earlier.states }
     : (sampleOf(one) ?? markBefore(one.marks, one.matched - BEFORE));
   if (mark === undefined) return one;

@@ -66,12 +66,12 @@ const knownStop = (
   const [first, ...others] = next;
   const isPlain = (located: LocatedEvent): boolean =>
     located.event.state === undefined && expandEvent(located, spec.declarations)[0] === located;
-  // The first event of a run may be its initial state.
-  if (first === undefined || known === undefined || stopped === 0) return undefined;
-  if (hasSilent(spec) || !next.every(({ located }) => isPlain(located))) return undefined;
+  if (first === undefined || known === undefined) return undefined;
+  // The first event of a run may be its initial state, and needs other questions.
+  if (stopped === 0 || hasSilent(spec) || !next.every(({ located }) => isPlain(located))) return undefined;
   const ready = others.filter(({ after }) => after === undefined);
   const trace = first.run(true);
-  // Before a call, the only repair of a plain event is to leave it out.
+  // If a call fails, we only try to leave out the plain events before it. The table has tried that already.
   const isSimple =
     isOperation(first.located.event) &&
     trace.events.slice(Math.max(0, stopped - WINDOW - 1), stopped).every(isPlain);

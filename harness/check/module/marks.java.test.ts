@@ -23,3 +23,30 @@ test.skipIf(!toolchain.ok)(
     expect(late?.looksLike?.map(({ kind }) => kind)).toEqual(early?.looksLike?.map(({ kind }) => kind));
   },
 );
+
+test.skipIf(!toolchain.ok).for([
+  { Size: 3, inPieces: "conforms" },
+  { Size: 100_001, inPieces: "inconclusive" },
+])("a state with sets that TLC does not list gives no wrong verdict: $Size", async ({ Size, inPieces }) => {
+  const read = (v: number): Event => ({ action: "Read", args: { v } });
+  const right = [{ action: "Write", args: { v: 1 } }, ...Array.from({ length: 280 }, () => read(1))];
+  const calls = [1, 2].map((v) => ({ ...read(v), began: 3, ended: 4 }));
+  const constants = { Size };
+  const whole = await judge(
+    [
+      { name: "late", constants, events: [...right, read(2)] },
+      {
+        name: "calls",
+        constants,
+        events: [{ action: "Write", args: { v: 1 }, began: 1, ended: 2 }, ...calls],
+      },
+    ],
+    "Pool",
+  );
+  expect(whole.of("late").divergence?.event).toBe(282);
+  expect(whole.of("calls").divergence?.args).toEqual({ v: 2 });
+  const pieces = await judge([{ name: "right", constants, events: right.slice(0, 9) }], "Pool", {
+    pieceEvents: 5,
+  });
+  expect(pieces.of("right").verdict).toBe(inPieces);
+});

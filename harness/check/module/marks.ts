@@ -75,7 +75,7 @@ export const createMarkKeeper = () => {
   /** Some of the states after so many events, if they were recorded. */
   const sample = (matched: number): Mark | undefined => {
     const states = samples.get(matched + 1);
-    return states && { matched, states };
+    return states?.every(isReadable) === true ? { matched, states } : undefined;
   };
   const note = (printed: Printed): void => {
     if (printed.kind === "mark") add(printed.position, printed.state);
@@ -92,7 +92,9 @@ const MOST_TEXT = 200_000;
 export const markBefore = (marks: readonly Mark[], matched: number): Mark | undefined =>
   marks.findLast(
     (mark) =>
-      mark.matched <= matched && mark.states.reduce((sum, { length }) => sum + length, 0) <= MOST_TEXT,
+      mark.matched <= matched &&
+      mark.states.reduce((sum, { length }) => sum + length, 0) <= MOST_TEXT &&
+      mark.states.every(isReadable),
   );
 
 /** The rest of a trace from a mark on. */
@@ -101,6 +103,16 @@ export const fromMark = (trace: Segment, { matched, states }: Mark): Segment => 
   events: trace.events.slice(matched),
   start: states.map(readState),
 });
+
+/** A state may have a set that is too large for us to list, such as `1..1000000`. */
+export const isReadable = (state: string): boolean => {
+  try {
+    readState(state);
+    return true;
+  } catch {
+    return false;
+  }
+};
 
 /** The text is part of a string literal. It holds the state, or a string with the text of the state. */
 export const readState = (text: string): readonly TlaValue[] => {

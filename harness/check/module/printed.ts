@@ -45,6 +45,8 @@ type Content =
   | { readonly kind: "via"; readonly state: number; readonly step: string }
   /** Before event number `position` these silent actions, by number, lead back to where they started. */
   | { readonly kind: "circle"; readonly position: number; readonly actions: Numbers }
+  /** A state at the end of a trace has a set that is too large for us to list. */
+  | { readonly kind: "unreadable" }
   /** A marked state (marks.ts), as text inside a string literal. */
   | { readonly kind: "mark" | "sample"; readonly position: number; readonly state: string }
   /** For a table of steps: an initial state, one that TLC explores, and where step `position` leads from there. */
@@ -93,10 +95,15 @@ export const readPrinted = (line: string): Printed | null => {
   const frequent = FREQUENT.exec(line);
   if (frequent !== null) return readFrequent(frequent);
   const [kind, trace, ...values] = printedParts(line) ?? [];
-  if (kind?.kind !== "string" || trace?.kind !== "int") return null;
+  if (kind?.kind !== "string" || trace?.kind !== "int") {
+    const [, number] = FRONTIER.exec(line) ?? [];
+    return number === undefined ? null : { kind: "unreadable", trace: Number(number) };
+  }
   const content = READERS[kind.value]?.(values);
   return content ? { trace: trace.value, ...content } : null;
 };
+
+const FRONTIER = /^"<<\\"Conf\\", \\"frontier\\", (\d+),/;
 
 /** The values on a line that a generated module printed, without the tag; null for any other line. */
 export const printedParts = (line: string): readonly TlaValue[] | null => {

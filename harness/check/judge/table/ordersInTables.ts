@@ -11,6 +11,7 @@ import { countWhole, type ComposedEvent, type Segment } from "../../input/compos
 import { createFootprints, footprintText } from "../../module/footprint.ts";
 import { firstValues } from "../../module/initialValues.ts";
 import { createLoggedValues } from "../../module/loggedValues.ts";
+import { isReadable } from "../../module/marks.ts";
 import { ALL_CLASH } from "../../module/typeClashes.ts";
 import type { MeteredSession } from "../inOrder.ts";
 import { searchTable, type Effect } from "./searchTable.ts";
@@ -114,7 +115,7 @@ const searchRun = async (
   return { ended: "rejected", taken, forbidden, deadEnd };
 };
 
-/** Where some events lead, and which of the last ones may have led the run astray. */
+/** Finds the states that some events lead to, and the first of the last events that makes a difference to them. */
 const deadEndAfter = (taken: readonly Effect[], table: StepTable): Found["deadEnd"] => {
   const after = (states: readonly number[], { next }: Effect) => [
     ...new Set(states.flatMap((state) => next[state] ?? [])),
@@ -135,5 +136,7 @@ const deadEndAfter = (taken: readonly Effect[], table: StepTable): Found["deadEn
     events: last.length - skipped,
     states: texts(last.slice(0, skipped).reduce(after, start)),
   };
-  return { states: texts(reached), earlier: first + skipped > 0 ? earlier : undefined };
+  const states = texts(reached);
+  if (![...states, ...earlier.states].every(isReadable)) return undefined;
+  return { states, earlier: first + skipped > 0 ? earlier : undefined };
 };

@@ -7,7 +7,7 @@ import type { RunOrder, Trace } from "./trace.ts";
 export const previousIn = (lanes: RunOrder["lanes"]): ReadonlyMap<number, number | undefined> =>
   new Map(lanes.flatMap((lane) => lane.map((place, at) => [place, lane[at - 1]] as const)));
 
-/** For each event the number of its lane. */
+/** Maps each event to the number of its lane. */
 export const laneNumbers = (lanes: RunOrder["lanes"]): ArrayLike<number> => {
   const numbers = new Int32Array(lanes.reduce((sum, lane) => sum + lane.length, 0));
   for (const [number, lane] of lanes.entries()) for (const place of lane) numbers[place] = number;

@@ -67,7 +67,7 @@ export interface LocatedEvent extends FurtherLines {
 export interface DeadEnd {
   /** All states before the event, as TLC prints them. */
   readonly states: readonly string[];
-  /** All states so many events earlier. Repairs begin there: leaving out an event before that changes nothing. */
+  /** The states some events earlier. Repairs begin there, because leaving out an earlier event would change nothing. */
   readonly earlier?: { readonly events: number; readonly states: readonly string[] } | undefined;
   /** The next events of other processes, which cannot happen there either. Each is one step of the spec. */
   readonly others: readonly LocatedEvent[];

@@ -80,7 +80,7 @@ const parseAtom = (cursor: Cursor): TlaValue => {
 /** We list such sets up to this size. An explanation may read hundreds of states that have one. */
 const MOST_ELEMENTS = 5000;
 
-/** A set of records, or of functions. */
+/** Reads a set of records, or a set of functions. */
 const parseSetInBrackets = (cursor: Cursor): TlaValue => {
   if (isAt(cursor, RECORDS)) {
     const fields = parseList(cursor, "]", (own) => parseField(own, ":"));
@@ -164,7 +164,7 @@ const WORD = /-?\d+(?![A-Za-z_0-9])|[A-Za-z0-9_]+(?:![A-Za-z0-9_]+)*/y;
 /** TLC prints a function on strings as a record if they have only letters and digits, of whatever alphabet. */
 const FIELD = /[\w!\u0080-\uFFFF]+/y;
 
-/** What follows the bracket of a record, and that of a set of records. */
+/** These match what follows the opening bracket of a record, and of a set of records. */
 const RECORD = /\s*(?:[\]"]|[\w!\u0080-\uFFFF]+\s*\|->)/y;
 const RECORDS = /\s*\w+\s*:/y;
 

@@ -19,13 +19,13 @@ interface Next {
   readonly run: (isWhole: boolean) => Trace;
 }
 
-/** For how many events TLC follows a run to say why they cannot happen, in all runs together. */
+/** TLC follows runs again for at most this many waiting events, in all runs together. */
 const MOST_ASKED = 50;
 
 /** A run that can go no further, with the event first whose log is nearest to what is possible. */
 export interface Stop {
   readonly trace: Trace;
-  /** The same run for TLC to judge. It may say what we know of the dead end. */
+  /** TLC judges this copy of the run. Its failed event may carry a `deadEnd`. */
   readonly toJudge: Trace;
   /** Lists the next events of the other processes, given the outcome of `toJudge`. */
   readonly waiting: (outcome: TraceOutcome) => readonly WaitingEvent[];

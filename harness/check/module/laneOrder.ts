@@ -144,7 +144,7 @@ export const pastsOf = ({ lanes, needs }: RunOrder) => {
   const places = new Map<number, { readonly lane: number; readonly index: number }>();
   lanes.forEach((events, lane) => events.forEach((event, index) => places.set(event, { lane, index })));
   const placeOf = (event: number) => places.get(event) ?? { lane: 0, index: 0 };
-  // One allocation for all: there may be a million events.
+  // We allocate one array for all events, because many small typed arrays are slow to make.
   const counts = new Int32Array(needs.length * lanes.length);
   const pasts = needs.map((_, event) => counts.subarray(event * lanes.length, (event + 1) * lanes.length));
   const learn = (past: Int32Array, other: number): void => {

@@ -133,7 +133,7 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
     "get the same reasons from the states in a table as when TLC follows them again: %s",
     { timeout: 600_000 },
     async ([, { object, change, call = (one: Call) => one }]) => {
-      const seeds = Array.from({ length: isFull ? 200 : 20 }, (_, seed) => seed);
+      const seeds = Array.from({ length: 200 }, (_, seed) => seed);
       const traces = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
       await inFolder(async (folder) => {
         const loaded = await fixtureSpec("Objects", folder);
@@ -142,7 +142,7 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
         const wrong = [...orders].filter(([, { deadEnd }]) => deadEnd !== undefined);
         expect(wrong.length).toBeGreaterThan(2);
         // Without a table, only some of the waiting events get a reason.
-        for (let from = 0; from < wrong.length; from += 10) {
+        for (let from = 0; from < (isFull ? wrong.length : 1); from += 10) {
           const some = wrong.slice(from, from + 10);
           const without = some.map(([trace, run]) => [trace, { ...run, deadEnd: undefined }] as const);
           const known = await reasonsOf(new Map(some), spec, `${folder}/known-${from}`);

@@ -173,3 +173,12 @@ export const isInside = (folder: string, file: string): boolean => {
   const way = path.relative(folder, file);
   return way !== ".." && !way.startsWith(`..${path.sep}`) && !path.isAbsolute(way);
 };
+
+/** Null in place of an error whose reason does not matter. */
+export const orNull = <T>(act: () => T): T | null => {
+  try {
+    return act();
+  } catch {
+    return null;
+  }
+};

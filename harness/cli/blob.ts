@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { isTraceStart } from "../../traces/readLog.ts";
 import type { Trace } from "../../traces/trace.ts";
-import { fileSize, packageVersion } from "../files.ts";
+import { orNull, fileSize, packageVersion } from "../files.ts";
 import type { Sources } from "../report/behaviour/ofCase.ts";
 import { checksIn, type Report } from "../report/report.ts";
 import type { Reporter } from "../report/reporter.ts";
@@ -14,7 +14,6 @@ import { sha256 } from "../tlc/cache/store.ts";
 import { shellLine } from "../text.ts";
 import {
   flagOf,
-  orNull,
   type BlobRequest,
   type CommandResult,
   type CommonOptions,

@@ -10,7 +10,7 @@ import { isFile } from "../check/judge/inOrder.ts";
 import { judge } from "../check/judge/judge.ts";
 import type { MergedRun } from "../check/input/mergedRuns.ts";
 import { createRunsAhead, createScanAhead, type ScanAhead } from "../check/judge/scanAhead.ts";
-import { fileSize, sha256OfFile } from "../files.ts";
+import { orNull, fileSize, sha256OfFile } from "../files.ts";
 import type { Behaviour } from "../report/behaviour/behaviour.ts";
 import { checkText } from "../report/checkText.ts";
 import type { ChecksReport, FailedReport } from "../report/report.ts";
@@ -24,7 +24,7 @@ import type { Project } from "./config/project.ts";
 import { requestedBlob } from "./blob.ts";
 import type { CoverageOptions } from "./coverage.ts";
 import { groupNamed, openProject } from "./openProject.ts";
-import { flagsOf, orNull, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
+import { flagsOf, type CommandContext, type CommandResult, type CommonOptions } from "./options.ts";
 import { expanded, readJudged } from "./userFiles.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {

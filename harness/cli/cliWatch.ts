@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { watch } from "chokidar";
-import { isInside } from "../files.ts";
+import { orNull, isInside } from "../files.ts";
 import { findConfig } from "./config/project.ts";
 import { interruption } from "./cliInterrupt.ts";
-import { orNull, type CommonOptions } from "./options.ts";
+import { type CommonOptions } from "./options.ts";
 import { createDataFiles } from "./watchedData.ts";
 import { inputsOf, isInput, type Input } from "./watchedInputs.ts";
 

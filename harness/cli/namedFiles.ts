@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import { orNull } from "./options.ts";
+import { orNull } from "../files.ts";
 
 // What the user's code imports and reads, as far as its text says. It may run in another thread or process, or not
 // load at all, so nobody can be asked.

@@ -143,15 +143,6 @@ export const flagsOf = <Option extends string>(
 /** The system's code, such as ENOSPC, or else the message. */
 export const reasonOf = (error: unknown): string => errorCode(error) ?? thrownText(error);
 
-/** Null in place of an error whose reason does not matter. */
-export const orNull = <T>(act: () => T): T | null => {
-  try {
-    return act();
-  } catch {
-    return null;
-  }
-};
-
 export const MOST_NUMBER = 1_000_000_000;
 
 /** A whole number of at least 1 from the command line; USE001 otherwise. */

@@ -4,10 +4,10 @@ import type { Problem } from "../../traces/problem.ts";
 import { gunzipped, isGzip } from "../../traces/regularFile.ts";
 import { savedText } from "../../traces/savedText.ts";
 import type { Trace } from "../../traces/trace.ts";
-import { createFile, fileSize, makeFolder, replaceFile } from "../files.ts";
+import { orNull, createFile, fileSize, makeFolder, replaceFile } from "../files.ts";
 import type { MergedRun } from "../check/input/mergedRuns.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { orNull, reasonOf, usage, type ReadFile } from "./options.ts";
+import { reasonOf, usage, type ReadFile } from "./options.ts";
 
 /** The HTML report that `run` leaves in its folder. */
 export const REPORT = "report.html";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { orNull } from "./options.ts";
+import { orNull } from "../files.ts";
 
 /**
  * Files that the user's code names: it may read them, or write them. One that changes in two runs in a row is taken

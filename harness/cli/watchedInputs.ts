@@ -1,12 +1,12 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { LOG } from "../../traces/traceFile.ts";
-import { isInside } from "../files.ts";
+import { orNull, isInside } from "../files.ts";
 import type { ProgramStart } from "../replay/driverFile/guardedProgram.ts";
 import { attempt } from "./command.ts";
 import { findConfig, type Project } from "./config/project.ts";
 import { isFile, namedFiles, pythonFiles, SCRIPT } from "./namedFiles.ts";
-import { orNull, type CommonOptions } from "./options.ts";
+import { type CommonOptions } from "./options.ts";
 
 // What a command reads may be outside of the project's folder, and logs and programs have any name.
 

@@ -67,7 +67,9 @@ const parseAtom = (cursor: Cursor): TlaValue => {
     const factors = [first];
     while (accept(cursor, "\\X")) factors.push(parseOperand(cursor));
     expect(cursor, ")");
-    return factors.length === 1 ? first : set(combinations(factors, cursor).map(seq));
+    if (factors.length === 1) return first;
+    const choices = factors.map((factor) => elementsOf(factor, cursor));
+    return set(combinations(choices, cursor).map(seq));
   }
   const word = parseWord(cursor);
   if (word === "SUBSET") return subsetsOf(elementsOf(parseOperand(cursor), cursor), cursor);
@@ -84,45 +86,29 @@ const MOST_ELEMENTS = 5000;
 const parseSetInBrackets = (cursor: Cursor): TlaValue => {
   if (isAt(cursor, RECORDS)) {
     const fields = parseList(cursor, "]", (own) => parseField(own, ":"));
-    const sets = fields.map(([, values]) => values);
-    return set(
-      combinations(sets, cursor).map((values) =>
-        record(
-          zip(
-            fields.map(([name]) => name),
-            values,
-          ),
-        ),
-      ),
-    );
+    const names = fields.map(([name]) => name);
+    const choices = fields.map(([, values]) => elementsOf(values, cursor));
+    return set(combinations(choices, cursor).map((values) => record(zip(names, values))));
   }
   const domain = elementsOf(parseOperand(cursor), cursor);
   expect(cursor, "->");
   const range = parseOperand(cursor);
   expect(cursor, "]");
-  const ranges = domain.map(() => range);
-  return set(combinations(ranges, cursor).map((images) => fn(zip(domain, images))));
+  const choices = domain.map(() => elementsOf(range, cursor));
+  return set(combinations(choices, cursor).map((images) => fn(zip(domain, images))));
 };
 
 const subsetsOf = (elements: readonly TlaValue[], cursor: Cursor): TlaValue => {
-  const choices = elements.map((element) => set([set([]), set([element])]));
-  return set(
-    combinations(choices, cursor).map((parts) => set(parts.flatMap((part) => elementsOf(part, cursor)))),
-  );
+  const choices = elements.map((element) => [[], [element]]);
+  return set(combinations(choices, cursor).map((parts) => set(parts.flat())));
 };
 
-/** Lists each way to take one element from each set. */
-const combinations = (sets: readonly TlaValue[], cursor: Cursor): readonly (readonly TlaValue[])[] => {
-  const lists = sets.map((one) => elementsOf(one, cursor));
-  if (
-    Math.max(
-      lists.length,
-      lists.reduce((size, { length }) => size * length, 1),
-    ) > MOST_ELEMENTS
-  )
-    throw new ValueSyntaxError("set too large", cursor.at);
-  return lists.reduce<readonly (readonly TlaValue[])[]>(
-    (ways, elements) => ways.flatMap((way) => elements.map((element) => [...way, element])),
+/** Lists each way to take one item from each list. */
+const combinations = <T>(lists: readonly (readonly T[])[], { at }: Cursor): readonly (readonly T[])[] => {
+  const count = lists.reduce((size, { length }) => size * length, 1);
+  if (Math.max(lists.length, count) > MOST_ELEMENTS) throw new ValueSyntaxError("set too large", at);
+  return lists.reduce<readonly (readonly T[])[]>(
+    (ways, items) => ways.flatMap((way) => items.map((item) => [...way, item])),
     [[]],
   );
 };

@@ -151,10 +151,7 @@ const settle = (run: FollowRun, spec: LoadedSpec, goOn: boolean): readonly Segme
   const arrived = all.filter(({ ended }) => ended === "accepted");
   const othersAre = (changes: Partial<SegmentResult>): readonly SegmentResult[] =>
     all.map((one) => (one.ended === "accepted" ? one : { ...one, ...changes }));
-  if (run.outcome.kind === "finished")
-    return all.map((one) =>
-      one.ended === "accepted" || one.reason === UNREADABLE ? one : { ...one, ended: "rejected" },
-    );
+  if (run.outcome.kind === "finished") return all;
   if (goOn) return arrived;
   const failed = failedTrace(run, spec, all);
   if (failed !== undefined) return [...arrived, failed];
@@ -169,13 +166,14 @@ const followedSoFar = (found: FollowedTrace, { outcome }: FollowRun, spec: Loade
   const { trace, matched, cutAt, stuttering, ends, marks, broken, isUnreadable, ...others } = found;
   // If the trace continues, all matching states count, and TLC has only seen all of them when it has finished.
   const isFinished = outcome.kind === "finished";
-  const isOpen = trace.more === true && (!isFinished || isUnreadable === true);
+  const knowsAll = isFinished && isUnreadable !== true;
+  const isAccepted = matched >= countDue(trace.events) && (knowsAll || trace.more !== true);
   // Silent steps can lead to further states of an event after later events have matched.
   const hasAllMarks = found.narrowedAt === undefined && (isFinished || silentSteps(spec) === undefined);
   const names = broken.filter(({ event }) => event === matched + 1).map(({ name }) => name);
   return {
     ...{ ...others, trace, matched, broken },
-    ended: matched < countDue(trace.events) || isOpen ? "unknown" : "accepted",
+    ended: isAccepted ? "accepted" : knowsAll ? "rejected" : "unknown",
     ...(isUnreadable && { reason: UNREADABLE }),
     cut: cutAt <= matched,
     stuttering: stuttering.filter(

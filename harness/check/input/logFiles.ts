@@ -8,6 +8,7 @@ import { isTraceStart, unendedLine } from "../../../traces/readLog.ts";
 import { partsOf, rotatedLogs, unpackedName } from "../../../traces/rotatedLogs.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { firstText } from "./source.ts";
+import { orNull } from "../../files.ts";
 
 // What the files of logs leave open: whether several are one log, and whether a log is whole. Warnings say how they are read.
 
@@ -63,7 +64,8 @@ export const unreadParts = async (
   const warnings: Problem[] = [];
   for (const [folder, some] of groupBy(files, (file) => path.dirname(file))) {
     const read = new Set(some.map((file) => unpackedName(path.basename(file))));
-    const names = namesIn(folder);
+    // Reading a small folder takes less time than passing the call to a thread.
+    const names = orNull(() => readdirSync(folder)) ?? [];
     const current = currentFiles(names);
     for (const log of rotatedLogs(names).logs) {
       const name = log.at(-1) ?? "";
@@ -78,15 +80,6 @@ export const unreadParts = async (
     }
   }
   return warnings;
-};
-
-/** A check may have thousands of small folders. Reading one takes less time than passing the call to a thread. */
-const namesIn = (folder: string): readonly string[] => {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 };
 
 /** For commands that read one file at a time. */

@@ -6,6 +6,7 @@ import { stateTuple, type Registers } from "../../spec/writeModule.ts";
 import type { Recorder } from "./recorder.ts";
 import { printText, type Printed } from "./printed.ts";
 import type { Segment } from "../input/composition.ts";
+import { orNull } from "../../files.ts";
 
 /** All states that match the first `matched` events of a trace: later runs can start there. */
 export interface Mark {
@@ -105,14 +106,7 @@ export const fromMark = (trace: Segment, { matched, states }: Mark): Segment => 
 });
 
 /** A state may have a set that is too large for us to list, such as `1..1000000`. */
-export const isReadable = (state: string): boolean => {
-  try {
-    readState(state);
-    return true;
-  } catch {
-    return false;
-  }
-};
+export const isReadable = (state: string): boolean => orNull(() => readState(state)) !== null;
 
 /** The text is part of a string literal. It holds the state, or a string with the text of the state. */
 export const readState = (text: string): readonly TlaValue[] => {

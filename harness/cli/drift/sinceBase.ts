@@ -1,11 +1,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
-import { cacheFolder, makeFolder, replaceFile, type Environment } from "../../files.ts";
+import { orNull, cacheFolder, makeFolder, replaceFile, type Environment } from "../../files.ts";
 import { casesOf } from "../../report/cases/cases.ts";
 import type { RunReport } from "../../report/report.ts";
 import { counted, listed } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
-import { orNull } from "../options.ts";
 import { changesSince, forkOf, headOf, lineOf, parentsOf, placeOf } from "./changes.ts";
 
 /** What a run on a branch is compared with. */

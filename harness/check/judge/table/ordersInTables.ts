@@ -130,8 +130,9 @@ const deadEndAfter = (taken: readonly Effect[], table: StepTable): Found["deadEn
       .toSpliced(index, 1)
       .reduce(after, start)
       .some((state) => !reached.includes(state));
+  const suspect = last.findIndex(matters);
   // One event more shows whether the suspect repeats the one before it.
-  const skipped = Math.max(0, (last.some(matters) ? last.findIndex(matters) : last.length) - 1);
+  const skipped = Math.max(0, (suspect < 0 ? last.length : suspect) - 1);
   const earlier = {
     events: last.length - skipped,
     states: texts(last.slice(0, skipped).reduce(after, start)),

@@ -5,7 +5,6 @@ import { allOf, failure, success, type Result } from "../../traces/problem.ts";
 import { declare } from "../check/input/declare.ts";
 import { MAX_SILENT_STEPS } from "../check/module/silentSteps.ts";
 import type { ScanAhead } from "../check/judge/scanAhead.ts";
-import { refusedProperties } from "../check/result/specWarnings.ts";
 import { NOTHING_DECLARED, type Declarations } from "../spec/actionContext.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/loadSpec.ts";
 import { packageFile } from "../files.ts";
@@ -66,11 +65,7 @@ export const openDeclaredSpec = async (
   session: Session & Pick<SpecSource, "whileParsing">,
 ): Promise<Result<LoadedSpec>> => {
   const spec = await openSpec(project, session);
-  if (!spec.ok) return spec;
-  const refused = refusedProperties(spec.value);
-  return refused.length > 0
-    ? failure(...refused)
-    : declare(spec.value, project.declarations, project.declaredIn);
+  return spec.ok ? declare(spec.value, project.declarations, project.declaredIn) : spec;
 };
 
 /** The system of `--spec`, of `--project`, or the first of the project file. */

@@ -330,6 +330,7 @@ const listProblems = (
       problems.push({ code: "CFG011", file, line, message, repair });
     } else if (definition.parameters.length > 0 || (what !== "a formula" && definition.level > 1)) {
       const message = `the configuration names ${name}, which is not ${what}`;
+      // CFG037: an invariant, constraint or property is a definition of the wrong kind
       problems.push({ code: "CFG037", file, line, message, repair });
     }
   }

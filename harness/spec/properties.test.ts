@@ -52,7 +52,7 @@ describe("properties of a configuration", () => {
       step: [{ name: "P" }],
       live: [{ name: "P" }],
     });
-    const alone = { step: [], state: [], initial: [], live: [{ name: "P" }], unjudged: [] };
+    const alone = { step: [], state: [], initial: [], live: [{ name: "P" }], temporal: [] };
     expect(propertiesIn("P", live)).toMatchObject(alone);
   });
 

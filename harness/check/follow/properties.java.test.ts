@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { fixtureSpec, inFolder, judge, toolchain, type Judged, type TestTrace } from "../fixtures/judge.ts";
-import { refusedProperties } from "../result/specWarnings.ts";
+import { judge, toolchain, type Judged, type TestTrace } from "../fixtures/judge.ts";
 
 const set = (v: number) => ({ action: "Set", args: { v }, state: { x: v } });
 const traces: readonly TestTrace[] = [
@@ -199,34 +198,14 @@ describe.skipIf(!toolchain.ok)("every form of a property", { tags: "nightly" }, 
     expect(judged.of("none").verdict).toBe("conforms");
   });
 
-  test("liveness beside them is named as not judged", () => {
+  test("liveness beside them is named as not checked", () => {
     const warnings = judged.report.warnings.filter(({ code }) => code === "CFG041");
-    expect(warnings.map(({ message }) => message.replace(/ (?:is|are) not judged.*/, ""))).toEqual([
+    expect(warnings.map(({ message }) => message.replace(/ is not checked.*/, ""))).toEqual([
       "PROPERTY P03: WF_n(Next)",
       "PROPERTY P05: WF_n(Next)",
       "PROPERTY P11: <>(x = 1), x = 1 ~> x = 0",
       "PROPERTY P19: WF_n(Next)",
       "PROPERTY P28: WF_f(Put(s, 0))",
-    ]);
-  });
-
-  test("a property that a trace could break unseen is refused, with the part that is to blame", async () => {
-    const problems = await inFolder(async (folder) =>
-      refusedProperties(await fixtureSpec("Properties", folder, "Properties.refused.cfg")),
-    );
-    const found = problems.map(({ code, line, message }) => [
-      code,
-      line,
-      /PROPERTY (\w+)/.exec(message)?.[1],
-      /trace: (.*) is a/.exec(message)?.[1],
-    ]);
-    expect(found).toEqual([
-      ["CFG037", 3, "Kept", "x = 1 => [](x # 0)"],
-      ["CFG037", 3, "Since", "x = 0 => [](x # 1)"],
-      ["CFG037", 3, "Either", "[](x # 1) \\/ [](x # 2)"],
-      ["CFG037", 4, "Some", "\\E s \\in Slots : [](f[s] # 1)"],
-      ["CFG037", 4, "While", "\\A v \\in {x} : [](x = v)"],
-      ["CFG037", 4, "Once", "x' = x + 1"],
     ]);
   });
 });

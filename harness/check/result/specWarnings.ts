@@ -2,7 +2,8 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { Cfg } from "../../spec/cfg.ts";
 import { isConjunction, type Definition, type Expression, type SpecModel } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { propertiesOf, type OtherPart } from "../../spec/properties.ts";
+import { monitorsOf, uncheckedPartsOf } from "../../spec/monitors.ts";
+import { propertiesOf, type UncheckedPart } from "../../spec/properties.ts";
 import { isStandardModule } from "../../spec/specModel.ts";
 import { cut, listed } from "../../text.ts";
 import { grouped } from "../../distinct.ts";
@@ -18,7 +19,7 @@ export const specWarnings = (spec: LoadedSpec): readonly Problem[] => [
 
 const onlySteps = ({ cfg, model }: LoadedSpec): readonly Problem[] => {
   const { initial, state, step } = propertiesOf(cfg, model);
-  if (initial.length + state.length + step.length > 0) return [];
+  if (initial.length + state.length + step.length + monitorsOf(cfg, model).length > 0) return [];
   const message =
     "the configuration names no invariant: traces are checked against the next-state relation only";
   return [{ code: "CFG042", file: cfg.file, message }];
@@ -110,22 +111,10 @@ const parts = (expression: Expression, model: SpecModel): readonly string[] => {
   return definition?.parameters.length === 0 ? [definition.name] : [];
 };
 
-/** Properties that a trace could break without a verdict that says so: no trace is judged then (CFG037). */
-export const refusedProperties = (spec: LoadedSpec): readonly Problem[] =>
-  byName(propertiesOf(spec.cfg, spec.model).unjudged).map(([name, parts]) => ({
-    // CFG037: an invariant, constraint or property is a definition of the wrong kind, or cannot be judged along a trace
-    code: "CFG037",
-    ...placeOf(name, spec.cfg),
-    message:
-      `PROPERTY ${name} cannot be judged along a trace: ${textsOf(parts, spec)} ` +
-      "is a condition neither on single states nor on single steps",
-    repair:
-      "Write it as []P or [][A]_v, with a variable that remembers what has happened if need be. Or leave it out of the cfg for traces, and check it with `tla-conformance model`.",
-  }));
-
-/** Parts of the cfg that do not count for traces: CFG040 what only limits TLC's search, CFG041 liveness. */
+/** Parts of the cfg that do not count for traces: CFG040 what only limits TLC's search, CFG041 parts of properties. */
 const unjudgedParts = (spec: LoadedSpec): readonly Problem[] => {
   const { cfg, model } = spec;
+  const { live, unsupported } = uncheckedPartsOf(cfg, model);
   const beside = "it could reject a trace that the spec allows";
   const ofGraph = "it is about all behaviours of the spec together";
   const leftOut = (section: string, names: readonly string[], because: string): readonly Problem[] => {
@@ -140,16 +129,22 @@ const unjudgedParts = (spec: LoadedSpec): readonly Problem[] => {
     ...leftOut("VIEW", cfg.view === null ? [] : [cfg.view], beside),
     ...leftOut("POSTCONDITION", cfg.postconditions, ofGraph),
     ...leftOut("_POSSIBLE", cfg.possible, ofGraph),
-    ...byName(propertiesOf(cfg, model).live).map(([name, parts]) => ({
-      code: "CFG041",
-      ...placeOf(name, cfg),
-      message: `PROPERTY ${name}: ${textsOf(parts, spec)} is not judged, because it may still come true after the end of a trace`,
-    })),
+    ...unchecked(live, "it is a liveness condition, which a finite trace cannot violate", spec),
+    ...unchecked(
+      unsupported,
+      "this form of temporal formula is not supported, so a violation would go unnoticed",
+      spec,
+    ),
   ];
 };
 
-const byName = (parts: readonly OtherPart[]): readonly (readonly [string, readonly OtherPart[]])[] =>
-  grouped(parts, ({ name }) => name).map((same) => [same[0].name, same]);
+const unchecked = (all: readonly UncheckedPart[], reason: string, spec: LoadedSpec): readonly Problem[] =>
+  grouped(all, ({ name }) => name).map((same) => ({
+    // CFG041: a part of a property is not checked on traces: liveness, or an unsupported form of temporal formula
+    code: "CFG041",
+    ...placeOf(same[0].name, spec.cfg),
+    message: `PROPERTY ${same[0].name}: ${textsOf(same, spec)} is not checked: ${reason}`,
+  }));
 
 const placeOf = (name: string, { file, places }: Cfg): Pick<Problem, "file" | "line"> => {
   const line = places.get(name)?.line;
@@ -159,8 +154,12 @@ const placeOf = (name: string, { file, places }: Cfg): Pick<Problem, "file" | "l
 /** How many parts of one property are shown. */
 const MOST = 3;
 
-const textsOf = (parts: readonly OtherPart[], { source }: LoadedSpec): string => {
-  const texts = [...new Set(parts.map(({ at }) => cut(source(at).replaceAll(/\s+/g, " "))))];
+const textsOf = (parts: readonly UncheckedPart[], { source }: LoadedSpec): string => {
+  const textOf = ({ at, isNegated }: UncheckedPart): string => {
+    const text = cut(source(at).replaceAll(/\s+/g, " "));
+    return isNegated ? `~(${text})` : text;
+  };
+  const texts = [...new Set(parts.map(textOf))];
   const more = texts.length > MOST ? ` and ${texts.length - MOST} more` : "";
   return texts.slice(0, MOST).join(", ") + more;
 };

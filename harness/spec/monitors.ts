@@ -1,0 +1,334 @@
+/**
+ * Monitors for the safety part of temporal properties such as `[](P => []Q)`, by formula progression.
+ *
+ * A property is put into negation normal form. Subformulas that no finite trace can violate (`<>`, `~>`, `WF`, `SF`) and
+ * those that cannot be translated are replaced by TRUE. All remaining operators are monotone, so the property implies
+ * the result: a monitor reports a violation only if no continuation of the trace satisfies the property.
+ *
+ * A monitor's value says what the rest of the behaviour must satisfy:
+ *
+ * - An obligation `<<n, v1, ...>>` is the n-th `[]` subformula with values for the bound symbols around it.
+ * - A DNF is a set of alternatives, each a set of obligations: `{}` is FALSE and `{{}}` is TRUE. No alternative includes
+ *   another. All quantifiers range over finite constant sets, so there are finitely many DNFs.
+ * - The value is a set of DNFs that must all hold, or `{}` once one of them is FALSE. Keeping the outermost conjuncts
+ *   apart gives `\A p \in S : []P(p) \/ []Q(p)` a linear size, not an exponential one.
+ *
+ * A stuttering step leaves the value unchanged: an alternative with the obligation `[]F` already includes what `F`
+ * requires in the current state.
+ */
+import { grouped } from "../distinct.ts";
+import type { Cfg } from "./cfg.ts";
+import { partsOf as operandsOf, type BoundGroup, type Expression, type SpecModel } from "./expression.ts";
+import { printExpression } from "./printExpression.ts";
+import {
+  asWritten,
+  below,
+  builtin,
+  isEnumerable,
+  isLive,
+  levelOf,
+  partsOf,
+  propertiesOf,
+  stepOf,
+  unfolded,
+  wrapped,
+  type Frame,
+  type Part,
+  type UncheckedPart,
+} from "./properties.ts";
+import { ifPrintable, rootScope } from "./scope.ts";
+
+/** Checks a property along a behaviour. Its value is `{}` from the first state on that violates the property. */
+export interface Monitor {
+  /** The name of the PROPERTY in the cfg. */
+  readonly name: string;
+  /** Includes everything that the monitor reads. For analysis only: TLC cannot evaluate it. */
+  readonly expression: Expression;
+  /** Lines for a root module that extends the spec. The names begin with `Conf_` and are unique across monitors. */
+  readonly definitions: readonly string[];
+  /** State-level: the value in the first state of a behaviour. */
+  readonly start: string;
+  /** State-level: the value in a state whose past is unknown. It requires only what every past would require. */
+  readonly resume: string;
+  /** Action-level: the value after a step, given the text of the value before. */
+  readonly next: (value: string) => string;
+}
+
+/** One monitor for each property that has a safety part beyond the conditions of `propertiesOf`. */
+export const monitorsOf = (cfg: Cfg, model: SpecModel): readonly Monitor[] =>
+  translateProperties(cfg, model)
+    .filter(({ formula }) => formula !== TRUE)
+    .map(({ name, expression, formula }, index) => ({
+      name,
+      expression,
+      ...writeMonitor(formula, `Conf_Monitor${index + 1}_`),
+    }));
+
+/** The parts of properties that neither a condition of `propertiesOf` nor a monitor checks. */
+export interface UncheckedParts {
+  readonly live: readonly UncheckedPart[];
+  /** A trace may violate these. */
+  readonly unsupported: readonly UncheckedPart[];
+}
+
+export const uncheckedPartsOf = (cfg: Cfg, model: SpecModel): UncheckedParts => {
+  const translations = translateProperties(cfg, model);
+  return {
+    live: [...propertiesOf(cfg, model).live, ...translations.flatMap(({ live }) => live)],
+    unsupported: translations.flatMap(({ unsupported }) => unsupported),
+  };
+};
+
+/** A safety formula in negation normal form. Texts may use the symbols that enclosing quantifiers bind. */
+type Formula =
+  | { readonly kind: "predicate"; readonly text: string; readonly isConstant: boolean }
+  | { readonly kind: "and" | "or"; readonly operands: readonly Formula[] }
+  | { readonly kind: "each" | "any"; readonly binders: string; readonly body: Formula }
+  | Obligation;
+
+/** `[]body` or `[][A]_v`, with the bound symbols that are in scope. */
+type Obligation =
+  | { readonly kind: "always"; readonly symbols: readonly string[]; readonly body: Formula }
+  | { readonly kind: "step"; readonly symbols: readonly string[]; readonly action: string };
+
+const TRUE: Formula = { kind: "predicate", text: "TRUE", isConstant: true };
+
+const junction = (kind: "and" | "or", all: readonly Formula[]): Formula => {
+  const operands = all.filter((operand) => operand !== TRUE);
+  const [first] = operands;
+  if (first === undefined || (kind === "or" && operands.length < all.length)) return TRUE;
+  return operands.length === 1 ? first : { kind, operands };
+};
+
+const quantified = (kind: "each" | "any", binders: string, body: Formula): Formula =>
+  body === TRUE ? TRUE : { kind, binders, body };
+
+interface Translation extends UncheckedParts {
+  readonly name: string;
+  readonly expression: Expression;
+  readonly formula: Formula;
+}
+
+interface Context {
+  readonly model: SpecModel;
+  /** The generated names of the bound symbols in scope, outermost first. */
+  readonly symbols: readonly string[];
+  /** Records a part as unchecked, and returns TRUE. */
+  readonly skip: (reason: keyof UncheckedParts, part: Part) => Formula;
+}
+
+const translateProperties = (cfg: Cfg, model: SpecModel): readonly Translation[] =>
+  grouped(propertiesOf(cfg, model).temporal, ({ name }) => name).map((same) => {
+    const [{ name, part: first }] = same;
+    const unchecked: Record<keyof UncheckedParts, UncheckedPart[]> = { live: [], unsupported: [] };
+    const skip: Context["skip"] = (reason, { expression: { at }, holds }) => {
+      unchecked[reason].push({ name, at, isNegated: !holds });
+      return TRUE;
+    };
+    const formulas = same.map(({ part }) =>
+      translateFramed({ ...part, around: [] }, part.around, { model, symbols: [], skip }),
+    );
+    const sources = same.map(({ part }) => wrapped(part.expression, part.around, model));
+    const expression = builtin("$ConjList", sources, first.expression);
+    return { name, expression, formula: junction("and", formulas), ...unchecked };
+  });
+
+/** Turns the quantifiers and conditions that `propertiesOf` has moved into frames back into a formula. */
+const translateFramed = (part: Part, [frame, ...rest]: readonly Frame[], context: Context): Formula => {
+  if (frame === undefined) return part.always ? translateAlways(part, context) : translate(part, context);
+  const inside = (inner: Part, innerContext: Context): Formula => translateFramed(inner, rest, innerContext);
+  if (frame.kind === "forall")
+    return translateQuantifier({ kind: "each", bound: frame.bound }, part, context, inside);
+  if (frame.kind !== "unless") return inside(below(part, frame), context);
+  const condition = translate({ ...part, expression: frame.condition, holds: true }, context);
+  return junction("or", [condition, inside(part, context)]);
+};
+
+const translate = (folded: Part, context: Context): Formula => {
+  const { model, skip } = context;
+  const part = unfolded(folded, model);
+  const level = levelOf(part, model);
+  if (level <= 1) {
+    const text = print(asWritten(part), part, model);
+    return text === null ? skip("unsupported", part) : { kind: "predicate", text, isConstant: level === 0 };
+  }
+  if (isLive(part, model)) return skip("live", part);
+  const split = partsOf(part);
+  const [body] = split?.parts ?? [];
+  if (split === null || body === undefined)
+    return translateConditional(part, context) ?? skip("unsupported", part);
+  const { join, parts, bound } = split;
+  if (join === "and" || join === "or")
+    return junction(
+      join,
+      parts.map((operand) => translate(operand, context)),
+    );
+  if (join === "always") return translateAlways(body, context);
+  return join !== "eventually" && isEnumerable(bound, part, model)
+    ? translateQuantifier({ kind: join, bound }, body, context, translate)
+    : skip("unsupported", part);
+};
+
+/** `[]part` */
+const translateAlways = (folded: Part, context: Context): Formula => {
+  const { model, symbols, skip } = context;
+  const part = unfolded(folded, model);
+  const step = stepOf(part);
+  if (step === null) {
+    const body = translate(part, context);
+    return body === TRUE ? TRUE : { kind: "always", symbols, body };
+  }
+  const stutters = builtin("UNCHANGED", [step.subscript], part.expression);
+  const action = print(builtin("\\lor", [stutters, step.action], part.expression), part, model);
+  return action === null ? skip("unsupported", part) : { kind: "step", symbols, action };
+};
+
+/** Bound symbols are named by their depth, because a quantifier can be nested in itself through an argument. */
+const translateQuantifier = (
+  { kind, bound }: Readonly<{ kind: "each" | "any"; bound: readonly BoundGroup[] }>,
+  body: Part,
+  context: Context,
+  translateBody: (body: Part, context: Context) => Formula,
+): Formula => {
+  const uids = bound.flatMap((group) => group.uids);
+  const nameOf = (uid: string): string => `Conf_bound${context.symbols.length + uids.indexOf(uid) + 1}`;
+  const groups = bound.map(({ uids: own, tuple, domain }) => {
+    const names = own.map(nameOf).join(", ");
+    const set = domain && print(domain, body, context.model);
+    return set === null ? null : `${tuple ? `<<${names}>>` : names} \\in ${set}`;
+  });
+  if (groups.includes(null)) return context.skip("unsupported", body);
+  const { expression } = body;
+  const { at, level } = expression;
+  // A built-in without operands is printed as its name.
+  const substitutions = uids.map((uid) => ({
+    uid,
+    value: builtin(nameOf(uid), [], { ...expression, level: 0 }),
+  }));
+  const inner = below(body, { kind: "substitution", substitutions, body: expression, at, level });
+  const symbols = [...context.symbols, ...uids.map(nameOf)];
+  return quantified(kind, groups.join(", "), translateBody(inner, { ...context, symbols }));
+};
+
+/** IF, CASE and `<=>`; null for any other operator. */
+const translateConditional = (part: Part, context: Context): Formula | null => {
+  const { expression } = part;
+  if (expression.kind !== "apply") return null;
+  const branch = (inner: Expression, holds = part.holds): Formula =>
+    translate({ ...part, expression: inner, holds }, context);
+  const choose = (guard: Expression, yes: Formula, no: Formula): Formula =>
+    yes === TRUE && no === TRUE && levelOf({ ...part, expression: guard }, context.model) <= 1
+      ? TRUE
+      : junction("or", [
+          junction("and", [branch(guard, true), yes]),
+          junction("and", [branch(guard, false), no]),
+        ]);
+  const { operator, operands } = expression;
+  const [first, second, third] = operands;
+  if (operator.name === "$IfThenElse" && first && second && third)
+    return choose(first, branch(second), branch(third));
+  if ((operator.name === "\\equiv" || operator.name === "<=>") && first && second)
+    return choose(first, branch(second), branch(second, !part.holds));
+  if (operator.name !== "$Case") return null;
+  // As in TLC, the first arm with a true guard applies.
+  return operands.map(operandsOf).reduceRight<Formula>((otherwise, [guard, value]) => {
+    if (guard === undefined || value === undefined) return context.skip("unsupported", part);
+    const isOther = guard.kind === "opaque" && guard.what === "OTHER";
+    return isOther ? branch(value) : choose(guard, branch(value), otherwise);
+  }, TRUE);
+};
+
+/** The text of an expression that stands in the scope of a part; null if it cannot be written in the root module. */
+const print = (expression: Expression, { around }: Part, model: SpecModel): string | null =>
+  ifPrintable(() => printExpression(wrapped(expression, around, model), rootScope(model)), null);
+
+/** What holds from any later state on, if a formula holds in the first state. */
+const resumed = (formula: Formula): Formula => {
+  if (formula.kind === "predicate") return formula.isConstant ? formula : TRUE;
+  if ("operands" in formula) return junction(formula.kind, formula.operands.map(resumed));
+  return "binders" in formula ? quantified(formula.kind, formula.binders, resumed(formula.body)) : formula;
+};
+
+/** Inner obligations come first, because the definitions of outer ones use them. */
+const obligationsIn = (formula: Formula): readonly Obligation[] => {
+  if (formula.kind === "predicate") return [];
+  if (formula.kind === "step") return [formula];
+  if ("operands" in formula) return formula.operands.flatMap(obligationsIn);
+  return [...obligationsIn(formula.body), ...(formula.kind === "always" ? [formula] : [])];
+};
+
+const writeMonitor = (root: Formula, prefix: string): Omit<Monitor, "name" | "expression"> => {
+  const obligations = obligationsIn(root);
+  const numberOf = (obligation: Obligation): number => obligations.indexOf(obligation) + 1;
+  const call = (obligation: Obligation, values = obligation.symbols): string =>
+    `${prefix}${numberOf(obligation)}${values.length === 0 ? "" : `(${values.join(", ")})`}`;
+  const pending = (obligation: Obligation): string =>
+    `{{<<${[numberOf(obligation), ...obligation.symbols].join(", ")}>>}}`;
+  const combined = (kind: Formula["kind"], set: string): string =>
+    `${prefix}${kind === "and" || kind === "each" ? "And" : "Or"}(${set})`;
+
+  /** The DNF that remains of a formula after the current state. */
+  const dnf = (formula: Formula): string => {
+    if (formula.kind === "predicate") return `(IF ${formula.text} THEN {{}} ELSE {})`;
+    if ("symbols" in formula) return formula.kind === "step" ? pending(formula) : call(formula);
+    if ("binders" in formula) return combined(formula.kind, `{${dnf(formula.body)} : ${formula.binders}}`);
+    // Predicates guard the other operands, which may be undefined where the predicate decides.
+    const guards = formula.operands.filter((operand) => operand.kind === "predicate");
+    const others = formula.operands.filter(({ kind }) => kind !== "predicate").map(dnf);
+    return guards.reduceRight(
+      (rest, { text }) =>
+        formula.kind === "and" ? `(IF ${text} THEN ${rest} ELSE {})` : `(IF ${text} THEN {{}} ELSE ${rest})`,
+      (others.length === 1 ? others[0] : undefined) ?? combined(formula.kind, `{${others.join(", ")}}`),
+    );
+  };
+  const conjuncts = (formula: Formula): string => {
+    if (formula.kind === "and") return `(UNION {${formula.operands.map(conjuncts).join(", ")}})`;
+    if (formula.kind === "each") return `(UNION {${conjuncts(formula.body)} : ${formula.binders}})`;
+    return `{${dnf(formula)}}`;
+  };
+  const define = (obligation: Obligation): string =>
+    obligation.kind === "step"
+      ? `${call(obligation)} == IF ${obligation.action} THEN ${pending(obligation)} ELSE {}`
+      : `${call(obligation)} == ${prefix}And({${pending(obligation)}, ${dnf(obligation.body)}})`;
+  const arms = obligations.map((obligation) => {
+    const values = obligation.symbols.map((_, index) => `Conf_obligation[${index + 2}]`);
+    const prime = obligation.kind === "always" ? "'" : "";
+    return `Conf_obligation[1] = ${numberOf(obligation)} -> ${call(obligation, values)}${prime}`;
+  });
+  const progressed = `CASE ${[...arms, "OTHER -> {{}}"].join(" [] ")}`;
+  return {
+    definitions: [
+      ...dnfOperators(prefix),
+      ...obligations.map(define),
+      `${prefix}Start == ${prefix}Value(${conjuncts(root)} \\cup {{{}}})`,
+      `${prefix}Resume == ${prefix}Value(${conjuncts(resumed(root))} \\cup {{{}}})`,
+      `${prefix}Next(Conf_before) == ${prefix}Value({${prefix}Or({${prefix}And({(${progressed})`,
+      "  : Conf_obligation \\in Conf_alternative}) : Conf_alternative \\in Conf_dnf}) : Conf_dnf \\in Conf_before})",
+    ],
+    start: `${prefix}Start`,
+    resume: `${prefix}Resume`,
+    next: (value) => `${prefix}Next(${value})`,
+  };
+};
+
+/**
+ * `Or` and `And` of a set of DNFs, and the monitor's `Value` for one. `UNION {... : x \in {e}}` makes TLC evaluate `e`
+ * exactly once. `And` recurses only over the DNFs with several alternatives.
+ */
+const dnfOperators = (prefix: string): readonly string[] =>
+  String.raw`@Or($dnfs) ==
+  UNION {{$a \in $all : \A $b \in $all : $b \subseteq $a => $b = $a} : $all \in {UNION $dnfs}}
+RECURSIVE @Product(_, _)
+@Product($dnf, $dnfs) ==
+  IF $dnfs = {} THEN $dnf
+  ELSE UNION {UNION {@Product($product, $rest)
+                       : $product \in {@Or({{$a \cup $b : $a \in $dnf, $b \in $factor}})}, $rest \in {$dnfs \ {$factor}}}
+                : $factor \in {CHOOSE $any \in $dnfs : TRUE}}
+@And($dnfs) ==
+  UNION {IF {} \in $all THEN {}
+         ELSE UNION {@Product({UNION UNION ($all \ $several)}, $several)
+                       : $several \in {{$dnf \in $all : \E $a, $b \in $dnf : $a # $b}}}
+           : $all \in {$dnfs}}
+@Value($dnfs) == UNION {IF {} \in $all THEN {} ELSE $all : $all \in {$dnfs}}`
+    .replaceAll(/[@$]/g, prefix)
+    .split("\n");

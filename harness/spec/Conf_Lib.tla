@@ -106,19 +106,34 @@ Conf_Alike(a, b) ==
 Conf_IsIn(v, s) == \E e \in s : Conf_Alike(e, v)
 Conf_HasSize(s, t) == Cardinality(s) = Cardinality(t)
 
-Conf_One(s) == IF s = {} THEN {} ELSE {CHOOSE e \in s : TRUE}
-
 \* Sizes of sets up to Conf_Many, without enumerating those that have more.
 Conf_Many == 1000
 LOCAL Conf_Most(n) == IF n > Conf_Many THEN Conf_Many ELSE n
 Conf_SizeOf(s) == Conf_Most(Cardinality(s))
 Conf_Span(a, b) ==
-  IF b < a THEN 0 ELSE IF a < -Conf_Many \/ b > Conf_Many + a THEN Conf_Many ELSE Conf_Most(b - a + 1)
+  IF b < a THEN 0 ELSE IF a < 0 /\ b > Conf_Many + a THEN Conf_Many ELSE Conf_Most(Conf_Most(b - a) + 1)
 Conf_Sum(n, m) == Conf_Most(n + m)
 Conf_Product(n, m) == Conf_Most(n * m)
 RECURSIVE Conf_Power(_, _)
 Conf_Power(n, m) ==
   IF m = 0 THEN 1 ELSE IF n <= 1 THEN n ELSE IF m >= 10 THEN Conf_Many ELSE Conf_Product(n, Conf_Power(n, m - 1))
+
+\* Finding an element of a set that TLC cannot enumerate (membership.ts).
+Conf_One(s) == IF s = {} THEN {} ELSE {CHOOSE e \in s : TRUE}
+Conf_Find(s, Test(_)) == IF \E e \in s : Test(e) THEN {CHOOSE e \in s : Test(e)} ELSE {}
+Conf_OrElse(s, t) == IF s = {} THEN t ELSE s
+\* Values to try. n limits their number.
+Conf_Ends(a, b, n) ==
+  LET steps == 0..(IF n < Conf_Span(a, b) THEN n ELSE Conf_Span(a, b) - 1)
+  IN  {a + i : i \in steps} \cup (IF n = 0 THEN {} ELSE {b - i : i \in steps})
+Conf_SomeNaturals(n) == 0..n \cup {1000000000}
+Conf_SomeNegatives(n) == {-1 - i : i \in Conf_SomeNaturals(n)}
+Conf_Near(s) ==
+  UNION {(i - 1)..(i + 1) : i \in {j \in s : Conf_IsNumber(j) /\ -2147483647 < j /\ j < 2147483647}}
+Conf_SomeStrings(n) == {""} \cup {ToString(i) : i \in 0..n}
+Conf_SomeSubsets(s) == {{e} : e \in s} \cup {{e : e \in s}}
+Conf_Repeated(s) == {[i \in 1..n |-> e] : n \in 1..8, e \in s}
+
 LOCAL Conf_Stayed(a, b, careful) == IF careful THEN Conf_Alike(a, b) ELSE Conf_Same(a, b)
 
 \* An item is a tuple that begins with a pattern.

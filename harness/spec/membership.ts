@@ -1,4 +1,13 @@
-import { argumentsOf, fieldsOf, type Application, type Expression } from "./expression.ts";
+import {
+  argumentsOf,
+  fieldsOf,
+  placeText,
+  unwrap,
+  type Application,
+  type Definition,
+  type Expression,
+  type SpecModel,
+} from "./expression.ts";
 import {
   bodyScope,
   callIn,
@@ -8,7 +17,6 @@ import {
   substituted,
 } from "./printExpression.ts";
 import { bind, ifPrintable, ownName, withMeanings, type Scope } from "./scope.ts";
-import { isStandardModule, originOf } from "./specModel.ts";
 import { quote } from "./value.ts";
 
 /** TLA+ texts about a set that TLC need not enumerate. */
@@ -17,7 +25,10 @@ export interface Membership {
   readonly test: string;
   /** At least its size; Conf_Many if there are so many elements that nobody wants a list of them. */
   readonly size: string;
-  /** A set of a few of its elements, perhaps of none. */
+  /**
+   * A small subset, which TLC can compute even if the set is infinite. It is empty if no element was found, which does
+   * not show that the set is empty.
+   */
   readonly some: string;
   /** The expression that says what the set is, behind all names. */
   readonly of: Expression;
@@ -41,9 +52,28 @@ interface Context {
   readonly depth: number;
 }
 
-const MAX_DEPTH = 50;
+interface Parts extends Omit<Membership, "of"> {
+  /**
+   * Finite sets of values that are worth trying when a filter has rejected `some`. They need not be elements. There are
+   * several sets because TLC cannot put values of different types into one.
+   */
+  readonly candidates: (search: Search) => readonly string[];
+}
 
-const partly = (value: string, set: Expression, context: Context): Membership | null => {
+interface Search {
+  /** Roughly how many values to try. */
+  readonly width: number;
+  /** Sets of values with which a filter compares the element: `{now}` for `{t \in Nat : t > now}`. */
+  readonly hints: readonly string[];
+}
+
+type NamedParts = Parts & Pick<Membership, "of">;
+
+const MAX_DEPTH = 50;
+const SEARCH_WIDTH = 100;
+const MAX_CANDIDATE_SETS = 8;
+
+const partly = (value: string, set: Expression, context: Context): NamedParts | null => {
   const { scope, depth } = context;
   const inner = { ...context, depth: depth + 1 };
   if (depth > MAX_DEPTH) return null;
@@ -54,7 +84,11 @@ const partly = (value: string, set: Expression, context: Context): Membership | 
     const parts = partly(value, set.body, { ...inner, scope: local.scope });
     const within = (text: string): string => `(LET ${local.text} IN ${text})`;
     if (parts === null) return null;
-    return { ...parts, test: within(parts.test), size: within(parts.size), some: within(parts.some) };
+    const { test, size, some, candidates, of } = parts;
+    return {
+      ...{ test: within(test), size: within(size), some: within(some), of },
+      candidates: (search) => candidates(search).map(within),
+    };
   }
   if (set.kind !== "apply") return null;
   if (set.operator.kind === "declared" && context.hidden.has(set.operator.name)) return null;
@@ -65,14 +99,16 @@ const partly = (value: string, set: Expression, context: Context): Membership | 
   return parts ? { ...parts, of: set } : null;
 };
 
-const partlyDefined = (value: string, set: Application, context: Context): Membership | null => {
+const partlyDefined = (value: string, set: Application, context: Context): NamedParts | null => {
   const { scope } = context;
   const called = callIn(set, scope);
   if (called === undefined) return null;
   const { definition, texts } = called;
+  if (isCopyOfOverridden(definition, scope.model)) return null;
   if (definition.body.kind === "opaque") {
-    const standard = isStandardModule(originOf(definition)) ? STANDARD[ownName(definition.name)] : undefined;
-    const parts = standard?.(value, set, context);
+    // The cfg may have given a standard operator another value.
+    const isStandard = definition.body.what === "of a standard module";
+    const parts = isStandard ? STANDARD[ownName(definition.name)]?.(value, set, context) : null;
     return parts ? { ...parts, of: set } : null;
   }
   if (definition.recursive || definition.parameters.some(({ arity }) => arity > 0)) return null;
@@ -81,7 +117,22 @@ const partlyDefined = (value: string, set: Application, context: Context): Membe
   return partly(value, definition.body, { ...context, scope: inner });
 };
 
-type Parts = Omit<Membership, "of">;
+/**
+ * TLC applies `Op <- [Module]Other` to `Instance!Op` as well, but the model keeps the old body there. Such a copy is
+ * recognised by its original, whose body is no longer the one that was copied.
+ */
+const isCopyOfOverridden = ({ name, body }: Definition, { definitions }: SpecModel): boolean => {
+  if (!name.includes("!")) return false;
+  const { at } = unwrap(body).core;
+  return [...definitions.values()].some(
+    (original) =>
+      original.name === ownName(name) &&
+      original.at.module === at.module &&
+      original.at.line <= at.line &&
+      at.line <= original.at.endLine &&
+      placeText(original.body.at) !== placeText(at),
+  );
+};
 
 /** A part that has no test of its own is enumerated. */
 const anyOf = (value: string, set: Expression, context: Context): Parts =>
@@ -89,7 +140,12 @@ const anyOf = (value: string, set: Expression, context: Context): Parts =>
 
 const enumerated = (value: string, set: Expression, { scope }: Context): Parts => {
   const text = printExpression(set, scope);
-  return { test: `Conf_IsIn(${value}, ${text})`, size: `Conf_SizeOf(${text})`, some: `Conf_One(${text})` };
+  return {
+    test: `Conf_IsIn(${value}, ${text})`,
+    size: `Conf_SizeOf(${text})`,
+    some: `Conf_One(${text})`,
+    candidates: () => [text],
+  };
 };
 
 /** The same for several sets; null if none of them has a test. */
@@ -102,26 +158,66 @@ const someOf = (value: string, sets: readonly Expression[], context: Context): r
 
 type Reader = (value: string, set: Application, context: Context) => Parts | null;
 
-const numbers =
-  (size: (operands: readonly string[]) => string, first?: string): Reader =>
-  (value, set, { scope }) => ({
-    test: `(Conf_IsNumber(${value}) /\\ ${value} \\in ${printExpression(set, scope)})`,
-    size: size(set.operands.map((operand) => printExpression(operand, scope))),
-    some: first ?? `{${set.operands[0] ? printExpression(set.operands[0], scope) : ""}}`,
-  });
+/** The first of these sets that is not empty. TLC does not evaluate the later ones. */
+const firstNonEmpty = (sets: readonly string[]): string =>
+  sets.length === 0 ? "{}" : sets.reduceRight((rest, set) => `Conf_OrElse(${set}, ${rest})`);
+
+/** The first value in these sets that passes a test, as a set with at most one element. */
+const firstPassing = (sets: readonly string[], symbol: string, test: string): string =>
+  firstNonEmpty([...new Set(sets)].map((set) => `Conf_Find(${set}, LAMBDA ${symbol} : ${test})`));
 
 const MANY = "Conf_Many";
 
+const numberTest = (value: string, set: string): string =>
+  `(Conf_IsNumber(${value}) /\\ ${value} \\in ${set})`;
+
+const infiniteNumbers =
+  (hasNegative: boolean): Reader =>
+  (value, set, { scope, depth }) => {
+    const [text, symbol] = [printExpression(set, scope), `Conf_s${depth}`];
+    return {
+      test: numberTest(value, text),
+      size: MANY,
+      some: firstPassing(["{0}"], symbol, numberTest(symbol, text)),
+      candidates: ({ width, hints }) => [
+        [`Conf_SomeNaturals(${width})`, ...hints.map((hint) => `Conf_Near(${hint})`)].join(" \\cup "),
+        ...(hasNegative ? [`Conf_SomeNegatives(${width})`] : []),
+      ],
+    };
+  };
+
 const STANDARD: Readonly<Record<string, Reader>> = {
-  Nat: numbers(() => MANY, "{0}"),
-  Int: numbers(() => MANY, "{0}"),
-  "..": numbers((ends) => `Conf_Span(${ends.join(", ")})`),
+  Nat: infiniteNumbers(false),
+  Int: infiniteNumbers(true),
+  "..": (value, set, { scope }) => {
+    const ends = set.operands.map((operand) => printExpression(operand, scope)).join(", ");
+    return {
+      test: numberTest(value, printExpression(set, scope)),
+      size: `Conf_Span(${ends})`,
+      some: `Conf_Ends(${ends}, 0)`,
+      candidates: ({ width }) => [`Conf_Ends(${ends}, ${width})`],
+    };
+  },
   Seq: (value, { operands: [of] }, context) => {
     if (of === undefined) return null;
     const elements = eachIn(`DOMAIN ${value}`, (at) => anyOf(`${value}[${at}]`, of, context), context);
-    return { test: `(Conf_IsSequence(${value}) /\\ ${elements.test})`, size: MANY, some: "{Conf_Empty}" };
+    return {
+      test: `(Conf_IsSequence(${value}) /\\ ${elements.test})`,
+      size: MANY,
+      some: "{Conf_Empty}",
+      candidates: (search) => [
+        "{Conf_Empty}",
+        ...[elements.some, ...elements.candidates(narrowed(search, 2))].map((set) => `Conf_Repeated(${set})`),
+      ],
+    };
   },
 };
+
+/** The search for one of several parts, whose candidates are combined. */
+const narrowed = (search: Search, parts: number): Search => ({
+  ...search,
+  width: Math.floor(search.width ** (1 / parts)),
+});
 
 const eachIn = (set: string, read: (element: string) => Parts, { depth }: Context): Parts => {
   const name = `Conf_v${depth}`;
@@ -138,28 +234,91 @@ const joined =
     return {
       test: `(${parts.map(({ test }) => test).join(` ${operator} `)})`,
       size: parts.map(({ size }) => size).reduce((sum, size) => `Conf_Sum(${sum}, ${size})`),
-      some: operator === "\\/" ? (parts[0]?.some ?? "{}") : "{}",
+      some: operator === "\\/" ? firstNonEmpty(parts.map(({ some }) => some)) : "{}",
+      candidates: (search) => parts.flatMap(({ candidates }) => candidates(search)),
     };
   };
 
 const union = joined("\\/");
-const intersection = joined("/\\");
+
+/**
+ * For a set that keeps only some elements of another one. An element of the other set need not be an element of this
+ * one, so `some` contains only a value that has passed the whole test.
+ */
+const restricted =
+  (read: Reader, hintsOf: (set: Application, context: Context) => readonly string[] = () => []): Reader =>
+  (value, set, context) => {
+    const symbol = `Conf_s${context.depth}`;
+    const [parts, sample] = [read(value, set, context), read(symbol, set, context)];
+    if (parts === null || sample === null) return null;
+    const own = hintsOf(set, context);
+    const candidates = ({ width, hints }: Search) => parts.candidates({ width, hints: [...hints, ...own] });
+    // Hints come last: a filter may evaluate such an expression only where an earlier conjunct holds.
+    const search = { width: SEARCH_WIDTH, hints: [] };
+    const tried = [parts.some, ...parts.candidates(search), ...candidates(search)];
+    return { ...parts, candidates, some: firstPassing(tried, symbol, sample.test) };
+  };
+
+const intersection = restricted(joined("/\\"));
+
+const COMPARISONS: ReadonlySet<string> = new Set(["=", "<", ">", "\\leq", "\\geq"]);
+const CONNECTIVES: ReadonlySet<string> = new Set(["\\land", "\\lor", "\\lnot", "$ConjList", "$DisjList"]);
+
+/** Stands for the element in the text of a filter. */
+const ELEMENT = "Conf_element";
+
+const filterHints = ({ operands, bound }: Application, context: Context): readonly string[] => {
+  const symbols = bound.flatMap(({ uids }) => uids.map((uid) => [uid, ELEMENT] as const));
+  const inner = { ...context, scope: bind(context.scope, symbols) };
+  const hints = operands.flatMap((condition) => ifPrintable(() => hintsIn(condition, inner), []));
+  return hints.filter((hint) => !hint.includes(ELEMENT)).slice(0, MAX_CANDIDATE_SETS);
+};
+
+const hintsIn = (condition: Expression, context: Context): readonly string[] => {
+  const { scope, depth } = context;
+  if (condition.kind !== "apply" || depth > MAX_DEPTH) return [];
+  const { operator, operands } = condition;
+  if (CONNECTIVES.has(operator.name)) return operands.flatMap((operand) => hintsIn(operand, context));
+  if (COMPARISONS.has(operator.name))
+    return operands.map((operand) => `{${printExpression(operand, scope)}}`);
+  if (operator.name === "\\in" && operands[1] !== undefined)
+    return anyOf(ELEMENT, operands[1], context).candidates({ width: 1, hints: [] });
+  const called = callIn(condition, scope);
+  if (called === undefined || called.definition.recursive) return [];
+  const inner = bodyScope(called.definition, called.texts, scope);
+  return hintsIn(called.definition.body, { ...context, scope: inner, depth: depth + 1 });
+};
 
 /** Symbols of a set comprehension: the sets in it come from outside of their scope. */
 const [KEY, PART] = ["Conf_key", "Conf_part"];
 
 /** Of a set whose elements pass some tests as a whole, and consist of these parts. */
 const product = (tests: readonly string[], element: string, parts: readonly Parts[]): Parts => {
-  const symbols = parts.map(({ some }, index) => `${PART}${index + 1} \\in ${some}`);
+  const built = (sets: readonly string[]): string =>
+    `{${element} : ${sets.map((set, index) => `${PART}${index + 1} \\in ${set}`).join(", ")}}`;
+  const combinations = (search: Search) =>
+    parts.reduce<readonly (readonly string[])[]>(
+      (all, { candidates }) =>
+        candidates(narrowed(search, parts.length))
+          .flatMap((set) => all.map((sets) => [...sets, set]))
+          .slice(0, MAX_CANDIDATE_SETS),
+      [[]],
+    );
   return {
     test: `(${[...tests, ...parts.map(({ test }) => test)].join(" /\\ ")})`,
     size: parts.reduce((all, { size }) => `Conf_Product(${all}, ${size})`, "1"),
-    some: `{${element} : ${symbols.join(", ")}}`,
+    some: built(parts.map(({ some }) => some)),
+    candidates: (search) => combinations(search).map(built),
   };
 };
 
 const BUILTIN: Readonly<Record<string, Reader>> = {
-  STRING: (value) => ({ test: `Conf_IsString(${value})`, size: MANY, some: '{""}' }),
+  STRING: (value) => ({
+    test: `Conf_IsString(${value})`,
+    size: MANY,
+    some: '{""}',
+    candidates: ({ width, hints }) => [`Conf_SomeStrings(${width})`, ...hints],
+  }),
   SUBSET: (value, { operands: [of] }, context) => {
     if (of === undefined) return null;
     const elements = eachIn(value, (element) => anyOf(element, of, context), context);
@@ -167,17 +326,21 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
       test: `(Conf_IsSet(${value}) /\\ ${elements.test})`,
       size: `Conf_Power(2, ${elements.size})`,
       some: "{{}}",
+      candidates: (search) => [
+        "{{}}",
+        ...[elements.some, ...elements.candidates(search)].map((set) => `Conf_SomeSubsets(${set})`),
+      ],
     };
   },
   "\\union": union,
   "\\cup": union,
   "\\intersect": intersection,
   "\\cap": intersection,
-  "\\": (value, { operands: [all, without] }, context) => {
+  "\\": restricted((value, { operands: [all, without] }, context) => {
     const found = all && partly(value, all, context);
     if (found == null || without === undefined) return null;
     return { ...found, test: `(${found.test} /\\ ~ ${anyOf(value, without, context).test})` };
-  },
+  }),
   $SetOfFcns: (value, { operands: [domain, range] }, context) => {
     if (domain === undefined || range === undefined) return null;
     const keys = `DOMAIN ${value}`;
@@ -185,11 +348,13 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
     const inRange = eachIn(keys, (key) => anyOf(`${value}[${key}]`, range, context), context);
     const all = printExpression(domain, context.scope);
     const tests = [`Conf_IsFunction(${value})`, inDomain.test, `Conf_HasSize(${keys}, ${all})`, inRange.test];
-    const constant = `[${KEY} \\in ${all} |-> ${PART}1]`;
+    const constantFunctions = (images: string): string =>
+      `{[${KEY} \\in ${all} |-> ${PART}1] : ${PART}1 \\in ${images}}`;
     return {
       test: `(${tests.join(" /\\ ")})`,
       size: `Conf_Power(${inRange.size}, ${inDomain.size})`,
-      some: `{${constant} : ${PART}1 \\in ${inRange.some}}`,
+      some: constantFunctions(inRange.some),
+      candidates: (search) => inRange.candidates(search).map(constantFunctions),
     };
   },
   $SetOfRcds: (value, { operands }, context) => {
@@ -206,7 +371,7 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
     const element = parts.map((_, index) => `${PART}${index + 1}`);
     return product(tests, `<<${element.join(", ")}>>`, parts);
   },
-  $SubsetOf: (value, { operands: [condition], bound: [group] }, context) => {
+  $SubsetOf: restricted((value, { operands: [condition], bound: [group] }, context) => {
     const all = group?.domain && partly(value, group.domain, context);
     if (all == null || group === undefined || condition === undefined) return null;
     const parts = group.uids.map(
@@ -214,7 +379,7 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
     );
     const test = `(${all.test} /\\ ${printExpression(condition, bind(context.scope, parts))})`;
     return { ...all, test };
-  },
+  }, filterHints),
   UNION: (value, { operands: [sets] }, context) => {
     if (sets?.kind !== "apply") return null;
     if (sets.operator.name === "$SetEnumerate") return union(value, sets, context);
@@ -228,14 +393,24 @@ const BUILTIN: Readonly<Record<string, Reader>> = {
       test: `(\\E ${text} : ${each.test})`,
       size: `(IF \\E ${text} : ${each.size} = ${MANY} THEN ${MANY} ELSE ${whole})`,
       some: `UNION {${each.some} : ${text}}`,
+      candidates: (search) => each.candidates(search).map((some) => `UNION {${some} : ${text}}`),
     };
   },
   $IfThenElse: (value, { operands: [condition, ...sets] }, context) => {
     const found = someOf(value, sets, context);
     if (condition === undefined || found === null) return null;
     const [yes, no] = found;
-    const choice = (part: keyof Parts): string =>
-      `(IF ${printExpression(condition, context.scope)} THEN ${yes?.[part] ?? ""} ELSE ${no?.[part] ?? ""})`;
-    return { test: choice("test"), size: choice("size"), some: choice("some") };
+    if (yes === undefined || no === undefined) return null;
+    const choice = (ifTrue: string, ifFalse: string): string =>
+      `(IF ${printExpression(condition, context.scope)} THEN ${ifTrue} ELSE ${ifFalse})`;
+    return {
+      test: choice(yes.test, no.test),
+      size: choice(yes.size, no.size),
+      some: choice(yes.some, no.some),
+      candidates: (search) => [
+        ...yes.candidates(search).map((set) => choice(set, "{}")),
+        ...no.candidates(search).map((set) => choice("{}", set)),
+      ],
+    };
   },
 };

@@ -97,10 +97,11 @@ export const bindersWith = (
     if (parts.length === 0) return binder.text;
     const from = (part: LargePart): string => {
       const { symbols, isLarge, some, set } = part;
-      // Of `\E t \in Nat : Tick(t) \/ Stop`, any value will do for Stop.
+      // Of `\E t \in Nat : Tick(t) \/ Stop`, any element will do for Stop. If none is known, the set may still have
+      // one, so TLC has to enumerate it.
       return isUsed(symbols, occurrence)
         ? taken(part)
-        : `(IF ${isLarge} /\\ ${some} # {} THEN ${some} ELSE ${set})`;
+        : `Conf_OrElse(IF ${isLarge} THEN ${some} ELSE {}, ${set})`;
     };
     return parts.map((part) => `${part.symbols} \\in ${from(part)}`).join(", ");
   });
@@ -120,7 +121,7 @@ export interface LargePart {
   readonly symbols: string;
   readonly set: string;
   readonly isLarge: string;
-  /** A set of a few of its elements, perhaps of none. */
+  /** A small subset. It may be empty although the set is not. */
   readonly some: string;
   /** The expression that says what the set is. */
   readonly of: Expression;

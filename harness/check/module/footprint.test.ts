@@ -30,6 +30,13 @@ test.each([
   expect(canClash([other], [one])).toBe(matters);
 });
 
+test("additions to a counter clash unless they have the same limit", () => {
+  const below = (limit?: string) => [{ ...access("add", "a"), limit }];
+  expect(canClash(below("< 3"), below("< 3"))).toBe(false);
+  expect(canClash(below("< 3"), below("< 1"))).toBe(true);
+  expect(canClash(below("< 3"), below())).toBe(true);
+});
+
 test("a scalar may be any tuple of which only parts are known", () => {
   expect(isSamePart(access("read", "a"), access("read", part({ 1: "b" })))).toBe(true);
 });

@@ -175,6 +175,7 @@ export default defineConfig({
       models: electionModels,
       traces: ["traces/valid", "traces/invalid"],
       record: async (request) => (await import("./dist/systems/election/recorder.js")).recordRuns(request),
+      witnesses: 1,
       driver: `${SYSTEMS}/election/replayDriver.js`,
       // Connections keep the order of messages, so that nobody can notice that one.
       mutants: describe(everyMutant.filter(({ name }) => name !== "obeys-old-cession")),
@@ -195,6 +196,7 @@ export default defineConfig({
       cfg: "spec/published/trace.cfg",
       models: publishedModels,
       record: async (request) => (await import("./dist/systems/published/recorder.js")).recordRuns(request),
+      witnesses: 1,
       driver: `${SYSTEMS}/published/replayDriver.js`,
     },
     {
@@ -203,6 +205,7 @@ export default defineConfig({
       cfg: "spec/ledger/trace.cfg",
       models: ledgerModels,
       record: async (request) => (await import("./dist/systems/ledger/recorder.js")).recordRuns(request),
+      witnesses: 1,
       driver: `${SYSTEMS}/ledger/replayDriver.js`,
       mutants: describe(ledgerMutants),
     },

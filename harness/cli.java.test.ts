@@ -227,7 +227,7 @@ test("Ctrl-C while SANY reads the spec: inconclusive, because nothing is broken"
 
 test("Ctrl-C: the results so far are printed, inconclusive, and nothing is left behind", async () => {
   const { code, out, ownDir } = await interruptedAt("late", (dir) =>
-    said(path.join(dir, "batch-1", "follow-1", "user.out"), ", 1, 3"),
+    said(path.join(dir, "batch-1", "search-1", "user.out"), String.raw`matched\":2`),
   );
   expect(code).toBe(2);
   expect(out).toMatch(/^inconclusive .*endless\.ndjson: 2 of 3 events matched$/mu);

@@ -45,7 +45,7 @@ const MODULES = [
   "harness/check/module/Conf_Follower.tla",
   "harness/check/module/Conf_Silent.tla",
   "harness/check/module/Conf_Budget.tla",
-  "harness/check/module/Conf_Lanes.tla",
+  "harness/check/search/Conf_Search.tla",
   "harness/tlc/Training.tla",
   "harness/tlc/Training.cfg",
 ];

@@ -26,7 +26,7 @@ export const mergeTraces = (
   traces: readonly Trace[],
   skew?: number,
   silent?: readonly string[],
-  parametersOf?: ParametersOf,
+  { parametersOf, givesInitialState = isInitial }: SpecKnowledge = {},
 ): Result<Trace> => {
   const sorted = traces
     .map((trace) => joinCalls(trace, parametersOf))
@@ -38,7 +38,7 @@ export const mergeTraces = (
   const lanes = lanesOf(sorted, skew !== undefined);
   const causes = createCauses(lanes, silent);
   if (causes.problems.length > 0) return failure(...causes.problems);
-  const merged = mergeLanes(lanes, causes, skew);
+  const merged = mergeLanes(lanes, causes, skew, givesInitialState);
   if (!merged.ok) return merged;
   const run = {
     file: latestFiles(sorted.map(({ file }) => file)).join(" + "),
@@ -48,6 +48,13 @@ export const mergeTraces = (
   };
   return skew === undefined ? success(run) : withTimes(run, skew);
 };
+
+/** What only the spec says about events. */
+export interface SpecKnowledge {
+  readonly parametersOf?: ParametersOf;
+  /** Default: the event is named Init. */
+  readonly givesInitialState?: (event: TraceEvent) => boolean;
+}
 
 const headerProblems = (first: Trace, other: Trace): readonly Problem[] => {
   const place = { file: other.file, line: 1 };
@@ -75,11 +82,12 @@ const mergeLanes = (
   lanes: readonly Lane[],
   causes: Causes,
   skew: number | undefined,
+  givesInitialState: (event: TraceEvent) => boolean,
 ): Result<Pick<Trace, "events" | "gap" | "order">> => {
   const merge = new Merge(lanes, causes);
   // Each file may begin with the initial state, which comes before all steps of the run.
   for (const [index, { next }] of merge.heads.entries())
-    if (next !== undefined && isInitial(next.event)) merge.take(index);
+    if (next !== undefined && givesInitialState(next.event)) merge.take(index);
   const initial = [...merge.events.keys()];
   const timed = lanes.map(({ events }) => hasTimes(events));
   const isTimed = skew === undefined ? !timed.includes(false) : timed.includes(true);

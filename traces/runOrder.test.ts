@@ -189,7 +189,9 @@ test("a file without times leaves the others in their order", () => {
 test("a call that ends as another action keeps the arguments that this action takes", () => {
   const asked = { id: "1", action: "Put", args: { key: "a", item: 1 }, began: 1 };
   const calls = log("a", asked, { id: "1", action: "Full", began: 1, ended: 2 });
-  const run = mergeTraces([calls], undefined, undefined, (action) => (action === "Full" ? ["key"] : []));
+  const run = mergeTraces([calls], undefined, undefined, {
+    parametersOf: (action) => (action === "Full" ? ["key"] : []),
+  });
   expect(run.ok && run.value.events.map(({ event }) => event.args)).toEqual([{ key: "a" }]);
 });
 

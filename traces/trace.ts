@@ -14,8 +14,6 @@ export interface Trace {
   readonly late?: Pick<Trace, "events" | "gap">;
   /** Of several processes: `events` may have happened in another order. */
   readonly order?: RunOrder;
-  /** Why it is unknown whether the run diverges: some orders of its events were not tried. */
-  readonly undecided?: string;
   /** What happened, in the words of the project file. */
   readonly story?: readonly StoryLine[];
   /** What the file says of its steps and the spec has no argument for: `pay.amount`. */
@@ -60,15 +58,4 @@ export interface LocatedEvent extends FurtherLines {
   readonly lacks?: string;
   /** Of a call without an answer: whether it happens in the order that a search has found. */
   readonly happened?: boolean;
-  readonly deadEnd?: DeadEnd;
-}
-
-/** A search has found that a run can go no further than this event. TLC need not follow the run again to say why. */
-export interface DeadEnd {
-  /** All states before the event, as TLC prints them. */
-  readonly states: readonly string[];
-  /** The states some events earlier. Repairs begin there, because leaving out an earlier event would change nothing. */
-  readonly earlier?: { readonly events: number; readonly states: readonly string[] } | undefined;
-  /** The next events of other processes, which cannot happen there either. Each is one step of the spec. */
-  readonly others: readonly LocatedEvent[];
 }

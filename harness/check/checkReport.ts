@@ -68,13 +68,60 @@ export interface TraceReport {
   readonly stuttering?: number;
   /** How many calls never ended: each may have happened or not. Absent if all calls ended. */
   readonly unanswered?: number;
-  /** Why the verdict is inconclusive. */
+  /** How the search arrived at the verdict. */
+  readonly search?: SearchReport;
+  /** Why the verdict is inconclusive: for programs, and in words. */
+  readonly cause?: Cause;
   readonly reason?: string;
   /** The part of the spec that could not be evaluated, if that is why. */
   readonly fault?: TraceFault;
   /** What the header expects; present in traces that must be rejected. */
   readonly expected?: { readonly line: number; readonly mistake: string; readonly met: boolean };
+  /** Of a conforming run, with `--witness`. */
+  readonly witness?: WitnessReport;
 }
+
+/** The files of a witness. Without `reason`, all other keys are present. */
+export interface WitnessReport {
+  readonly itf?: string;
+  /** The module that plain TLC checks, the module with the states, and the cfg. */
+  readonly module?: string;
+  readonly data?: string;
+  readonly cfg?: string;
+  /** Checks the module with plain TLC; a line for a POSIX shell in the current folder. */
+  readonly command?: string;
+  /** What TLC does not show by accepting the module. */
+  readonly notCovered?: readonly string[];
+  /** Why there is no module. */
+  readonly reason?: string;
+}
+
+export interface SearchReport {
+  /** `exhaustive` has no reductions. */
+  readonly mode: "default" | "exhaustive";
+  /** A behaviour that matches, or a search that ran to its end without one. Null if the verdict is inconclusive. */
+  readonly decidedBy: "witness" | "refutation" | null;
+  /** The reductions that omitted part of the search. A refutation relies on them; a witness does not. */
+  readonly reductions: readonly (
+    "partial-order" | "partitioning" | "read-only" | "relaxation" | "subsumption" | "symmetry"
+  )[];
+  /** How often the search tried an event, or the silent steps, in some state. */
+  readonly moves: number;
+}
+
+/** docs/verdicts.md explains each of them. */
+export type Cause =
+  | "timeout"
+  | "memory"
+  | "interrupted"
+  | "silent-bound"
+  | "evaluation"
+  | "gap"
+  | "impure-spec"
+  | "open-initial-state"
+  | "open-state"
+  | "state-too-large"
+  | "tool-failure";
 
 /** An event of a trace, and where it stands. */
 interface EventAt {

@@ -54,7 +54,7 @@ const remove = (file: string): Promise<void> => rm(file, { force: true }).catch(
 
 /** Options that say how to get a result and where it goes, but do not change it. */
 const ASIDE: ReadonlySet<string> = new Set([
-  ...["shard", "reporter", "json", "outDir", "coverageOut", "lcov", "verbose"],
+  ...["shard", "reporter", "json", "outDir", "coverageOut", "lcov", "witness", "verbose"],
   ...["jobs", "timeout", "memory", "cache", "tla2tools"],
 ]);
 

@@ -36,6 +36,8 @@ export interface CheckOptions extends CommonOptions, CoverageOptions {
   readonly everyOrder?: boolean;
   /** Judge while the files grow. */
   readonly follow?: boolean;
+  /** The folder for the witnesses of conforming runs. */
+  readonly witness?: string;
 }
 
 type Checked = CommandResult<CheckReport | ChecksReport | FailedReport<"check">>;
@@ -68,7 +70,7 @@ const checkOne: Check = async (paths, options, context) => {
   // Any option that says where to write it requests it.
   const coverage = options.coverage === true || coverageOut !== undefined || lcov !== undefined;
   const wanted = await requestedBlob("check", paths, { ...options, ...(coverage && { coverage }) });
-  const { session, spec, choice } = await openProject("check", options, context, {
+  const { session, spec, choice, project } = await openProject("check", options, context, {
     purpose: "traces",
     choose: (project) => findInput(paths, project, options, context.failed),
     ahead: ({ ahead, runsAhead }) => ahead ?? runsAhead,
@@ -76,7 +78,13 @@ const checkOne: Check = async (paths, options, context) => {
   const { cache } = session;
   const { ahead, runs, traces, files } = choice;
   const how = { ...session, ahead, coverage, everyOrder, verdicts: cache?.verdicts(spec, { coverage }) };
-  const { reordered, ...found } = await judge(runs, spec, how);
+  const { reordered, ...found } = await (options.witness === undefined
+    ? judge(runs, spec, how)
+    : (await import("./witnesses.ts")).judgeWithWitnesses(
+        runs,
+        { folder: options.witness, project, spec, toolchain: session.toolchain },
+        how,
+      ));
   // Loaded only when needed: its packages take longer to load than a check with all verdicts cached.
   const unwritten = coverage
     ? await (await import("./coverage.ts")).writeCoverage(checkReport(found), spec, options)

@@ -60,6 +60,12 @@ const addChecks = (program: Command, perform: Perform): void => {
     .option("--merge", "the files named, and those of each folder, are one run each: one file a node, say")
     .option("--every-order", "the logs are one run, and each order that they allow must fit")
     .option("--follow", "judge the logs of one run while they grow, until an event does not fit or Ctrl-C")
+    .addOption(
+      new Option(
+        "--witness <dir>",
+        "write each conforming run's behaviour as ITF, and as a module that plain TLC checks (docs/witness.md)",
+      ).conflicts("follow"),
+    )
     .addHelpText("after", CHECK_EXAMPLE)
     .action(perform(async () => (await import("./check.ts")).check));
   declaring(verbose(program.command("explain")))
@@ -365,7 +371,14 @@ const addTools = (program: Command, perform: Perform): void => {
 const declaring = (command: Command): Command =>
   common(command)
     .option("--silent <names>", "actions of the spec that no event logs, joined by commas")
-    .option("--max-silent <n>", "silent steps before one event; then a part of the verdict (default 3)");
+    .option("--max-silent <n>", "silent steps before one event; then a part of the verdict (default 3)")
+    .addOption(searchOption());
+
+const searchOption = (): Option =>
+  new Option(
+    "--search <mode>",
+    "exhaustive turns off every reduction: slower, with the same verdicts",
+  ).choices(["default", "exhaustive"]);
 
 /** For commands on a state graph: how much of it to explore. */
 const limiting = (command: Command): Command =>

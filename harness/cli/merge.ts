@@ -167,6 +167,7 @@ const mergeProjects = (
       badTraces: firstOf(tests.map(({ badTraces }) => badTraces)),
       mistakes: firstOf(tests.map(({ mistakes }) => mistakes)),
       mutants: firstOf(tests.map(({ mutants }) => mutants)),
+      witnesses: tests.find(({ witnesses }) => witnesses !== undefined)?.witnesses,
       untried: tests.reduce((sum, { untried }) => sum + untried, 0),
     },
   };

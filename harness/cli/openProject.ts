@@ -134,6 +134,7 @@ const fromCommandLine = async (spec: string, { config, cfg, project }: CommonOpt
     driver: null,
     mutants: {},
     types: null,
+    witnesses: 0,
     slow: false,
     declarations,
     declaredIn: { file: config, silentOnCommandLine: false },

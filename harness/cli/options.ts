@@ -24,6 +24,8 @@ export interface CommonOptions {
   /** Names of silent actions, joined by commas, and how many silent steps may come before one event. */
   readonly silent?: string;
   readonly maxSilent?: string;
+  /** `exhaustive` turns off every reduction of the search. */
+  readonly search?: "default" | "exhaustive";
   readonly json?: boolean;
   readonly outDir?: string;
   readonly jobs?: string;

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { recordTrace } from "../../traces/record.ts";
 import type { Project } from "./config/project.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { EMPTY_SPEC } from "../check/fixtures/emptySpec.ts";
 import { recordRuns } from "./runProject.ts";
 
 it("puts the starts of each program together, and names those that do not fit", async () => {
@@ -23,7 +23,7 @@ it("puts the starts of each program together, and names those that do not fit", 
     signal: new AbortController().signal,
   };
   const project = { record, file: null } as unknown as Project;
-  const { files, problems } = await recordRuns(project, request, {} as LoadedSpec);
+  const { files, problems } = await recordRuns(project, request, EMPTY_SPEC);
   expect(files.map((file) => path.basename(file))).toEqual(["good.ndjson"]);
   expect(readFileSync(files[0] ?? "", "utf8")).toMatch(/"seq":1.*Boot.*\n.*"seq":2.*Write/);
   expect(problems).toMatchObject([{ file: path.join(folder, "bad.ndjson.1") }]);

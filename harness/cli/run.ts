@@ -4,7 +4,7 @@ import { checkText } from "../report/checkText.ts";
 import { moduleFiles } from "../report/html/page.ts";
 import { modelText } from "../report/modelText.ts";
 import { replayText } from "../report/replayText.ts";
-import type { ProjectReport, RunReport } from "../report/report.ts";
+import type { ProjectReport, RunReport, WitnessTally } from "../report/report.ts";
 import { itemsOf, shardText, WHOLE } from "../shard.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import { counted, problemLines, warningLine, seconds, table } from "../text.ts";
@@ -258,9 +258,16 @@ const checkRow = ({ traces, verdict, coverage }: CheckReport): Row => {
   return ["traces", verdict ?? "not checked", figures];
 };
 
+const witnessRow = ({ accepted, rejected, unevaluated }: WitnessTally): Row => [
+  "witnesses",
+  rejected > 0 ? `${rejected} REJECTED` : accepted > 0 ? "accepted" : "not checked",
+  `plain TLC accepts ${accepted} of a sample of ${accepted + rejected + unevaluated}` +
+    (unevaluated === 0 ? "" : `; it cannot evaluate ${unevaluated}`),
+];
+
 const selfTestRows = ({ leftOut, selfTest }: ProjectReport): readonly Row[] => {
-  const { badTraces, mistakes, mutants, untried } = selfTest;
-  const rows: Row[] = [];
+  const { badTraces, mistakes, mutants, untried, witnesses } = selfTest;
+  const rows: Row[] = witnesses === undefined ? [] : [witnessRow(witnesses)];
   const add = (what: string, [caught, total]: readonly [number, number], missed: string, more = ""): void =>
     void rows.push(
       caught === total

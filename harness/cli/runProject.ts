@@ -44,6 +44,7 @@ import { recordTraces } from "./record.ts";
 import { replayBuilt } from "./replay.ts";
 import { graphRequest, type Session } from "./session.ts";
 import { expanded, readJudged } from "./userFiles.ts";
+import { checkWitnessSample } from "./witnesses.ts";
 
 interface RunOptions {
   /** Include what is slow. */
@@ -80,7 +81,7 @@ export const runProject = async (
   const graphs = await openGraphs(project, wanted, at("graph"));
   const replayed = await replayAll(project, graphs.values.filter(replays), session);
   const judged = does("traces") ? await checkOwnTraces(project, options, at("check")) : NOT_JUDGED;
-  const { check, badTraces, mistakes, failures } = judged;
+  const { check, badTraces, mistakes, witnesses, failures } = judged;
   const { mutants, untried, problems } = does("mutants")
     ? await tryMutants(project, {
         ...options,
@@ -98,7 +99,7 @@ export const runProject = async (
       failures,
       replays: replayed.reports,
       replay: replayed.reports[0] ?? null,
-      selfTest: { badTraces, mistakes, mutants, untried },
+      selfTest: { badTraces, mistakes, mutants, untried, ...(witnesses && { witnesses }) },
       notDeclared: notDeclared(project),
       leftOut: project.models.length - models.length,
     },
@@ -201,7 +202,7 @@ const flagsOf = ({ name, file }: Project): Flags => ({
 interface JudgedTraces
   extends
     Pick<ProjectReport, "check" | "failures">,
-    Pick<SelfTestReport, "badTraces" | "mistakes">,
+    Pick<SelfTestReport, "badTraces" | "mistakes" | "witnesses">,
     Pick<JudgedProject, "traceOf"> {
   /** Null when there was nothing to judge. */
   readonly spec: LoadedSpec | null;
@@ -251,7 +252,15 @@ const checkOwnTraces = async (
     judged.reordered.get(run) ??
     (runs.includes(run) ? run : await readJudged(run, runs, { spec, most: Infinity })) ??
     run;
+  const sample =
+    project.witnesses > 0 && traces.some((trace) => trace.verdict === "conforms") && !isStopped(session)
+      ? await checkWitnessSample(
+          { traces, runs, size: project.witnesses, project, spec },
+          below(session, "witnesses"),
+        )
+      : undefined;
   return {
+    witnesses: sample?.tally,
     check:
       traces.length === 0
         ? null
@@ -260,7 +269,7 @@ const checkOwnTraces = async (
     mistakes: await mistakesNoticed(traces, readOrdered, spec, below(session, "mistakes")),
     failures,
     spec,
-    problems: [...problems, ...report.errors],
+    problems: [...problems, ...report.errors, ...(sample?.problems ?? [])],
     traceOf: async (name) =>
       reordered.get(name) ?? judged.reordered.get(name) ?? (await readJudged(name, runs, { spec })),
   };

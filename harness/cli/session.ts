@@ -23,6 +23,7 @@ import { positiveInteger, reasonOf, type CommandContext, type CommonOptions } fr
 export interface Session extends TlcSession {
   /** Of everything random. */
   readonly seed: number;
+  readonly search?: CommonOptions["search"];
   readonly cache?: ResultCache;
 }
 
@@ -45,9 +46,10 @@ export const openSession = async (
     turns: createTurns(limits.jobs),
     toolchain: { ...toolchain, outputs },
     runDir,
+    search: options.search,
     signal,
     progress,
-    cache: isCached ? await openResultCache(toolchain, env) : undefined,
+    cache: isCached ? await openResultCache(toolchain, env, options.search) : undefined,
   };
 };
 
@@ -155,7 +157,7 @@ export const storeFolders = (env: Environment) => ({
   outputs: outputFolder(cacheFolder(env)),
 });
 
-export const openResultCache = async (toolchain: Toolchain, env: Environment) => {
+export const openResultCache = async (toolchain: Toolchain, env: Environment, search?: Session["search"]) => {
   const folders = storeFolders(env);
   const verdicts = await openStore(folders.verdicts, VERDICT_LIMITS);
   const specs = await openStore(folders.specs, MODEL_LIMITS);
@@ -172,7 +174,7 @@ export const openResultCache = async (toolchain: Toolchain, env: Environment) =>
     loadModel: models.load,
     /** The verdicts on traces of a spec. */
     verdicts: (spec: LoadedSpec, asked: AskedOfTraces): VerdictStore | undefined => {
-      const context = contextOf(spec, asked);
+      const context = contextOf(spec, { ...asked, search });
       return context === undefined
         ? undefined
         : createVerdicts(verdicts, { context, isUnchanged: isSameJar });

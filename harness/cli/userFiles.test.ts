@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { SAVED_FORMS } from "../../traces/fixtures/savedForms.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { EMPTY_SPEC } from "../check/fixtures/emptySpec.ts";
 import { readJudged, shownText } from "./userFiles.ts";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "shown-"));
@@ -32,7 +32,7 @@ test.each([
     .map((event, index) => ({ seq: index + 1, ...event }));
   const all = [{ format: "tla-trace", version: 1, spec: "Queue" }, ...events];
   writeFileSync(file, all.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  const trace = await readJudged(file, [file], { spec: {} as LoadedSpec });
+  const trace = await readJudged(file, [file], { spec: EMPTY_SPEC });
   expect(trace?.events.map(({ event }) => [event.seq, event.action])).toEqual(
     actions.map((action, index) => [index + 1, action]),
   );

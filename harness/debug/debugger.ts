@@ -6,7 +6,7 @@ import type { TraceReport } from "../check/checkReport.ts";
 import { explainTraces } from "../check/explain/explain.ts";
 import { stepText } from "../check/explain/repairs/looksLikeText.ts";
 import { untriedFor } from "../check/explain/repairs/untried.ts";
-import type { SegmentResult } from "../check/follow/follow.ts";
+import type { SegmentResult } from "../check/search/segmentResult.ts";
 import { expandEvent, type Segment } from "../check/input/composition.ts";
 import { unknownNames } from "../check/input/names.ts";
 import { judge } from "../check/judge/judge.ts";
@@ -282,16 +282,19 @@ const nextStates = async (
   if (states.length > 0) return { states, more: steps.isCut(events.length) ? TOO_MANY : undefined };
   if (steps.statesAt(0).length === 0) return { states, more: FORBIDDEN };
   const matched = events.findLastIndex((_, index) => steps.statesAt(index).length > 0);
-  const stopped = { ...NOTHING_ELSE, trace: segment, matched };
-  const { explanations } = await explainTraces([stopped], spec, {
+  const stopped = { ...NOTHING_ELSE, given: segment, trace: segment, matched };
+  const asked = await explainTraces([stopped], spec, {
     ...session,
     runDir: path.join(session.runDir, "why"),
     clashes: createTypeClashes(spec.modelValues),
     looksLike: false,
   });
-  const explained = explanations.get(segment);
-  const { divergence, reason } = asLogged({ ...stopped, explained }, spec);
-  return divergence === null
+  const explained = asked.explained[0]?.explained;
+  const { divergence, reason } = asLogged(
+    { ...stopped, explained, cut: explained?.boundReached === true },
+    spec,
+  );
+  return divergence === null || explained?.divergence === null
     ? { states: [], more: reason ?? "TLC did not say why the event leads nowhere" }
     : { states: [], divergence };
 };
@@ -321,18 +324,9 @@ const nextState = (before: StateValues, { state, steps }: Arrival, spec: LoadedS
 });
 
 /** What the search for reasons does not need. */
-const NOTHING_ELSE: Omit<SegmentResult, "trace" | "matched"> = {
-  ended: "rejected",
-  branches: [],
-  silent: [],
-  circles: [],
-  cut: false,
-  stuttering: [],
-  idle: false,
-  end: [],
-  marks: [],
-  states: [],
-  laws: [],
+const NOTHING_ELSE: Omit<SegmentResult, "given" | "trace" | "matched"> = {
+  ...{ ended: "rejected", cut: false, search: { mode: "exhaustive", reductions: [], moves: 0 } },
+  ...{ order: [], silent: [], circles: [], stuttering: 0, idle: false, end: [], laws: [] },
 };
 
 /** Each answer may be as large as a few hundred states. */

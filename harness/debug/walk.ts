@@ -147,7 +147,7 @@ const writeWalkFiles = (segment: Segment, spec: LoadedSpec, { runDir, clashes, f
     constants: constantDefinitions([segment], spec, names),
     name: "Conf_Walk",
     recorders: [stepRecorder(spec, quiet)],
-    silent: plan && { plan, path: false },
+    silent: plan,
     lines: printLines(spec, first, quiet),
     constraint: "Conf_WalkPrint",
   });

@@ -9,6 +9,7 @@ import { strictWarnings } from "../verdict.ts";
 import { shown } from "./cases/shownPath.ts";
 import { counted, listed, seconds, shellLine, warningLine } from "../text.ts";
 import { asLines, asText, equations, errorLines, type Lines, listLine } from "./lines.ts";
+import { witnessLines } from "./witnessText.ts";
 
 /** `tla-conformance check` for people; with `verbose` conforming traces and frontier states too. */
 export const checkText = (report: CheckReport, verbose: boolean): string => {
@@ -16,6 +17,7 @@ export const checkText = (report: CheckReport, verbose: boolean): string => {
   return asText(
     traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...storyLines(trace), ""] : [])),
     verbose ? traces.flatMap((trace) => traceLines(trace, { verbose })) : groupedLines(traces, explain),
+    witnessLines(traces, verbose),
     errorLines(errors),
     warnings.map(warningLine),
     summaryLines(report),
@@ -37,6 +39,7 @@ export const checksText = (
       const systems = run.flatMap(({ check, trace }) => systemLines(check, trace));
       return asLines(run[0].trace.file, withStory && storyLines(withStory.trace), systems, "");
     }),
+    checks.flatMap(({ name, traces }) => witnessLines(traces, verbose, `${name}: `)),
     errorLines(distinctProblems(errors)),
     verbose && warnings.map(warningLine),
     `${counted(runs.length, "run")}, ${seconds(durationMs)}`,
@@ -124,7 +127,7 @@ interface TraceDetail extends Pick<CheckReport, "explain"> {
 export const traceLines = (trace: TraceReport, { verbose, explain }: TraceDetail): readonly string[] => {
   const { file, verdict, events, matched, expected, divergence, waiting = [] } = trace;
   const head = `${verdict.padEnd(12)} ${file}: ${matched} of ${counted(events, "event")} matched`;
-  if (verdict === "conforms") return verbose ? asLines(head, silentStepLines(trace)) : [];
+  if (verdict === "conforms") return verbose ? asLines(head, silentStepLines(trace), searchLine(trace)) : [];
   const command = commandFor(trace, explain);
   const asExpected = expected?.met
     ? "as its header expects"
@@ -136,8 +139,19 @@ export const traceLines = (trace: TraceReport, { verbose, explain }: TraceDetail
     waitingLines(file, waiting),
     brokenLines(trace),
     verbose && silentStepLines(trace),
+    verbose && searchLine(trace),
     expected && `  ${asExpected}: ${expected.mistake}`,
   );
+};
+
+/** What decided the verdict. Results of earlier versions, which `merge` reads, do not say. */
+const searchLine = ({ search, cause }: TraceReport): Lines => {
+  if (search === undefined) return [];
+  const { mode, decidedBy, reductions, moves } = search;
+  const effort = `${mode} search, ${counted(moves, "move")}`;
+  if (decidedBy === "witness") return `  decided by a witness (${effort})`;
+  if (decidedBy === null) return `  not decided, cause: ${cause ?? "unknown"} (${effort})`;
+  return `  decided by a search that ran to its end (${effort}, reductions: ${reductions.join(", ") || "none"})`;
 };
 
 const strictLine = (warnings: number): string =>

@@ -116,6 +116,15 @@ export interface SelfTestReport {
   readonly mutants: readonly MutantReport[] | null;
   /** How many were left for `--all`. */
   readonly untried: number;
+  /** Absent unless the project asks for witnesses and some of its traces conform. */
+  readonly witnesses?: WitnessTally;
+}
+
+/** What plain TLC says about a sample of witnesses. */
+export interface WitnessTally {
+  readonly accepted: number;
+  readonly rejected: number;
+  readonly unevaluated: number;
 }
 
 /** A deliberate bug of the implementation. */

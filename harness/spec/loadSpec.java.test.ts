@@ -256,7 +256,7 @@ describe.skipIf(!toolchain.ok)("a PlusCal translation with other checksums than 
     const spec = await fixtureSpec("Calls", path.join(folder, "calls"));
     const session = sessionIn(path.join(folder, "calls", "run"));
     await judgeLoaded([{ name: "call", events: [{ action: "m1" }] }], spec, { folder, session });
-    const printed = await readFile(path.join(session.runDir, "batch-1", "follow-1", "tlc.out"), "utf8");
+    const printed = await readFile(path.join(session.runDir, "batch-1", "search-1", "tlc.out"), "utf8");
     expect(printed).toContain("Calls.tla");
     expect(printed).not.toContain("PlusCal");
   });

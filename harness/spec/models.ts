@@ -65,6 +65,7 @@ const decodeModel = (payload: unknown): SpecModel =>
 /** The options of a check that affect its result for a trace. */
 export interface AskedOfTraces {
   readonly coverage: boolean;
+  readonly search?: string | undefined;
   readonly looksLike?: boolean;
   readonly reasons?: string;
   readonly pieceEvents?: number;

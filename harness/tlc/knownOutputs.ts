@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { ownJar } from "./program.ts";
 import type { Child } from "./supervise.ts";
 import type { TlcJob } from "./job.ts";
 import { javaOptions } from "./java.ts";
@@ -30,7 +31,7 @@ const MAX_BYTES = 8 * 1024 * 1024;
 const FINAL: readonly (number | null)[] = [0, 10, 11, 12, 13, 14, 75, 76, 77];
 
 /** These depend on the machine. */
-const LIMITS = ["OutOfMemoryError", "StackOverflowError"];
+const LIMITS = ["OutOfMemoryError", "StackOverflowError", "OutOfTime"];
 
 /** What the file of a run has; undefined if it is too long, or if the run may end in another way next time. */
 const lastingOutput = (status: number | null, file: string): string | undefined => {
@@ -44,10 +45,15 @@ export interface ModuleTexts {
   readonly texts: readonly string[];
 }
 
-/** The modules in the folder of a job's root module. */
+/** The file next to a root module from which the search reads its runs (search/README.md). */
+export const SEARCH_INPUT = "Conf_Search.txt";
+
+/** The modules in the folder of a job's root module, and the input of the search. */
 export const modulesBeside = async ({ module }: TlcJob): Promise<ModuleTexts> => {
   const folder = path.dirname(path.resolve(module));
-  const names = (await readdir(folder)).filter((name) => name.endsWith(".tla")).toSorted();
+  const names = (await readdir(folder))
+    .filter((name) => name.endsWith(".tla") || name === SEARCH_INPUT)
+    .toSorted();
   const texts = await Promise.all(names.map((name) => readFile(path.join(folder, name), "latin1")));
   return { names, texts };
 };
@@ -68,8 +74,13 @@ export const outputKey = async (job: TlcJob, { names, texts }: ModuleTexts): Pro
   const { workers, deadlock, coverage = false } = job;
   const config = withoutMark(await readFile(job.config, "latin1"));
   const asked = [path.basename(job.module), workers, deadlock, coverage];
-  return digestOf(jar.sha256, java.identity, asked, config, names, texts.map(withoutMark));
+  return digestOf(jar.sha256, ownClasses(), java.identity, asked, config, names, texts.map(withoutMark));
 };
+
+let ownDigest: string | undefined;
+
+/** The search is part of a run, so its output depends on our own classes, too. */
+const ownClasses = (): string => (ownDigest ??= digestOf(readFileSync(ownJar(), "latin1")));
 
 /** Modules of TLC and its community that only calculate; others may read files or the clock. */
 export const PURE_MODULES: ReadonlySet<string> = new Set(

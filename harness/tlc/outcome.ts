@@ -110,17 +110,23 @@ const unexplained = (run: TlcRun): TlcOutcome => {
   return { kind: "stopped", why: "unknown", message };
 };
 
+export const outOfTimeText = (milliseconds: number): string =>
+  `TLC did not finish in time; it was stopped after ${seconds(milliseconds)}`;
+
+export const outOfMemoryText = (milliseconds: number, heap: string): string =>
+  `TLC ran out of memory after ${seconds(milliseconds)} (${heap}): give it more with --memory`;
+
 const stoppedMessage = (run: TlcRun, ended: Exclude<TlcRun["ended"], "finished">): string => {
   const time = seconds(run.durationMs);
   const heap = run.command.find((word) => word.startsWith("-Xmx")) ?? "";
   return {
-    timeout: `TLC did not finish in time; it was stopped after ${time}`,
+    timeout: outOfTimeText(run.durationMs),
     killed: `TLC was killed by somebody else after ${time}: perhaps by the system, for lack of memory; then let it take less with --memory`,
     aborted: `TLC was stopped on request after ${time}`,
     outOfMemory:
       shortageIn(run.stderrTail) === "system"
         ? `the system gave Java too little memory for ${heap}: let it take less with --memory, or give the machine or container more`
-        : `TLC ran out of memory after ${time} (${heap}): give it more with --memory`,
+        : outOfMemoryText(run.durationMs, heap),
   }[ended];
 };
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/schema.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Divergence, Incomplete } from "../checkReport.ts";
-import type { SegmentResult } from "../follow/follow.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
 import { divergenceOf } from "./divergence.ts";
 import type { ProbeExtent, Findings, Successor } from "./probeRun.ts";
 
@@ -18,25 +18,14 @@ const int = (value: number) => ({ kind: "int", value }) as const;
 const step = (probe: number, x: number) =>
   ({ probe, args: [], before: [int(0)], after: [int(x)], broken: [] }) as unknown as Successor;
 const GO: TraceEvent = { seq: 1, action: "Go", state: { x: "no number" } };
-const stopped = (ended: SegmentResult["ended"], event: TraceEvent): SegmentResult => ({
-  trace: {
-    file: "t.ndjson",
-    header: { format: "tla-trace", version: 1, spec: "S" },
-    events: [{ line: 2, event }],
-  },
-  matched: 0,
-  ended,
-  branches: [],
-  silent: [],
-  circles: [],
-  stuttering: [],
-  cut: false,
-  idle: false,
-  marks: [],
-  states: [],
-  end: [],
-  laws: [],
-});
+const stopped = (ended: SegmentResult["ended"], event: TraceEvent) =>
+  ({
+    trace: { file: "t.ndjson", events: [{ line: 2, event }] },
+    matched: 0,
+    ended,
+    laws: [],
+  }) as unknown as SegmentResult;
+
 interface Known {
   readonly more?: "successors" | "steps";
   readonly asked?: Partial<ProbeExtent>;

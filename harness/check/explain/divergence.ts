@@ -2,7 +2,7 @@ import { actionsIn, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { canonicalText, sameValue, type LeafDifference, type TlaValue } from "../../spec/value.ts";
 import type { Divergence, EnabledAction, ForbiddenAction, Incomplete, Why } from "../checkReport.ts";
-import type { SegmentResult } from "../follow/follow.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
 import { agrees, demandedValue, stateDifferences, type StateShape } from "../module/demandedValue.ts";
 import { namedArguments } from "../module/printed.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
@@ -10,13 +10,28 @@ import { domainReasons, guardReasons, propertyReasons, otherInstances } from "./
 import type { Evidence, Findings, ProbeExtent, Successor } from "./probeRun.ts";
 
 /** The divergence of a trace that cannot even begin; the initial state counts as event 0, at the header. */
-export const initialDivergence = ({ laws, trace }: SegmentResult): Divergence => {
+const initialDivergence = ({ laws, trace }: SegmentResult): Divergence => {
   const start = { line: 1, event: 0, action: null, args: {}, frontier: [], frontierStates: 0, enabled: [] };
   const state = trace.start === undefined ? "every initial state" : "the state with which the log begins";
   if (laws.length > 0)
     return { ...start, why: laws.map(law), summary: `${state} violates ${laws.join(" or ")}` };
   const message = "the spec has no initial state with these constants";
   return { ...start, why: [{ kind: "disabled", action: "Init", message }], summary: message };
+};
+
+/** The divergence of a refuted run from what the search knows, without any further question to TLC. */
+export const bareDivergence = (result: SegmentResult): Divergence => {
+  const { trace, matched, laws, frontier } = result;
+  const located = trace.events[matched];
+  if (located === undefined) return initialDivergence(result);
+  const { line, also, event } = located;
+  const why = laws.map(law);
+  return {
+    ...{ line, also, event: event.seq, action: event.action ?? null, args: event.args ?? {} },
+    ...{ frontier: [], frontierStates: frontier?.count ?? 0, why, enabled: [] },
+    incomplete: ALL.map((what) => ({ what, reason: "TLC gave no explanation" })),
+    summary: summaryOf(event.action ?? "the step", why),
+  };
 };
 
 /** Reasons and frontier states shown per divergence. */

@@ -1,20 +1,15 @@
 import path from "node:path";
-import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { Explanation, SegmentResult } from "../follow/follow.ts";
+import type { Divergence } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
-import { fromMark } from "../module/marks.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
-import { divergenceOf, initialDivergence, knowsSuccessors } from "./divergence.ts";
+import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
+import { readSomeStates } from "../search/states.ts";
+import { divergenceOf, knowsSuccessors } from "./divergence.ts";
 import { runProbe, type AskingSession, type Findings } from "./probeRun.ts";
 import { repairTraces } from "./repairs/repairs.ts";
 import { untriedFor, type Untried } from "./repairs/untried.ts";
-
-/** What TLC answered about traces that stopped; `runs` counts the JVMs. */
-export interface Explained {
-  readonly explanations: ReadonlyMap<Trace, Explanation>;
-  readonly runs: number;
-}
+import { missBy, waitingEvent } from "./waiting.ts";
 
 interface ExplainSession extends AskingSession {
   /** Whether to try repairs, which takes one more run; default: true. */
@@ -23,10 +18,7 @@ interface ExplainSession extends AskingSession {
   readonly reasons?: Reasons;
 }
 
-/**
- * `own`: nothing about other possible actions; `none`: no guards either, for the verdict only. `conforms`: nothing is
- * asked, only whether a trace conforms.
- */
+/** `own`: nothing about other possible actions; `none`: no guards either. `conforms`: nothing is asked at all. */
 export type Reasons = "all" | "own" | "none" | "conforms";
 
 const DEPTHS: Readonly<Record<Reasons, ProbeDepth>> = { all: 0, own: 1, none: 2, conforms: 2 };
@@ -46,61 +38,110 @@ interface Question {
   obstacle?: Untried;
 }
 
+const questionOn = (stopped: SegmentResult, depth: ProbeDepth): Question => ({
+  stopped,
+  depth,
+  finished: false,
+});
+
 /**
- * Asks TLC, for all given traces at once, for the states in which each stopped, the steps possible there and the guards
- * that forbid the logged one. If TLC cannot evaluate this for a trace, the next run asks less about it.
+ * Asks TLC, for all given traces at once, for the steps that were possible where each stopped, and for the guards that
+ * rule out the logged one. If TLC cannot evaluate this for a trace, the next run asks less about it. Where several
+ * processes are blocked, the nearest miss is the likeliest mistake: the returned result has that event next.
  */
 export const explainTraces = async (
   stopped: readonly SegmentResult[],
   spec: LoadedSpec,
   session: ExplainSession,
-): Promise<Explained> => {
+): Promise<{ readonly explained: readonly SegmentResult[]; readonly runs: number }> => {
   const depth = firstDepth(session);
-  const questions = stopped.map((one): Question => ({ stopped: one, depth, finished: false }));
-  const others = stopped.map(questionsOnOthers);
-  const runs = await ask([...questions, ...others.flat()], spec, session);
-  const explanations = new Map<Trace, Explanation>();
-  for (const [index, question] of questions.entries()) {
-    const whyOthers = others[index]?.map(
-      (other) => explanationOf(other, spec, session).divergence?.why ?? [],
-    );
-    const explanation = explanationOf(question, spec, session);
-    explanations.set(question.stopped.trace, whyOthers?.length ? { ...explanation, whyOthers } : explanation);
-  }
-  if (session.looksLike === false) return { explanations, runs };
-  // For an initial state the expected values say everything.
-  const diverging = questions.flatMap((one) => {
-    const divergence = explanations.get(one.stopped.trace)?.divergence ?? null;
-    if (one.stopped.matched < 0 || divergence === null || divergence.initial === true) return [];
-    return [{ stopped: one.stopped, cautious: one.depth > depth }];
+  const groups = stopped.map((result) => [
+    questionOn(result, depth),
+    ...(depth === 0 ? (result.alternatives ?? []) : []).map((alternative) =>
+      questionOn(alternative(), DEPTHS.own),
+    ),
+  ]);
+  let runs = await ask(groups.flat(), spec, session);
+  const ranked = groups.map((group) =>
+    group
+      .map((question) => ({
+        question,
+        why: group.length > 1 ? (explanationOf(question, spec, session).divergence?.why ?? []) : [],
+      }))
+      .toSorted((left, right) => missBy(left.why) - missBy(right.why)),
+  );
+  const nearest = ranked.flatMap(([first], index) => {
+    if (first === undefined) return [];
+    return first.question.stopped === stopped[index]
+      ? first.question
+      : questionOn(first.question.stopped, depth);
   });
-  const repairs = await repairTraces(diverging, spec, session);
-  for (const [trace, { looksLike, obstacle }] of repairs.answers) {
-    const known = explanations.get(trace);
-    if (known === undefined || known.divergence === null) continue;
-    explanations.set(trace, {
-      ...known,
-      divergence: { ...known.divergence, looksLike },
-      answered: known.answered && obstacle?.passing !== true,
-      untried: obstacle?.reason,
+  const unasked = nearest.filter((question, index) => question !== groups[index]?.[0]);
+  runs += await ask(unasked, spec, { ...session, runDir: path.join(session.runDir, "nearest") });
+  const explained = nearest.map((question, index): SegmentResult => {
+    const blocked = (ranked[index] ?? []).slice(1).flatMap(({ question: { stopped: other }, why }) => {
+      const step = other.trace.events[other.matched];
+      return step === undefined ? [] : [waitingEvent(step, { why }, spec)];
     });
-  }
-  return { explanations, runs: runs + repairs.runs };
+    const waiting = depth === 0 ? [...blocked, ...(stopped[index]?.behind ?? [])] : [];
+    return { ...question.stopped, explained: { ...explanationOf(question, spec, session), waiting } };
+  });
+  if (session.looksLike === false) return { explained, runs };
+  const repaired = await withRepairs(
+    explained,
+    nearest.map((question) => question.depth > depth),
+    spec,
+    session,
+  );
+  return { explained: repaired.explained, runs: runs + repaired.runs };
 };
 
-/** At a dead end, we ask about each other event as if it stood in the place of the failed one. */
-const questionsOnOthers = (stopped: SegmentResult): readonly Question[] => {
-  const { deadEnd } = stopped.trace.events[stopped.matched] ?? {};
-  return (deadEnd?.others ?? []).map((other) => ({
-    stopped: {
-      ...stopped,
-      trace: { ...stopped.trace, events: [{ ...other, deadEnd }] },
-      matched: 0,
-      laws: [],
-    },
-    depth: DEPTHS.own,
-    finished: false,
-  }));
+const withRepairs = async (
+  results: readonly SegmentResult[],
+  cautious: readonly boolean[],
+  spec: LoadedSpec,
+  session: ExplainSession,
+) => {
+  const ends = results.map((result, index) => {
+    const divergence = result.explained?.divergence ?? null;
+    // For an initial state the expected values say everything.
+    if (divergence === null || divergence.initial === true) return undefined;
+    return { stopped: endOf(result), cautious: cautious[index] === true };
+  });
+  const { answers, runs } = await repairTraces(
+    ends.filter((end) => end !== undefined),
+    spec,
+    session,
+  );
+  const explained = results.map((result, index): SegmentResult => {
+    const [end, known] = [ends[index], result.explained];
+    const answer = end && answers.get(end.stopped.trace);
+    if (answer === undefined || known?.divergence == null) return result;
+    const { looksLike, obstacle } = answer;
+    const answered = known.answered && obstacle?.passing !== true;
+    return {
+      ...result,
+      explained: {
+        ...known,
+        divergence: { ...known.divergence, looksLike },
+        answered,
+        untried: obstacle?.reason,
+      },
+    };
+  });
+  return { explained, runs };
+};
+
+/** The end of a long trace, as far as it matters for the step that does not match. */
+const endOf = (result: SegmentResult): SegmentResult => {
+  const { trace, matched, earlier } = result;
+  const start = earlier && readSomeStates(earlier.states);
+  if (earlier === undefined || start == null) return result;
+  return {
+    ...result,
+    trace: { ...trace, start, events: trace.events.slice(earlier.matched) },
+    matched: matched - earlier.matched,
+  };
 };
 
 const explanationOf = (
@@ -108,19 +149,28 @@ const explanationOf = (
   spec: LoadedSpec,
   session: ExplainSession,
 ): Explanation => {
-  if (findings === undefined) {
-    const divergence = stopped.ended === "rejected" ? initialDivergence(stopped) : null;
-    return { divergence, boundReached: false, answered: true };
-  }
+  if (findings === undefined) return { divergence: null, boundReached: false, answered: true };
   const unevaluated = depth > firstDepth(session) ? stopped.reason : undefined;
   const asked = { depth, finished, reason: obstacle?.reason ?? unevaluated ?? "it was not asked" };
+  const [all, examined] = [stopped.frontier?.count ?? 0, findings.frontier.length];
+  // If TLC could not evaluate the step, only a look at all states before it can refute the trace.
+  const divergence =
+    stopped.ended === "failed" && examined < all ? null : divergenceOf(stopped, spec, findings, asked);
   return {
-    divergence: divergenceOf(stopped, spec, findings, asked),
+    divergence: divergence && finished && examined < all ? ofSample(divergence, all, examined) : divergence,
     boundReached: findings.boundReached,
     // With more time the answer might be different.
     answered: knowsSuccessors(asked) && obstacle?.passing !== true,
   };
 };
+
+const ofSample = (divergence: Divergence, all: number, examined: number): Divergence => ({
+  ...divergence,
+  incomplete: [
+    ...(divergence.incomplete ?? []),
+    { what: "states", reason: `there are ${all}; ${examined} were examined` },
+  ],
+});
 
 /** Runs that may leave questions open; each costs a start of TLC, or its whole time limit. */
 const MAX_RUNS = 8;
@@ -162,11 +212,12 @@ const ask = async (
   return runs;
 };
 
-/** The trace up to the event that could not happen. At a dead end it is that event alone. */
-const upToFailure = ({ trace, matched }: SegmentResult): Segment => {
-  const cut = { ...trace, events: trace.events.slice(0, matched + 1) };
-  const states = trace.events[matched]?.deadEnd?.states;
-  return states === undefined ? cut : fromMark(cut, { matched, states });
+/** The step that does not match, starting from the states before it. If these cannot be read, TLC has to find them again. */
+const upToFailure = (result: SegmentResult): Segment => {
+  const start = result.matched > 0 ? readSomeStates(result.frontier?.states ?? []) : null;
+  const { trace, matched } = start === null ? endOf(result) : result;
+  const events = trace.events.slice(start === null ? 0 : matched, matched + 1);
+  return { ...trace, events, start: start ?? trace.start };
 };
 
 /** Traces that may be asked less while the rest of the batch is still asked everything. */

@@ -4,7 +4,7 @@ import { actionsIn, type ActionOccurrence } from "../../spec/actionContext.ts";
 import { stateText, type TlaValue } from "../../spec/value.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { Risks } from "../module/typeClashes.ts";
-import { runOnTraces, type TraceRun } from "../follow/runFollow.ts";
+import { runOnTraces, type TraceRun } from "../module/runFollow.ts";
 import type { Guard } from "../module/guardTable.ts";
 import type { FailedGuard, Printed } from "../module/printed.ts";
 import { writeProbeFiles, type ProbeDepth } from "../module/probeModule.ts";
@@ -81,10 +81,19 @@ interface Probed {
 }
 
 /** Many runs of a small object stop at the same call in the same state. TLC is asked about them once. */
-const questionKey = ({ trace: { events }, index, depth }: Probed): string => {
-  const [first] = events;
-  if (first?.deadEnd === undefined) return String(index);
-  return JSON.stringify([first.deadEnd.states, first.event.action, first.event.args, depth]);
+const questionKey = ({ trace: { events, start }, index, depth }: Probed): string => {
+  const [only, ...others] = events;
+  if (only === undefined || others.length > 0 || start === undefined) return String(index);
+  const { event, optional, isDirect } = only;
+  return JSON.stringify([
+    start.map(stateText),
+    event.action,
+    event.args,
+    Object.keys(event.state ?? {}),
+    optional,
+    isDirect,
+    depth,
+  ]);
 };
 
 const askOnce = async (

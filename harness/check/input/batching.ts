@@ -2,7 +2,7 @@ import { FileChangedError, type EventCursor } from "../../../traces/traceFile.ts
 import type { Problem } from "../../../traces/problem.ts";
 import { type TlaValue, canonicalText, fromItf } from "../../spec/value.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { expandEvent, type ComposedEvent, type Segment } from "./composition.ts";
+import { expandEvent, groupSteps, type ComposedEvent, type Segment } from "./composition.ts";
 import type { TraceSource } from "./source.ts";
 import type { TraceHeader, TraceEvent } from "../../../traces/schema.ts";
 
@@ -19,6 +19,8 @@ export interface OpenTrace {
   readonly held: readonly Steps[];
   /** Where the next segment starts; absent before the first. */
   readonly start: Segment["start"];
+  /** The steps in a piece, if this trace needs shorter ones than others. */
+  readonly maxEvents?: number;
 }
 
 type Steps = readonly ComposedEvent[];
@@ -41,6 +43,8 @@ export interface Batcher {
   readonly take: () => Promise<Batch | null>;
   /** Continues the trace in these states. */
   readonly goOn: (trace: OpenTrace, start: NonNullable<OpenTrace["start"]>) => void;
+  /** Hands out the events of a segment again, in shorter pieces. Returns false if it is short already. */
+  readonly shorten: (segment: Segment, trace: OpenTrace) => boolean;
   /** Gives the segment its own batch once nothing else is left. */
   readonly postpone: (segment: Segment, trace: OpenTrace) => void;
   /** Of traces whose file changed after it was found valid. */
@@ -67,7 +71,13 @@ export const createBatcher = (
     const weigher = createWeigher();
     let bytes = 0;
     for (let trace = await waiting.next(key); trace !== undefined; trace = await waiting.next(key)) {
-      const piece = await readPiece(trace, weigher, spec, limits).catch(lose);
+      // The search for an order needs all events of a run at once.
+      const { maxEvents = limits.maxEvents } = trace;
+      const own =
+        trace.source.order === undefined
+          ? { ...limits, maxEvents }
+          : { maxBytes: Infinity, maxEvents: Infinity };
+      const piece = await readPiece(trace, weigher, spec, own).catch(lose);
       if (piece === undefined) continue;
       const { taken, left, heavy } = piece;
       // A trace that makes the batch too heavy is cut if it is alone, and otherwise has to wait.
@@ -75,8 +85,8 @@ export const createBatcher = (
         waiting.first({ ...trace, held: [...taken, ...left] });
         break;
       }
-      const { file, header } = trace.source;
-      const segment = { file, header, events: taken.flat(), start: trace.start };
+      const { file, header, order } = trace.source;
+      const segment = { file, header, order, events: taken.flat(), start: trace.start };
       batch.set(left.length > 0 ? { ...segment, more: true } : segment, { ...trace, held: left });
       bytes += trace.source.bytes;
       if (bytes >= limits.share) break;
@@ -85,8 +95,17 @@ export const createBatcher = (
     return batch.size === 0 ? take() : batch;
   };
   const goOn: Batcher["goOn"] = (trace, start) => waiting.first({ ...trace, start });
-  return { take, goOn, postpone: (...one) => void postponed.push(new Map([one])), lost };
+  const shorten: Batcher["shorten"] = ({ events }, trace) => {
+    if (events.length <= SHORT_PIECE) return false;
+    const again = groupSteps(events).map(({ steps }) => steps);
+    waiting.first({ ...trace, held: [...again, ...trace.held], maxEvents: Math.ceil(events.length / 16) });
+    return true;
+  };
+  return { take, goOn, shorten, postpone: (...one) => void postponed.push(new Map([one])), lost };
 };
+
+/** If a piece of so many steps needs too much memory, a shorter one is unlikely to help. */
+const SHORT_PIECE = 1000;
 
 /** Waiting traces with other constants; small files wait in memory. */
 const MAX_WAITING = 500;
@@ -141,7 +160,7 @@ const readPiece = async (
   { held, cursor, start = [] }: OpenTrace,
   weigher: Weigher,
   { declarations }: BatchedSpec,
-  limits: BatchLimits,
+  limits: Omit<BatchLimits, "share">,
 ): Promise<Piece> => {
   const rest = held.values();
   /** First what was held back, then the rest of the trace. */
@@ -155,7 +174,8 @@ const readPiece = async (
   const taken: Steps[] = [];
   let count = 0;
   for (let steps = await next(); steps !== undefined; steps = await next()) {
-    const heavy = steps.reduce((_, { event }) => weigher.add(event), 0) > limits.maxBytes;
+    const heavy =
+      limits.maxBytes < Infinity && steps.reduce((_, { event }) => weigher.add(event), 0) > limits.maxBytes;
     if (taken.length > 0 && (heavy || count + steps.length > limits.maxEvents))
       return { taken, left: [steps, ...rest], heavy };
     taken.push(steps);

@@ -3,7 +3,13 @@ import type { TraceEvent } from "../../../traces/schema.ts";
 import { isOpen } from "../../../traces/times.ts";
 import type { LocatedEvent, Trace } from "../../../traces/trace.ts";
 import type { EventPart } from "../checkReport.ts";
-import { NOTHING_DECLARED, type CompositionStep, type Declarations } from "../../spec/actionContext.ts";
+import {
+  NOTHING_DECLARED,
+  occurrencesOf,
+  type CompositionStep,
+  type Declarations,
+  type NextShape,
+} from "../../spec/actionContext.ts";
 import type { TlaValue } from "../../spec/value.ts";
 
 /**
@@ -16,14 +22,22 @@ export interface ComposedEvent extends LocatedEvent {
   readonly goesOn?: true;
   /** The step is optional; `afterSilent`: even after silent steps; `isLeftOut`: it does not happen. */
   readonly optional?: { readonly afterSilent: boolean; readonly isLeftOut?: boolean };
-  /** Of a search for an order: the step need not happen at all. */
-  readonly unanswered?: true;
+  /** The event is an operation without a response: either all of its steps happen, or none. */
+  readonly indeterminate?: true;
+  /** The event has logged the state before this step, so no silent step comes in between. */
+  readonly isDirect?: true;
   /** Not a step: it only compares the state before the event, which logs this. */
   readonly checks?: Pick<TraceEvent, "action" | "args">;
 }
 
 /** In the place of an action of the spec: the state stays as it is. */
 export const CHECK = "(state)";
+
+/** An event that names no action of the spec gives the initial state. */
+export const isInitialStep = (
+  { event: { action } }: Pick<ComposedEvent, "event">,
+  { shape }: { readonly shape: NextShape },
+): boolean => action !== undefined && action !== CHECK && occurrencesOf(action, shape).length === 0;
 
 /**
  * How often one step of an event may happen. Each time is a level of TLC's search, with the states of all earlier ones.
@@ -45,20 +59,31 @@ export const expandEvent = (
   declared: Pick<Declarations, "compose"> = NOTHING_DECLARED,
 ): readonly ComposedEvent[] => {
   // Of a long trace each look at an event reads its line again.
-  const { event: whole, happened } = located;
-  if (happened === false)
-    return stepsOf(located, { ...whole, before: undefined, state: undefined }, declared);
-  if (whole.before === undefined) return stepsOf(located, whole, declared);
-  const { before, ...event } = whole;
+  const { event, happened } = located;
+  if (happened === false) {
+    const optional = { afterSilent: true, isLeftOut: true };
+    const nothing = { ...located, event: { ...event, before: undefined, state: undefined } };
+    return stepsOf(nothing, nothing.event, declared).map((step) => ({ ...step, optional }));
+  }
+  const steps =
+    event.before === undefined ? stepsOf(located, event, declared) : withCheck(located, event, declared);
+  return isOpen(event) && happened === undefined
+    ? steps.map((step) => ({ ...step, indeterminate: true }))
+    : steps;
+};
+
+/** The first step compares the state that the event logs before it. */
+const withCheck = (
+  located: LocatedEvent,
+  { before, ...event }: TraceEvent,
+  declared: Pick<Declarations, "compose">,
+): readonly ComposedEvent[] => {
   const { seq, action, args } = event;
-  const isStep = saysSomething(event);
-  const check: ComposedEvent = {
-    ...located,
-    event: { seq, action: CHECK, state: before },
-    checks: { action, args },
-    ...(isStep && { goesOn: true }),
-  };
-  return isStep ? [check, ...stepsOf({ ...located, event }, event, declared)] : [check];
+  const check = { ...located, event: { seq, action: CHECK, state: before }, checks: { action, args } };
+  const [first, ...others] = saysSomething(event) ? stepsOf({ ...located, event }, event, declared) : [];
+  return first === undefined
+    ? [check]
+    : [{ ...check, goesOn: true }, { ...first, isDirect: true }, ...others];
 };
 
 const stepsOf = (
@@ -68,14 +93,7 @@ const stepsOf = (
 ): readonly ComposedEvent[] => {
   const { action } = event;
   const steps = action === undefined ? undefined : compose.get(action);
-  // A call whose answer nobody heard may have had no effect.
-  const { happened } = located;
-  const open =
-    isOpen(event) && happened !== true
-      ? { optional: { afterSilent: true, ...(happened === false && { isLeftOut: true }) } }
-      : undefined;
-  if (action === undefined || steps === undefined)
-    return [open === undefined ? located : { ...located, event, ...open }];
+  if (action === undefined || steps === undefined) return [located];
   const all = steps.flatMap((step, index) => {
     const { times } = step;
     const part = { event: action, step: index + 1, of: steps.length, ...(times && { times }) };
@@ -97,7 +115,6 @@ const stepsOf = (
     },
     // Silent steps come before an event that may have no steps, otherwise before each step that happens.
     ...(!mustHappen && { optional: { afterSilent: mayBeNothing && index === 0 } }),
-    ...open,
   }));
 };
 
@@ -112,6 +129,15 @@ const stepArgs = (
       return value === undefined ? [] : [[parameter, value] as const];
     }),
   );
+
+/** The steps of each event, and the index of the first of them. */
+export const groupSteps = (steps: readonly ComposedEvent[]) => {
+  const groups: { readonly steps: [ComposedEvent, ...ComposedEvent[]]; readonly offset: number }[] = [];
+  for (const [offset, step] of steps.entries())
+    if (steps[offset - 1]?.goesOn === true) groups.at(-1)?.steps.push(step);
+    else groups.push({ steps: [step], offset });
+  return groups;
+};
 
 /** How many events of the trace end among these steps: each counts at its last step. */
 export const countWhole = (events: readonly ComposedEvent[]): number =>

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { fromHistory } from "../../../traces/history.ts";
 import type { FromLog, LogEvent } from "../../../traces/logEvent.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
+import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { followedTogether, partsApart, runsByLog, unreadParts } from "./logFiles.ts";
 import { findRuns, readRuns } from "./mergedRuns.ts";
@@ -26,7 +27,11 @@ const asItIs: FromLog = (record) => (typeof record === "string" ? { action: reco
 
 const readFolder = async (fromLog = asItIs) => {
   const runs = await findRuns([folder]);
-  const spec = { model: { rootModule: "Count" }, declarations: { ...NOTHING_DECLARED, fromLog } };
+  const spec = {
+    ...EMPTY_SPEC,
+    model: { rootModule: "Count" },
+    declarations: { ...NOTHING_DECLARED, fromLog },
+  };
   const { traces, problems } = await readRuns(runs.ok ? runs.value : [], spec as LoadedSpec);
   const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));
   return { traces, actions, codes: problems.map(({ code }) => code) };

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { FromLog, FromRun } from "../../../traces/logEvent.ts";
 import { recordTrace } from "../../../traces/record.ts";
 import { NOTHING_DECLARED } from "../../spec/actionContext.ts";
+import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { findRuns, pathsOf, readRuns, runName, runsByFolder } from "./mergedRuns.ts";
 
@@ -32,7 +33,7 @@ const A = [
 const B = [{ node: "b", action: "Receive", received: "m" }];
 
 /** Nothing is declared, so the rest of the spec does not matter. */
-const spec = {} as LoadedSpec;
+const spec = EMPTY_SPEC;
 
 describe("files that are parts of runs", () => {
   it("named files are one run, each folder of files is one", async () => {

@@ -6,7 +6,7 @@ import { readRotatedLog } from "../../../traces/continuedLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/decode.ts";
 import { findTraces } from "../../../traces/traceFile.ts";
 import { startOf } from "../../../traces/lanes.ts";
-import { mergeTraces } from "../../../traces/merge.ts";
+import { mergeTraces, type SpecKnowledge } from "../../../traces/merge.ts";
 import { allOf, failure, settled, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { gapLine } from "../../../traces/recordLine.ts";
 import { latestFiles, rotatedLogs } from "../../../traces/rotatedLogs.ts";
@@ -16,9 +16,10 @@ import { readWholeRun, type WholeRun } from "../../../traces/wholeRun.ts";
 import { fileStart } from "../../files.ts";
 import { NOTHING_DECLARED, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { initialNames } from "./names.ts";
 import { areLogs } from "./logFiles.ts";
 import { alone, firstText, readAsLog, type RunFiles } from "./source.ts";
-import { composedArguments } from "./composition.ts";
+import { composedArguments, isInitialStep } from "./composition.ts";
 
 /**
  * The files of one run, usually one per node, and one for each start of its program; the run of a folder has the
@@ -195,6 +196,15 @@ const readInTurn = async (
   return read;
 };
 
+export const specKnowledge = (spec: LoadedSpec): SpecKnowledge => {
+  const declarations = spec.declarations ?? NOTHING_DECLARED;
+  return {
+    parametersOf: (action) => composedArguments(action, declarations) ?? parametersOf(action, spec),
+    givesInitialState: (event) =>
+      initialNames(spec).includes(event.action ?? "") && isInitialStep({ event }, spec),
+  };
+};
+
 /** The parts of each run together. */
 const mergeNamed = (
   run: MergedRun,
@@ -204,13 +214,7 @@ const mergeNamed = (
   const { skew, silent } = spec.declarations ?? NOTHING_DECLARED;
   const mergeOne = (name: string | undefined): Result<Trace> => {
     const parts = traces.filter((trace) => trace.run === name);
-    const merged = mergeTraces(
-      parts,
-      skew,
-      silent,
-      (action) =>
-        composedArguments(action, spec.declarations ?? NOTHING_DECLARED) ?? parametersOf(action, spec),
-    );
+    const merged = mergeTraces(parts, skew, silent, specKnowledge(spec));
     if (!merged.ok) return merged;
     // An empty run conforms to everything.
     if (merged.value.events.length === 0 && merged.value.gap === undefined) {

@@ -131,7 +131,7 @@ const namesOf = (spec: LoadedSpec): AllNames => {
 };
 
 /** Names of the initial state, in tools and in the spec. */
-const initialNames = ({ behaviour: { initial } }: LoadedSpec): readonly string[] => [
+export const initialNames = ({ behaviour: { initial } }: LoadedSpec): readonly string[] => [
   ...["Init", "Initial", "init", "initial"],
   ...initial.flatMap((conjunct) => (conjunct.kind === "apply" ? conjunct.operator.name : [])),
 ];

@@ -3,7 +3,7 @@ import type { TraceHeader } from "../../../traces/schema.ts";
 import { traceProblem } from "../../../traces/codes.ts";
 import { isLook, isRecorded, joinCalls } from "../../../traces/calls.ts";
 import { hasCalls, hasClocks, isOpen, isOperation, rangeOf } from "../../../traces/times.ts";
-import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/trace.ts";
+import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/trace.ts";
 import { listCursor, scanTraceFile, SHORT_FILE, type EventCursor } from "../../../traces/traceFile.ts";
 import type { WholeRun } from "../../../traces/wholeRun.ts";
 import { fileSize } from "../../files.ts";
@@ -26,7 +26,8 @@ export interface TraceSource {
   readonly gap?: LocatedGap;
   /** The beginning is missing: the events follow a state that the log gives. */
   readonly begun?: Begun;
-  readonly undecided?: string;
+  /** Of several processes: the events may have happened in another order. */
+  readonly order?: RunOrder | undefined;
   /** Approximate size of the file, or of the file that the trace would need. */
   readonly bytes: number;
   /** For a file: the SHA-256 of its bytes. */
@@ -132,12 +133,14 @@ export const traceSource = (whole: Trace, spec: LoadedSpec): Result<TraceSource>
   const { trace, begun } = begunTrace(whole, spec) ?? { trace: whole };
   const problems = unknownNames(trace, spec);
   if (problems.length > 0) return failure(...problems);
-  const { file, header, events, gap, undecided, unused } = trace;
+  const { file, header, events, gap, unused } = trace;
+  // The events that follow a known state are in the order of their lines.
+  const order = begun === undefined ? trace.order : undefined;
   const collector = createFacts(header.constants);
   for (const located of events) collector.addLogged(located, spec.declarations);
   const facts = { ...collector.facts(), ...(unused && { unused }) };
   const counts = { events: events.length, bytes: events.length * EVENT_BYTES };
-  return success({ file, header, ...counts, gap, begun, undecided, facts, read: () => listCursor(events) });
+  return success({ file, header, ...counts, gap, begun, order, facts, read: () => listCursor(events) });
 };
 
 /** Approximate size of an event in a file. */

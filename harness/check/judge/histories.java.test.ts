@@ -3,10 +3,6 @@ import type { Trace } from "../../../traces/trace.ts";
 import { isPossible, OBJECT_NAMES, randomHistory, type Call } from "../fixtures/histories.ts";
 import { fixtureSpec, inFolder, isFull, judge, reportOn, sessionIn, toolchain } from "../fixtures/judge.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { createMeter } from "../result/judged.ts";
-import { findOrders, findOrdersInTables, isUnanswered, type OrderedRun } from "./findOrders.ts";
-import { judgeInOrder } from "./inOrder.ts";
-import { findStops } from "./stops.ts";
 import { mergeTraces } from "../../../traces/merge.ts";
 
 /** A history as a trace in which only the times of the calls say what came first. */
@@ -63,29 +59,6 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
   },
 };
 
-/** How many of the calls that must happen did. */
-const endOf = (trace: Trace, run: OrderedRun | undefined) =>
-  run?.stopped === undefined
-    ? (run?.trace.undecided ?? "whole")
-    : run.places.slice(0, run.stopped).filter((place) => !isUnanswered(trace, place)).length;
-
-const meteredIn = (folder: string) => ({ ...sessionIn(folder), meter: createMeter() });
-
-/** All that reports say about runs that can go no further. */
-const reasonsOf = async (orders: ReadonlyMap<Trace, OrderedRun>, spec: LoadedSpec, folder: string) => {
-  const stops = [...(await findStops(orders, spec, meteredIn(folder))).values()];
-  const { outcomes } = await judgeInOrder(
-    stops.map(({ toJudge }) => toJudge),
-    spec,
-    meteredIn(folder),
-  );
-  const reasons = stops.map(({ trace, toJudge, waiting }) => {
-    const outcome = outcomes.get(toJudge);
-    return [trace.file, outcome && { ...outcome.report, waiting: waiting(outcome) }] as const;
-  });
-  return Object.fromEntries(reasons);
-};
-
 describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
   test.for(OBJECT_NAMES)(
     "have the verdict of a search through all orders: %s",
@@ -110,49 +83,28 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
   );
 
   test.for(Object.entries(VARIANTS))(
-    "get as far in a table of steps as in TLC's own search: %s",
+    "get the same verdict with and without reductions: %s",
     { timeout: 600_000 },
     async ([, { object, change, call = (one: Call) => one }]) => {
       const seeds = Array.from({ length: isFull ? 300 : 25 }, (_, seed) => seed);
-      const traces = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
-      const [tabled, searched] = await inFolder(async (folder) => {
+      const runs = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
+      const [reduced, exhaustive] = await inFolder(async (folder) => {
         const loaded = await fixtureSpec("Objects", folder);
         const spec = { ...loaded, ...change?.(loaded) };
-        const session = meteredIn(`${folder}/run`);
-        return [await findOrdersInTables(traces, spec, session), await findOrders(traces, spec, session)];
+        const reportWith = async (search: "default" | "exhaustive") =>
+          (await reportOn(runs, spec, { ...sessionIn(`${folder}/${search}`), search, reasons: "conforms" }))
+            .traces;
+        return [await reportWith("default"), await reportWith("exhaustive")];
       });
-      const ends = (orders: typeof tabled) => [...tabled.keys()].map((one) => endOf(one, orders.get(one)));
-      expect(tabled.size).toBeGreaterThan(seeds.length / 2);
-      expect(ends(tabled)).toContain("whole");
-      expect(new Set(ends(tabled)).size).toBeGreaterThan(1);
-      expect(ends(tabled)).toEqual(ends(searched));
+      const verdicts = (traces: typeof reduced) => traces.map(({ verdict }) => verdict);
+      expect(new Set(verdicts(reduced))).toEqual(new Set(["conforms", "diverges"]));
+      expect(verdicts(reduced)).toEqual(verdicts(exhaustive));
+      expect(reduced.flatMap(({ search }) => search?.reductions)).not.toEqual([]);
+      expect(exhaustive.flatMap(({ search }) => search?.reductions)).toEqual([]);
     },
   );
 
-  test.for(Object.entries(VARIANTS).filter(([name]) => name !== "a silent step"))(
-    "get the same reasons from the states in a table as when TLC follows them again: %s",
-    { timeout: 600_000 },
-    async ([, { object, change, call = (one: Call) => one }]) => {
-      const seeds = Array.from({ length: 200 }, (_, seed) => seed);
-      const traces = seeds.map((seed) => traceOf(`${seed}`, randomHistory(object, seed, 10).map(call)));
-      await inFolder(async (folder) => {
-        const loaded = await fixtureSpec("Objects", folder);
-        const spec = { ...loaded, ...change?.(loaded) };
-        const orders = await findOrdersInTables(traces, spec, meteredIn(`${folder}/table`));
-        const wrong = [...orders].filter(([, { deadEnd }]) => deadEnd !== undefined);
-        expect(wrong.length).toBeGreaterThan(2);
-        // Without a table, only some of the waiting events get a reason.
-        for (let from = 0; from < (isFull ? wrong.length : 1); from += 10) {
-          const some = wrong.slice(from, from + 10);
-          const without = some.map(([trace, run]) => [trace, { ...run, deadEnd: undefined }] as const);
-          const known = await reasonsOf(new Map(some), spec, `${folder}/known-${from}`);
-          expect(known).toEqual(await reasonsOf(new Map(without), spec, `${folder}/followed-${from}`));
-        }
-      });
-    },
-  );
-
-  test("say why the other calls wait, in four runs of TLC", async () => {
+  test("say why the other calls wait, in three runs of TLC", async () => {
     const call = (node: string, action: string, v: number, began: number): Call => ({
       ...{ node, action, args: { v } },
       ...{ began, ended: began + 2 },
@@ -167,10 +119,9 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
     const [{ divergence, waiting } = {}] = report.traces;
     expect(divergence).toMatchObject({ line: 5, frontier: [{ register: "2" }] });
     expect(waiting).toMatchObject([{ line: 6, why: [{ kind: "guard" }] }]);
-    expect(report.tlc.runs).toBe(4);
+    expect(report.tlc.runs).toBe(3);
   });
 
-  // Add has no end of states, so that TLC has to search.
   test.for(["Set", "Add"])(
     "take all steps of a composed call without an answer, or none: %s",
     async (action) => {
@@ -208,7 +159,7 @@ describe.skipIf(!toolchain.ok)("histories of calls that overlap", () => {
       began: 3,
       ended: 4,
     });
-    // In one order; in a table; and with a queue, which has no end of states, in TLC's search.
+    // Alone, next to a read-only operation, and next to one that writes.
     const others = [
       [],
       [{ ...write, node: "b", action: "SwapFails", args: { old: 1 } }],

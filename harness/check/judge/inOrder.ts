@@ -10,6 +10,7 @@ import { planCoverage } from "../module/coveragePlan.ts";
 import { VERDICTS_FILE } from "../result/coverageFiles.ts";
 import { effortOf, judgedSpec, type Judged, type Meter } from "../result/judged.ts";
 import type { TraceOutcome, VerdictStore } from "../result/traceOutcome.ts";
+import type { OrderedEvent, SegmentResult } from "../search/segmentResult.ts";
 import type { BatchSession } from "./batches.ts";
 import type { ScanAhead } from "./scanAhead.ts";
 
@@ -30,21 +31,21 @@ export interface MeteredSession extends JudgeSession {
 /** A trace file, or a trace in memory. */
 type OneTrace = string | Trace;
 
-interface JudgedInOrder extends Judged {
-  readonly outcomes: ReadonlyMap<OneTrace, TraceOutcome>;
+export interface JudgedInOrder extends Judged {
+  /** For runs with several processes: the order in which their events match, or get furthest. */
+  readonly orders: ReadonlyMap<OneTrace, readonly OrderedEvent[]>;
   /** Files whose lines are not the order of their steps: these are not judged. */
   readonly open: readonly RunFiles[];
 }
 
 /**
- * Has TLC judge traces in the order of their lines. Unreadable ones become errors; the others are still judged. Only a few
- * batches, and one piece of each long trace, are in memory at a time. `known` need not be judged again.
+ * Validates trace files, and runs that are in memory. Unreadable ones become errors; the others are still validated. Only a
+ * few batches, and one piece of each long trace, are in memory at a time.
  */
 export const judgeInOrder = async (
   traces: readonly OneTrace[],
   loaded: LoadedSpec,
   session: MeteredSession,
-  known: ReadonlyMap<OneTrace, TraceOutcome> = new Map(),
 ): Promise<JudgedInOrder> => {
   const { runDir, verdicts, signal } = session;
   await makeFolder(runDir);
@@ -57,7 +58,7 @@ export const judgeInOrder = async (
   };
   for (const trace of traces) {
     if (signal?.aborted === true) break;
-    const outcome = isFile(trace) ? await verdicts?.find(trace) : known.get(trace);
+    const outcome = isFile(trace) ? await verdicts?.find(trace) : undefined;
     if (outcome !== undefined) keep(trace, outcome);
   }
   const unknown = traces.filter((trace) => !outcomes.has(trace));
@@ -69,7 +70,7 @@ export const judgeInOrder = async (
     found.unread > 0 ? [...found.errors, interrupted(found.unread, traces.length)] : found.errors;
   return {
     spec: judgedSpec(spec, coverage),
-    outcomes,
+    orders: found.orders,
     traces: traces.flatMap((trace) => {
       const outcome = outcomes.get(trace);
       return outcome === undefined ? [] : { file: nameOf(trace), outcome };
@@ -109,17 +110,19 @@ const judgeUnknown = async (
 ) => {
   /** What became of the traces that are not judged. */
   const reading = { errors: [] as Problem[], open: [] as RunFiles[], unread: 0 };
-  if (traces.length === 0) return { ...reading, warnings: [] };
+  const orders = new Map<OneTrace, readonly OrderedEvent[]>();
+  if (traces.length === 0) return { ...reading, orders, warnings: [] };
   const { EVENT_BYTES, fileSource, traceSource } = await import("../input/source.ts");
   const { judgeBatches } = await import("./batches.ts");
   const sizes = traces.map((trace) => (isFile(trace) ? fileSize(trace) : trace.events.length * EVENT_BYTES));
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   const { signal } = session;
   const read = new Map<TraceSource, OneTrace>();
-  const onJudged = (source: TraceSource, outcome: TraceOutcome, isFinal: boolean): void => {
-    if (isFinal && source.digest !== undefined) verdicts?.keep(source.digest, outcome);
+  const onJudged = (source: TraceSource, outcome: TraceOutcome, last: SegmentResult): void => {
+    if (isFinal(last) && source.digest !== undefined) verdicts?.keep(source.digest, outcome);
     const trace = read.get(source);
     if (trace !== undefined) keep(trace, outcome);
+    if (trace !== undefined && source.order !== undefined) orders.set(trace, last.order);
     // Drop the source now: it holds the whole parsed file.
     read.delete(source);
   };
@@ -147,8 +150,12 @@ const judgeUnknown = async (
   }
   const all = { sources: readAll(), bytes, count: traces.length, onJudged };
   const { problems, warnings } = await judgeBatches(all, spec, session);
-  return { ...reading, warnings, errors: [...reading.errors, ...problems] };
+  return { ...reading, orders, warnings, errors: [...reading.errors, ...problems] };
 };
+
+/** Whether another run would say no more. There are no questions about an accepted trace, nor about one that cannot begin. */
+const isFinal = ({ ended, matched, explained }: SegmentResult): boolean =>
+  ended === "accepted" || matched < 0 || explained?.answered === true;
 
 const BREATH_MILLISECONDS = 4;
 

@@ -3,13 +3,13 @@ import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { MergedRun } from "../input/mergedRuns.ts";
 import { createMeter, isWrong, joinJudged } from "../result/judged.ts";
-import { isFile, judgeInOrder } from "./inOrder.ts";
-import type { JudgedRuns, RunSession } from "./severalLogs.ts";
+import { isFile, judgeInOrder, type JudgeSession } from "./inOrder.ts";
+import type { JudgedRuns } from "./severalLogs.ts";
 
 /** A trace or log, several logs of one run, or a trace in memory. */
 export type Run = string | MergedRun | Trace;
 
-export type { RunSession } from "./severalLogs.ts";
+export type RunSession = JudgeSession;
 
 /**
  * Has TLC judge runs: each gets one of three verdicts, whatever the others are. The lines of one log are the order of its

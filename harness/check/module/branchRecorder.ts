@@ -2,32 +2,18 @@ import { freshName } from "../../spec/scope.ts";
 import { occurrenceText, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { markedText } from "../../spec/piece.ts";
-import type { Registers } from "../../spec/writeModule.ts";
-import { printText } from "./printed.ts";
-import type { RecordedSteps, Recorder } from "./recorder.ts";
+import type { RecordedSteps } from "./recorder.ts";
 import { standingStill, type CoveragePlan, type PlannedAction } from "./coveragePlan.ts";
 
-/**
- * Every step records in `Conf_k1`, `Conf_k2`, ... which branches it takes (0: none). `could` lines say which branches
- * lead to a state that agrees with the log; the trail (trail.ts) prints those that were taken.
- */
-export const branchRecorder = (
-  spec: LoadedSpec,
-  plan: CoveragePlan,
-  registers: Registers,
-  traces: number,
-): Recorder => {
-  const marks = Array.from({ length: plan.marks }, (_, index) => `Conf_k${index + 1}`);
-  registers.take("Conf_CouldBe", "<<0, {}>>", [traces]);
+/** Every step records in the variables `Conf_k1`, `Conf_k2`, ... which branches it takes (0: none). */
+export const branchRecorder = (spec: LoadedSpec, plan: CoveragePlan) => {
+  const variables = Array.from({ length: plan.marks }, (_, index) => `Conf_k${index + 1}`);
+  const definitions = plan.actions.flatMap((action, index) =>
+    markedDefinition(action, index + 1, plan.marks),
+  );
   return {
-    variables: Object.fromEntries(marks.map((name) => [name, "0"])),
-    definitions: [
-      ...plan.actions.flatMap((action, index) => markedDefinition(action, index + 1, plan.marks)),
-      ...couldDefinition(marks, standingStill(plan)),
-    ],
-    reached: "Conf_Could",
-    now: marks,
-    at: marks,
+    variables,
+    lines: [`VARIABLES ${variables.join(", ")}`, ...definitions],
     steps: markedSteps(spec, plan),
   };
 };
@@ -84,13 +70,3 @@ const markedDefinition = (
   const head = `Conf_Branches${number}${parameters === "" ? "" : `(${parameters})`}`;
   return [`${head} == ${[text, ...idle].join(" /\\ ")}`];
 };
-
-/** Prints each combination of branches once per event: a register per trace keeps those of the latest event. */
-const couldDefinition = (marks: readonly string[], still: number): readonly string[] => [
-  `Conf_Could == IF ${marks[0] ?? ""} \\in {0, ${still}} THEN TRUE ELSE`,
-  "  LET Conf_s == Conf_Register(Conf_CouldBe[Conf_tid])",
-  `      Conf_old == IF Conf_s[1] = Conf_l THEN Conf_s[2] ELSE {} Conf_new == <<${marks.join(", ")}>>`,
-  "  IN IF Conf_new \\in Conf_old THEN TRUE ELSE",
-  "     /\\ Conf_SetRegister(Conf_CouldBe[Conf_tid], <<Conf_l, Conf_old \\cup {Conf_new}>>)",
-  `     /\\ ${printText("could", "Conf_l", ...marks)}`,
-];

@@ -1,4 +1,4 @@
-import { isPoints, type ItfValue, type LoggedValue, isWhole } from "../../../traces/itf.ts";
+import { isPoints, type ItfValue, type LoggedValue } from "../../../traces/itf.ts";
 import type { TraceEvent } from "../../../traces/schema.ts";
 import { once, remembered } from "../../distinct.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actionContext.ts";
@@ -68,14 +68,6 @@ const areDifferent = (left: Known, right: Known): boolean => {
     return typeof left === "string" && typeof right === "string" && left !== right;
   return [...left].some(([name, part]) => areDifferent(part, right.get(name) ?? null));
 };
-
-/** Parts of the state whose values an event logs. */
-export const loggedParts = ({ state = {} }: TraceEvent): readonly Pick<Access, "variable" | "part">[] =>
-  Object.entries(state).flatMap(([variable, logged]) => {
-    if (!isPoints(logged)) return isWhole(logged) ? [{ variable, part: null }] : [];
-    const points = logged["#at"].filter(([, value]) => isWhole(value));
-    return points.map(([point]) => ({ variable, part: knownValue(point) }));
-  });
 
 /** Computes the footprints of events. A step that the analysis cannot see through writes every variable. */
 export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Footprint) => {

@@ -13,44 +13,18 @@ export const printText = (kind: string, ...values: readonly (string | number)[])
 /** What a generated module prints about a trace, by its number from 1. */
 export type Printed = { readonly trace: number } & Content;
 
-/** The line with which TLC starts to explore a state. */
-export type Exploring = Extract<Printed, { kind: "now" }>;
-
 type Content =
-  /** A state was reached in which event number `position` is next; without numbers only if "now" would not show it. */
-  | { readonly kind: "at"; readonly position: number; readonly numbers?: Numbers }
-  /**
-   * TLC starts to take event number `position` in some state. `found`: states found so far, of all traces; only if TLC
-   * reports just the first state of each event.
-   */
-  | { readonly kind: "now"; readonly position: number; readonly numbers?: Numbers; readonly found?: number }
-  /** With coverage: some state before event number `position` was reached by the branches of these numbers. */
-  | { readonly kind: "could"; readonly position: number; readonly numbers?: Numbers }
-  /** More silent steps than allowed were possible before event number `position`. */
-  | { readonly kind: "cut"; readonly position: number }
-  /** Event number `position`, which names no action, can be a stuttering step. */
-  | { readonly kind: "same"; readonly position: number }
-  /** Every event, up to this last one, can be a stuttering step. */
-  | { readonly kind: "idle"; readonly position: number }
+  /** TLC starts to work on event number `position`. */
+  | { readonly kind: "turn"; readonly position: number }
   /**
    * A property forbids the step of an event, or the state after it; event 0 is the initial state, which `state` gives.
    */
   | { readonly kind: "law"; readonly event: number; readonly name: string; readonly state?: State }
-  /** From event number `position` on, TLC does not go on from all states that match (narrowing.ts). */
-  | { readonly kind: "narrowed"; readonly position: number }
   | { readonly kind: "frontier"; readonly state: State }
   /** A state that one silent step more than allowed would lead to. */
   | { readonly kind: "beyond"; readonly state: State }
-  /** The state of this number was reached by a silent step: `<<number of the action, <<arguments>>>>`. */
-  | { readonly kind: "via"; readonly state: number; readonly step: string }
-  /** Before event number `position` these silent actions, by number, lead back to where they started. */
-  | { readonly kind: "circle"; readonly position: number; readonly actions: Numbers }
   /** A state at the end of a trace has a set that is too large for us to list. */
   | { readonly kind: "unreadable" }
-  /** A marked state (marks.ts), as text inside a string literal. */
-  | { readonly kind: "mark" | "sample"; readonly position: number; readonly state: string }
-  /** For a table of steps: an initial state, one that TLC explores, and where step `position` leads from there. */
-  | { readonly kind: "start" | "from" | "to"; readonly position: number; readonly state: string }
   /** An edit of a trace led to position `position`, and found a step or a state (explain/repairs). */
   | {
       readonly kind: "looks";
@@ -80,9 +54,6 @@ export interface ViolatedProperty {
   readonly failed: readonly FailedGuard[];
 }
 
-/** What recorders add (recorder.ts). */
-type Numbers = readonly number[];
-
 /** A guard that forbids the event in some instance, by its number in the table of guards (from 1). */
 export interface FailedGuard {
   readonly guard: number;
@@ -92,8 +63,6 @@ export interface FailedGuard {
 
 /** Reads a line that a generated module printed: the TLA+ string literal of a tuple that starts with our tag. */
 export const readPrinted = (line: string): Printed | null => {
-  const frequent = FREQUENT.exec(line);
-  if (frequent !== null) return readFrequent(frequent);
   const [kind, trace, ...values] = printedParts(line) ?? [];
   if (kind?.kind !== "string" || trace?.kind !== "int") {
     const [, number] = FRONTIER.exec(line) ?? [];
@@ -110,22 +79,6 @@ export const printedParts = (line: string): readonly TlaValue[] | null => {
   if (!line.startsWith(`"<<\\"${PRINT_TAG}\\"`)) return null;
   const tuple = printedValue(line);
   return tuple?.kind === "seq" ? tuple.elements.slice(1) : null;
-};
-
-/** Kind, trace, position, and the rest. Some come once per state: the parser would cost more than TLC does. */
-const FREQUENT =
-  /^"<<\\"Conf\\", \\"(turn|at|now|could|cut|same|idle|narrowed|via|mark|sample|start|from|to)\\", (\d+), (\d+)(?:, (.*))?>>"$/;
-
-const readFrequent = ([, kind, first, second, rest = ""]: RegExpExecArray): Printed => {
-  const trace = Number(first);
-  const position = Number(second);
-  if (kind === "turn") return { kind: "now", trace, position, found: Number(rest) };
-  if (kind === "mark" || kind === "sample" || kind === "start" || kind === "from" || kind === "to")
-    return { kind, trace, position, state: rest };
-  // The step is only parsed on demand.
-  if (kind === "via") return { kind, trace, state: parseInt(rest), step: rest.slice(rest.indexOf("<<")) };
-  const numbers = rest === "" ? undefined : rest.split(", ").map(Number);
-  return { kind, trace, position, numbers } as Printed;
 };
 
 /** The value in a line of `PrintT(ToString(...))`; null for any other line. */
@@ -154,6 +107,7 @@ export const namedArguments = ({ args }: ActionOccurrence, values: readonly TlaV
 
 /** The values have the types that our modules give them: what the spec prints never gets here (`runGenerated`). */
 const READERS: Readonly<Record<string, (values: readonly TlaValue[]) => Content>> = {
+  turn: ([position]) => ({ kind: "turn", position: integer(position) }),
   stepProperty: ([position, name]) => ({ kind: "law", event: integer(position), name: text(name) }),
   /** Printed in the state after the event. */
   stateProperty: ([position, name, state]) => {
@@ -162,7 +116,6 @@ const READERS: Readonly<Record<string, (values: readonly TlaValue[]) => Content>
   },
   frontier: ([state]) => ({ kind: "frontier", state: list(state) }),
   beyond: ([state]) => ({ kind: "beyond", state: list(state) }),
-  circle: ([at, actions]) => ({ kind: "circle", position: integer(at), actions: list(actions).map(integer) }),
   guards: ([failed]) => ({ kind: "guards", failed: list(failed).map(readGuard) }),
   looks: ([variant, position, found = seq([])]) => ({
     kind: "looks",

@@ -37,7 +37,7 @@ export const writeProbeFiles = async (
   const files = await writeFollower(spec, {
     ...{ ...batch, runDir, tables, recorders: [] },
     name: "Conf_Explain",
-    silent: plan && { plan, path: false },
+    silent: plan,
     lines: probeLines(spec, { tables, probes, depths, questions, definitions }),
     // The last step leads to the state in which the guards are evaluated.
     isFamiliar: "Conf_Less(Conf_Inc(Conf_l), Conf_End[Conf_tid])",

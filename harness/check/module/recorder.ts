@@ -9,20 +9,10 @@ export interface Recorder {
   /** Variables that distinguish states; the others are only recorded. */
   readonly identity?: readonly string[];
   readonly definitions?: readonly string[];
-  /** Conjunct that is checked when TLC starts to explore a state. */
-  readonly working?: string;
-  /** Conjuncts of every step, of each event, and of each silent step. */
+  /** Conjuncts of every step, and of each event. */
   readonly everyStep?: string;
   readonly eventStep?: string;
-  readonly silentStep?: string;
-  /** Conjunct for every state that an event leads to. */
-  readonly reached?: string;
-  /** Numbers printed for every state: when TLC starts to explore it, and when it is reached. */
-  readonly now?: readonly string[];
-  readonly at?: readonly string[];
   readonly steps?: RecordedSteps;
-  /** Takes the next event; default: the one whose turn it is. */
-  readonly event?: string;
 }
 
 /** Steps with what they record. Without such a recorder they are those of the spec. */

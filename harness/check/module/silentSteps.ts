@@ -1,14 +1,12 @@
 import type { ItfValue } from "../../../traces/itf.ts";
 import { NOTHING_DECLARED, type Declarations, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { printedValue, readStep } from "./printed.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { Divergence, SilentReport } from "../checkReport.ts";
 
 /** Default limit of silent steps before one event. */
 const DEFAULT_MAX_SILENT = 3;
-const MOST_NEEDED = 10;
 /** More silent steps than this before one event are not a useful bound. */
 export const MAX_SILENT_STEPS = 1000;
 
@@ -38,19 +36,16 @@ export interface SilentCircle {
   readonly actions: readonly string[];
 }
 
-/**
- * The silent steps of a spec; undefined when none are declared. Where only needed ones are taken there are fewer, but they
- * come later, so that there may be more of them before one event.
- */
-export const silentSteps = (
-  { shape, declarations = NOTHING_DECLARED }: Pick<LoadedSpec, "shape" | "declarations">,
-  onlyNeeded = false,
-): SilentPlan | undefined => {
+/** The silent steps of a spec; undefined when none are declared. */
+export const silentSteps = ({
+  shape,
+  declarations = NOTHING_DECLARED,
+}: Pick<LoadedSpec, "shape" | "declarations">): SilentPlan | undefined => {
   const { silent, maxSilent } = declarations;
   if (silent.length === 0) return undefined;
   return {
     occurrences: shape.occurrences.filter((occurrence) => isSilent(occurrence, shape.occurrences, silent)),
-    max: maxSilent ?? (onlyNeeded ? MOST_NEEDED : DEFAULT_MAX_SILENT),
+    max: maxSilent ?? DEFAULT_MAX_SILENT,
     given: maxSilent !== undefined,
   };
 };
@@ -65,23 +60,14 @@ const isSilent = (
   return silent.includes(name) && !all.some((other) => other.leaf && other.path.includes(name));
 };
 
-/** The silent steps of a trail (trail.ts). */
-export const readSilentSteps = (
-  steps: readonly { readonly before: number; readonly step: string }[],
-  plan: SilentPlan | undefined,
-): readonly SilentStep[] =>
-  steps.flatMap(({ before, step }) => {
-    const read = readStep(printedValue(`"${step}"`), plan?.occurrences ?? []);
-    return read === null ? [] : [{ before, ...read }];
-  });
-
-/** A cycle as printed, by the numbers of its actions. */
-export const readCircle = (
-  { position, actions }: { readonly position: number; readonly actions: readonly number[] },
+/** A cycle before a step, by the numbers of its actions. */
+export const circleOf = (
+  before: number,
+  actions: readonly number[],
   plan: SilentPlan | undefined,
 ): SilentCircle => {
   const names = actions.flatMap((number) => plan?.occurrences[number - 1]?.name ?? []);
-  return { before: position, actions: [...new Set(names)].sort() };
+  return { before, actions: [...new Set(names)].sort() };
 };
 
 /** The silent steps found while following a trace. */

@@ -9,7 +9,6 @@ import { isPutIn } from "./givenBinders.ts";
 import { firstValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";
 import type { Risks } from "./typeClashes.ts";
-import { countDue } from "./unanswered.ts";
 import { createLoggedValues, type LoggedValues } from "./loggedValues.ts";
 
 /**
@@ -41,14 +40,10 @@ export interface BatchTables {
   readonly traces: readonly (readonly number[])[];
   /** Per trace the steps, from 1, whose event has logged the state before them: no silent step comes in between. */
   readonly direct: readonly (readonly number[])[];
-  /** Per trace how many of its events need not happen. */
-  readonly unanswered: readonly number[];
   /** Per trace its possible first states `<<value, ...>>`; none: the spec's initial states. */
   readonly starts: readonly (readonly string[])[];
   /** Per trace what its first event says about the initial state (initialValues.ts). */
   readonly firsts: readonly string[];
-  /** Per trace whether it continues after its last event here. */
-  readonly more: readonly boolean[];
 }
 
 /**
@@ -84,14 +79,15 @@ export const buildTables = (
       return args.number(tuple(texts));
     });
   });
-  const optional = traces.some((trace) => trace.events.some((one) => one.optional !== undefined));
+  const optional = traces.some((trace) => trace.events.some((step) => optionalNumber(step) !== OPTIONAL.no));
   const examples: TraceEvent[] = [];
-  const numberOf = ({ event, optional: may }: ComposedEvent): number => {
+  const numberOf = (step: ComposedEvent): number => {
+    const { event } = step;
     const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
     const cells = columns.map((column) => column.number(event.state?.[column.name]));
     const vector = vectorOf[action]?.(event.args) ?? 0;
     const number = events.number(
-      tuple([action, vector, ...cells, ...(optional ? [optionalNumber(may)] : [])]),
+      tuple([action, vector, ...cells, ...(optional ? [optionalNumber(step)] : [])]),
     );
     examples[number - 1] ??= event;
     return number;
@@ -108,16 +104,14 @@ export const buildTables = (
     starts: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(values.print)))),
     firsts: whole.map((trace) => firstValues(trace, spec, values)),
     direct: traces.map(({ events: steps }) =>
-      steps.flatMap(({ checks, goesOn }, index) =>
-        checks !== undefined && goesOn === true ? index + 2 : [],
-      ),
+      steps.flatMap(({ isDirect }, index) => (isDirect ? index + 1 : [])),
     ),
-    unanswered: traces.map((trace) => trace.events.length - countDue(trace.events)),
-    more: traces.map(({ more }) => more === true),
   };
 };
 
-const optionalNumber = (may: ComposedEvent["optional"]): number => {
+/** Only the search takes an indeterminate operation as a whole. For explanations, each of its steps is optional. */
+const optionalNumber = ({ optional: may, indeterminate }: ComposedEvent): number => {
+  if (indeterminate === true) return OPTIONAL.afterSilent;
   if (may === undefined) return OPTIONAL.no;
   return may.isLeftOut === true ? OPTIONAL.leftOut : may.afterSilent ? OPTIONAL.afterSilent : OPTIONAL.atOnce;
 };

@@ -37,16 +37,16 @@ describe("after TLC has stopped at an event", () => {
     const clashes = createTypeClashes(NAMES);
     expect(risky(clashes)).toEqual([false, false]);
     const matched = new Map([good, bad, other].map((one, index) => [one, index === 2 ? 0 : 1]));
-    expect(clashes.learn({ trace: bad, event: 2, matched })).toBe(true);
+    expect(clashes.learn([{ seq: 2, state: { x: "b" } }], matched)).toBe(true);
     expect(risky(clashes)).toEqual([false, true]);
     expect(clashes.isRisky("y", "c")).toBe(false);
   });
 
   test("types that have matched before come last, and then nothing is left to learn", () => {
     const clashes = createTypeClashes(NAMES);
-    const failure = { trace: good, event: 2, matched: new Map([[good, 1]]) };
-    expect(clashes.learn(failure)).toBe(true);
+    const failure = [[{ seq: 2, state: { x: 2 } }], new Map([[good, 1]])] as const;
+    expect(clashes.learn(...failure)).toBe(true);
     expect(risky(clashes)).toEqual([true, false]);
-    expect(clashes.learn(failure)).toBe(false);
+    expect(clashes.learn(...failure)).toBe(false);
   });
 });

@@ -13,21 +13,16 @@ export interface Risks {
  * values of the types that may have caused it are compared with care (patterns.ts).
  */
 export interface TypeClashes extends Risks {
-  /** Learns from an event that TLC could not evaluate; false if comparing with care would not help. */
-  readonly learn: (failure: FailedEvent) => boolean;
+  /**
+   * Learns from events that TLC could not evaluate; false if comparing with care would not help. `matched`: the number of
+   * events in each trace that TLC compared without trouble.
+   */
+  readonly learn: (failed: readonly TraceEvent[], matched: ReadonlyMap<Trace, number>) => boolean;
 }
 
 /** Compares nothing with care, and everything. */
 export const NO_CLASHES: Risks = { isRisky: () => false };
 export const ALL_CLASH: Risks = { isRisky: () => true };
-
-interface FailedEvent {
-  readonly trace: Trace;
-  /** Number of the event, from 1. */
-  readonly event: number;
-  /** The number of events in each trace that TLC compared without trouble. */
-  readonly matched: ReadonlyMap<Trace, number>;
-}
 
 export const createTypeClashes = (modelValues: ReadonlySet<string>): TypeClashes => {
   const risky = new Set<string>();
@@ -38,25 +33,28 @@ export const createTypeClashes = (modelValues: ReadonlySet<string>): TypeClashes
   return {
     isRisky: (place, logged) =>
       risky.size > 0 && typesOf(place, logged, modelValues).some((type) => risky.has(type)),
-    learn: (failure) => {
-      const failed = failure.trace.events[failure.event - 1];
-      const own = failed === undefined ? [] : typesIn(failed.event);
-      const likely = [...rareTypes(failure, typesIn, own)].filter((type) => !risky.has(type));
-      const found = likely.length > 0 ? likely : own.filter((type) => !risky.has(type));
-      for (const type of found) risky.add(type);
-      return found.length > 0;
+    learn: (failed, matched) => {
+      const { rare, harmless } = surveyTypes(matched, typesIn);
+      const isNew = (type: string): boolean => !risky.has(type);
+      const suspects = rare.filter((type) => isNew(type) && !harmless.has(type));
+      const own = failed.flatMap((event) => {
+        const types = typesIn(event).filter(isNew);
+        const likely = types.filter((type) => !harmless.has(type));
+        return likely.length > 0 || suspects.length > 0 ? likely : types;
+      });
+      for (const type of [...suspects, ...own]) risky.add(type);
+      return suspects.length + own.length > 0;
     },
   };
 };
 
 export const argumentPlace = (action: string, parameter: string): string => `${action}(${parameter})`;
 
-/** Types that are in the minority at their place, and those of the failed event, without those that matched before. */
-const rareTypes = (
-  { matched }: FailedEvent,
+/** The types that are in the minority at their place, and those that have matched. */
+const surveyTypes = (
+  matched: ReadonlyMap<Trace, number>,
   typesIn: (event: TraceEvent) => readonly string[],
-  own: readonly string[],
-): ReadonlySet<string> => {
+) => {
   const counts = new Map<string, number>();
   const harmless = new Set<string>();
   for (const [followed, count] of matched)
@@ -68,7 +66,7 @@ const rareTypes = (
   const most = new Map<string, number>();
   for (const [type, count] of counts) most.set(placeOf(type), Math.max(count, most.get(placeOf(type)) ?? 0));
   const rare = [...counts].flatMap(([type, count]) => (count < (most.get(placeOf(type)) ?? 0) ? [type] : []));
-  return new Set([...rare, ...own].filter((type) => !harmless.has(type)));
+  return { rare, harmless };
 };
 
 /**

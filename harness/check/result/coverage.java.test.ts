@@ -18,7 +18,7 @@ import {
   type TestTrace,
   reportOn,
 } from "../fixtures/judge.ts";
-import { followBatch } from "../follow/follow.ts";
+import { searchBatch } from "../search/searchBatch.ts";
 import { createTypeClashes } from "../module/typeClashes.ts";
 
 const cover = async (traces: readonly TestTrace[], spec: string): Promise<CoverageReport> => {
@@ -226,9 +226,10 @@ describe.skipIf(!toolchain.ok)("coverage that is not available", () => {
       const coverage = { ...plan, actions: plan.actions.map((action) => ({ ...action, body: refused })) };
       const clashes = createTypeClashes(spec.modelValues);
       const options = { ...sessionIn(folder), clashes, coverage };
-      const { followed, runs, problems } = await followBatch([trace.value], spec, options);
+      const { followed, runs, problems } = await searchBatch([trace.value], spec, options);
       expect(problems).toEqual([]);
-      expect(followed).toMatchObject([{ matched: 1, ended: "accepted", branches: [] }]);
+      expect(followed).toMatchObject([{ matched: 1, ended: "accepted" }]);
+      expect(followed[0]?.branches).toBeUndefined();
       expect(runs).toBe(2);
       const one = createTraceCoverage(plan);
       one.add({ matched: 1, branches: [] });

@@ -2,7 +2,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { branchTexts, standingStill, type CoveragePlan, type PlannedAction } from "../module/coveragePlan.ts";
 import type { BranchPlace, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
-import type { EventBranches } from "../module/trail.ts";
+import type { EventBranches } from "../search/segmentResult.ts";
 
 /** A judged trace: its matched events and their branches (all of them, or none). */
 interface CoveredTrace {

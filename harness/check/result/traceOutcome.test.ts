@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createFacts } from "../input/facts.ts";
-import type { SegmentResult } from "../follow/follow.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/source.ts";
 import type { Divergence } from "../checkReport.ts";
-import { createTraceTally, type TraceOutcome } from "./traceOutcome.ts";
+import { createTraceTally, type TraceOutcome, type TraceSummary } from "./traceOutcome.ts";
 
 // Only the parts that are used.
 const spec = {
@@ -25,17 +25,18 @@ const source: TraceSource = {
 };
 
 const piece = (changes: Partial<SegmentResult>): SegmentResult => ({
+  given: { file: "t.ndjson", header, events },
   trace: { file: "t.ndjson", header, events },
+  search: { mode: "default", reductions: [], moves: 3 },
+  order: [],
   matched: 3,
   ended: "accepted",
   branches: [],
   silent: [],
   circles: [],
-  stuttering: [],
+  stuttering: 0,
   cut: false,
   idle: true,
-  marks: [],
-  states: [],
   end: [],
   laws: [],
   ...changes,
@@ -73,22 +74,30 @@ describe("a trace in pieces", () => {
   });
 });
 
-test("what does not fit in one order proves nothing while others are untried", () => {
+test("a mismatch proves nothing if the log may lack lines", () => {
   const divergence = { line: 4, event: 3, summary: "Go is not enabled" } as unknown as Divergence;
   const stopped = piece({
     matched: 2,
     ended: "rejected",
     explained: { divergence, boundReached: false, answered: true },
   });
-  const outcomeOf = (one: TraceSource): TraceOutcome["report"] => {
+  const outcomeOf = (one: TraceSummary): TraceOutcome["report"] => {
     const tally = createTraceTally(one, spec, undefined);
     tally.add(stopped);
     return tally.outcome().report;
   };
   expect(outcomeOf(source).verdict).toBe("diverges");
-  const undecided = "not all orders were tried";
+  const undecided = "the log was emptied";
   // What is wrong is likely there, though.
   expect(outcomeOf({ ...source, file: "t.ndjson", undecided })).toMatchObject({
-    ...{ verdict: "inconclusive", reason: `t.ndjson:4: Go is not enabled; but ${undecided}` },
+    ...{ verdict: "inconclusive", cause: "gap", reason: `t.ndjson:4: Go is not enabled; but ${undecided}` },
+  });
+});
+
+test("a refutation stands although its explanation has failed", () => {
+  const explained = { divergence: null, boundReached: true, answered: false };
+  expect(join({ matched: 2, ended: "rejected", explained }).report).toMatchObject({
+    ...{ verdict: "diverges", search: { decidedBy: "refutation" } },
+    divergence: { line: 4, summary: "Go is not a step of the spec here" },
   });
 });

@@ -1,5 +1,13 @@
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { ActionCount, CheckReport, SilentReport, TraceReport, Divergence } from "../checkReport.ts";
+import type {
+  ActionCount,
+  Cause,
+  CheckReport,
+  SearchReport,
+  SilentReport,
+  TraceReport,
+  Divergence,
+} from "../checkReport.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import type { CoveragePlan } from "../module/coveragePlan.ts";
 import {
@@ -9,7 +17,8 @@ import {
   withinBound,
   silentSteps,
 } from "../module/silentSteps.ts";
-import type { Explanation, SegmentResult } from "../follow/follow.ts";
+import { bareDivergence } from "../explain/divergence.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/source.ts";
 import type { TraceFacts } from "../input/facts.ts";
 import { countWhole } from "../input/composition.ts";
@@ -22,9 +31,6 @@ export interface TraceOutcome {
   readonly idle: boolean;
   /** Why it is unknown what the trace looks like (INC070). */
   readonly untried?: string;
-  readonly whyOthers?: Explanation["whyOthers"];
-  /** A property stands in the way: without it the trace may fit. */
-  readonly forbidden?: boolean;
   /** Whether its header says that it must diverge. */
   readonly expected: boolean;
   /** For the matched prefix. */
@@ -60,7 +66,10 @@ export interface TraceTally {
 }
 
 /** What is known of a trace without TLC. */
-export type TraceSummary = Omit<TraceSource, "bytes" | "read">;
+export interface TraceSummary extends Omit<TraceSource, "bytes" | "read"> {
+  /** Why its logs may lack lines. */
+  readonly undecided?: string | undefined;
+}
 
 export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: CoveragePlan): TraceTally => {
   const actions = new Map<string, ActionCount>();
@@ -69,38 +78,48 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
   let [matched, stuttering, silentSteps] = [0, 0, 0];
   let [idle, cut] = [true, false];
   let silent: SilentReport | undefined;
+  let search: SegmentResult["search"] | undefined;
   let last: LastPiece | undefined;
   const count = (name: string, how: keyof ActionCount): void => {
     const known = actions.get(name) ?? { matched: 0 };
     actions.set(name, { ...known, [how]: (known[how] ?? 0) + 1 });
   };
   const countSteps = (followed: SegmentResult): void => {
-    const steps = Math.max(0, followed.matched);
-    for (const { event, optional, checks } of followed.trace.events.slice(0, steps))
+    const prefix = followed.trace.events.slice(0, Math.max(0, followed.matched));
+    for (const { event, optional, checks } of prefix)
       if (checks === undefined)
         count(event.action ?? "(none)", optional === undefined ? "matched" : "optional");
     for (const { action } of followed.silent) count(action, "silent");
     silentSteps += followed.silent.length;
     circles.push(...circlesSeen(followed));
-    coverage?.add({ matched: steps, branches: followed.branches });
+    // An operation without effect takes no branch, and the path of merged logs ends with a whole event.
+    const steps = prefix.filter(({ optional }) => optional?.isLeftOut !== true).length;
+    const { branches = [] } = followed;
+    const onPath = followed.branches?.filter((step) => step.silent !== true).length;
+    coverage?.add({ matched: onPath ?? steps, branches });
   };
   const add: TraceTally["add"] = (followed) => {
     countSteps(followed);
     cut ||= followed.cut;
-    const { lacks } = followed.trace.events[Math.max(0, followed.matched)] ?? {};
+    const { lacks = followed.lacks } = followed.trace.events[Math.max(0, followed.matched)] ?? {};
     const { undecided = lacks, file } = source;
     const logged = unlessUndecided(asLogged({ ...followed, cut }, spec), { file, undecided }, spec);
     last = { followed, logged };
     matched += logged.matched;
-    stuttering += followed.stuttering.length;
+    stuttering += followed.stuttering;
+    search = {
+      mode: followed.search.mode,
+      reductions: [...new Set([...(search?.reductions ?? []), ...followed.search.reductions])],
+      moves: (search?.moves ?? 0) + followed.search.moves,
+    };
     idle &&= followed.idle;
     silent = together(silent, logged.silent);
   };
   const outcome: TraceTally["outcome"] = () => {
-    if (last === undefined) throw new Error("a trace without a piece has no outcome");
-    const { untried, whyOthers } = last.followed.explained ?? {};
+    if (last === undefined || search === undefined) throw new Error("a trace without a piece has no outcome");
+    const { untried } = last.followed.explained ?? {};
     return {
-      report: reportOf(source, last, { matched, stuttering, silent }),
+      report: reportOf(source, last, { matched, stuttering, silent, search }),
       facts: source.facts,
       idle,
       expected: source.header.expect !== undefined,
@@ -109,8 +128,6 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
       circles,
       ...(coverage && { coverage: coverage.counts() }),
       ...(untried !== undefined && { untried }),
-      ...(whyOthers && { whyOthers }),
-      ...(last.followed.ended === "rejected" && last.followed.forbidden === true && { forbidden: true }),
     };
   };
   return { add, matched: () => matched, outcome };
@@ -122,7 +139,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
  */
 const unlessUndecided = (
   logged: AsLogged,
-  { undecided, file: run }: Pick<TraceSource, "undecided" | "file">,
+  { undecided, file: run }: Pick<TraceSummary, "undecided" | "file">,
   { warnings }: LoadedSpec,
 ): AsLogged => {
   const { divergence } = logged;
@@ -130,7 +147,7 @@ const unlessUndecided = (
   if (divergence === null || why === undefined) return logged;
   const { file = run, line, summary } = divergence;
   const reason = undecided === undefined ? why : `${file}:${line}: ${summary}; but ${why}`;
-  return { ...logged, divergence: null, reason };
+  return { ...logged, divergence: null, reason, cause: undecided === undefined ? "impure-spec" : "gap" };
 };
 
 const together = (before?: SilentReport, next?: SilentReport): SilentReport | undefined =>
@@ -147,23 +164,36 @@ interface LastPiece {
   readonly logged: AsLogged;
 }
 
+interface Totals extends Pick<TraceReport, "matched" | "silent"> {
+  readonly stuttering: number;
+  readonly search: Omit<SearchReport, "decidedBy">;
+}
+
+const DECIDED_BY = { conforms: "witness", diverges: "refutation", inconclusive: null } as const;
+
 const reportOf = (
   { header: { expect }, events, gap, begun }: TraceSummary,
-  { followed, logged: { divergence, reason } }: LastPiece,
-  { matched, stuttering, silent }: Pick<TraceReport, "matched" | "silent"> & { readonly stuttering: number },
+  { followed, logged }: LastPiece,
+  { matched, stuttering, silent, search }: Totals,
 ): TraceOutcome["report"] => {
+  const { divergence } = logged;
   const fits = followed.ended === "accepted";
   const verdict = fits && !gap && !begun ? "conforms" : divergence === null ? "inconclusive" : "diverges";
-  const missing = fits ? missingText({ gap, begun }) : null;
-  const why = missing ?? reason ?? followed.reason ?? "TLC's answers contradict each other";
+  const { cause, reason }: Pick<TraceReport, "cause" | "reason"> = fits
+    ? { cause: "gap", reason: missingText({ gap, begun }) ?? "" }
+    : logged.cause === undefined
+      ? followed
+      : logged;
+  const { waiting = [] } = followed.explained ?? {};
   return {
     verdict,
     events: events + (gap?.skipped ?? 0) + (begun?.gap.skipped ?? 0),
     matched,
     ...(silent && { silent }),
     ...(stuttering > 0 && { stuttering }),
-    ...(divergence === null ? {} : { divergence }),
-    ...(verdict === "inconclusive" ? { reason: why, ...faultAt(followed) } : {}),
+    ...(divergence === null ? {} : { divergence, ...(waiting.length > 0 && { waiting }) }),
+    search: { ...search, decidedBy: DECIDED_BY[verdict] },
+    ...(verdict === "inconclusive" ? { cause, reason, ...faultAt(followed) } : {}),
     ...(expect && {
       expected: { line: expect.line, mistake: expect.mistake, met: expect.line === divergence?.line },
     }),
@@ -193,6 +223,7 @@ const faultAt = ({ fault, trace }: SegmentResult): Pick<TraceReport, "fault"> =>
 interface AsLogged extends Pick<TraceReport, "matched" | "silent"> {
   readonly divergence: Divergence | null;
   /** Why a divergence proves nothing. */
+  readonly cause?: Cause;
   readonly reason?: string;
 }
 
@@ -201,16 +232,17 @@ interface AsLogged extends Pick<TraceReport, "matched" | "silent"> {
  * last step has matched, and a divergence names file and step. It proves nothing if the bound on silent steps hid
  * further states.
  */
-export const asLogged = (
-  { trace, matched, silent, circles, cut, explained }: SegmentResult,
-  spec: LoadedSpec,
-): AsLogged => {
-  const { divergence = null, boundReached = false } = explained ?? {};
+export const asLogged = (result: SegmentResult, spec: LoadedSpec): AsLogged => {
+  const { trace, matched, ended, silent, circles, cut, explained } = result;
+  // The search has decided. An explanation that has failed does not change that.
+  const divergence = explained?.divergence ?? (ended === "rejected" ? bareDivergence(result) : null);
   const plan = silentSteps(spec);
+  // Only the explanation looks beyond a bound that the user gave.
+  const boundReached = plan?.given === true ? explained?.boundReached === true : cut;
   const counts = {
     matched: countWhole(trace.events.slice(0, Math.max(0, matched))),
     ...(plan && {
-      silent: silentReport({ trace, silent, circles }, divergence !== null && (boundReached || cut)),
+      silent: silentReport({ trace, silent, circles }, divergence !== null && boundReached),
     }),
   };
   // A trace that cannot even begin has no such event.
@@ -222,6 +254,8 @@ export const asLogged = (
     ...(checks && { action: checks.action ?? null, args: checks.args ?? {} }),
   };
   if (placed === null || plan === undefined) return { ...counts, divergence: placed };
-  const bounded = withinBound(placed, { plan, boundReached: boundReached || cut });
-  return "reason" in bounded ? { ...counts, divergence: null, ...bounded } : { ...counts, ...bounded };
+  const bounded = withinBound(placed, { plan, boundReached });
+  return "reason" in bounded
+    ? { ...counts, divergence: null, cause: "silent-bound", ...bounded }
+    : { ...counts, ...bounded };
 };

@@ -49,6 +49,8 @@ export interface Options {
 export interface CheckOptions extends Options {
   readonly silent?: readonly string[];
   readonly maxSilent?: number;
+  /** `exhaustive` turns off every reduction of the search. */
+  readonly search?: "default" | "exhaustive";
   /** The named files are one run, and so are those of each folder. */
   readonly merge?: boolean;
   readonly coverage?: boolean;

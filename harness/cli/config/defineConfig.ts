@@ -69,6 +69,8 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly skew?: number;
   /** A source file with the names of the spec, which `types` writes. `run` says when it is out of date. */
   readonly types?: string;
+  /** `run` has plain TLC check the witnesses of so many conforming traces. Default: none. */
+  readonly witnesses?: number;
   /** Only with `run --all`, or with `--project`. */
   readonly slow?: boolean;
 }

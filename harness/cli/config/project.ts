@@ -22,6 +22,8 @@ export interface Project {
   readonly mutants: Readonly<Record<string, string>>;
   /** The TypeScript file with the names of the spec. */
   readonly types: string | null;
+  /** How many witnesses `run` has plain TLC check. */
+  readonly witnesses: number;
   /** `run` leaves it out, unless all is wanted. */
   readonly slow: boolean;
   readonly declarations: Declarations;

@@ -139,6 +139,7 @@ const SYSTEM: Readonly<Record<keyof SystemConfig, Rule>> = {
     ],
   },
   types: NAME,
+  witnesses: { type: "integer", tests: [["a whole number from 0", (count) => Number(count) >= 0]] },
   slow: FLAG,
   mutants: { type: "object", additionalProperties: { type: "string" } },
   silent: NAMES,
@@ -225,6 +226,7 @@ const projectOf = (file: string, system: SystemConfig): Project => {
     driver: typeof driver === "object" ? { ...driver, folder: at("") } : driver ? at(driver) : null,
     mutants: system.mutants ?? {},
     types: types === undefined ? null : at(types),
+    witnesses: system.witnesses ?? 0,
     slow: system.slow === true,
     declaredIn: { file, silentOnCommandLine: false },
   };

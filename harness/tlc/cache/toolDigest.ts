@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { packageFile, packageRoot } from "../../files.ts";
+import { ownJar } from "../program.ts";
 
 /** Folders with code that affects verdicts: those of the sources, or those of the package. */
 const SOURCES: readonly string[] = ["harness", "traces"];
@@ -14,6 +15,7 @@ const CODE = /(?<!\.test|\.d)\.[jt]s$/;
  */
 export const toolDigest = (root = packageRoot()): string => {
   const hash = createHash("sha256").update(readFileSync(packageFile("package.json")));
+  hash.update(readFileSync(ownJar()));
   const files = (import.meta.filename.endsWith(".ts") ? SOURCES : BUILT)
     .flatMap((folder) =>
       readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/schema.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { int, seq, string } from "../../../spec/value.ts";
-import type { SegmentResult } from "../../follow/follow.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
 import { looksLikeOf } from "./repairs.ts";
 import type { Edit } from "./variant.ts";
 import type { RepairedTrace } from "./repairRun.ts";

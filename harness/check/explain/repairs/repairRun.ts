@@ -12,7 +12,7 @@ import { silentSteps, type SilentPlan } from "../../module/silentSteps.ts";
 import { occurrenceText, type ActionOccurrence } from "../../../spec/actionContext.ts";
 import { printText, readStep } from "../../module/printed.ts";
 import { createNumbering } from "../../../distinct.ts";
-import { runOnTraces } from "../../follow/runFollow.ts";
+import { runOnTraces } from "../../module/runFollow.ts";
 import type { AskingSession } from "../probeRun.ts";
 import type { BatchTables } from "../../module/tables.ts";
 import { tuple } from "../../module/tlaText.ts";
@@ -53,7 +53,7 @@ export const runRepairs = async (
     runDir: session.runDir,
     name: "Conf_Hypotheses",
     recorders: [VARIANT],
-    silent: plan && { plan, path: false },
+    silent: plan,
     lines: [...repairLines(spec, batch.tables), ...paths(plan), ...resultLines()],
     isFamiliar: "Conf_Less(Conf_l, Conf_TryB[Conf_tid])",
     next: "Conf_TryRepair",

@@ -3,7 +3,7 @@ import type { Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { canonicalText, fromItf, seq } from "../../../spec/value.ts";
 import type { LooksLike, EnabledAction } from "../../checkReport.ts";
-import type { SegmentResult } from "../../follow/follow.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
 import { grouped } from "../../../distinct.ts";
 import { ALL_CLASH } from "../../module/typeClashes.ts";
 import type { AskingSession } from "../probeRun.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { fixtureSpec, inFolder, judgeLoaded, sessionIn, toolchain } from "../../fixtures/judge.ts";
-import type { SegmentResult } from "../../follow/follow.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
 import type { TraceOutcome, VerdictStore } from "../../result/traceOutcome.ts";
 import { explainTraces } from "../explain.ts";
 import { createTypeClashes } from "../../module/typeClashes.ts";
@@ -74,8 +74,8 @@ test.skipIf(!toolchain.ok)("modules that SANY rejects: its first message", () =>
     // The states and steps are unknown then, too.
     const rejected = { ...one, ended: "rejected", laws: [] } as const;
     const session = { ...sessionIn(path.join(folder, "asked")), clashes, looksLike: false };
-    const { explanations } = await explainTraces([rejected], broken, session);
-    const { divergence, answered } = explanations.get(one.trace) ?? {};
+    const { explained } = await explainTraces([rejected], broken, session);
+    const { divergence, answered } = explained[0]?.explained ?? {};
     expect(answered).toBe(false);
     const { why, enabled, incomplete } = divergence ?? {};
     expect(why).toMatchObject([{ kind: "disabled", message: "could not determine what forbids Wait" }]);

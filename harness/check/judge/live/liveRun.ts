@@ -1,11 +1,12 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { TraceHeader } from "../../../../traces/schema.ts";
+import { hasCalls, isOpen } from "../../../../traces/times.ts";
 import type { Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { counted } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { countWhole } from "../../input/composition.ts";
-import type { SegmentResult } from "../../follow/follow.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
 import { runName } from "../../input/mergedRuns.ts";
 import { unknownNames } from "../../input/names.ts";
 import { createMeter, effortOf, judgedSpec, type Judged } from "../../result/judged.ts";
@@ -37,8 +38,8 @@ interface Now {
 /** Judges a run piece by piece. Its memory does not grow with it. `doubt`: why its logs may lack lines. */
 export const createLiveRun = (spec: LoadedSpec, session: TlcSession, doubt: () => string | undefined) => {
   const meter = createMeter();
-  const logs = createLogs(spec, doubt);
-  const window = createWindow(logs.tally);
+  const logs = createLogs(spec, () => doubt() ?? window.doubt());
+  const window: ReturnType<typeof createWindow> = createWindow(logs.tally);
   const waiting = createWaiting();
   const problems: Problem[] = [];
   const follow = async (piece: Piece, reasons: "all" | "conforms") => {
@@ -49,7 +50,8 @@ export const createLiveRun = (spec: LoadedSpec, session: TlcSession, doubt: () =
   /** Judges what waits; if it does not fit, then once more with what came before, in any order. */
   const attempt = async (reasons: "all" | "conforms") => {
     const { own, all } = window.piecesWith(waiting.parts);
-    const mayDiffer = all.parts.length > own.parts.length && logs.headers.size > 1;
+    const hasOrders = logs.headers.size > 1 || all.parts.some(({ events }) => hasCalls(events));
+    const mayDiffer = all.parts.length > own.parts.length && hasOrders;
     const found = await follow(own, mayDiffer ? "conforms" : reasons);
     return found.followed?.ended === "accepted" || !mayDiffer ? found : follow(all, reasons);
   };
@@ -105,6 +107,7 @@ const fitting = ({ trace, matched }: SegmentResult): number =>
 const createWindow = (tally: TraceTally) => {
   const settled: Settled[] = [];
   const ids = new Set<string>();
+  let hasLostChoice = false;
   const settle = (one: Settled): void => {
     settled.push(one);
     for (const { events } of one.parts)
@@ -114,7 +117,10 @@ const createWindow = (tally: TraceTally) => {
       ids.delete(id);
     }
     while (settled.length > 1 && one.before - (settled[1]?.before ?? 0) > MOST_OPEN)
-      for (const { followed } of settled.splice(0, 1)) tally.add(followed);
+      for (const { followed, parts } of settled.splice(0, 1)) {
+        tally.add(followed);
+        hasLostChoice ||= parts.some(({ events }) => events.some(({ event }) => isOpen(event)));
+      }
   };
   /** Further events after all that fit, and together with the last of them. */
   const piecesWith = (parts: readonly Trace[]): { readonly own: Piece; readonly all: Piece } => {
@@ -126,7 +132,11 @@ const createWindow = (tally: TraceTally) => {
       all: { parts: [...earlier, ...parts], start: first?.start, before: first?.before ?? 0 },
     };
   };
-  return { settled, settle, ids, piecesWith };
+  const doubt = (): string | undefined =>
+    hasLostChoice
+      ? `an operation without a response, more than ${MOST_OPEN} events earlier, may explain it`
+      : undefined;
+  return { settled, settle, ids, piecesWith, doubt };
 };
 
 /** What all logs of the run have said so far. */

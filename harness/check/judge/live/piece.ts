@@ -1,13 +1,15 @@
 import path from "node:path";
+import { isTotal } from "../../../../traces/runOrder.ts";
 import { mergeTraces } from "../../../../traces/merge.ts";
 import { success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { TraceEvent, TraceHeader } from "../../../../traces/schema.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "../../../../traces/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { expandTrace, type Segment } from "../../input/composition.ts";
-import type { SegmentResult } from "../../follow/follow.ts";
-import { judgeBatch } from "../batches.ts";
-import { findOrders, hasOrders, type SearchSession } from "../findOrders.ts";
+import { specKnowledge } from "../../input/mergedRuns.ts";
+import type { Meter } from "../../result/judged.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
+import { judgeBatch, type BatchSession } from "../batches.ts";
 
 /** Some events of the logs of a run, and the states in which they begin; none: the initial ones. */
 export interface Piece {
@@ -36,24 +38,21 @@ export const followPiece = async (
   piece: Piece,
   past: Past,
   spec: LoadedSpec,
-  { reasons, ...session }: SearchSession & { readonly reasons: "all" | "conforms" },
+  session: BatchSession & { readonly meter: Meter },
 ): Promise<FollowedPiece> => {
-  const merged = merge(piece, past, spec.declarations?.skew);
+  const merged = merge(piece, past, spec);
   if (!merged.ok) return { followed: undefined, problems: merged.problems };
-  const more = { start: piece.start, more: true };
-  const run = { ...merged.value, ...more };
-  const own = { ...session, runDir: path.join(session.runDir, "live") };
-  const judge = async (trace: Trace, why: "all" | "conforms"): Promise<FollowedPiece> => {
-    const segment = { ...expandTrace(trace, spec.declarations), ...more };
-    const { followed, problems, runs } = await judgeBatch([segment], spec, { ...own, reasons: why });
+  const runDir = path.join(session.runDir, "live");
+  const judge = async (segment: Segment): Promise<FollowedPiece> => {
+    const { followed, problems, runs } = await judgeBatch([segment], spec, { ...session, runDir });
     session.meter.runs += runs;
-    return { followed: followed[0], problems, gap: trace.gap };
+    return { followed: followed[0], problems, gap: merged.value.gap };
   };
-  if (!hasOrders(run)) return judge(run, reasons);
-  const first = await judge(run, "conforms");
-  if (first.followed?.ended === "accepted") return first;
-  const orders = await findOrders([run], spec, own);
-  return judge(orders.get(run)?.trace ?? run, reasons);
+  const run = { ...expandTrace(merged.value, spec.declarations), start: piece.start };
+  if (run.order === undefined || isTotal(run.order)) return judge({ ...run, order: undefined, more: true });
+  // The next piece starts from the states in which one matching order ends.
+  const ordered = await judge(run);
+  return ordered.followed?.ended === "accepted" ? judge({ ...ordered.followed.trace, more: true }) : ordered;
 };
 
 /** By which other events may refer to an event. */
@@ -61,7 +60,7 @@ export const idsOf = ({ id, sent = [] }: TraceEvent): readonly string[] =>
   id === undefined ? sent : [id, ...sent];
 
 /** One trace of the parts of all logs. What they refer to may have been judged before. */
-const merge = ({ parts, before }: Piece, { headers, ids }: Past, skew: number | undefined): Result<Trace> => {
+const merge = ({ parts, before }: Piece, { headers, ids }: Past, spec: LoadedSpec): Result<Trace> => {
   const all = parts.flatMap((part) => part.events);
   const own = new Set(all.flatMap(({ event }) => idsOf(event)));
   const nodes = new Set(all.map(({ event }) => event.node));
@@ -86,7 +85,7 @@ const merge = ({ parts, before }: Piece, { headers, ids }: Past, skew: number | 
     const events = some.flatMap((part) => part.events.map(adapt));
     return some.length === 0 ? [] : { file, header, events, ...(gap && { gap }) };
   });
-  const ordered = mergeTraces(logs, skew);
+  const ordered = mergeTraces(logs, spec.declarations?.skew, undefined, specKnowledge(spec));
   if (!ordered.ok) return ordered;
   const numbered = ordered.value.events.map((located) => ({
     ...located,

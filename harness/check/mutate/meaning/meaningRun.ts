@@ -2,7 +2,7 @@ import path from "node:path";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { outcomeOf, runGenerated } from "../../../spec/runModule.ts";
 import { createRegisters, stateTuple, type GeneratedFiles } from "../../../spec/writeModule.ts";
-import { culpritOf } from "../../follow/runFollow.ts";
+import { culpritOf } from "../../module/runFollow.ts";
 import type { TlcOutcome } from "../../../tlc/outcome.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { PRINT_TAG } from "../../module/printed.ts";
@@ -104,7 +104,7 @@ const writeMeaningFiles = (
     constants: constantDefinitions(traces, spec, names),
     name: "Conf_Meaning",
     recorders: [],
-    silent: plan && { plan, path: false },
+    silent: plan,
     lines: meaningLines(tasks, spec),
     next: "Conf_FollowAndPrint",
     constraint: "Conf_PrintState",

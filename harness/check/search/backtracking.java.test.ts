@@ -1,0 +1,34 @@
+import { describe, expect, test } from "vitest";
+import { judge, toolchain } from "../fixtures/judge.ts";
+
+const claiming = (n: number, ...more: readonly string[]) => ({
+  name: `ticket-${n}-${more.length}`,
+  events: [
+    ...["Draw", ...Array<string>(8).fill("Wait")].map((action) => ({ action })),
+    { action: "Claim", args: { n } },
+    ...more.map((action) => ({ action })),
+  ],
+});
+
+describe.skipIf(!toolchain.ok)("a log that matches many states", () => {
+  test("conforms wherever its witness is, and the report says what it leaves open", async () => {
+    const traces = [1, 50, 6000].map((ticket) => claiming(ticket));
+    const { report } = await judge(traces, "Lottery");
+    expect(report.traces).toMatchObject(traces.map(() => ({ verdict: "conforms", matched: 10 })));
+    // Each wrong ticket costs eight days and the claim.
+    expect(report.traces.map(({ search }) => search?.moves)).toEqual([10, 451, 54_001]);
+    expect(report.tlc.runs).toBe(1);
+    expect(report.warnings.find(({ code }) => code === "INC071")?.message).toContain(
+      "from event 1, Draw, on 6000 states match",
+    );
+  });
+
+  test("diverges where the search from all states ends, beside one that conforms", async () => {
+    const traces = [claiming(1), claiming(5999, "Draw", "Draw")];
+    const judged = await judge(traces, "Lottery", { reasons: "none", looksLike: false });
+    expect(traces.map(({ name }) => judged.of(name))).toMatchObject([
+      { verdict: "conforms", matched: 10 },
+      { verdict: "diverges", matched: 11 },
+    ]);
+  });
+});

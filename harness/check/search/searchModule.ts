@@ -1,0 +1,124 @@
+import type { Expression } from "../../spec/expression.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { tupleText } from "../../spec/moduleText.ts";
+import { monitorsOf } from "../../spec/monitors.ts";
+import { propertiesOf, type Property } from "../../spec/properties.ts";
+import { writeModule, type GeneratedFiles } from "../../spec/writeModule.ts";
+import { once } from "../../distinct.ts";
+import type { GeneratedBatch } from "../module/batchFiles.ts";
+import { branchRecorder } from "../module/branchRecorder.ts";
+import type { CoveragePlan } from "../module/coveragePlan.ts";
+import type { RecordedSteps } from "../module/recorder.ts";
+import { initialText } from "../module/initialValues.ts";
+import { silentSteps, type SilentPlan } from "../module/silentSteps.ts";
+import { eventTable, junction, specSteps, stepLines, valueTables } from "../module/stepModule.ts";
+import { variablesRead } from "../module/variablesRead.ts";
+import { relevantSilentSteps } from "./relevantSilentSteps.ts";
+
+/** A property of the cfg, or a part of one, as the search checks it. */
+export interface SearchProperty {
+  readonly name: string;
+  readonly kind: "initial" | "state" | "step" | "monitor";
+  /** A superset of the variables on which it depends. */
+  readonly variables: readonly string[];
+  /** The lines that define it under a name. */
+  readonly define: (name: string) => readonly string[];
+}
+
+export const searchProperties = once((spec: LoadedSpec): readonly SearchProperty[] => {
+  const read = (expressions: readonly (Expression | undefined)[]): readonly string[] => [
+    ...new Set(expressions.flatMap((expression) => (expression ? variablesRead(expression, spec) : []))),
+  ];
+  const conditions = (kind: SearchProperty["kind"], properties: readonly Property[]) =>
+    properties.map(({ name, text, expression, subscript }): SearchProperty => ({
+      ...{ name, kind, variables: read([expression, subscript]) },
+      define: (defined) => [`${defined} == IF (${text}) THEN TRUE ELSE FALSE`],
+    }));
+  const { initial, state, step } = propertiesOf(spec.cfg, spec.model);
+  const monitors = monitorsOf(spec.cfg, spec.model).map(
+    ({ name, expression, definitions, start, resume, next }): SearchProperty => ({
+      ...{ name, kind: "monitor", variables: read([expression]) },
+      define: (defined) => [
+        ...definitions,
+        `${defined} == ${next("Conf_given")}`,
+        `${defined}Start == ${start}`,
+        `${defined}Resume == ${resume}`,
+      ],
+    }),
+  );
+  return [
+    ...conditions("initial", initial),
+    ...conditions("step", step),
+    ...conditions("state", state),
+    ...monitors,
+  ];
+});
+
+/**
+ * Writes the module whose actions the search evaluates. It has no events: its tables are empty, and the search fills them
+ * with the `values`, which SANY therefore never parses. The search also sets `Conf_given` before each evaluation.
+ */
+export const writeSearchModule = async (
+  batch: GeneratedBatch,
+  spec: LoadedSpec,
+  { runDir, coverage }: { readonly runDir: string; readonly coverage?: CoveragePlan | undefined },
+): Promise<
+  GeneratedFiles & { readonly values: ReadonlyMap<string, string>; readonly marks: readonly string[] }
+> => {
+  const recorder = coverage && branchRecorder(spec, coverage);
+  const steps = recorder?.steps ?? specSteps(spec);
+  const { tables, names, registers } = batch;
+  const plan = silentSteps(spec);
+  const values = new Map([...valueTables(tables)].map(([name, texts]) => [name, tupleText(texts)]));
+  values.set("Conf_First", tupleText(tables.firsts));
+  if (plan !== undefined) values.set("Conf_Relevant", relevantSilentSteps(tables.examples, plan, spec));
+  registers.take("Conf_Begun", "0", [tables.firsts.length]);
+  const named = ["Conf_Empty", ...names.constants.values(), ...names.strings.values()];
+  const files = await writeModule(spec, {
+    ...{ ...batch, runDir, name: "Conf_Check", fixed: ["Conf_Search"] },
+    data: [
+      ...[...values.keys()].map((name) => `${name} == <<>>`),
+      eventTable(tables),
+      `Conf_Names == [${named.map((name) => `${name} |-> ${name}`).join(", ")}]`,
+      "Conf_given == 0",
+    ],
+    lines: [
+      ...(recorder?.lines ?? []),
+      // TLC requires an initial predicate and an action that use a variable. Its own model checker finds no state.
+      "VARIABLE Conf_unused",
+      `Conf_Init == \\E Conf_tid \\in {Conf_given} : Conf_tid /= 0 /\\ Conf_unused = 0 /\\ ${initialText(spec, tables)}`,
+      "Conf_Next == FALSE /\\ Conf_unused' = 0",
+      ...stepLines(spec, tables, steps),
+      ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
+      ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
+      ...(plan === undefined ? [] : silentLines(plan, steps.of)),
+      ...searchProperties(spec).flatMap(({ define }, index) => define(`Conf_Property${index}`)),
+      "ASSUME Conf_RunSearch(Conf_Mark)",
+    ],
+  });
+  return { ...files, values, marks: recorder?.variables ?? [] };
+};
+
+const eventAction = (name: string, step: string): readonly string[] =>
+  junction(name, ["Conf_Whole(Conf_e)", step], "\\E Conf_e \\in {Conf_given} :");
+
+/** `Conf_RelevantSilent` has only the silent steps that can matter to the events whose numbers are in `Conf_given`. */
+const silentLines = ({ occurrences }: SilentPlan, step: RecordedSteps["of"]): readonly string[] => {
+  const steps = (isFiltered: boolean): string =>
+    occurrences
+      .map((occurrence, index) => {
+        const label = `Conf_Label(<<${index + 1}, <<${occurrence.args.map(({ text }) => text).join(", ")}>>>>)`;
+        // Other arguments may only have a value where the action is enabled.
+        const fixed = occurrence.args.map(({ text, constant }) => (constant ? text : "0")).join(", ");
+        const first = isFiltered ? [`Conf_IsRelevant(${index + 1}, <<${fixed}>>) = TRUE`] : [];
+        return `(${step(occurrence, { first, last: [label] })})`;
+      })
+      .join(" \\/ ") || "FALSE";
+  return [
+    "Conf_IsRelevant(Conf_k, Conf_a) ==",
+    "  \\E Conf_n \\in DOMAIN Conf_given : \\E Conf_w \\in {Conf_Relevant[Conf_given[Conf_n]][Conf_k]} : \\E Conf_i \\in DOMAIN Conf_w :",
+    "    \\A Conf_q \\in DOMAIN Conf_w[Conf_i] : Conf_Text(Conf_a[Conf_w[Conf_i][Conf_q][1]]) \\in Conf_w[Conf_i][Conf_q][2]",
+    `Conf_AnySilent == ${steps(false)}`,
+    `Conf_RelevantSilent == ${steps(true)}`,
+  ];
+};

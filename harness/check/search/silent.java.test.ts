@@ -1,0 +1,274 @@
+import { beforeAll, describe, expect, test } from "vitest";
+import type { TraceEvent } from "../../../traces/schema.ts";
+import type { Declarations } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import {
+  fixtureSpec,
+  inFolder,
+  judgeLoaded,
+  sessionIn,
+  toolchain,
+  type Event,
+  type Judged,
+  type TestTrace,
+} from "../fixtures/judge.ts";
+import type { TlcSession } from "../../tlc/job.ts";
+import type { SegmentResult } from "./segmentResult.ts";
+import { judgeBatch } from "../judge/batches.ts";
+import type { Segment } from "../input/composition.ts";
+import { declare } from "../input/declare.ts";
+
+const declared = (spec: LoadedSpec, changes: Partial<Declarations>): LoadedSpec => {
+  const declarations = { silent: [], compose: new Map(), ...changes };
+  const result = declare(spec, declarations, { silentOnCommandLine: false });
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result.value;
+};
+
+const send = (i: string, j: string) => ({ action: "Send", args: { i, j } });
+const receive = (i: string, id: number) => ({ action: "Receive", args: { i, id } });
+const rest = { action: "Rest" };
+const message = (from: string, to: string, id: number) => ({ from, to, id });
+const net = (...messages: readonly ReturnType<typeof message>[]) => ({ net: { "#set": messages } });
+
+/** Sends as many messages, and loses none. */
+const inFlight = (count: number): readonly Event[] =>
+  Array.from({ length: count }, (_, last) => ({
+    ...send("a", "b"),
+    state: net(...Array.from({ length: last + 1 }, (__, index) => message("a", "b", index + 1))),
+  }));
+
+/** The verdict of a trace, and everything that must not depend on the other traces. */
+const story = ({ of }: Judged, { name }: TestTrace) => {
+  const { verdict, matched, divergence, silent, reason } = of(name);
+  const { event, why, enabled, frontierStates } = divergence ?? {};
+  return { name, verdict, matched, event, why, enabled, frontierStates, silent, reason };
+};
+
+/** Two messages, and then the rest in its own piece, for which both must be lost. */
+const inPieces = async (spec: LoadedSpec, session: TlcSession): Promise<readonly SegmentResult[]> => {
+  const header = { format: "tla-trace", version: 1, spec: "Lossy" } as const;
+  const trace = (...events: readonly Omit<TraceEvent, "seq">[]): Segment => ({
+    file: "pieces.ndjson",
+    header,
+    events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+  });
+  const first = { ...trace(send("a", "b"), send("a", "b")), more: true };
+  const { followed: one } = await judgeBatch([first], spec, session);
+  const end = one[0]?.end ?? [];
+  const { followed: two } = await judgeBatch([{ ...trace(rest), start: end }], spec, session);
+  return [...one, ...two];
+};
+
+type Story = ReturnType<typeof story>;
+
+describe.skipIf(!toolchain.ok)("a channel that silently loses messages", () => {
+  const LOGGED = [
+    { ...send("a", "b"), state: net(message("a", "b", 1)) },
+    { ...send("a", "b"), state: net(message("a", "b", 1), message("a", "b", 2)) },
+    { ...send("b", "a"), state: net(message("a", "b", 1), message("a", "b", 2), message("b", "a", 3)) },
+  ];
+  const traces: readonly TestTrace[] = [
+    { name: "nothing lost", events: [send("a", "b"), receive("b", 1), rest] },
+    { name: "one lost", events: [send("a", "b"), send("a", "b"), receive("b", 2), rest] },
+    { name: "lost one by one", events: [send("a", "b"), rest, send("b", "a"), rest] },
+    { name: "three at once", events: [...LOGGED, rest] },
+    { name: "lost twice", events: [send("a", "b"), rest, receive("b", 1)] },
+    { name: "never sent", events: [send("a", "b"), receive("b", 2)] },
+    // Each message is logged while all are there, and then all are lost.
+    { name: "four at once", events: [...inFlight(4), rest] },
+    {
+      name: "lost and there",
+      events: [
+        send("a", "b"),
+        { ...send("a", "b"), state: { ...net(message("a", "b", 2)), sent: 2 } },
+        receive("b", 1),
+      ],
+    },
+  ];
+  let together: Judged;
+  let same: readonly (readonly Story[])[];
+  let covered: Judged;
+  let pieces: readonly SegmentResult[];
+  beforeAll(async () => {
+    await inFolder(async (folder) => {
+      const spec = declared(await fixtureSpec("Lossy", folder), { silent: ["Lose"] });
+      const judge = (some: readonly TestTrace[], name: string, coverage = false) =>
+        judgeLoaded(some, spec, {
+          folder: `${folder}/${name}`,
+          session: {
+            ...sessionIn(`${folder}/${name}/run`),
+            looksLike: name === "together",
+            coverage,
+          },
+        });
+      together = await judge(traces, "together");
+      covered = await judge(traces.toReversed(), "covered", true);
+      const alone = new Map<string, Story>();
+      for (const trace of traces.filter(({ name }) => ["three at once", "more than three"].includes(name)))
+        alone.set(trace.name, story(await judge([trace], trace.name), trace));
+      pieces = await inPieces(spec, sessionIn(`${folder}/pieces`));
+      const stories = traces.map((trace) => story(together, trace));
+      same = [traces.map((trace) => story(covered, trace)), stories.map((one) => alone.get(one.name) ?? one)];
+    });
+  }, 120_000);
+
+  test("traces conform with the fewest losses that explain them, and each loss is reported", () => {
+    expect(together.report.errors).toEqual([]);
+    const { silent } = together.of("one lost");
+    expect(together.of("one lost").verdict).toBe("conforms");
+    expect(silent?.steps).toBe(1);
+    expect(silent?.taken).toMatchObject([{ action: "Lose", args: { id: 1 } }]);
+    expect(together.of("three at once").silent).toEqual({
+      steps: 3,
+      boundReached: false,
+      taken: [1, 2, 3].map((id) => ({ before: 4, line: 5, action: "Lose", args: { id } })),
+    });
+    expect(together.of("nothing lost").silent).toEqual({ steps: 0, boundReached: false, taken: [] });
+  });
+
+  test("an impossible event diverges, with the states that losses lead to", () => {
+    const { verdict, matched, divergence } = together.of("lost twice");
+    expect({ verdict, matched }).toEqual({ verdict: "diverges", matched: 2 });
+    expect(divergence).toMatchObject({ event: 3, line: 4, silent: { max: 3, boundReached: false } });
+    const never = together.of("never sent").divergence;
+    expect(never).toMatchObject({ event: 2, frontierStates: 2 });
+    const possible = never?.enabled.map(({ action }) => action) ?? [];
+    expect([...new Set(possible)].sort()).toEqual(["Lose", "Receive", "Rest", "Send"]);
+    expect(together.of("lost and there").divergence).toMatchObject({ event: 3 });
+  });
+
+  test("without a limit, as many are taken before an event as it needs", () => {
+    expect(together.of("four at once")).toMatchObject({ verdict: "conforms", silent: { steps: 4 } });
+  });
+
+  test("together, alone, in another order, with coverage: always the same result", () => {
+    const stories = traces.map((trace) => story(together, trace));
+    for (const run of same) expect(run).toEqual(stories);
+  });
+
+  test("in pieces: a piece starts where the previous one ended, before any silent step", () => {
+    expect(pieces.map(({ ended }) => ended)).toEqual(["accepted", "accepted"]);
+    // After two messages; the first may be lost before the second is sent.
+    expect(pieces[0]?.end).toHaveLength(2);
+    expect(pieces[1]?.silent).toMatchObject([{ before: 1, action: "Lose", args: { id: 2 } }]);
+  });
+
+  test("silent steps are counted separately from events, and by coverage", () => {
+    const { actions, silentSteps, coverage } = covered.report;
+    const steps = traces.reduce((sum, { name }) => sum + (covered.of(name).silent?.steps ?? 0), 0);
+    expect(silentSteps).toBe(steps);
+    expect(actions["Lose"]).toEqual({ matched: 0, silent: steps });
+    const lose = coverage?.actions.find(({ action }) => action === "Lose");
+    expect(lose).toMatchObject({ taken: steps, silent: steps });
+    expect(coverage?.unattributed).toBe(0);
+  });
+});
+
+describe.skipIf(!toolchain.ok)("endless silent steps", { tags: "nightly" }, () => {
+  const see = (light: string) => ({ action: "See", args: { light } });
+  const wipe = (amount: number) => ({ action: "Wipe", args: { amount } });
+  const traces: readonly TestTrace[] = [
+    { name: "circle", events: [see("off"), see("on"), see("on"), see("off")] },
+    { name: "dust", events: [wipe(0), wipe(3), wipe(2)] },
+    { name: "both", events: [wipe(2), see("on"), see("off"), wipe(1)] },
+    { name: "never", events: [see("on"), see("dim")] },
+    { name: "deep", events: [wipe(3), wipe(5)] },
+    { name: "forbidden", events: [wipe(1), wipe(7)] },
+  ];
+  const judged = new Map<number | undefined, Judged>();
+  beforeAll(async () => {
+    await inFolder(async (folder) => {
+      const spec = await fixtureSpec("Lamp", folder);
+      for (const maxSilent of [undefined, 4, 20]) {
+        const bound = maxSilent === undefined ? {} : { maxSilent };
+        const loaded = declared(spec, { silent: ["Toggle", "Grow"], ...bound });
+        const place = `${folder}/${maxSilent ?? "standard"}`;
+        judged.set(
+          maxSilent,
+          await judgeLoaded(traces, loaded, {
+            folder: place,
+            session: { ...sessionIn(`${place}/run`), looksLike: false },
+          }),
+        );
+      }
+    });
+  }, 120_000);
+  const verdicts = (maxSilent: number | undefined) =>
+    Object.fromEntries(traces.map(({ name }) => [name, judged.get(maxSilent)?.of(name).verdict]));
+
+  test("conform as far as the bound reaches; an explicit bound is part of the verdict", () => {
+    const sure = { circle: "conforms", dust: "conforms", both: "conforms" };
+    // Dust grows until a property ends it. Only the steps that an event needs go beyond the default bound and get there.
+    expect(verdicts(undefined)).toEqual({
+      ...sure,
+      never: "inconclusive",
+      deep: "conforms",
+      forbidden: "diverges",
+    });
+    expect(verdicts(4)).toEqual({ ...sure, never: "diverges", deep: "diverges", forbidden: "diverges" });
+    expect(verdicts(20)).toEqual({ ...sure, never: "diverges", deep: "conforms", forbidden: "diverges" });
+    expect(judged.get(4)?.of("deep").divergence?.silent).toEqual({ max: 4, boundReached: true });
+  });
+
+  test("the default bound proves nothing if more steps lead further", () => {
+    const { matched, reason, divergence, silent } = judged.get(undefined)?.of("never") ?? {};
+    expect({ matched, divergence }).toEqual({ matched: 1 });
+    expect(reason).toMatch(/event 2 \(line 3\), See, .* at most 3 silent steps.*--max-silent/);
+    expect(silent?.boundReached).toBe(true);
+  });
+
+  test("a property that forbids the result of silent steps ends them, and does not count against an event", () => {
+    const { divergence } = judged.get(20)?.of("forbidden") ?? {};
+    expect(divergence?.silent).toEqual({ max: 20, boundReached: false });
+    expect(divergence?.why.map(({ kind }) => kind)).not.toContain("law");
+    // Dust from 0 to 6, light on or off.
+    expect(divergence?.frontierStates).toBe(14);
+  });
+
+  test("a cycle is not followed but reported, once", () => {
+    for (const [, { report }] of judged) {
+      const circles = report.warnings.filter(({ code }) => code === "CFG063");
+      expect(circles.map(({ message }) => message)).toEqual([
+        "the silent actions Off, On can form a cycle (seen before event 1, line 2)",
+      ]);
+    }
+    expect(judged.get(20)?.of("circle").silent?.steps).toBe(2);
+  });
+});
+
+describe.skipIf(!toolchain.ok)(
+  "silent steps that the bound cut off before an earlier event",
+  { tags: "nightly" },
+  () => {
+    const traces: readonly TestTrace[] = [2, 5, 9].map((k) => ({
+      name: String(k),
+      events: [{ action: "Seal" }, { action: "Use", args: { k } }],
+    }));
+    test.each([
+      // Nothing more can happen before Use, but more could have happened before Seal.
+      [undefined, ["conforms", "inconclusive", "inconclusive"]],
+      [3, ["conforms", "diverges", "diverges"]],
+      [6, ["conforms", "conforms", "diverges"]],
+    ])("is beyond a bound of %s", async (maxSilent, verdicts) => {
+      await inFolder(async (folder) => {
+        const bound = maxSilent === undefined ? {} : { maxSilent };
+        const spec = declared(await fixtureSpec("Patience", folder), { silent: ["Grow"], ...bound });
+        // In one piece, or in one per event: what was cut off in one piece counts in the next.
+        const session = { ...sessionIn(`${folder}/run`), pieceEvents: maxSilent === undefined ? 1 : 100 };
+        const judged = await judgeLoaded(traces, spec, { folder, session });
+        expect(traces.map(({ name }) => judged.of(name).verdict)).toEqual(verdicts);
+      });
+    });
+
+    test("count even if nothing lies beyond the last event, because every path to it could have continued", async () => {
+      await inFolder(async (folder) => {
+        const spec = declared(await fixtureSpec("Ring", folder), { silent: ["Grow", "Leap", "Turn"] });
+        const session = { ...sessionIn(`${folder}/run`), looksLike: false };
+        const judged = await judgeLoaded(traces, spec, { folder, session });
+        const verdicts = traces.map(({ name }) => judged.of(name).verdict);
+        expect(verdicts).toEqual(["conforms", "inconclusive", "inconclusive"]);
+      });
+    });
+  },
+);

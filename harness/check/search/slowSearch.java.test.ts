@@ -1,0 +1,74 @@
+// @module-tag nightly
+import { expect, test } from "vitest";
+import { declare } from "../input/declare.ts";
+import {
+  fixtureSpec,
+  inFolder,
+  judge,
+  judgeLoaded,
+  sessionIn,
+  toolchain,
+  type Event,
+} from "../fixtures/judge.ts";
+
+/** Four books are lent, and then one after the other is returned and lent again. */
+const lending = (log: (lent: readonly number[]) => Event["state"]): readonly Event[] => {
+  const books = [1, 2, 3, 4];
+  const step = (action: string, lent: readonly number[]): Event => ({
+    action,
+    state: { count: lent.length, ...log(lent) },
+  });
+  const comesBack = (book: number): Event =>
+    step(
+      "Return",
+      books.filter((one) => one !== book),
+    );
+  return [
+    { action: "Open" },
+    ...books.map((_, index) => step("Lend", books.slice(0, index + 1))),
+    ...[...books, ...books, ...books, ...books].flatMap((book) => [comesBack(book), step("Lend", books)]),
+  ];
+};
+
+/** To refute it, the search has to visit every matching state. */
+const IMPOSSIBLE: Event = { action: "Open", state: { count: 9 } };
+
+test.skipIf(!toolchain.ok)("a slow search says what to log, which makes it fast", async () => {
+  const loose = { name: "loose", events: [...lending(() => ({})), IMPOSSIBLE] };
+  const { report } = await judge([loose], "Loose");
+  expect(report.verdict).toBe("diverges");
+  const [slow, ...others] = report.warnings.filter(({ code }) => code === "INC071");
+  expect(others).toEqual([]);
+  expect(slow?.line).toBe(3);
+  expect(slow?.message).toMatch(/event 2, Lend, on .* leaves open lent, the argument book$/);
+  expect(slow?.repair).toMatch(/^Log lent and the argument book/);
+
+  const logged = { name: "logged", events: [...lending((lent) => ({ lent: { "#set": lent } })), IMPOSSIBLE] };
+  const again = await judge([logged], "Loose");
+  expect(again.report.warnings.filter(({ code }) => code === "INC071")).toEqual([]);
+});
+
+test.skipIf(!toolchain.ok)(
+  "events are counted and named as they are logged, whatever they stand for",
+  async () => {
+    const taken: Event = { action: "Take", state: { count: 4 } };
+    const renewed: Event = { action: "Renew", state: { count: 4 } };
+    const events = [{ action: "Open" }, taken, ...Array.from({ length: 16 }, () => renewed), IMPOSSIBLE];
+    const { warnings } = await inFolder(async (folder) => {
+      const compose = new Map([
+        ["Take", [{ action: "Lend", args: {}, times: [4, 4] as const }]],
+        ["Renew", [{ action: "Return" }, { action: "Lend", args: { book: "title" } }]],
+      ]);
+      const spec = declare(
+        await fixtureSpec("Loose", folder),
+        { silent: [], compose },
+        { silentOnCommandLine: false },
+      );
+      if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
+      const session = sessionIn(`${folder}/run`);
+      return (await judgeLoaded([{ name: "composed", events }], spec.value, { folder, session })).report;
+    });
+    const slow = warnings.find(({ code }) => code === "INC071");
+    expect(slow?.message).toMatch(/ states for 18 events; from event 2, Take, on .* leaves open lent$/);
+  },
+);

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { int, type TlaValue } from "../../spec/value.ts";
+import { openingEvent, distinctVariables } from "./slowSearch.ts";
+
+test("names the event after which the number of states grew by the largest factor", () => {
+  expect(openingEvent({ counts: [1, 1, 2, 2, 60, 300, 300, 1], events: 5 })).toBe(4);
+});
+
+test("as many variables as distinguish the states, the most distinctive first", () => {
+  const states = [
+    [0, 1, 5, 1],
+    [0, 1, 6, 2],
+    [0, 2, 7, 1],
+    [0, 2, 7, 2],
+  ].map((values): readonly TlaValue[] => values.map(int));
+  expect(distinctVariables(states)).toEqual([2, 3]);
+  expect(distinctVariables([])).toEqual([]);
+});

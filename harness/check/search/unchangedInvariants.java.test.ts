@@ -1,0 +1,59 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { fixtureSpec, inFolder, judge, toolchain } from "../fixtures/judge.ts";
+import { searchProperties } from "./searchModule.ts";
+
+const step = fc.record({
+  action: fc.constantFrom("SetA", "SetB", "SetC", "Note"),
+  s: fc.constantFrom(1, 2),
+  v: fc.constantFrom(0, 1, 2, 3),
+});
+type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** How many steps keep the invariants of Pairs.tla, and which ones the next breaks. Without TLC. */
+const expected = (steps: readonly Step[]) => {
+  const values = { SetA: [0, 0], SetB: [0, 0], SetC: [0, 0] };
+  let notes = 1;
+  for (const [matched, { action, s, v }] of steps.entries()) {
+    if (action === "Note") notes = Math.max(v, 1);
+    else values[action][s - 1] = v;
+    const { SetA: a, SetB: b, SetC: c } = values;
+    const broken = Object.entries({
+      Direct: Math.max(...a) + Math.max(...b) >= 5,
+      Replaced: Math.max(...a) + Math.max(...c) >= 6,
+      Passed: b.includes(3) && b.includes(1),
+      Noted: 2 * notes + (c[0] ?? 0) >= 8,
+    }).flatMap(([name, isBroken]) => (isBroken ? [name] : []));
+    if (broken.length > 0) return { matched, broken };
+  }
+  return { matched: steps.length, broken: [] };
+};
+
+describe.skipIf(!toolchain.ok)("invariants that are only evaluated when their variables change", () => {
+  test("know their variables, also those that the configuration brings in", () =>
+    inFolder(async (folder) => {
+      const properties = searchProperties(await fixtureSpec("Pairs", folder));
+      expect(properties.map(({ variables }) => variables)).toEqual([
+        ["a", "b"],
+        ["a", "c"],
+        ["b"],
+        ["c", "note"],
+      ]);
+    }));
+
+  test("refuse the first step that breaks them", async () => {
+    const runs = fc.sample(fc.array(step, { minLength: 6, maxLength: 12 }), { numRuns: 100, seed: 1 });
+    const traces = runs.map((steps, index) => ({
+      name: String(index),
+      events: steps.map(({ action, s, v }) => ({ action, args: action === "Note" ? { v } : { s, v } })),
+    }));
+    const judged = await judge(traces, "Pairs", { reasons: "own", looksLike: false });
+    const found = traces.map(({ name }) => {
+      const { matched, divergence } = judged.of(name);
+      const names = divergence?.why.map((why) => (why.kind === "law" ? why.name : why.kind));
+      return { matched, broken: [...new Set(names)] };
+    });
+    expect(found).toEqual(runs.map(expected));
+    expect(new Set(found.map(({ broken }) => broken[0])).size).toBe(5);
+  });
+});

@@ -1,0 +1,53 @@
+import type { ItfValue } from "../../../traces/itf.ts";
+import type { TraceHeader } from "../../../traces/schema.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { TlaValue } from "../../spec/value.ts";
+import type { ComposedEvent } from "../input/composition.ts";
+import type { SilentStep } from "../module/silentSteps.ts";
+import { readStates } from "./states.ts";
+
+/** A behaviour of the spec that matches a run. */
+export interface Witness {
+  /** The name of the run in the report. */
+  readonly file: string;
+  readonly header: TraceHeader;
+  /** The first is the initial state. The list is empty if a state is too large to read. */
+  readonly steps: readonly WitnessStep[];
+}
+
+export interface WitnessStep {
+  /** The state after the step, in the order of the spec's variables. */
+  readonly state: readonly TlaValue[];
+  /** The event, or the step of a composed event, that it matches. Some of these are stuttering steps. */
+  readonly event?: ComposedEvent;
+  readonly silent?: { readonly action: string; readonly args: Readonly<Record<string, ItfValue>> };
+}
+
+interface Path {
+  readonly trace: { readonly events: readonly ComposedEvent[] };
+  readonly silent: readonly SilentStep[];
+}
+
+/** The steps of a path in their order. */
+const stepsOfPath = ({ trace, silent }: Path): readonly Omit<WitnessStep, "state">[] => {
+  const steps: Omit<WitnessStep, "state">[] = [];
+  let next = 0;
+  for (const [index, event] of trace.events.entries()) {
+    for (let step = silent[next]; step?.before === index + 1; step = silent[(next += 1)])
+      steps.push({ silent: { action: step.action, args: step.args } });
+    steps.push({ event });
+  }
+  return steps;
+};
+
+/** Pairs the states that the search has printed with the steps that lead to them. */
+export const witnessSteps = (
+  path: Path,
+  texts: readonly string[],
+  { model }: LoadedSpec,
+): readonly WitnessStep[] => {
+  const states = readStates(texts) ?? [];
+  const steps = [{}, ...stepsOfPath(path).filter(({ event }) => event?.optional?.isLeftOut !== true)];
+  if (states.length !== steps.length) return [];
+  return states.map((state, index) => ({ ...steps[index], state: state.slice(0, model.variables.length) }));
+};

@@ -1,0 +1,64 @@
+// @module-tag nightly
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { readRecorded, SPECS, type RecordedGraph } from "../../corpus/fixtures/recordedGraph.ts";
+import { occurrencesOf } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { toItf, type TlaValue } from "../../spec/value.ts";
+import { parseTlaValue } from "../../spec/valueParser.ts";
+import { inFolder, isExhaustive, toolchain } from "../fixtures/judge.ts";
+import type { WitnessStep } from "../search/witness.ts";
+import { stepOf, targetFor, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
+
+const STEPS = 30;
+
+/** `x = 1` in a recorded state. A slash outside of a string begins the next conjunct. */
+const EQUATION = /(\w+) = ((?:"(?:[^"\\]|\\.)*"|[^"/])+)/g;
+
+/** A path through the graph that plain TLC has recorded; its events log all, some or nothing about their steps. */
+const pathThrough = ({ states, initial, edges }: RecordedGraph, spec: LoadedSpec): readonly WitnessStep[] => {
+  const names = spec.model.variables.map(({ name }) => name);
+  const stateAt = (index: number): readonly TlaValue[] => {
+    const values = new Map(
+      [...(states[index] ?? "").matchAll(EQUATION)].map(([, name, text]) => [name, text]),
+    );
+    return names.map((name) => parseTlaValue(values.get(name) ?? ""));
+  };
+  let here = initial.at(-1) ?? 0;
+  const steps: WitnessStep[] = [{ state: stateAt(here) }];
+  for (let index = 0; index < STEPS; index++) {
+    const leaving = edges.filter(([from]) => from === here);
+    const [, to, action = "", texts = {}] = leaving[(index * 7) % leaving.length] ?? [];
+    if (to === undefined) break;
+    const state = stateAt((here = to));
+    const args = Object.fromEntries(
+      Object.entries(texts).map(([name, text]) => [name, toItf(parseTlaValue(text))]),
+    );
+    const logged = Object.fromEntries(state.map((value, place) => [names[place] ?? "", toItf(value)]));
+    const isNamed = occurrencesOf(action, spec.shape).length > 0 && index % 5 !== 4;
+    steps.push(stepOf(state, isNamed ? { action, ...(index % 5 !== 2 && { args }) } : { state: logged }));
+  }
+  return steps;
+};
+
+/** Their actions can give a variable values of several types, and TLC refuses to compare those. */
+const MIXED_TYPES = ["ActionTakesAction", "EntriesOfManyTypes"];
+
+const all = readdirSync(SPECS).flatMap((file) => (file.endsWith(".cfg") ? [file.slice(0, -4)] : []));
+const chosen = all.filter(
+  (name) => isExhaustive || /^(?:Choose|Entries|Instance|Own|Taken|Odd|Refine|SpecOf)/.test(name),
+);
+
+describe.skipIf(!toolchain.ok)("plain TLC accepts the witness of a path through its own graph", () => {
+  test.each(chosen)("%s", (name) =>
+    inFolder(async (folder) => {
+      const files = { specFile: path.join(SPECS, `${name}.tla`), cfgFile: path.join(SPECS, `${name}.cfg`) };
+      const target = await targetFor(files, folder);
+      const steps = pathThrough(readRecorded(name).steps, target.spec);
+      expect(await writeAndCheck(witnessOf(target.spec, steps), target)).toMatch(
+        MIXED_TYPES.includes(name) ? /^unevaluated: [^]*Attempted to check equality/ : /^accepted$/,
+      );
+    }),
+  );
+});

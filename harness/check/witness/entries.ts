@@ -1,0 +1,83 @@
+import { isWhole, type LoggedValue } from "../../../traces/itf.ts";
+import { occurrencesOf, parametersOf } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { fromItf, partsOf, sameValue, type TlaValue } from "../../spec/value.ts";
+import { CHECK } from "../input/composition.ts";
+import type { Witness, WitnessStep } from "../search/witness.ts";
+
+/** In the place of an action of the spec. */
+export const INITIAL = "(initial)";
+export const STUTTERING = "(stuttering)";
+export const UNNAMED = "(unnamed)";
+
+export type Fields = readonly (readonly [string, TlaValue])[];
+
+/** One state of a witness, with what the log says about the step that leads to it. */
+export interface Entry {
+  /** The log line that it stands for, in words. Contains text from the log. */
+  readonly origin: string;
+  readonly action: string;
+  /** The arguments and the state values that the log gives completely. */
+  readonly args: Fields;
+  readonly logged: Fields;
+  /** Whether the log gives further values that TLC does not compare. */
+  readonly isPartial: boolean;
+  readonly state: Fields;
+}
+
+export const entriesOfWitness = ({ file, steps }: Witness, spec: LoadedSpec): readonly Entry[] =>
+  steps.map((step, index) => {
+    const action = actionOf(step, steps[index - 1], spec);
+    const event = step.event?.event;
+    const parameters = parametersOf(action, spec);
+    const args = Object.entries(step.silent?.args ?? event?.args ?? {}).filter(([name]) =>
+      parameters.includes(name),
+    );
+    const logged = Object.entries(event?.state ?? {});
+    const whole = { args: wholeValues(args, spec), logged: wholeValues(logged, spec) };
+    return {
+      origin: originOf(step, action, file),
+      action,
+      ...whole,
+      isPartial: whole.args.length + whole.logged.length < args.length + logged.length,
+      state: spec.model.variables.flatMap(({ name }, place) => {
+        const value = step.state[place];
+        return value === undefined ? [] : [[name, value] as const];
+      }),
+    };
+  });
+
+const actionOf = (step: WitnessStep, previous: WitnessStep | undefined, { shape }: LoadedSpec): string => {
+  const { state, event, silent } = step;
+  if (previous === undefined) return INITIAL;
+  if (silent !== undefined) return silent.action;
+  const isUnchanged = state.every((value, index) => sameValue(value, previous.state[index] ?? value));
+  const action = event?.event.action;
+  if (action === undefined) return isUnchanged ? STUTTERING : UNNAMED;
+  // A step that need not happen and changes nothing is as good as left out.
+  const isOptional = event?.optional !== undefined;
+  return occurrencesOf(action, shape).length === 0 || (isOptional && isUnchanged) ? STUTTERING : action;
+};
+
+const wholeValues = (logged: readonly (readonly [string, LoggedValue])[], spec: LoadedSpec): Fields =>
+  logged
+    .filter(([, value]) => isWhole(value))
+    .map(([name, value]) => [name, fromItf(value, spec.modelValues)] as const)
+    .filter(([, value]) => !isAmbiguous(value));
+
+/** Whether a name in it may be a model value or a string. */
+const isAmbiguous = (value: TlaValue): boolean =>
+  value.kind === "model" ? value.orString === true : partsOf(value).some(isAmbiguous);
+
+const originOf = ({ event, silent }: WitnessStep, action: string, run: string): string => {
+  if (event === undefined)
+    return silent === undefined ? "the initial state" : "a silent step, not in the log";
+  const { file = run, line, part, event: logged } = event;
+  const isLeftOut = action === STUTTERING && event.optional !== undefined;
+  return [
+    `${file}:${line}`,
+    ...(logged.action === CHECK ? ["the state before the event"] : []),
+    ...(part === undefined ? [] : [`step ${part.step} of ${part.of} of ${part.event}`]),
+    ...(isLeftOut ? [`${logged.action ?? "the operation"} has no effect`] : []),
+  ].join(", ");
+};

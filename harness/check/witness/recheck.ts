@@ -1,0 +1,29 @@
+import type { TlcSession } from "../../tlc/job.ts";
+import { runProgram } from "../../tlc/program.ts";
+import { withScratch } from "../../tlc/shutdown.ts";
+
+/** `unevaluated`: TLC ended without accepting or rejecting it, for example at an expression that it cannot evaluate. */
+export type Recheck = "accepted" | "rejected" | "unevaluated";
+
+/** TLC's exit statuses for a false assumption, a deadlock, a violated invariant and a violated property. */
+const REJECTIONS: readonly (number | null)[] = [10, 11, 12, 13];
+
+/** Runs the command that the report gives for a witness, in a Java of its own and within the session's limits. */
+export const recheckWitness = (
+  javaArguments: readonly string[],
+  { toolchain, memoryMiB, timeoutSeconds, signal, turns = (task) => task() }: TlcSession,
+): Promise<{ readonly result: Recheck; readonly output: string }> =>
+  turns(() =>
+    withScratch(async (scratch) => {
+      const limits = [
+        `-Xmx${Math.floor(memoryMiB)}m`,
+        "-XX:TieredStopAtLevel=1",
+        `-Djava.io.tmpdir=${scratch}`,
+      ];
+      const args = [...limits, ...javaArguments, "-metadir", scratch];
+      const request = { file: toolchain.java.path, args, cwd: process.cwd(), timeoutSeconds, signal };
+      const { status, stdout, stderr } = await runProgram(request);
+      const result = status === 0 ? "accepted" : REJECTIONS.includes(status) ? "rejected" : "unevaluated";
+      return { result, output: stdout + stderr };
+    }),
+  );

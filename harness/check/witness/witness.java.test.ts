@@ -1,0 +1,304 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { packageFile } from "../../files.ts";
+import { int, model, record, seq, string, type TlaValue } from "../../spec/value.ts";
+import { toolchain } from "../fixtures/judge.ts";
+import { CHECK } from "../input/composition.ts";
+import type { WitnessStep } from "../search/witness.ts";
+import { stepOf, targetFor, tlcOn, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
+import { removeWitness, writeWitness, type WitnessTarget } from "./witnessFolder.ts";
+
+const folder = mkdtempSync(path.join(os.tmpdir(), "witness "));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const NIGHTLY = { tags: "nightly" };
+
+/** Writes a spec of one module, with the cfg `SPECIFICATION Spec` and more. */
+const targetOf = (name: string, lines: readonly string[], cfg = "", libraries: readonly string[] = []) => {
+  const [specFile, cfgFile] = [path.join(folder, `${name}.tla`), path.join(folder, `${name}.cfg`)];
+  writeFileSync(specFile, [`---- MODULE ${name} ----`, ...lines, "===="].join("\n"));
+  writeFileSync(cfgFile, `SPECIFICATION Spec\n${cfg}`);
+  return targetFor({ specFile, cfgFile, libraries }, folder);
+};
+
+describe.skipIf(!toolchain.ok)("the witness of a lock", () => {
+  let target: WitnessTarget;
+  beforeAll(async () => {
+    const example = (name: string): string => packageFile("docs", "example", name);
+    target = await targetFor({ specFile: example("Lock.tla"), cfgFile: example("Lock.cfg") }, folder);
+  });
+  const state = (holder: string, ...waiting: readonly string[]) => [model(holder), seq(waiting.map(model))];
+  const steps: readonly WitnessStep[] = [
+    { state: state("Nobody") },
+    stepOf(state("c1"), { action: "Acquire", args: { c: "c1" }, state: { holder: "c1" } }),
+    { state: state("c1", "c3"), silent: { action: "Wait", args: { c: "c3" } } },
+    stepOf(state("c1", "c3"), { action: CHECK, state: { waiting: ["c3"] } }),
+    stepOf(state("c3"), { action: "Release" }),
+    stepOf(state("Nobody"), { state: { holder: "Nobody" } }),
+  ];
+  const write = () => writeWitness(witnessOf(target.spec, steps), target);
+
+  test("is accepted by plain TLC", NIGHTLY, async () => {
+    expect(await tlcOn(await write())).toBe("accepted");
+  });
+
+  const tampered = async (from: string | RegExp, to: string): Promise<string> => {
+    const written = await write();
+    const { data = "" } = written.report;
+    const text = readFileSync(data, "utf8");
+    expect(text.replace(from, to)).not.toBe(text);
+    writeFileSync(data, text.replace(from, to));
+    return tlcOn(written);
+  };
+
+  test("is rejected with a changed value", async () => {
+    expect(await tampered("holder |-> c3", "holder |-> c1")).toMatch(
+      /^rejected: .*(FollowsNext|module Witness)/,
+    );
+  });
+
+  test.each([
+    ["a wrong first state", "holder |-> Nobody_", "holder |-> c3", /^rejected: Invariant StartsInInit/],
+    ["a removed state", / {2}\\\* 3:[^]*(?= {2}\\\* 4:)/, "", /^rejected: Assumption/],
+    ["a removed last state", /,\n {2}\\\* 6:[^]*(?=\n>>)/, "", /^rejected: Assumption/],
+    [
+      "a removed state and a new length",
+      / {2}\\\* 2:[^]*( {2}\\\* 3:[^]*== )6/,
+      "$15",
+      /^rejected: Action property/,
+    ],
+    ["another action", '"Release"', '"Acquire"', /^rejected: Action property/],
+    ["an unknown action", '"Release"', '"Other"', /^rejected: Action property/],
+    ["another argument", "c |-> c3", "c |-> c1", /^rejected: Action property/],
+    ["a step that is called stuttering", '"Release"', '"(stuttering)"', /^rejected: Action property/],
+    [
+      "another logged value",
+      "logged |-> [holder |-> c1]",
+      "logged |-> [holder |-> c3]",
+      /^rejected: Invariant HasLoggedValues/,
+    ],
+  ])("is rejected with %s", NIGHTLY, async (_, from, to, error) => {
+    expect(await tampered(from, to)).toMatch(error);
+  });
+
+  test("has every state as ITF", async () => {
+    const { itf = "" } = (await write()).report;
+    const { vars, states } = JSON.parse(readFileSync(itf, "utf8")) as { vars: string[]; states: object[] };
+    expect([vars, states.length]).toEqual([["holder", "waiting"], 6]);
+    expect(states[1]).toEqual({
+      "#meta": { index: 1, origin: "run.ndjson:2", action: "Acquire", args: { c: "c1" } },
+      ...{ holder: "c1", waiting: [] },
+    });
+  });
+
+  test("has a folder of its own for each run and project", async () => {
+    const itfOf = async (file: string, name = "test") =>
+      (
+        await writeWitness(
+          { ...witnessOf(target.spec, steps), file },
+          { ...target, project: { name, libraries: [] } },
+        )
+      ).report.itf;
+    const files = [
+      await itfOf("a/run.ndjson"),
+      await itfOf("b/run.ndjson"),
+      await itfOf("b/run.ndjson", "other"),
+      await itfOf("../.."),
+    ];
+    expect(new Set(files).size).toBe(4);
+    expect(files.map((file = "") => path.dirname(path.dirname(file)))).toEqual(
+      files.map(() => target.folder),
+    );
+  });
+
+  test("replaces and removes only its own files", async () => {
+    const { module = "", itf = "" } = (await write()).report;
+    const own = path.dirname(module);
+    writeFileSync(path.join(own, "Copy.tla"), readFileSync(module));
+    writeFileSync(module, "mine");
+    expect((await write()).problem).toMatchObject({
+      code: "USE080",
+      message: expect.stringContaining("Witness.tla exists") as string,
+    });
+    await removeWitness("run.ndjson", target);
+    expect([readdirSync(own).toSorted(), readFileSync(module, "utf8")]).toEqual([
+      ["Copy.tla", "Witness.tla"],
+      "mine",
+    ]);
+    rmSync(own, { recursive: true });
+    await write();
+    expect((await writeWitness(witnessOf(target.spec, []), target)).report.reason).toMatch(/too large/);
+    expect(existsSync(path.dirname(itf))).toBe(false);
+  });
+
+  test("is only ITF if its states are too large for a module", NIGHTLY, async () => {
+    const large = steps.map((step) => ({ ...step, state: [string("x".repeat(3_000_000)), seq([])] }));
+    const { itf = "", reason, module } = (await writeWitness(witnessOf(target.spec, large), target)).report;
+    expect([readdirSync(path.dirname(itf)), module]).toEqual([["witness.itf.json"], undefined]);
+    expect(reason).toMatch(/too many for a TLA\+ module/);
+  });
+});
+
+describe.skipIf(!toolchain.ok)("where Next cannot be enumerated", NIGHTLY, () => {
+  let target: WitnessTarget;
+  beforeAll(async () => {
+    const fixture = (name: string): string => path.join(import.meta.dirname, "fixtures", name);
+    target = await targetFor({ specFile: fixture("Store.tla"), cfgFile: fixture("Store.cfg") }, folder);
+  });
+  const state = (a: number, note = "", clock = 0, other = "b"): readonly TlaValue[] => {
+    const position = record([
+      ["a", int(a)],
+      [other, int(0)],
+    ]);
+    const values: Record<string, TlaValue> = { position, note: string(note), clock: int(clock) };
+    return target.spec.model.variables.flatMap(({ name }) => values[name] ?? []);
+  };
+  const put = (v: number, to = v): WitnessStep => stepOf(state(to), { action: "Put", args: { v } });
+  const witness = (...steps: readonly WitnessStep[]) =>
+    witnessOf(target.spec, [{ state: state(0) }, ...steps]);
+
+  test("the actions are checked, and the witness says so", async () => {
+    const tick = stepOf(state(-5, "", 1), {
+      action: "Tick",
+      state: { entry: -5, position: { "#at": [["a", -5]] } },
+    });
+    const outsideSubscript = stepOf(state(-5, "", 9), { action: "Init" });
+    const written = await writeWitness(witness(put(-(2 ** 31)), put(-5), tick, outsideSubscript), target);
+    expect(await tlcOn(written)).toBe("accepted");
+    expect(written.report.notCovered?.join("\n")).toMatch(
+      /quantifies over an infinite set[^]*\{13\}\) is not empty[^]*in 1 of 5 entries[^]*parts of Bounds/,
+    );
+  });
+
+  test.each([
+    ["a step that is not the action", 1, 2, /^rejected: Action property/],
+    ["an argument outside its set", 13, 13, /^rejected: Action property/],
+    ["a state that a property forbids", 100, 100, /^rejected: Invariant BoundsInEachState/],
+    ["a step that a property forbids", 7, 7, /^rejected: Action property/],
+  ])("%s is rejected", async (_, v, to, error) => {
+    expect(await writeAndCheck(witness(put(v, to)), target)).toMatch(error);
+  });
+
+  test("text from a log stays text", async () => {
+    const texts = [
+      '"\\',
+      "\n====\nASSUME FALSE",
+      "(* --algorithm x",
+      "*)",
+      "ü€😀`\0\\u000a",
+      "---- MODULE X ----",
+      "Conf_b1",
+      "y".repeat(9000),
+    ];
+    const steps = texts.map((text) => ({
+      state: state(0, text),
+      event: { line: 2, file: text, event: { seq: 1, action: "Note", args: { text } } },
+    }));
+    const written = await writeWitness({ ...witness(...steps), file: texts.slice(0, -1).join(" ") }, target);
+    expect(await tlcOn(written)).toBe("accepted");
+    expect(readFileSync(written.report.itf ?? "", "utf8")).toContain("ü€😀");
+  });
+
+  test("the constants of the header replace those of the cfg", async () => {
+    const steps = [{ state: state(0, "", 0, "not a name") }];
+    expect(
+      await writeAndCheck(witnessOf(target.spec, steps, { Key: { "#set": ["a", "not a name"] } }), target),
+    ).toBe("accepted");
+    expect(await writeAndCheck(witnessOf(target.spec, steps), target)).toMatch(
+      /^rejected: Invariant StartsInInit/,
+    );
+  });
+});
+
+describe.skipIf(!toolchain.ok)("other specs", NIGHTLY, () => {
+  const counting = (to: number): readonly WitnessStep[] =>
+    Array.from({ length: to + 1 }, (_, x) =>
+      x === 0 ? { state: [int(0)] } : stepOf([int(x)], { action: "Up" }),
+    );
+
+  test("an invariant of the cfg is checked, with a module from a library", async () => {
+    const library = path.join(folder, "some library");
+    mkdirSync(library);
+    writeFileSync(path.join(library, "Bound.tla"), "---- MODULE Bound ----\nMost == 2\n====");
+    const lines = [
+      "EXTENDS Naturals, Bound",
+      "VARIABLE x",
+      "Up == x' = x + 1",
+      "Spec == x = 0 /\\ [][Up]_x",
+      "Small == x <= Most",
+    ];
+    const target = await targetOf("Counter", lines, "INVARIANT Small", [library]);
+    expect(await writeAndCheck(witnessOf(target.spec, counting(2)), target)).toBe("accepted");
+    expect(await writeAndCheck(witnessOf(target.spec, counting(3)), target)).toMatch(
+      /^rejected: Invariant Small/,
+    );
+  });
+
+  test("a nested temporal property is checked, or named if TLC cannot check it", async () => {
+    const lines = ["EXTENDS Naturals", "VARIABLE x", "Up == x' = x + 1", "Spec == x = 0 /\\ [][Up]_x"];
+    const properties = [
+      "Stable == \\A v \\in {1} : [](x = v => [](x # 3))",
+      "Frozen == [](x = 1 => [][x' > x]_x)",
+    ];
+    const target = await targetOf("Nested", [...lines, ...properties], "PROPERTIES Stable Frozen");
+    const written = await writeWitness(witnessOf(target.spec, counting(2)), target);
+    expect([await tlcOn(written), written.report.notCovered?.at(-1)]).toEqual([
+      "accepted",
+      expect.stringMatching(/^The parts of Frozen that/),
+    ]);
+    expect(await writeAndCheck(witnessOf(target.spec, counting(3)), target)).toMatch(
+      /^rejected: Temporal propert/,
+    );
+  });
+
+  test.each([
+    ["1..3", false],
+    ["1..Most", true],
+    ["SUBSET (1..40)", true],
+    ["[1..9 -> 1..9]", true],
+    ["UNION {Nat, {0}}", true],
+  ])("Next with a choice from %s", async (set, isLeftOut) => {
+    const lines = [
+      "EXTENDS Naturals",
+      "CONSTANT Most",
+      "VARIABLE x",
+      "Up == x' = x + 1",
+      `Other(S) == \\E v \\in S : x' = v`,
+    ];
+    const target = await targetOf(
+      "Choice",
+      [...lines, `Next == Other(${set}) \\/ Up`, "Spec == x = 0 /\\ [][Next]_x"],
+      "CONSTANT Most = 1000000000",
+    );
+    const written = await writeWitness(witnessOf(target.spec, counting(5)), target);
+    expect(written.report.notCovered?.[0]?.startsWith("The next-state relation")).toBe(isLeftOut);
+    expect(await tlcOn(written)).toBe("accepted");
+  });
+
+  test("a choice among strings of the log is named as a doubt", async () => {
+    const lines = [
+      "VARIABLE x",
+      'Pick(s) == x\' = CHOOSE v \\in {s, "own"} : TRUE',
+      'Spec == x = "own" /\\ [][\\E s \\in STRING : Pick(s)]_x',
+    ];
+    const target = await targetOf("Picks", lines);
+    const picking = (s: string) =>
+      witnessOf(target.spec, [
+        { state: [string("own")] },
+        stepOf([string("own")], { action: "Pick", args: { s } }),
+      ]);
+    expect((await writeWitness(picking("own"), target)).isReproducible).toBe(true);
+    const written = await writeWitness(picking("new"), target);
+    expect([written.isReproducible, await tlcOn(written)]).toEqual([false, "accepted"]);
+  });
+});

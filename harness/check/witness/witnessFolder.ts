@@ -1,0 +1,180 @@
+import { lstat, readdir, rm, rmdir } from "node:fs/promises";
+import path from "node:path";
+import type { ItfValue } from "../../../traces/itf.ts";
+import type { Problem } from "../../../traces/problem.ts";
+import { fileStart, makeFolder, replaceFiles } from "../../files.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { toItf, type TlaValue } from "../../spec/value.ts";
+import { shellLine, thrownText } from "../../text.ts";
+import { sha256 } from "../../tlc/cache/store.ts";
+import type { Toolchain } from "../../tlc/toolchain.ts";
+import type { WitnessReport } from "../checkReport.ts";
+import type { Witness } from "../search/witness.ts";
+import { entriesOfWitness, type Entry, type Fields } from "./entries.ts";
+import { MAX_DATA_CHARACTERS, WITNESS_MARK, witnessModules } from "./witnessModules.ts";
+
+/** Where the witnesses of one check go, and what their command needs. */
+export interface WitnessTarget {
+  readonly folder: string;
+  /** Several projects may check the same runs and share the folder. */
+  readonly project: { readonly name: string; readonly libraries: readonly string[] };
+  readonly spec: LoadedSpec;
+  readonly toolchain: Toolchain;
+}
+
+export interface WrittenWitness {
+  readonly report: WitnessReport;
+  /** The arguments of Java for plain TLC; absent if there is no module. */
+  readonly javaArguments?: readonly string[];
+  /** Whether a rejection by TLC shows that the witness is wrong. */
+  readonly isReproducible?: boolean;
+  readonly problem?: Problem;
+}
+
+const ITF_FILE = "witness.itf.json";
+
+/** The folder of a run's witness. Its name depends on no other run, so shards and projects can share the target. */
+const folderOf = (run: string, { folder, project, spec }: WitnessTarget): string => {
+  const relative = (file: string): string => path.relative(process.cwd(), file).replaceAll(path.sep, "/");
+  const digest = sha256([project.name, ...[spec.specFile, spec.cfgFile, run].map(relative)].join("\0"));
+  const stem = path
+    .basename(run)
+    .replace(/\.(?:ndjson|log)$/, "")
+    .replaceAll(/\W+/g, "-")
+    .slice(0, 40);
+  return path.join(folder, `${stem.replace(/^-|-$/g, "") || "run"}-${digest.slice(0, 10)}`);
+};
+
+/** Writes the witness of a run in the place of an earlier one. Never rejects: a failure is in `problem`. */
+export const writeWitness = async (witness: Witness, target: WitnessTarget): Promise<WrittenWitness> => {
+  const folder = folderOf(witness.file, target);
+  try {
+    await removeWitness(witness.file, target);
+    if (witness.steps.length === 0) return { report: { reason: "a state is too large to be written down" } };
+    return await writeFiles(witness, folder, target);
+  } catch (error) {
+    const reason = thrownText(error);
+    const message = `the witness cannot be written: ${reason}`;
+    const repair =
+      "Give --witness a folder that you may write to, and move your own files out of the witness's folder.";
+    return { report: { reason }, problem: { code: "USE080", file: folder, message, repair } };
+  }
+};
+
+const writeFiles = async (
+  witness: Witness,
+  folder: string,
+  target: WitnessTarget,
+): Promise<WrittenWitness> => {
+  const { spec, toolchain } = target;
+  const entries = entriesOfWitness(witness, spec);
+  const itf = path.join(folder, ITF_FILE);
+  const write = async (
+    more: readonly { readonly file: string; readonly content: string }[],
+  ): Promise<void> => {
+    const files = [{ file: itf, content: itfLines(witness, entries, spec) }, ...more];
+    for (const { file } of files)
+      if ((await lstat(file).catch(() => null)) !== null)
+        throw new Error(`${path.basename(file)} exists already and is not part of a witness`);
+    await makeFolder(folder);
+    await replaceFiles(files);
+  };
+  const modules = witnessModules(witness, entries, spec);
+  if (modules === null) {
+    await write([]);
+    return {
+      report: {
+        itf,
+        reason: `the states have more than ${MAX_DATA_CHARACTERS} characters, too many for a TLA+ module`,
+      },
+    };
+  }
+  const { root, notCovered, isReproducible } = modules;
+  const module = path.join(folder, `${root}.tla`);
+  const data = path.join(folder, `${modules.data}.tla`);
+  const cfg = path.join(folder, `${root}.cfg`);
+  await write([
+    { file: module, content: modules.rootText },
+    { file: data, content: modules.dataText },
+    { file: cfg, content: modules.cfgText },
+  ]);
+  const javaArguments = plainTlcArguments(module, target);
+  const command = shellLine([toolchain.java.path, ...javaArguments]);
+  return { report: { itf, module, data, cfg, command, notCovered }, javaArguments, isReproducible };
+};
+
+/** Removes what an earlier check has written for a run, and nothing else. */
+export const removeWitness = async (run: string, target: WitnessTarget): Promise<void> => {
+  const folder = folderOf(run, target);
+  for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    const file = path.join(folder, entry.name);
+    // A copy under another name is the user's.
+    const isOurs =
+      entry.isFile() && /^(?:Witness(?:Data)?_*\.(?:tla|cfg)|witness\.itf\.json)$/.test(entry.name);
+    if (isOurs && (await fileStart(file, 100)).includes(WITNESS_MARK)) await rm(file);
+  }
+  await rmdir(folder).catch(() => undefined);
+};
+
+/** TLC reads the user's own files of the spec, not copies, and none of our classes. */
+const plainTlcArguments = (
+  module: string,
+  { spec, project, toolchain }: WitnessTarget,
+): readonly string[] => {
+  const places = spec.model.modules.flatMap((name) => {
+    const file = spec.modules.byName.get(name)?.file;
+    return file === undefined || file.includes(".jar!/") ? [] : path.dirname(file);
+  });
+  const libraries = project.libraries.filter((library) => !library.endsWith(".jar"));
+  const folders = new Set([path.dirname(spec.specFile), ...libraries, ...places].map(shortPath));
+  return [
+    ...["-XX:+UseParallelGC", "-Xss32m", "-Dfile.encoding=UTF-8"],
+    `-DTLA-Library=${[...folders].join(path.delimiter)}`,
+    ...["-cp", [toolchain.jar.path, ...spec.modules.classPath].map(shortPath).join(path.delimiter)],
+    ...["tlc2.TLC", "-cleanup", ...(toolchain.jar.noGenerateSpecTE === true ? ["-noGenerateSpecTE"] : [])],
+    // TLC ignores TLA-Library if the module has a relative path with a folder.
+    path.resolve(module),
+  ];
+};
+
+/** Relative if it is below the current folder. */
+const shortPath = (file: string): string => {
+  const relative = path.relative(process.cwd(), file);
+  return relative.startsWith("..") ? path.resolve(file) : relative || ".";
+};
+
+/** The Informal Trace Format of Apalache and Quint, one state on each line. */
+function* itfLines(
+  { file, header }: Witness,
+  entries: readonly Entry[],
+  { model }: LoadedSpec,
+): Generator<string> {
+  const meta = {
+    description: WITNESS_MARK,
+    format: "ITF",
+    source: `${model.rootModule}.tla`,
+    run: file,
+    constants: header.constants,
+  };
+  const vars = model.variables.map(({ name }) => name);
+  yield `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(vars)},\n"states":[`;
+  const values = (fields: Fields) =>
+    Object.fromEntries(fields.map(([name, value]) => [name, itfValue(value)]));
+  for (const [index, { origin, action, args, state }] of entries.entries()) {
+    const step = { "#meta": { index, origin, action, args: values(args) }, ...values(state) };
+    yield `${index === 0 ? "" : ","}\n${JSON.stringify(step)}`;
+  }
+  yield "\n]}\n";
+}
+
+/** ITF has no plain numbers. */
+const itfValue = (value: TlaValue): ItfValue => {
+  const convert = (part: ItfValue): ItfValue => {
+    if (typeof part !== "object") return typeof part === "number" ? { "#bigint": String(part) } : part;
+    if (Array.isArray(part)) return part.map(convert);
+    return Object.fromEntries(
+      Object.entries(part).map(([key, inner]: [string, ItfValue]) => [key, convert(inner)]),
+    );
+  };
+  return convert(toItf(value));
+};

@@ -1,0 +1,452 @@
+import path from "node:path";
+import { assignmentText } from "../../spec/cfg.ts";
+import { isConjunction, isDisjunction, reachOf, type Expression } from "../../spec/expression.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { hasEncoded } from "../../spec/moduleText.ts";
+import { uncheckedPartsOf } from "../../spec/monitors.ts";
+import { propertiesOf } from "../../spec/properties.ts";
+import { ownName } from "../../spec/scope.ts";
+import { originOf } from "../../spec/specModel.ts";
+import { entriesOf, fromItf, partsOf, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
+import { isImpure } from "../module/variablesRead.ts";
+import type { Witness } from "../search/witness.ts";
+import { actionChecks, bare } from "./actionCheck.ts";
+import { STUTTERING, UNNAMED, type Entry, type Fields } from "./entries.ts";
+import { commentText, createWitnessNames, type WitnessNames } from "./names.ts";
+import { createSetSizes } from "./setSizes.ts";
+
+/** In the first line of every file of a witness. Only files with this text are replaced or removed. */
+export const WITNESS_MARK = "Witness written by tla-conformance";
+
+/** TLC needs a few hundred bytes of memory for each character of data. */
+export const MAX_DATA_CHARACTERS = 8_000_000;
+
+/** Next is checked if TLC has to try at most so many values of its quantifiers in all steps together. */
+const MAX_NEXT_EVALUATIONS = 10_000_000;
+
+export interface WitnessModules {
+  /** The names of the two modules. The cfg belongs to `root`. */
+  readonly root: string;
+  readonly data: string;
+  readonly rootText: string;
+  readonly dataText: string;
+  readonly cfgText: string;
+  /** What TLC does not show by accepting it, in sentences. */
+  readonly notCovered: readonly string[];
+  /** False if TLC may compute other results than in the search, and so may reject a correct witness. */
+  readonly isReproducible: boolean;
+}
+
+/** A definition of the root module, and the keyword under which the cfg lists it. */
+interface Check {
+  readonly keyword: "INVARIANT" | "PROPERTY";
+  readonly name: string;
+  /** None for a definition of the spec. */
+  readonly lines: readonly string[];
+}
+
+interface Checks {
+  readonly checks: readonly Check[];
+  readonly notCovered: readonly string[];
+}
+
+interface Context {
+  readonly witness: Witness;
+  readonly entries: readonly Entry[];
+  readonly spec: LoadedSpec;
+  readonly names: WitnessNames;
+}
+
+/**
+ * A module whose only behaviour is the witness, and a cfg that has TLC check that this is a behaviour of the spec. Null
+ * if the data is too large for SANY.
+ */
+export const witnessModules = (
+  witness: Witness,
+  entries: readonly Entry[],
+  spec: LoadedSpec,
+): WitnessModules | null => {
+  const names = createWitnessNames(spec);
+  const context = { witness, entries, spec, names };
+  // Bound symbols avoid the names that exist when they are printed.
+  for (const name of OWN_NAMES) names.own(name);
+  const constants = Object.entries(witness.header.constants ?? {}).map(([name, value]) => ({
+    name,
+    operator: names.own(`Logged${name}`),
+    text: names.value(fromItf(value, spec.modelValues)),
+  }));
+  const states = stateLines(context);
+  if (states === null) return null;
+  const dataText = dataModule(
+    context,
+    constants.map(({ operator, text }) => `${operator} == ${text}`),
+    states,
+  );
+  const parts = [stepChecks(context), logChecks(context), propertyChecks(context)];
+  const checks = parts.flatMap((part) => part.checks);
+  const doubts = doubtsOf(context);
+  const notCovered = [
+    ...parts.flatMap((part) => part.notCovered),
+    ...(hasEncoded(dataText) ? [ENCODED_STRINGS] : []),
+    ...doubts,
+  ];
+  return {
+    root: names.own("Witness"),
+    data: names.own("WitnessData"),
+    rootText: rootModule(context, checks, notCovered),
+    dataText,
+    cfgText: cfgText(context, checks, constants),
+    notCovered,
+    isReproducible: doubts.length === 0,
+  };
+};
+
+const OWN_NAMES = [
+  "position",
+  "entry",
+  "action",
+  "args",
+  "logged",
+  "Behaviour",
+  "LastPosition",
+  "SpecVariables",
+];
+
+const ENCODED_STRINGS =
+  "Strings with characters that TLA+ cannot express. These characters are written as Conf_u, their UTF-16 codes in hexadecimal, and an underscore.";
+
+const stateLines = ({ entries, names }: Context): readonly string[] | null => {
+  const print = (fields: Fields): string =>
+    names.value(fields.length === 0 ? seq([]) : { kind: "record", fields });
+  const lines: string[] = [];
+  let characters = 0;
+  for (const [index, { origin, action, args, logged, state }] of entries.entries()) {
+    const text =
+      `  \\* ${index + 1}: ${commentText(origin)}\n` +
+      `  [action |-> ${quote(action)}, args |-> ${print(args)}, logged |-> ${print(logged)},\n` +
+      `   state |-> ${print(state)}]${index + 1 < entries.length ? "," : ""}`;
+    characters += text.length;
+    if (characters > MAX_DATA_CHARACTERS) return null;
+    lines.push(text);
+  }
+  return lines;
+};
+
+const moduleText = (name: string, lines: readonly string[]): string =>
+  [`\\* ${WITNESS_MARK}`, `---- MODULE ${name} ----`, ...lines, "====", ""].join("\n");
+
+const dataModule = (
+  { entries, names }: Context,
+  constants: readonly string[],
+  states: readonly string[],
+): string => {
+  const { own, modelValues } = names;
+  return moduleText(own("WitnessData"), [
+    ...["LOCAL INSTANCE Integers", "LOCAL INSTANCE Sequences", "LOCAL INSTANCE TLC", ""],
+    `CONSTANT ${own("NameOrder")}  \\* Not used here: see the cfg.`,
+    ...(modelValues.size === 0
+      ? []
+      : [`CONSTANTS ${[...modelValues.values()].join(", ")}  \\* Model values.`]),
+    ...(constants.length === 0 ? [] : ["", "\\* The constants in the header of the trace.", ...constants]),
+    "",
+    ...comment(
+      "Each entry has a state, the action and the arguments of the step that leads to it, and the values that the log gives for it. The comment above an entry has its position and its line in the log.",
+    ),
+    `${own("Behaviour")} == <<`,
+    ...states,
+    ">>",
+    "",
+    `${own("LastPosition")} == ${entries.length}`,
+    `ASSUME Len(${own("Behaviour")}) = ${own("LastPosition")}`,
+  ]);
+};
+
+const rootModule = (
+  { witness, spec, names }: Context,
+  checks: readonly Check[],
+  notCovered: readonly string[],
+): string => {
+  const { own } = names;
+  const { rootModule: module, variables, named } = spec.model;
+  const [position, entry] = [own("position"), own("entry")];
+  const plus = named.get("+");
+  const hasPlus = plus?.body.kind === "opaque" && originOf(plus) === "Naturals";
+  const successor = hasPlus ? `${position} + 1` : names.readable(`Conf_Naturals!+(${position}, 1)`);
+  const assignments = (prime: string): readonly string[] => [
+    `  /\\ \\E ${entry} \\in {${own("Behaviour")}[${position}${prime}]} :`,
+    ...variables.map(({ name }) => `       /\\ ${name}${prime} = ${entry}.state.${name}`),
+  ];
+  return moduleText(own("Witness"), [
+    ...comment(
+      `${own("WitnessData")} has a behaviour for the run ${commentText(witness.file)}. This module walks through it, and TLC checks the invariants and properties in the cfg on the way. If TLC finds no error, it is a behaviour of ${module}.`,
+    ),
+    ...["\\*", "\\* Not covered:"],
+    ...notCovered.flatMap((sentence) => comment(commentText(sentence), "- ")),
+    `EXTENDS ${module}, ${own("WitnessData")}`,
+    ...[...names.instances].map(([standard, name]) => `${name} == INSTANCE ${standard}`),
+    "",
+    `VARIABLE ${position}`,
+    `${own("SpecVariables")} == <<${variables.map(({ name }) => name).join(", ")}>>`,
+    "",
+    ...[`${own("WitnessInit")} ==`, `  /\\ ${position} = 1`, ...assignments(""), ""],
+    ...[`${own("Advance")} ==`, `  /\\ ${position} # ${own("LastPosition")}`],
+    ...[`  /\\ ${position}' = ${successor}`, ...assignments("'"), ""],
+    "\\* TLC reports a deadlock if the walk ends anywhere else.",
+    `${own("Finished")} == ${position} = ${own("LastPosition")} /\\ UNCHANGED <<${position}, ${own("SpecVariables")}>>`,
+    "",
+    `${own("WitnessNext")} == ${own("Advance")} \\/ ${own("Finished")}`,
+    ...checks.flatMap(({ lines }) => (lines.length === 0 ? [] : ["", ...lines])),
+  ]);
+};
+
+/** That the behaviour satisfies Init and Next, and takes the logged actions. */
+const stepChecks = ({ witness, entries, spec, names }: Context): Checks => {
+  const { own } = names;
+  const { init, nextText, outside } = spec.behaviour;
+  const [position, entry, action] = [own("position"), own("entry"), own("action")];
+  const inside = spec.model.variables.flatMap(({ name }) => (outside.includes(name) ? [] : name));
+  const subscript = outside.length === 0 ? own("SpecVariables") : `<<${inside.join(", ")}>>`;
+  const next = `[${names.readable(nextText)}]_${subscript}`;
+  const sizes = createSetSizes(spec, witness.header);
+  const actions = actionChecks(entries, { spec, names, sizes });
+  const ways = [
+    ...actions.map(({ lines }) => lines),
+    [`/\\ ${action} = ${quote(STUTTERING)}`, `/\\ UNCHANGED ${subscript}`],
+    ...(entries.some((one) => one.action === UNNAMED)
+      ? [[`/\\ ${action} = ${quote(UNNAMED)}`, `/\\ ${next}`]]
+      : []),
+  ];
+  const withoutNext = whyWithoutNext(entries, sizes.ofNext());
+  const unusedSets = [...new Set(actions.flatMap((one) => one.unusedSets))];
+  const check = (
+    keyword: Check["keyword"],
+    name: string,
+    body: readonly string[],
+    before: readonly string[] = [],
+  ) => ({
+    keyword,
+    name: own(name),
+    lines: [...before, `${own(name)} ==`, ...body.map((line) => `  ${line}`)],
+  });
+  const isLoggedAction = [
+    "\\* The actions as they occur in the next-state relation, with the logged arguments.",
+    `${own("IsStep")}(${action}, ${own("args")}) ==`,
+    ...ways.flatMap((lines) => lines.map((line, index) => `  ${index === 0 ? "\\/" : "  "} ${line}`)),
+    "",
+  ];
+  const takesAction = `[][\\E ${entry} \\in {${own("Behaviour")}[${position}']} : ${own("IsStep")}(${entry}.action, ${entry}.args)]_${position}`;
+  return {
+    checks: [
+      check("INVARIANT", "StartsInInit", [`${position} = 1 => ${bare(names.readable(init))}`]),
+      ...(withoutNext === null ? [check("PROPERTY", "FollowsNext", [`[]${next}`])] : []),
+      check("PROPERTY", "TakesLoggedActions", [takesAction], isLoggedAction),
+    ],
+    notCovered:
+      withoutNext === null
+        ? []
+        : [
+            `The next-state relation as a whole, because ${withoutNext}. TLC checks the action of each step instead, and that its arguments are in their sets. Compare ${own("IsStep")} with the next-state relation.`,
+            ...unusedSets.map(
+              (set) => `That ${set} is not empty, for actions that do not use the value taken from it.`,
+            ),
+          ],
+  };
+};
+
+const whyWithoutNext = (entries: readonly Entry[], size: number): string | null => {
+  if (size === Infinity) return "it quantifies over an infinite set";
+  if (size * entries.length > MAX_NEXT_EVALUATIONS) return "it quantifies over too many values";
+  for (const [index, { state }] of entries.entries())
+    for (const [place, [name, value]] of state.entries())
+      if (differInType(value, entries[index - 1]?.state[place]?.[1] ?? value))
+        return `${name} has values of different types, which TLC refuses to compare`;
+  return null;
+};
+
+const differInType = (left: TlaValue, right: TlaValue): boolean => {
+  if (left === right || left.kind === "model" || right.kind === "model") return false;
+  const isFunction = ({ kind }: TlaValue): boolean =>
+    kind === "seq" || kind === "record" || kind === "function";
+  if (!isFunction(left) || !isFunction(right)) return left.kind !== right.kind;
+  const [lefts, rights] = [entriesOf(left), entriesOf(right)];
+  // TLC compares the values of two functions only if their domains are equal.
+  return (
+    lefts.length === rights.length &&
+    lefts.every(([key], index) => sameValue(key, rights[index]?.[0] ?? key)) &&
+    lefts.some(([, image], index) => differInType(image, rights[index]?.[1] ?? image))
+  );
+};
+
+/** That the states have the logged values. */
+const logChecks = ({ entries, names: { own } }: Context): Checks => {
+  const [name, logged] = [own("HasLoggedValues"), own("logged")];
+  const observed = [...new Set(entries.flatMap((entry) => entry.logged.map(([field]) => field)))];
+  const lines = [
+    `${name} ==`,
+    `  \\E ${logged} \\in {${own("Behaviour")}[${own("position")}].logged} :`,
+    ...observed.map(
+      (field) => `    /\\ ${quote(field)} \\in DOMAIN ${logged} => ${field} = ${logged}[${quote(field)}]`,
+    ),
+  ];
+  const partial = entries.filter(({ isPartial }) => isPartial).length;
+  return {
+    checks: observed.length === 0 ? [] : [{ keyword: "INVARIANT", name, lines }],
+    notCovered: [
+      "That the entries are the events of the log, in an order that agrees with happens-before, and that only indeterminate operations are left out. TLC does not read the log; each entry names its line.",
+      ...(partial === 0
+        ? []
+        : [
+            `Values that the log gives only in part, as a change, or by a name that may be a model value or a string (in ${partial} of ${entries.length} entries).`,
+          ]),
+    ],
+  };
+};
+
+/** The invariants of the user's cfg and the safety parts of its properties; by their own names where TLC can use these. */
+const propertyChecks = ({ spec: { cfg, model }, names }: Context): Checks => {
+  const checks: Check[] = [];
+  const unchecked: string[] = [];
+  for (const name of new Set([...cfg.invariants, ...cfg.properties])) {
+    const isInvariant = cfg.invariants.includes(name);
+    const only = { invariants: isInvariant ? [name] : [], properties: isInvariant ? [] : [name] };
+    const { initial, state, step, live, temporal } = propertiesOf({ ...cfg, ...only }, model);
+    const isSupported = uncheckedPartsOf({ ...cfg, ...only }, model).unsupported.length === 0;
+    const body = name.includes("!") ? undefined : model.named.get(name)?.body;
+    if (body !== undefined && (isInvariant || (isSupported && isPlainSafety(body)))) {
+      checks.push({ keyword: isInvariant ? "INVARIANT" : "PROPERTY", name, lines: [] });
+      continue;
+    }
+    const add = (keyword: Check["keyword"], kind: string, texts: readonly string[]): void => {
+      if (texts.length === 0) return;
+      const own = names.own(`${name.replaceAll("!", "_")}${kind}`);
+      const lines = texts.map((text) => `  /\\ ${names.readable(text)}`);
+      checks.push({ keyword, name: own, lines: [`\\* Required by ${name}.`, `${own} ==`, ...lines] });
+    };
+    const position = names.own("position");
+    add(
+      "INVARIANT",
+      "Initially",
+      initial.map(({ text }) => `${position} = 1 => (${text})`),
+    );
+    add(
+      "INVARIANT",
+      "InEachState",
+      state.map(({ text }) => `(${text})`),
+    );
+    add(
+      "PROPERTY",
+      "InEachStep",
+      step.map(({ text }) => `[][${text}]_${names.own("SpecVariables")}`),
+    );
+    if (live.length + temporal.length > 0) unchecked.push(name);
+  }
+  const rest = `The parts of ${unchecked.join(", ")} that are not conditions on a state or on a step.`;
+  return {
+    checks,
+    notCovered: ["Liveness and fairness: the behaviour is finite.", ...(unchecked.length > 0 ? [rest] : [])],
+  };
+};
+
+/**
+ * Whether every version of TLC checks a property as it is, and a finite behaviour satisfies it if it does so with infinite
+ * stuttering at its end: `[][A]_v`, and formulas such as `[](P => []Q)`.
+ */
+const isPlainSafety = (formula: Expression): boolean => {
+  const [operand] = formula.kind === "apply" && formula.operator.name === "[]" ? formula.operands : [];
+  if (operand?.kind === "apply" && operand.operator.name === "$SquareAct") return true;
+  return formula.level === 3 && isOfPredicates(formula);
+};
+
+const isOfPredicates = (formula: Expression): boolean => {
+  if (formula.level <= 1) return true;
+  if (formula.kind !== "apply" || formula.bound.some(({ tuple }) => tuple)) return false;
+  const { operator, operands } = formula;
+  const isPositive =
+    isConjunction(formula) ||
+    isDisjunction(formula) ||
+    ["[]", "$BoundedForall", "$BoundedExists"].includes(operator.name) ||
+    (operator.name === "=>" && (operands[0]?.level ?? 0) <= 1);
+  return isPositive && operands.every(isOfPredicates);
+};
+
+/** Why TLC may evaluate the spec differently than it did in the search. */
+const doubtsOf = ({ witness, entries, spec }: Context): readonly string[] => {
+  if (isImpure(spec))
+    return [
+      "The spec depends on more than its state, such as random numbers or files, so TLC may reject a correct witness.",
+    ];
+  const known = new Set(spec.order);
+  const hasNewString = (value: TlaValue): boolean =>
+    value.kind === "string"
+      ? !known.has(value.value)
+      : (value.kind === "record" && value.fields.some(([name]) => !known.has(name))) ||
+        partsOf(value).some(hasNewString);
+  const hasNewStrings = (): boolean =>
+    Object.values(witness.header.constants ?? {}).some((value) =>
+      hasNewString(fromItf(value, spec.modelValues)),
+    ) || entries.some(({ state, args }) => [...state, ...args].some(([, value]) => hasNewString(value)));
+  const { initial, next } = spec.behaviour;
+  const dependsOnOrder = reachOf([...initial, next], spec.model).expressions.some(
+    (one) => one.kind === "apply" && ORDER_DEPENDENT.test(ownName(one.operator.name)),
+  );
+  return dependsOnOrder && hasNewStrings()
+    ? [
+        "A choice among strings that occur only in the log. CHOOSE depends on the order in which TLC first reads strings, so TLC may reject a correct witness.",
+      ]
+    : [];
+};
+
+const ORDER_DEPENDENT = /^(?:\$BoundedChoose|ToString|SetToSeq|Fold\w*|MapThenFoldSet)$/;
+
+const cfgText = (
+  { spec: { cfg, order }, names: { own, modelValues } }: Context,
+  checks: readonly Check[],
+  constants: readonly { readonly name: string; readonly operator: string }[],
+): string =>
+  [
+    `\\* ${WITNESS_MARK}`,
+    "CONSTANTS",
+    "  \\* TLC orders strings as it first reads them, and CHOOSE depends on that order. This line gives them the order",
+    "  \\* that they have when TLC checks the spec itself.",
+    ...wrapped(
+      `${own("NameOrder")} = {`,
+      order.map((name) => `"${name}"`),
+      "}",
+    ),
+    `  \\* From ${commentText(path.basename(cfg.file))}.`,
+    ...cfg.constants
+      .filter(({ name }) => !constants.some((logged) => logged.name === name))
+      .map((constant) => `  ${assignmentText(constant)}`),
+    ...(constants.length + modelValues.size === 0 ? [] : [`  \\* For ${own("WitnessData")}.`]),
+    ...constants.map(({ name, operator }) => `  ${name} <- ${operator}`),
+    ...[...modelValues].map(([value, constant]) => `  ${constant} = ${value}`),
+    `INIT ${own("WitnessInit")}`,
+    `NEXT ${own("WitnessNext")}`,
+    ...checks.map(({ keyword, name }) => `${keyword} ${name}`),
+    "CHECK_DEADLOCK TRUE",
+    "",
+  ].join("\n");
+
+const WIDTH = 110;
+
+/** Fills lines with words; a line after the first begins with `indent`. */
+const filled = (first: string, words: readonly string[], indent: string): readonly string[] => {
+  const lines: string[] = [];
+  let line = first;
+  for (const [index, word] of words.entries())
+    if (index > 0 && line.length + word.length >= WIDTH) {
+      lines.push(line);
+      line = indent + word;
+    } else line += index === 0 ? word : ` ${word}`;
+  return [...lines, line];
+};
+
+const wrapped = (open: string, items: readonly string[], close: string): readonly string[] =>
+  filled(
+    `  ${open}`,
+    [...items.slice(0, -1).map((item) => `${item},`), `${items.at(-1) ?? ""}${close}`],
+    "    ",
+  );
+
+const comment = (text: string, bullet = ""): readonly string[] =>
+  filled(`\\* ${bullet}`, text.split(" "), `\\* ${" ".repeat(bullet.length)}`);

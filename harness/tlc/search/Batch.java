@@ -1,0 +1,161 @@
+package conformance;
+
+import conformance.Evaluator.Property;
+import conformance.Search.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.ToolIO;
+import util.UniqueString;
+
+/** Reads the runs of one request, searches them one after the other within the limits, and prints a result for each. */
+public final class Batch {
+  /** States and steps that are kept from one run for the next. */
+  private static final int MOST_KEPT = 200_000;
+  private static final int MOST_FOR_COVERAGE = 1_000_000;
+
+  final SearchModule module = new SearchModule();
+  final UniqueString[] variables;
+  /** With coverage: the variables in which a step records its branches. They are not part of a state. */
+  final UniqueString[] marks;
+  final boolean isPure;
+  /** Whether the spec may ask for the length of the behaviour, with TLCGet("level"). */
+  final boolean countsLevels;
+  final boolean wantsStates;
+  final boolean hasSilent;
+  final boolean isBoundGiven;
+  final int maxSilent;
+  final int maxRelevantSilent;
+  /** The patience of the first search, which has no partial-order reduction. */
+  final int firstTrial;
+  /** How many steps before a mismatch its explanation starts. */
+  final int lookBack;
+  /** The distinct events, as values of the generated module. */
+  final Value[] kinds;
+  int monitors;
+  /** The reductions that have omitted anything for the current run. */
+  final Set<String> reductions = new TreeSet<>();
+
+  private final Watchdog watchdog;
+  private final Input in;
+  private final List<Property> properties = new ArrayList<>();
+  private final Footprint[] footprints;
+  private Run run;
+  /** Of the searches of the whole run, the one that has got furthest. */
+  private Search furthest;
+
+  public Batch(String mark) throws IOException {
+    // TLC keeps the folder of the root module as its "user directory".
+    in = new Input(Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")), (RecordValue) module.constant("Conf_Names"));
+    watchdog = new Watchdog(mark.replace("\"", ""), in.number());
+    isPure = in.flag();
+    countsLevels = in.flag();
+    wantsStates = in.flag();
+    hasSilent = in.flag();
+    isBoundGiven = in.flag();
+    maxSilent = in.number();
+    maxRelevantSilent = in.number();
+    firstTrial = in.number();
+    lookBack = in.number();
+    variables = in.names();
+    marks = in.names();
+    for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
+    for (Property property : properties) if (property.kind == Property.MONITOR) monitors++;
+    for (int count = in.number(); count > 0; count--) module.define(in.word(), in.value());
+    kinds = ((TupleValue) module.constant("Conf_E").toTuple()).elems;
+    int[][] modeConflicts = new int[in.number()][];
+    for (int i = 0; i < modeConflicts.length; i++) modeConflicts[i] = in.numbers();
+    footprints = new Footprint[in.number()];
+    for (int i = 0; i < footprints.length; i++) footprints[i] = new Footprint(in, modeConflicts);
+  }
+
+  public void run() throws InterruptedException {
+    watchdog.start();
+    try {
+      searchAll();
+    } finally {
+      watchdog.interrupt();
+      watchdog.join();
+    }
+    // TLC goes on to check the generated module, which now has no initial state.
+    module.define("Conf_given", IntValue.gen(0));
+  }
+
+  /** Stops after a run that reaches a limit. */
+  private void searchAll() {
+    Evaluator evaluator = null;
+    for (int number = 0, count = in.number(); number < count; number++) {
+      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties);
+      run = Run.read(in, footprints);
+      furthest = null;
+      reductions.clear();
+      watchdog.begin(number);
+      try {
+        watchdog.end(decide(evaluator));
+      } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+        watchdog.end(Result.cut(furthest, limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
+        return;
+      }
+    }
+  }
+
+  private Result decide(Evaluator evaluator) {
+    Search first = new Search(run, evaluator, new Candidates(run, this, 0, null));
+    boolean hasAlternatives = !run.continues && !run.everyOrder && (hasSilent || !run.hasOneOrder());
+    if (first.advance(hasAlternatives ? firstTrial : Long.MAX_VALUE) != Status.OPEN) {
+      try {
+        // Coverage also reports the branches that other matching states could take.
+        if (marks.length > 0 && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
+      } catch (Watchdog.OutOfTime limit) {
+        // The result stands.
+      }
+      return Result.of(first, first);
+    }
+
+    if (run.reduces && !hasSilent) {
+      Partition partition = new Partition(run, properties.isEmpty() ? evaluator : new Evaluator(this, List.of()));
+      if (partition.search()) {
+        Search guided = new Search(run, evaluator, new Candidates(run, this, 0, null));
+        if (partition.refuted != null) {
+          reductions.add(Candidates.PARTITIONING);
+          try {
+            partition.refuted.catchUp();
+            guided.guide = partition.order();
+            guided.advance(Portfolio.TRIAL);
+          } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+            // The refutation stands.
+            guided = first;
+          }
+          return Result.of(partition.refuted.decisive(), guided);
+        }
+        guided.guide = partition.order();
+        if (guided.advance(firstTrial) != Status.OPEN) return Result.of(guided, guided);
+      }
+    }
+
+    Portfolio portfolio = new Portfolio(run, evaluator);
+    if (portfolio.advance(Long.MAX_VALUE) == Status.WITNESS) return Result.of(portfolio.leader, portfolio.leader);
+    Search shown = portfolio.leader;
+    try {
+      shown = portfolio.longest();
+    } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+      // The refutation stands.
+    }
+    return Result.of(portfolio.decisive(), shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first);
+  }
+
+  /** Called before each move. It ends the search at a limit. */
+  void watch(Search search) {
+    boolean isWhole = search.run == run && search.best != null && !search.repeatsDetached;
+    if (isWhole && (furthest == null || search.best.cut.events > furthest.best.cut.events)) furthest = search;
+    watchdog.move(furthest == null ? 0 : furthest.best.cut.events);
+  }
+}

@@ -1,0 +1,157 @@
+package conformance;
+
+import conformance.Search.Node;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Chooses the events that a node tries, and their order. The order is a heuristic; each omission is a reduction. */
+final class Candidates {
+  static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
+  static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
+
+  private final Run run;
+  private final Batch batch;
+  final int ordering;
+  private final int[] keys;
+  /** Null without partial-order reduction. */
+  final PersistentSets persistentSets;
+  /** Whether to go on where some processes are blocked for ever. That shows how far the run can get, but decides nothing. */
+  boolean passesDeadEnds;
+
+  Candidates(Run run, Batch batch, int ordering, PersistentSets persistentSets) {
+    this.run = run;
+    this.batch = batch;
+    this.ordering = ordering;
+    this.persistentSets = persistentSets;
+    keys = ordering < run.orderings.length ? run.orderings[ordering] : null;
+  }
+
+  boolean applied(String reduction) {
+    batch.reductions.add(reduction);
+    return true;
+  }
+
+  /** The ready events, and the indeterminate operations that have probably taken effect. */
+  Event[] at(Node node, Search search) {
+    Cut cut = node.cut;
+    if (cut.candidates == null) cut.candidates = sort(cut);
+    if (!run.reduces || run.hasOneOrder()) return cut.candidates;
+    // A read-only event changes no state. If it is enabled now, a witness that has it later can have it now instead.
+    // That would join the silent steps before and after its later place, which might exceed their bound.
+    for (Event event : cut.candidates)
+      if (event.is(Event.READ_ONLY) && !batch.hasSilent && !event.is(Event.INDETERMINATE) && event.kinds.length == 1 && !search.successors(node, event, 0).isEmpty()) {
+        if (cut.candidates.length > 1 || cut.invoked != null) applied(READ_ONLY);
+        node.isDecided = true;
+        return new Event[] {event};
+      }
+    if (persistentSets != null) node.processes = persistentSet(node, search);
+    List<Event> moves = new ArrayList<>();
+    for (Event event : cut.candidates) if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
+    return moves.size() == cut.candidates.length ? cut.candidates : moves.toArray(new Event[0]);
+  }
+
+  private boolean[] persistentSet(Node node, Search search) {
+    Cut cut = node.cut;
+    if (cut.persistentSets == null) cut.persistentSets = persistentSets.at(cut, cut.candidates);
+    if (!passesDeadEnds) return cut.persistentSets.get(0);
+    for (boolean[] set : cut.persistentSets)
+      for (Event event : cut.candidates)
+        if (set[event.process] && !event.is(Event.DETACHED) && !search.successors(node, event, 0).isEmpty()) return set;
+    return null;
+  }
+
+  private boolean isAllowed(Event event, Node node) {
+    if (event.is(Event.DETACHED) && node.used.get(event.process)) return false;
+    if (!run.reduces) return true;
+    // An indeterminate operation need not take effect, and a read-only one has no effect that another event could need.
+    // Only a bound that the user gave on the silent steps between two events could make it useful.
+    if (event.is(Event.DETACHED) && event.is(Event.READ_ONLY) && !batch.isBoundGiven) return !applied(READ_ONLY);
+    return node.processes == null || node.processes[event.process] || !applied(PARTIAL_ORDER);
+  }
+
+  /**
+   * Of two ready events with the same steps, it is enough to try one that all successors of the other wait for, too. In a
+   * witness that begins with the other event, the two can change places.
+   */
+  private boolean isReplaced(Event event, List<Event> moves) {
+    others:
+    for (Event other : moves) {
+      if (!run.reduces || other.shape != event.shape || other.flags != event.flags) continue;
+      for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
+      return applied(SYMMETRY);
+    }
+    return false;
+  }
+
+  /** All detached operations that a node may try, or null. Those invoked or observed closest to this point come first. */
+  Event[] detachedAt(Node node) {
+    if (node.isDecided) return null;
+    List<Event> invoked = new ArrayList<>();
+    for (Cut.Link link = node.cut.invoked; link != null; link = link.next) if (isAllowed(link.event, node)) invoked.add(link.event);
+    // Equal operations are always used in the same order, so that subsumption can compare the sets of used operations.
+    int[] ranks = new int[invoked.size()];
+    for (int i = 0; i < ranks.length; i++) ranks[i] = invoked.get(i).id;
+    List<Event> moves = new ArrayList<>();
+    for (Event event : sorted(invoked, ranks)) if (!isReplaced(event, moves)) moves.add(event);
+    int now = urgent(Arrays.asList(node.cut.candidates)).id;
+    ranks = new int[moves.size()];
+    for (int i = 0; i < ranks.length; i++) {
+      Event event = moves.get(i);
+      int invocation = 0;
+      for (Event predecessor : event.predecessors) invocation = Math.max(invocation, predecessor.id);
+      ranks[i] = Math.abs((event.firstUse < 0 ? invocation : event.firstUse) - now);
+    }
+    return moves.isEmpty() ? null : sorted(moves, ranks);
+  }
+
+  /** orderings.ts explains the three keys of each event. */
+  private Event[] sort(Cut cut) {
+    List<Event> events = cut.ready(run);
+    if (run.hasOneOrder()) return events.toArray(new Event[0]);
+    Event urgent = urgent(events);
+    for (Cut.Link link = cut.observed; link != null; link = link.next) events.add(link.event);
+    int[] ranks = new int[events.size()];
+    for (int i = 0; i < ranks.length; i++) {
+      Event event = events.get(i);
+      ranks[i] = keys == null ? event.id : keys[3 * event.id + (event == urgent ? 1 : 0)];
+    }
+    Event[] sorted = sorted(events, ranks);
+    return keys == null || keys[2] == Integer.MAX_VALUE ? sorted : lazily(sorted, urgent);
+  }
+
+  /** Of the events before the urgent one, keeps those that return before its horizon, or before that of another one kept. */
+  private Event[] lazily(Event[] sorted, Event urgent) {
+    ArrayDeque<Event> order = new ArrayDeque<>();
+    List<Event> later = new ArrayList<>();
+    int horizon = -1;
+    for (int i = sorted.length - 1; i >= 0; i--) {
+      Event event = sorted[i];
+      int own = keys[3 * event.id + 2];
+      if (event != urgent && own >= 0 && event.id > horizon) later.add(event);
+      else {
+        order.addFirst(event);
+        horizon = Math.max(horizon, own);
+      }
+    }
+    order.addAll(later);
+    return order.toArray(sorted);
+  }
+
+  /** The ready event that comes first in the merged order. In a history, it is the operation that returns next. */
+  private static Event urgent(List<Event> events) {
+    Event urgent = null;
+    for (Event event : events) if (!event.is(Event.DETACHED) && (urgent == null || event.id < urgent.id)) urgent = event;
+    return urgent;
+  }
+
+  private static Event[] sorted(List<Event> events, int[] ranks) {
+    long[] order = new long[ranks.length];
+    for (int i = 0; i < order.length; i++) order[i] = (long) ranks[i] << 32 | i;
+    Arrays.sort(order);
+    Event[] sorted = new Event[order.length];
+    for (int i = 0; i < order.length; i++) sorted[i] = events.get((int) order[i]);
+    return sorted;
+  }
+}

@@ -1,0 +1,227 @@
+package conformance;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tlc2.tool.StateVec;
+import tlc2.tool.TLCState;
+import tlc2.util.FP64;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** The step function: the states to which a step of the spec leads, without those that violate a property. */
+public final class Evaluator {
+  /** A state of the spec, with the values of the monitors. Equal states are one object. */
+  static final class State {
+    int id;
+    TLCState tlc;
+    /** The variables, and then the monitors. */
+    Value[] values;
+    long[] fingerprints;
+
+    @Override
+    public String toString() {
+      return new TupleValue(values).toString();
+    }
+  }
+
+  /** The result of one evaluation. */
+  static final class Successors {
+    final List<State> states = new ArrayList<>(1);
+    /** For silent steps: the action and arguments that lead to each state. */
+    List<Value> labels;
+    /** With coverage: the branches that lead to each state. */
+    List<List<Integer>> branches;
+    /** The properties that ruled out other states, by number. Null if there are none. */
+    Set<Integer> violated;
+    /** If this is set, states may be missing. */
+    SearchModule.Failure failure;
+  }
+
+  static final class Property {
+    static final int INITIAL = 0, STATE = 1, STEP = 2, MONITOR = 3;
+    final int number;
+    final int kind;
+    /** The variables on which it depends, by number. */
+    final int[] variables;
+    final String definition;
+
+    Property(int number, Input in) {
+      this.number = number;
+      kind = in.number();
+      variables = in.numbers();
+      definition = "Conf_Property" + number;
+    }
+  }
+
+  /** The actions of the generated module. */
+  static final int TAKE = 0, STUTTER = 1, SILENT = 2, RELEVANT_SILENT = 3;
+  private static final String[] ACTIONS = {"Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent"};
+
+  /** The labels of the silent steps that TLC is generating. */
+  private static List<Value> labels;
+
+  final Batch batch;
+  final List<Property> properties;
+  private final SearchModule module;
+  private final Map<Long, State> states = new HashMap<>();
+  private final Map<Long, Successors> cache = new HashMap<>();
+
+  Evaluator(Batch batch, List<Property> properties) {
+    this.batch = batch;
+    this.properties = properties;
+    module = batch.module;
+  }
+
+  /** The last conjunct of each silent step calls this, so the labels are in the order of the successors. */
+  public static void label(Value label) {
+    if (labels != null) labels.add(label);
+  }
+
+  int size() {
+    return states.size() + cache.size();
+  }
+
+  /** The spec's initial states, or the states with which a part of a run begins. */
+  Successors initial(int first, Value[] starts) {
+    if (starts.length == 0) return evaluate(null, null, IntValue.gen(first), ~(long) first);
+    Successors result = new Successors();
+    for (Value start : starts) {
+      Value[] values = ((TupleValue) start).elems;
+      TLCState state = TLCState.Empty.createEmpty();
+      for (int i = 0; i < batch.variables.length; i++) state = state.bind(batch.variables[i], values[i]);
+      add(result, null, state, values);
+    }
+    return result;
+  }
+
+  /** `kind` numbers the distinct events. */
+  Successors step(State from, int action, int kind) {
+    long key = (long) from.id << 32 | (long) kind << 2 | action;
+    return evaluate(ACTIONS[action], from, action == SILENT ? null : batch.kinds[kind], key);
+  }
+
+  /** The silent steps that may matter to some kinds of events. */
+  Successors relevantSilent(State from, List<Value> kinds) {
+    return evaluate(ACTIONS[RELEVANT_SILENT], from, new TupleValue(kinds.toArray(new Value[0])), null);
+  }
+
+  /** In a pure spec, the successors depend only on the state and the event, so each pair is evaluated once. */
+  private Successors evaluate(String action, State from, Value given, Long key) {
+    // Multiplying by an odd number keeps the keys distinct, and spreads their hash codes.
+    if (key != null) key *= 0x9E3779B97F4A7C15L;
+    Successors result = key == null ? null : cache.get(key);
+    if (result != null) return result;
+    result = new Successors();
+    List<Value> labelled = labels = new ArrayList<>();
+    try {
+      StateVec found = module.successors(action, from == null ? null : from.tlc, given);
+      if (!labelled.isEmpty()) result.labels = new ArrayList<>();
+      if (batch.marks.length > 0 && from != null) result.branches = new ArrayList<>();
+      for (int i = 0; i < found.size(); i++) {
+        if (!add(result, from, found.elementAt(i), null)) continue;
+        if (result.labels != null) result.labels.add(labelled.get(i));
+        if (result.branches != null) result.branches.add(branchesIn(found.elementAt(i)));
+      }
+    } catch (SearchModule.Failure failure) {
+      result.failure = failure;
+    } finally {
+      labels = null;
+    }
+    if (key != null && batch.isPure) cache.put(key, result);
+    return result;
+  }
+
+  private List<Integer> branchesIn(TLCState state) {
+    List<Integer> branches = new ArrayList<>(batch.marks.length);
+    for (UniqueString mark : batch.marks) {
+      IntValue branch = (IntValue) state.lookup(mark);
+      if (branch != null && branch.val > 0) branches.add(branch.val);
+    }
+    return branches;
+  }
+
+  /** `start` has the values of a given state, and may have those of the monitors. */
+  private boolean add(Successors result, State from, TLCState tlc, Value[] start) {
+    try {
+      State to = new State();
+      to.tlc = tlc;
+      to.values = new Value[batch.variables.length + (properties.isEmpty() ? 0 : batch.monitors)];
+      to.fingerprints = new long[to.values.length];
+      if (from != null && batch.countsLevels) tlc.setPredecessor(from.tlc);
+      for (int i = 0; i < batch.variables.length; i++) set(to, i, valueOf(batch.variables[i], tlc), from);
+      // A state that has been seen before satisfies the invariants.
+      boolean isKnown = batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
+      int monitor = batch.variables.length;
+      for (Property property : properties) {
+        if (property.kind == Property.STATE && isKnown) continue;
+        if (property.kind == Property.MONITOR ? advance(property, monitor++, from, to, start) : holds(property, from, to, start))
+          continue;
+        if (result.violated == null) result.violated = new LinkedHashSet<>();
+        result.violated.add(property.number);
+        return false;
+      }
+      to.id = states.size();
+      State known = states.putIfAbsent(fingerprint(to), to);
+      return result.states.add(known == null ? to : known);
+    } catch (SearchModule.Failure failure) {
+      result.failure = failure;
+    } catch (RuntimeException | StackOverflowError error) {
+      result.failure = SearchModule.failure(error, null);
+    }
+    return false;
+  }
+
+  private static Value valueOf(UniqueString variable, TLCState state) {
+    Value value = (Value) state.lookup(variable);
+    if (value != null) return value;
+    throw new IllegalStateException("The state is not completely specified: the variable " + variable + " is not assigned");
+  }
+
+  private static void set(State state, int index, Value value, State from) {
+    state.values[index] = value;
+    boolean isSame = from != null && from.values[index] == value;
+    state.fingerprints[index] = isSame ? from.fingerprints[index] : value.fingerPrint(FP64.New());
+  }
+
+  /** Like TLC, the search takes states with the same 64-bit fingerprint to be equal. */
+  private long fingerprint(State state) {
+    long hash = batch.countsLevels ? state.tlc.getLevel() : 0;
+    for (long fingerprint : state.fingerprints) {
+      hash = (hash ^ fingerprint) * 0x9E3779B97F4A7C15L;
+      hash ^= hash >>> 29;
+    }
+    return hash;
+  }
+
+  private boolean holds(Property property, State from, State to, Value[] start) {
+    if (property.kind == Property.INITIAL && (from != null || start != null)) return true;
+    if (property.kind == Property.STEP) return from == null || isTrue(module.value(property.definition, from.tlc, to.tlc, null));
+    // An invariant held in the previous state, so it still holds if its variables have not changed.
+    boolean isUnchanged = from != null && batch.isPure;
+    for (int variable : property.variables) isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
+    return isUnchanged || isTrue(module.value(property.definition, to.tlc, TLCState.Empty, null));
+  }
+
+  private static boolean isTrue(Value value) {
+    return ((BoolValue) value).val;
+  }
+
+  /** Computes the next value of a monitor (monitors.ts). The empty set means that the property is violated. */
+  private boolean advance(Property property, int index, State from, State to, Value[] start) {
+    Value value;
+    if (from != null) value = module.value(property.definition, from.tlc, to.tlc, from.values[index]);
+    else if (start != null && start.length > index) value = start[index];
+    else value = module.value(property.definition + (start == null ? "Start" : "Resume"), to.tlc, TLCState.Empty, null);
+    SetEnumValue obligations = (SetEnumValue) value.toSetEnum();
+    set(to, index, obligations, from);
+    return obligations.size() > 0;
+  }
+}

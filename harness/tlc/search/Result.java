@@ -1,0 +1,268 @@
+package conformance;
+
+import conformance.Evaluator.State;
+import conformance.Evaluator.Successors;
+import conformance.Search.Node;
+import conformance.Search.Obstacle;
+import conformance.Search.Status;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What a search has found, as JSON. searchOutput.ts documents the fields. */
+final class Result {
+  /** Of more states than this, only a sample is printed. */
+  private static final int MOST_STATES = 1_000, SAMPLE = 20;
+  /** The number of nodes from which a search counts as slow. */
+  private static final int MANY_NODES = 3_000;
+
+  private final Map<String, Object> fields = new LinkedHashMap<>();
+
+  /** `decisive` has the result. `shown` searched the whole run, and has the path to report. */
+  static Result of(Search decisive, Search shown) {
+    Result result = new Result();
+    Obstacle mismatch = decisive.mismatch();
+    boolean isWitness = decisive.status == Status.WITNESS;
+    boolean isBounded = (!isWitness || decisive.run.continues) && decisive.wasBounded();
+    // Without the steps that could not be evaluated, neither a refutation nor a list of final states is complete.
+    boolean hasFailed = decisive.failure != null && mismatch == null && (!isWitness || decisive.run.continues);
+    result.fields.put("end", hasFailed ? "failure" : isWitness ? "witness" : "exhausted");
+    result.fields.put("isBounded", isBounded);
+    result.addPath(shown, mismatch == null ? deepest(shown) : mismatch.node);
+    if (hasFailed) result.addFailure(decisive);
+    if (mismatch != null) result.fields.put("mismatch", mismatch.event.id);
+    else if (!isWitness) result.addFrontier(shown, decisive.run);
+    else result.addWitness(shown);
+    return result;
+  }
+
+  static Result cut(Search furthest, String limit) {
+    Result result = new Result();
+    result.fields.put("end", limit);
+    if (furthest != null) result.addPath(furthest, furthest.best);
+    return result;
+  }
+
+  String toJson(int run, long moves) {
+    fields.put("run", run);
+    fields.put("moves", moves);
+    StringBuilder text = new StringBuilder();
+    append(fields, text);
+    return text.toString();
+  }
+
+  /** In a single trace, the first steps of the event that does not match belong to the path. */
+  private static Node deepest(Search search) {
+    Node deepest = search.best;
+    if (deepest != null && search.run.hasOneOrder())
+      for (Node node : nodesOf(deepest.cut)) if (node.depth() > deepest.depth()) deepest = node;
+    return deepest;
+  }
+
+  private static List<Node> pathTo(Node last) {
+    List<Node> path = new ArrayList<>();
+    for (Node node = last; node != null; node = node.parent) path.add(node);
+    Collections.reverse(path);
+    return path;
+  }
+
+  private void addPath(Search search, Node last) {
+    fields.put("reductions", search.evaluator.batch.reductions);
+    if (last == null) return;
+    List<Object> order = new ArrayList<>(), skipped = new ArrayList<>(), silent = new ArrayList<>();
+    List<Object> stuttering = new ArrayList<>(), cycles = new ArrayList<>();
+    List<Node> path = pathTo(last);
+    for (Node node : path.subList(1, path.size())) {
+      if (node.label != null) silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString()));
+      else if (!node.isInsideEvent()) order.add(node.event.id);
+      if (node.isSkipped) skipped.add(node.event.id);
+      else if (node.label == null && (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0
+          && !search.evaluator.step(node.parent.state, Evaluator.STUTTER, node.event.kinds[node.done - 1]).states.isEmpty())
+        stuttering.add(node.event.id);
+    }
+    for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet())
+      cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
+    fields.putAll(object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
+    if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
+    if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
+  }
+
+  private void addBranches(Search search, List<Node> path) {
+    List<Object> steps = new ArrayList<>();
+    for (Node node : path.subList(1, path.size())) {
+      if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)) continue;
+      List<Integer> taken = null;
+      Set<Integer> possible = new LinkedHashSet<>();
+      for (Node from : node.label == null ? nodesOf(node.parent.cut) : List.of(node.parent)) {
+        if (node.label == null && from.stepOf(node.event) != node.done - 1) continue;
+        for (Successors next : node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.allSilent(from)))
+          for (int i = 0; i < next.states.size(); i++) {
+            boolean isSame = next.states.get(i) == node.state && (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
+            if (taken == null && from == node.parent && isSame) taken = next.branches.get(i);
+            possible.addAll(next.branches.get(i));
+          }
+      }
+      if (taken == null) taken = List.of();
+      steps.add(object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null));
+    }
+    fields.put("branches", steps);
+  }
+
+  private static Event nextEvent(Node node, Search search) {
+    return node.isInsideEvent() ? node.event : node.cut.ready(search.run).get(0);
+  }
+
+  /** How many nodes each cut on the path has, and some states of the first cut that has many. */
+  private void addWidths(List<Node> path) {
+    List<Cut> cuts = new ArrayList<>();
+    List<Integer> widths = new ArrayList<>();
+    for (Node node : path) {
+      if (node.cut.events < cuts.size()) continue;
+      int width = 0;
+      for (Node other = node.cut.nodes; other != null; other = other.sibling) width++;
+      cuts.add(node.cut);
+      widths.add(width);
+    }
+    int wide = 0;
+    for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many; ) wide++;
+    Set<State> sample = new LinkedHashSet<>();
+    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling) sample.add(node.state);
+    fields.put("width", object("counts", widths, "events", wide, "states", sample));
+  }
+
+  private void addWitness(Search search) {
+    Set<State> ends = new LinkedHashSet<>();
+    if (search.run.continues) for (Node node : search.ends) ends.add(node.state);
+    fields.put("ends", ends);
+    fields.put("isIdle", isIdle(search));
+    if (!search.evaluator.batch.wantsStates) return;
+    List<State> states = new ArrayList<>();
+    for (Node node : pathTo(search.best)) if (!node.isSkipped) states.add(node.state);
+    fields.put("states", states);
+  }
+
+  /** Whether all steps can leave one initial state unchanged. */
+  private static boolean isIdle(Search search) {
+    Node node = new Node();
+    node.cut = search.best.cut;
+    states:
+    for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
+      node.state = state;
+      for (Event event : search.run.events)
+        for (int step = 0; step < event.kinds.length; step++)
+          if (!event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)) continue states;
+      return true;
+    }
+    return false;
+  }
+
+  /** The ready events at the furthest cut. If a part of the run was refuted, those of that part come before all others. */
+  private void addFrontier(Search search, Run refuted) {
+    if (search.best == null) {
+      fields.put("violated", search.violated);
+      return;
+    }
+    Set<Integer> suspects = new HashSet<>();
+    for (Event event : refuted.events) suspects.add(event.id);
+    List<Object> blocked = new ArrayList<>();
+    for (Event event : search.best.cut.ready(search.run)) blocked.add(blocked(search, event, suspects.contains(event.id)));
+    fields.put("blocked", blocked);
+    Node earlier = search.best;
+    int steps = earlier.cut.steps - search.evaluator.batch.lookBack;
+    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0)) earlier = earlier.parent;
+    int events = 0;
+    for (Node node = earlier; node.parent != null; node = node.parent) if (node.label == null && !node.isInsideEvent()) events++;
+    Set<State> states = new LinkedHashSet<>();
+    for (Node node : nodesOf(earlier.cut))
+      if (node.silent == 0 && !node.isInsideEvent() && node.used.equals(earlier.used)) states.add(node.state);
+    if (events > 0) fields.put("earlier", object("events", events, "states", limited(states, earlier.state)));
+  }
+
+  /** The first step of an event that is not enabled, the states before that step, and the properties that rule it out. */
+  private static Object blocked(Search search, Event event, boolean isSuspect) {
+    List<Node> nodes = nodesOf(search.best.cut);
+    int step = 0;
+    for (Node node : nodes) step = Math.max(step, node.stepOf(event));
+    Set<State> states = new LinkedHashSet<>();
+    for (Node node : nodes) if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
+    Set<Integer> violated = new LinkedHashSet<>();
+    for (Obstacle violation : search.violations)
+      if (violation.event == event && violation.node.stepOf(event) == step) violated.addAll(violation.successors.violated);
+    if (states.isEmpty()) states.add(search.best.state);
+    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated,
+        "count", states.size(), "states", limited(states, states.iterator().next()));
+  }
+
+  private static List<Node> nodesOf(Cut cut) {
+    List<Node> nodes = new ArrayList<>();
+    for (Node node = cut.nodes; node != null; node = node.sibling) nodes.add(node);
+    Collections.reverse(nodes);
+    return nodes;
+  }
+
+  private static Collection<State> limited(Set<State> states, State first) {
+    if (states.size() <= MOST_STATES) return states;
+    Set<State> sample = new LinkedHashSet<>(List.of(first));
+    for (State state : states) if (sample.size() < SAMPLE) sample.add(state);
+    return sample;
+  }
+
+  private void addFailure(Search search) {
+    Node node = search.failure.node;
+    SearchModule.Failure failure = search.failure.successors.failure;
+    Throwable cause = failure.getCause();
+    Map<String, Object> found = object(
+        "message", cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
+        "places", search.evaluator.batch.module.placesOf(failure));
+    List<Object> values = new ArrayList<>();
+    if (failure.query != null && failure.query.from != null)
+      for (util.UniqueString variable : search.evaluator.batch.variables) values.add(String.valueOf(failure.query.from.lookup(variable)));
+    else if (node != null) for (Object value : node.state.values) values.add(value.toString());
+    found.put("values", values);
+    if (node != null) {
+      Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
+      found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly", search.firstFailure == node.depth()));
+    }
+    fields.put("failure", found);
+  }
+
+  static String json(Object... keysAndValues) {
+    StringBuilder text = new StringBuilder();
+    append(object(keysAndValues), text);
+    return text.toString();
+  }
+
+  private static Map<String, Object> object(Object... keysAndValues) {
+    Map<String, Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < keysAndValues.length; i += 2) object.put((String) keysAndValues[i], keysAndValues[i + 1]);
+    return object;
+  }
+
+  private static void append(Object value, StringBuilder text) {
+    if (value instanceof Number || value instanceof Boolean) text.append(value);
+    else if (value instanceof Map || value instanceof Collection) {
+      boolean isMap = value instanceof Map;
+      String separator = "";
+      text.append(isMap ? '{' : '[');
+      for (Object item : isMap ? ((Map<?, ?>) value).keySet() : (Collection<?>) value) {
+        append(item, text.append(separator));
+        if (isMap) append(((Map<?, ?>) value).get(item), text.append(':'));
+        separator = ",";
+      }
+      text.append(isMap ? '}' : ']');
+    } else {
+      text.append('"');
+      for (char c : value.toString().toCharArray())
+        if (c == '"' || c == '\\') text.append('\\').append(c);
+        else if (c < ' ' || c > '~') text.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
+        else text.append(c);
+      text.append('"');
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package conformance;
+
+import java.util.ArrayList;
+import java.util.List;
+import tlc2.value.impl.Value;
+
+/** The events of a run and their happens-before relation. A single trace is a run with one process. */
+final class Run {
+  final List<Event> events = new ArrayList<>();
+  /** The processes that must run to their ends. */
+  final List<List<Event>> processes = new ArrayList<>();
+  /** The indeterminate operations that no other event waits for. Each may take effect once, or never. */
+  final List<Event> detached = new ArrayList<>();
+  /** The number of events in all processes. */
+  int required;
+
+  /** The number of what the first event says about the initial state. */
+  int first;
+  /** The states in which the run begins; none for the spec's initial states. */
+  Value[] starts;
+  /** Whether another part of the run follows, which needs all states in which this part can end. */
+  boolean continues;
+  /** Whether the reductions are on. */
+  boolean reduces;
+  /** Whether to look for an order that does not match, in place of one that does. */
+  boolean everyOrder;
+  /** Ordering heuristics. Each has three keys for each event. */
+  int[][] orderings;
+
+  private Run(int processCount) {
+    for (int i = 0; i < processCount; i++) processes.add(new ArrayList<>());
+  }
+
+  static Run read(Input in, Footprint[] footprints) {
+    Run run = new Run(in.number());
+    run.first = in.number();
+    run.continues = in.flag();
+    run.reduces = in.flag();
+    run.everyOrder = in.flag();
+    run.starts = new Value[in.number()];
+    for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
+    for (int id = 0, count = in.number(); id < count; id++) {
+      Event event = new Event(id, in.number(), in.numbers(), in.numbers(), in.number(), footprints[in.number()], in.number());
+      int process = in.number();
+      List<Event> predecessors = new ArrayList<>();
+      for (int other : in.numbers()) predecessors.add(run.events.get(other));
+      run.add(event, process, predecessors);
+    }
+    run.orderings = new int[in.number()][];
+    for (int i = 0; i < run.orderings.length; i++) run.orderings[i] = in.numbers();
+    return run;
+  }
+
+  /** The run that has only some of the events, with the same happens-before relation among them. */
+  Run project(List<Event> part) {
+    Run run = new Run(processes.size());
+    run.first = first;
+    run.starts = starts;
+    run.reduces = reduces;
+    run.orderings = orderings;
+    for (Event event : part) {
+      List<Event> predecessors = new ArrayList<>();
+      for (List<Event> process : run.processes) {
+        int count = process.size();
+        while (count > 0 && !events.get(process.get(count - 1).id).happensBefore(event)) count--;
+        if (count > 0) predecessors.add(process.get(count - 1));
+      }
+      run.add(event.copy(), event.process, predecessors);
+    }
+    return run;
+  }
+
+  private void add(Event event, int process, List<Event> predecessors) {
+    boolean isDetached = event.is(Event.DETACHED);
+    List<Event> own = isDetached ? detached : processes.get(process);
+    Event previous = isDetached || own.isEmpty() ? null : own.get(own.size() - 1);
+    event.process = isDetached ? processes.size() + own.size() : process;
+    event.position = isDetached ? 0 : own.size();
+    event.clock = new int[processes.size()];
+    if (previous != null) link(previous, event);
+    List<Event> direct = new ArrayList<>();
+    for (Event predecessor : predecessors) {
+      if (predecessor.happensBefore(event)) continue;
+      link(predecessor, event);
+      direct.add(predecessor);
+    }
+    event.predecessors = direct.toArray(new Event[0]);
+    own.add(event);
+    events.add(event);
+    if (!isDetached) required++;
+  }
+
+  private static void link(Event predecessor, Event event) {
+    for (int i = 0; i < event.clock.length; i++) event.clock[i] = Math.max(event.clock[i], predecessor.clock[i]);
+    event.clock[predecessor.process] = predecessor.position + 1;
+    predecessor.successors.add(event);
+  }
+
+  boolean hasOneOrder() {
+    return processes.size() <= 1 && detached.isEmpty();
+  }
+
+  /** The next event of a process, or null at its end. */
+  Event head(int process, int[] positions) {
+    List<Event> own = processes.get(process);
+    return positions[process] < own.size() ? own.get(positions[process]) : null;
+  }
+}

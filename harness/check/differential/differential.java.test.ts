@@ -1,0 +1,132 @@
+import { describe, expect, test } from "vitest";
+import { toolchain } from "../fixtures/judge.ts";
+import { compareSpec, mayMatchFewer, type ComparedRun, type Comparison } from "./fixtures/compare.ts";
+import { repeatCommand, reportFailures } from "./fixtures/failures.ts";
+import { FORMS } from "./fixtures/generateRuns.ts";
+
+/** Relaxation is missing: it begins only after 20,000 moves without progress, whatever `firstTrial` is. */
+const REDUCTIONS = ["read-only", "symmetry", "subsumption", "partial-order", "partitioning", "relaxation"];
+
+/** What a run adds to the coverage of forms and reductions. */
+const coverageOf = ({ run, reports }: ComparedRun): readonly string[] => {
+  const isInconclusive = [...reports.values()].some(({ verdict }) => verdict === "inconclusive");
+  const outcomes = ["runs", run.expected.verdict, ...(isInconclusive ? ["inconclusive"] : [])];
+  const keys = run.forms.flatMap((form) => outcomes.map((outcome) => `${form}: ${outcome}`));
+  const report = reports.get("firstTrial 1");
+  if (report?.verdict !== "diverges") return keys;
+  const facts = [
+    "runs",
+    ...(report.search?.reductions ?? []),
+    ...(mayMatchFewer(report) ? ["may match fewer events"] : []),
+    ...(report.matched < run.expected.matched ? ["matches fewer events"] : []),
+  ];
+  return [...keys, ...facts.map((fact) => `refuted: ${fact}`)];
+};
+
+/** Compares the runs of specs, and counts what they cover. */
+const createSuite = () => {
+  const counts = new Map<string, number>();
+  const count = (key: string): number => counts.get(key) ?? 0;
+  /** Returns a description of the disagreements, or an empty string. */
+  const failuresOf = async (comparison: Comparison): Promise<string> => {
+    const compared = await compareSpec(comparison).catch((cause: unknown) => {
+      throw new Error(`To repeat the test:\n${repeatCommand(comparison.seed, comparison.runs)}`, { cause });
+    });
+    for (const one of compared.runs) {
+      // Properties and silent steps can switch reductions off, and so hide their faults.
+      const isReduced = compared.spec.properties.length === 0 && one.settings.silent.length === 0;
+      const races = isReduced ? new Set(one.run.raceTraits) : [];
+      for (const key of [...coverageOf(one), ...races]) counts.set(key, count(key) + 1);
+    }
+    return reportFailures(compared);
+  };
+  const compare = async (...comparisons: readonly Comparison[]): Promise<void> => {
+    const failures = (await Promise.all(comparisons.map(failuresOf))).filter((text) => text !== "");
+    if (failures.length > 0) expect.fail(failures.join("\n\n"));
+  };
+  const share = (group: string, outcome: string): number =>
+    count(`${group}: ${outcome}`) / count(`${group}: runs`);
+  const expectBothVerdicts = (forms: readonly string[], least: number): void => {
+    for (const form of forms)
+      for (const verdict of ["conforms", "diverges"])
+        expect.soft(share(form, verdict), `${form}: ${verdict}`).toBeGreaterThan(least);
+    expect(share("unbounded silent steps", "inconclusive")).toBeLessThan(0.4);
+  };
+  const expectEachReduction = (): void => {
+    for (const reduction of REDUCTIONS)
+      expect.soft(share("refuted", reduction), reduction).toBeGreaterThan(0.03);
+  };
+  const summaryOf = (group: string, outcomes: readonly string[]): string =>
+    `${group}: ${outcomes.map((outcome) => `${outcome} ${count(`${group}: ${outcome}`)}`).join(", ")}`;
+  return { compare, count, expectBothVerdicts, expectEachReduction, summaryOf };
+};
+
+describe.skipIf(!toolchain.ok)("the searches agree with brute force", () => {
+  describe("on a few specs", () => {
+    const { compare, count, expectBothVerdicts, expectEachReduction } = createSuite();
+    // After a change of the generator, choose seeds with which the tests of coverage below pass again. Prefer specs
+    // with one initial state: with several, a trial may end early, and the next ordering then hides a wrong refutation.
+    const seeds = [45738, 5260];
+
+    test.each(seeds)("seed %i", (seed) =>
+      compare({ seed, runs: 140, explained: seed === seeds[0] ? 4 : 0, isCached: true }),
+    );
+
+    test("each form has runs that conform and runs that diverge", () => expectBothVerdicts(FORMS, 0.08));
+
+    test("each reduction takes part in some refutations", expectEachReduction);
+
+    test.each([
+      "bounded increment at a key and bounded increment at a key",
+      "read-only and write through an alias",
+      "read-only and write by a constant operator",
+      "read-only and write by an overridden definition",
+    ])("some runs conform in only one order of two steps: %s", (traits) => {
+      expect(count(traits)).toBeGreaterThanOrEqual(3);
+    });
+  });
+
+  describe("on many specs", { tags: "nightly" }, () => {
+    const { compare, expectBothVerdicts, expectEachReduction, summaryOf } = createSuite();
+    const RUNS_PER_SPEC = 400;
+    const total = numberIn("DIFFERENTIAL_RUNS") ?? 100_000;
+    // Other specs each day.
+    const firstSeed = numberIn("DIFFERENTIAL_SEED") ?? Math.floor(Date.now() / 86_400_000) * 1000;
+    const specs = Array.from({ length: Math.ceil(total / RUNS_PER_SPEC) }, (_, index) => ({
+      seed: firstSeed + index,
+      runs: Math.min(RUNS_PER_SPEC, total - index * RUNS_PER_SPEC),
+      explained: index % 5 === 0 ? 12 : 0,
+      isCached: false,
+    }));
+    // Node and Java take turns on a spec, so two specs at a time use two cores.
+    const pairs = specs.flatMap((_, index) => (index % 2 === 0 ? [specs.slice(index, index + 2)] : []));
+
+    test.each(pairs.map((pair) => [pair.map(({ seed }) => seed).join(" and "), pair] as const))(
+      "seeds %s",
+      (_, pair) => compare(...pair),
+      300_000,
+    );
+
+    test.skipIf(specs.length < 10)("each form has a fair share of both verdicts", async ({ annotate }) => {
+      const forms = [...FORMS, "long logs"];
+      await annotate(
+        forms.map((form) => summaryOf(form, ["conforms", "diverges", "inconclusive"])).join("\n"),
+      );
+      expectBothVerdicts(specs.length < 200 ? FORMS : forms, 0.15);
+    });
+
+    test.skipIf(specs.length < 10)("each reduction takes part in many refutations", async ({ annotate }) => {
+      await annotate(
+        summaryOf("refuted", ["runs", ...REDUCTIONS, "may match fewer events", "matches fewer events"]),
+      );
+      expectEachReduction();
+    });
+  });
+});
+
+function numberIn(name: string): number | undefined {
+  const text = process.env[name];
+  if (text === undefined) return undefined;
+  if (!/^[1-9]\d{0,8}$/u.test(text)) throw new Error(`${name} must be a number from 1 to 999999999`);
+  return Number(text);
+}

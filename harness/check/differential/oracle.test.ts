@@ -1,0 +1,77 @@
+import { expect, test } from "vitest";
+import type { Property } from "./fixtures/generateSpec.ts";
+import { decide, type Event, type Settings } from "./fixtures/oracle.ts";
+import type { Edge, StateGraph } from "./fixtures/stateGraph.ts";
+import { NO_EVENT } from "./fixtures/walks.ts";
+
+/** A counter from 0 to 3. An action property forbids `Drop`. */
+const graph: StateGraph = {
+  states: [0, 1, 2, 3].map((x) => ({ x, Low: x < 2, High: x >= 2, NotOne: x !== 1 })),
+  initial: [0],
+  edges: [0, 1, 2, 3].map((x): Edge[] => [
+    ...(x < 3 ? [{ action: "Up", args: {}, to: x + 1, isAllowed: true }] : []),
+    ...(x > 0 ? [{ action: "Down", args: {}, to: x - 1, isAllowed: true }] : []),
+    { action: "Drop", args: {}, to: 0, isAllowed: false },
+    { action: "Get", args: { n: x }, to: x, isAllowed: true },
+  ]),
+};
+
+const step = (action: string, more: Partial<Event> = {}): Event => ({
+  ...NO_EVENT,
+  actions: [action],
+  ...more,
+});
+const [up, down] = [step("Up"), step("Down")];
+const get = (n: number): Event => step("Get", { args: { n } });
+const lost = (action: string): Event => step(action, { isIndeterminate: true });
+
+interface Options extends Partial<Settings> {
+  readonly property?: Property;
+  readonly isConcurrent?: boolean;
+}
+
+const twice = { compose: { Twice: [{ action: "Up" }, { action: "Up" }] }, isConcurrent: true };
+const some = { compose: { Some: [{ action: "Up", times: [0, 2] as const }] } };
+const stable = { property: { kind: "[](P => []Q)", p: "High", q: "High" } } as const;
+const either = { property: { kind: "[]P \\/ []Q", p: "Low", q: "NotOne" } } as const;
+
+test.each<[string, readonly Event[], Options, "conforms" | number]>([
+  ["a disabled action", [up, down, down], {}, 2],
+  ["concurrent events", [get(1), down, up], { isConcurrent: true }, "conforms"],
+  ["the longest order", [get(3), down, up], { isConcurrent: true }, 2],
+  ["the state before", [up, step("Up", { before: [{ name: "x", value: 2 }] })], {}, 1],
+  ["stuttering", [up, { ...NO_EVENT, state: [{ name: "x", value: 1 }] }], {}, "conforms"],
+  ["an operation that happened", [get(1), lost("Up")], { isConcurrent: true }, "conforms"],
+  ["an operation that did not", [get(0), lost("Down")], { isConcurrent: true }, "conforms"],
+  ["a whole composition", [get(2), lost("Twice")], twice, "conforms"],
+  ["half a composition", [get(1), lost("Twice")], twice, 0],
+  ["no repetition", [step("Some"), get(0)], some, "conforms"],
+  ["too many repetitions", [step("Some"), get(3)], some, 1],
+  ["silent steps", [get(3)], { silent: ["Up"] }, "conforms"],
+  ["the bound on silent steps", [get(1), get(3)], { silent: ["Up"], maxSilent: 1 }, 1],
+  ["an action property", [up, step("Drop")], {}, 1],
+  [
+    "an invariant in a silent step",
+    [get(2)],
+    { silent: ["Up"], property: { kind: "invariant", p: "NotOne" } },
+    0,
+  ],
+  ["[](P => []Q)", [up, down, up, up, down], stable, 4],
+  ["[]P \\/ []Q", [up, down, up, up], either, 3],
+  ["P => []Q", [up, up], { property: { kind: "P => []Q", p: "Low", q: "Low" } }, 1],
+  [
+    "P => []Q without P at first",
+    [up, up],
+    { property: { kind: "P => []Q", p: "High", q: "Low" } },
+    "conforms",
+  ],
+])("the oracle decides %s", (_, events, { property, isConcurrent = false, ...settings }, expected) => {
+  const model = {
+    graph,
+    properties: property ? [property] : [],
+    settings: { silent: [], compose: {}, ...settings },
+  };
+  const predecessors = events.map((_event, index) => (isConcurrent || index === 0 ? [] : [index - 1]));
+  const { verdict, matched } = decide(model, events, predecessors);
+  expect(verdict === "conforms" ? verdict : matched).toBe(expected);
+});

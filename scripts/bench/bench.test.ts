@@ -1,8 +1,12 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { step } from "../../impl/elector/step.ts";
 import { nodeEvent } from "../../impl/systems/election/projection.ts";
 import { encodeEvent } from "../../traces/encode.ts";
+import { withProcessUsage } from "./processUsage.ts";
 import { measure, median, runBenchmark, type Benchmark } from "./runner.ts";
+import { historyText, queueHistory, storeHistory, withStaleRead } from "./simulatedHistory.ts";
 import { prepare, traceBenchmark } from "./trace.ts";
 
 // Does not test how long anything takes, only that everything is measured and reported.
@@ -40,6 +44,46 @@ describe("the benchmark of tracing", () => {
       return action.name;
     });
     expect(new Set(names).size).toBeGreaterThan(5);
+  });
+});
+
+describe("the benchmark of histories", () => {
+  test.each([
+    { history: storeHistory, clients: 10, results: ["Cas", "CasFails", "Get", "Put", "indeterminate"] },
+    { history: queueHistory, clients: 8, results: ["Empty", "Put", "Take"] },
+  ])("simulates $clients concurrent clients, the same way each time", ({ history, clients, results }) => {
+    const operations = history(1000);
+    expect(operations).toHaveLength(1000);
+    expect(history(1000)).toEqual(operations);
+    expect(new Set(operations.map(({ response }) => response?.action ?? "indeterminate"))).toEqual(
+      new Set(results),
+    );
+    const openAt = (time: number): number =>
+      operations.filter(({ began, response }) => began <= time && time < (response?.ended ?? 0)).length;
+    expect(Math.max(...operations.map(({ began }) => openAt(began)))).toBe(clients);
+  });
+
+  test("changes one line near the end for a stale read", () => {
+    const operations = storeHistory(500);
+    const correct = historyText("Store", operations).split("\n");
+    const stale = historyText("Store", withStaleRead(operations)).split("\n");
+    const changed = stale.filter((line, index) => line !== correct[index]);
+    expect(changed).toEqual([expect.stringMatching(/"action":"Get".*"id":"call 4[6-8]\d".*"ended"/u)]);
+    expect(() => withStaleRead(storeHistory(10))).toThrow("too few");
+  });
+
+  test.runIf(process.platform === "linux")("counts a detached process that is killed at exit", async () => {
+    const worker = `globalThis.kept = Buffer.alloc(200 * 2 ** 20, 1);
+      while (process.cpuUsage().user < 200_000);
+      setTimeout(() => console.log("done"), 200);
+      setTimeout(() => {}, 10_000);`;
+    const command = `const child = require("node:child_process").spawn(process.execPath, ["-e", process.argv[1]], { detached: true });
+      child.stdout.on("data", () => { child.kill("SIGKILL"); process.exit(); });`;
+    const { usage } = await withProcessUsage(() =>
+      promisify(execFile)(process.execPath, ["-e", command, worker]),
+    );
+    expect(usage?.cpuSeconds).toBeGreaterThan(0.18);
+    expect(usage?.peakMiB).toBeGreaterThan(200);
   });
 });
 

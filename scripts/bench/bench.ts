@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { checkBenchmark } from "./check.ts";
 import { clusterBenchmark } from "./cluster.ts";
+import { historiesBenchmark } from "./histories.ts";
 import { languagesBenchmark } from "./languages.ts";
 import { recordBenchmark } from "./record.ts";
 import { replayBenchmark } from "./replay.ts";
@@ -13,6 +14,7 @@ import { traceBenchmark } from "./trace.ts";
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   check: checkBenchmark,
   cluster: clusterBenchmark,
+  histories: historiesBenchmark,
   languages: languagesBenchmark,
   record: recordBenchmark,
   replay: replayBenchmark,

@@ -1,0 +1,58 @@
+import { readdirSync, readFileSync } from "node:fs";
+
+export interface Usage {
+  readonly cpuSeconds: number;
+  /** The highest sum of resident memory. */
+  readonly peakMiB: number;
+}
+
+const SAMPLE_MILLISECONDS = 20;
+/** The unit of times in /proc, whatever the kernel's own tick is. */
+const TICKS_PER_SECOND = 100;
+
+/**
+ * Measures all processes that `run` starts, and their descendants; `usage` is undefined except on Linux. The command kills
+ * its resident Java without waiting for it, so `time` does not count that Java. Sampling /proc does, and misses only what a
+ * process uses after its last sample.
+ */
+export const withProcessUsage = async <Result>(
+  run: () => Promise<Result>,
+): Promise<{ readonly result: Result; readonly usage?: Usage }> => {
+  if (process.platform !== "linux") return { result: await run() };
+  const earlier = new Set(processIds());
+  const ticks = new Map<number, number>();
+  let peakKiB = 0;
+  const timer = setInterval(() => {
+    let residentKiB = 0;
+    for (const pid of processIds().filter((id) => !earlier.has(id))) {
+      const sample = sampleOf(pid);
+      if (sample === undefined) continue;
+      if (sample.parent !== process.pid && !ticks.has(sample.parent) && !ticks.has(pid)) continue;
+      ticks.set(pid, sample.ticks);
+      residentKiB += sample.residentKiB;
+    }
+    peakKiB = Math.max(peakKiB, residentKiB);
+  }, SAMPLE_MILLISECONDS);
+  const result = await run().finally(() => clearInterval(timer));
+  const cpuSeconds = [...ticks.values()].reduce((sum, count) => sum + count, 0) / TICKS_PER_SECOND;
+  return { result, usage: { cpuSeconds, peakMiB: peakKiB / 1024 } };
+};
+
+const processIds = (): readonly number[] => readdirSync("/proc").map(Number).filter(Number.isInteger);
+
+/** Undefined if the process has ended. */
+const sampleOf = (pid: number): { parent: number; ticks: number; residentKiB: number } | undefined => {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    // After the program's name, which may contain spaces: ppid is at index 1, utime at 11 and stime at 12.
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const resident = /^VmRSS:\s*(\d+)/mu.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0;
+    return {
+      parent: Number(fields[1]),
+      ticks: Number(fields[11]) + Number(fields[12]),
+      residentKiB: Number(resident),
+    };
+  } catch {
+    return undefined;
+  }
+};

@@ -107,6 +107,8 @@ const reasonsAgainst = (evidence: Evidence): readonly Why[] | null => {
   const exact = misses.filter(({ leaves }) => leaves.length === 0);
   if (exact.length > 0)
     return evidence.laws.length > 0 || exact.every(isLawless) ? propertiesAgainst(exact, evidence) : null;
+  // The search has seen the step that these properties rule out, although it is not among those that were listed.
+  if (evidence.laws.length > 0 && misses.length > 0) return evidence.laws.map(law);
   // An optional step may leave a state unchanged.
   const still = located.optional === undefined ? [] : stillDifferences(evidence);
   const all = [...misses, ...still.map((leaves) => ({ broken: [], leaves }))];

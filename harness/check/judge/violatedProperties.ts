@@ -3,7 +3,7 @@ import { hasCalls } from "../../../traces/times.ts";
 import type { Trace } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { BrokenLaw } from "../checkReport.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { JudgedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { judgeInOrder, type JudgedInOrder, type MeteredSession } from "./inOrder.ts";
 
 /** The time limit of each of these searches. They only add to a report whose verdict is known. */
@@ -19,64 +19,82 @@ export const withViolatedProperties = async (
   spec: LoadedSpec,
   session: MeteredSession,
 ): Promise<JudgedInOrder> => {
-  const outcomes = byFile(judged);
-  const isViolating = ({ file }: Trace): boolean =>
-    outcomes.get(file)?.report.divergence?.why.some(({ kind }) => kind === "law") === true;
-  const violating = runs.filter(
-    (run) => run.order !== undefined && isViolating(run) && !hasCalls(run.events),
-  );
-  if (violating.length === 0 || session.everyOrder === true || (session.reasons ?? "all") !== "all")
-    return judged;
-  const free = await judgeWithOnly(undefined, violating, spec, session);
-  const names = [...new Set([...spec.cfg.invariants, ...spec.cfg.properties])];
-  const alone: (readonly [name: string, outcomes: ReadonlyMap<string, TraceOutcome>])[] = [];
-  for (const name of names) {
-    const quick = { ...session, reasons: "conforms" } as const;
-    alone.push([
-      name,
-      byFile(names.length === 1 ? judged : await judgeWithOnly(name, violating, spec, quick)),
-    ]);
+  if (session.everyOrder === true || (session.reasons ?? "all") !== "all") return judged;
+  const orders = new Map(judged.orders);
+  const traces: JudgedTrace[] = [];
+  for (const [index, { file, outcome }] of judged.traces.entries()) {
+    const run = lawsIn(outcome).length === 0 ? undefined : runs.find((other) => other.file === file);
+    const own = { ...session, runDir: path.join(session.runDir, `properties-${index + 1}`) };
+    const found =
+      run?.order === undefined || hasCalls(run.events)
+        ? undefined
+        : await violationsOf(run, outcome, spec, own);
+    if (run !== undefined && found?.order !== undefined) orders.set(run, found.order);
+    traces.push({ file, outcome: found?.outcome ?? outcome });
   }
-  const [orders, freeOutcomes] = [new Map(judged.orders), byFile(free)];
-  for (const run of violating) {
-    const [own, later] = [outcomes.get(run.file), freeOutcomes.get(run.file)];
-    const broken = alone.flatMap(([name, results]): readonly BrokenLaw[] => {
-      const { divergence, matched = 0 } = results.get(run.file)?.report ?? {};
-      if (divergence === undefined || matched >= (later?.report.matched ?? 0)) return [];
-      return [
-        { name, line: divergence.line, ...(divergence.file !== undefined && { file: divergence.file }) },
-      ];
-    });
-    if (own === undefined || broken.length === 0) continue;
-    const isStopped = later?.report.verdict === "diverges";
-    const shown = isStopped ? { ...later, coverage: own.coverage } : own;
-    outcomes.set(run.file, { ...shown, report: { ...shown.report, broken } });
-    if (isStopped) orders.set(run, free.orders.get(run) ?? []);
-  }
-  const traces = judged.traces.map(({ file, outcome }) => ({ file, outcome: outcomes.get(file) ?? outcome }));
   const tlc = { ...judged.report.tlc, runs: session.meter.runs };
   return { ...judged, orders, traces, report: { ...judged.report, tlc } };
 };
 
-/** Validates runs against the spec with one of its properties, or with none. */
-const judgeWithOnly = (
-  name: string | undefined,
-  runs: readonly Trace[],
-  spec: LoadedSpec,
-  { runDir, timeoutSeconds = Infinity, ...session }: MeteredSession,
-): Promise<JudgedInOrder> => {
-  const only = (names: readonly string[]): readonly string[] => names.filter((other) => other === name);
-  const cfg = { ...spec.cfg, invariants: only(spec.cfg.invariants), properties: only(spec.cfg.properties) };
-  return judgeInOrder(
-    runs,
-    { ...spec, cfg },
-    {
-      ...{ ...session, coverage: false, onWitness: undefined, progress: () => undefined },
-      runDir: path.join(runDir, name === undefined ? "without-properties" : `only-${name}`),
-      timeoutSeconds: Math.min(timeoutSeconds, COURTESY_SECONDS),
-    },
-  );
+const lawsIn = (outcome: TraceOutcome | undefined): readonly string[] =>
+  outcome?.report.verdict === "diverges" ? (outcome.violated ?? []) : [];
+
+const violationsOf = async (run: Trace, first: TraceOutcome, spec: LoadedSpec, session: MeteredSession) => {
+  const { runDir, timeoutSeconds = Infinity } = session;
+  let searches = 0;
+  const judgeWith = async (isKept: (name: string) => boolean, reasons: "all" | "conforms") => {
+    const { invariants, properties } = spec.cfg;
+    const cfg = { ...spec.cfg, invariants: invariants.filter(isKept), properties: properties.filter(isKept) };
+    const { traces, orders } = await judgeInOrder(
+      [run],
+      { ...spec, cfg },
+      {
+        ...{ ...session, reasons, coverage: false, onWitness: undefined, progress: () => undefined },
+        runDir: path.join(runDir, String((searches += 1))),
+        timeoutSeconds: Math.min(timeoutSeconds, COURTESY_SECONDS),
+      },
+    );
+    return { outcome: traces[0]?.outcome, order: orders.get(run) };
+  };
+  // Drops the properties that rule out steps, until none does.
+  const suspects = new Set<string>();
+  const isOther = (name: string): boolean => !suspects.has(name);
+  let last: TraceOutcome | undefined = first;
+  while (lawsIn(last).some(isOther)) {
+    for (const name of lawsIn(last)) suspects.add(name);
+    last = (await judgeWith(isOther, "conforms")).outcome;
+  }
+  const furthest = last?.report.verdict === "inconclusive" ? 0 : (last?.report.matched ?? 0);
+  if (furthest <= first.report.matched) return undefined;
+  // A property may only have stopped the run together with another one.
+  const broken: BrokenLaw[] = [];
+  for (const name of suspects) {
+    const { divergence, matched = 0 } =
+      (await judgeWith((other) => other === name, "conforms")).outcome?.report ?? {};
+    if (divergence !== undefined && matched < furthest)
+      broken.push({
+        name,
+        line: divergence.line,
+        ...(divergence.file !== undefined && { file: divergence.file }),
+      });
+  }
+  if (broken.length === 0) return undefined;
+  const later = last?.report.verdict === "diverges" ? await judgeWith(isOther, "all") : undefined;
+  const isLater = later?.outcome?.report.verdict === "diverges";
+  const shown = isLater ? { ...first, ...later.outcome, coverage: first.coverage } : blaming(first, broken);
+  return {
+    outcome: { ...shown, report: { ...shown.report, broken } },
+    order: isLater ? later.order : undefined,
+  };
 };
 
-const byFile = ({ traces }: JudgedInOrder): Map<string, TraceOutcome> =>
-  new Map(traces.map(({ file, outcome }) => [file, outcome]));
+/** The spec allows every event. A property may have ruled out an earlier step of the event, or a silent step before it. */
+const blaming = (outcome: TraceOutcome, broken: readonly BrokenLaw[]): TraceOutcome => {
+  const { report } = outcome;
+  const isNamed = report.divergence?.why.some(
+    (why) => why.kind === "law" && broken.some(({ name }) => name === why.name),
+  );
+  if (report.divergence === undefined || isNamed === true) return outcome;
+  const why = broken.map(({ name }) => ({ kind: "law", name }) as const);
+  return { ...outcome, report: { ...report, divergence: { ...report.divergence, why } } };
+};

@@ -31,6 +31,8 @@ export interface TraceOutcome {
   readonly idle: boolean;
   /** Why it is unknown what the trace looks like (INC070). */
   readonly untried?: string;
+  /** If it does not match: the properties that ruled out any step. Without them it may get further. */
+  readonly violated?: readonly string[];
   /** Whether its header says that it must diverge. */
   readonly expected: boolean;
   /** For the matched prefix. */
@@ -117,6 +119,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
   };
   const outcome: TraceTally["outcome"] = () => {
     if (last === undefined || search === undefined) throw new Error("a trace without a piece has no outcome");
+    const { violated = [] } = last.followed;
     const { untried } = last.followed.explained ?? {};
     return {
       report: reportOf(source, last, { matched, stuttering, silent, search }),
@@ -128,6 +131,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
       circles,
       ...(coverage && { coverage: coverage.counts() }),
       ...(untried !== undefined && { untried }),
+      ...(violated.length > 0 && { violated }),
     };
   };
   return { add, matched: () => matched, outcome };

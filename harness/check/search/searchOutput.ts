@@ -43,7 +43,7 @@ export interface SearchOutput {
   readonly isIdle?: boolean;
   readonly states?: readonly string[];
 
-  /** If there is no initial state: the properties that ruled some out, by index. */
+  /** The properties that ruled out any step or initial state, by index. */
   readonly violated?: readonly number[];
   /** The events that could be next after the path. */
   readonly blocked?: readonly Blocked[];
@@ -110,7 +110,8 @@ export const resultOf = (output: SearchOutput, run: SearchedRun, spec: LoadedSpe
     );
   const stoppedAt = (blocked: Blocked | undefined): SegmentResult => ({
     ...pathResult(output, run, spec, { event: blocked?.event ?? mismatch, step: blocked?.step ?? 0 }),
-    laws: propertyNames(blocked?.violated ?? output.violated ?? [], spec),
+    laws: propertyNames((order === undefined ? output.violated : blocked?.violated) ?? [], spec),
+    violated: propertyNames(output.violated ?? [], spec),
     ...(blocked && { frontier: blocked }),
   });
   const result = stoppedAt(first);

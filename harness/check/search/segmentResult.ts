@@ -50,6 +50,8 @@ export interface SegmentResult {
 
   /** The properties that rule out the first step that does not match. */
   readonly laws: readonly string[];
+  /** The properties that ruled out any step of the search. */
+  readonly violated?: readonly string[];
   /** The states before that step, as TLC prints them. There are `count`; of very many, these are a sample. */
   readonly frontier?: { readonly count: number; readonly states: readonly string[] };
   /** The states after fewer steps. Repairs start there. */

@@ -155,7 +155,7 @@ public final class Evaluator {
       to.tlc = tlc;
       to.values = new Value[batch.variables.length + (properties.isEmpty() ? 0 : batch.monitors)];
       to.fingerprints = new long[to.values.length];
-      if (from != null && batch.countsLevels) tlc.setPredecessor(from.tlc);
+      if (from != null && batch.countsLevels) setPredecessor(tlc, from.tlc);
       for (int i = 0; i < batch.variables.length; i++) set(to, i, valueOf(batch.variables[i], tlc), from);
       // A state that has been seen before satisfies the invariants.
       boolean isKnown = batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
@@ -177,6 +177,15 @@ public final class Evaluator {
       result.failure = SearchModule.failure(error, null);
     }
     return false;
+  }
+
+  /** The return type of this method differs between the builds of TLC, so it cannot be called directly. */
+  private static void setPredecessor(TLCState state, TLCState predecessor) {
+    try {
+      TLCState.class.getMethod("setPredecessor", TLCState.class).invoke(state, predecessor);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException("TLC cannot count the levels of states", error);
+    }
   }
 
   private static Value valueOf(UniqueString variable, TLCState state) {

@@ -164,10 +164,8 @@ final class Result {
 
   /** The ready events at the furthest cut. If a part of the run was refuted, those of that part come before all others. */
   private void addFrontier(Search search, Run refuted) {
-    if (search.best == null) {
-      fields.put("violated", search.violated);
-      return;
-    }
+    fields.put("violated", search.violated);
+    if (search.best == null) return;
     Set<Integer> suspects = new HashSet<>();
     for (Event event : refuted.events) suspects.add(event.id);
     List<Object> blocked = new ArrayList<>();
@@ -190,10 +188,16 @@ final class Result {
     int step = 0;
     for (Node node : nodes) step = Math.max(step, node.stepOf(event));
     Set<State> states = new LinkedHashSet<>();
-    for (Node node : nodes) if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
     Set<Integer> violated = new LinkedHashSet<>();
-    for (Obstacle violation : search.violations)
-      if (violation.event == event && violation.node.stepOf(event) == step) violated.addAll(violation.successors.violated);
+    // The nearest misses come first, so that a sample has them.
+    for (Obstacle violation : search.violations) {
+      if (violation.event != event || violation.node.stepOf(event) != step) continue;
+      violated.addAll(violation.successors.violated);
+      Node before = violation.node;
+      while (before.label != null) before = before.parent;
+      states.add(before.state);
+    }
+    for (Node node : nodes) if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
     if (states.isEmpty()) states.add(search.best.state);
     return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated,
         "count", states.size(), "states", limited(states, states.iterator().next()));

@@ -5,6 +5,15 @@ import { recordTrace } from "../../../../traces/record.ts";
 import { NOTHING_DECLARED } from "../../../spec/actionContext.ts";
 import type { CheckReport } from "../../checkReport.ts";
 import { fixtureSpec, inFolder, sessionIn, toolchain } from "../../fixtures/judge.ts";
+import {
+  log,
+  operation,
+  sequential,
+  specIn,
+  traceText,
+  type Log,
+  type Options,
+} from "../../fixtures/runs.ts";
 import { checkReport } from "../../result/judged.ts";
 import { judgeLive } from "./live.ts";
 
@@ -74,4 +83,73 @@ describe.skipIf(!toolchain.ok)("logs that grow", () => {
     });
     expect(report.traces[0]?.divergence?.file).toMatch(/2\.log$/);
   }, 120_000);
+});
+
+/** Appends each part to a trace of Registers.tla when all earlier ones have been accepted. */
+const inParts = (parts: readonly Log[], options: Options = {}): Promise<CheckReport> =>
+  inFolder(async (folder) => {
+    const spec = await specIn(folder, options);
+    const file = path.join(folder, "run.ndjson");
+    const stop = new AbortController();
+    let written = 0;
+    const text = (count: number): string => (count === 0 ? "" : traceText(parts.slice(0, count).flat()));
+    const write = (): void => appendFileSync(file, text(written + 1).slice(text(written++).length));
+    write();
+    const progress = (line: string): void => {
+      if (!/^\d+ events? fit$/u.test(line)) return;
+      if (written < parts.length) write();
+      else stop.abort();
+    };
+    const session = sessionIn(path.join(folder, "run"), { signal: stop.signal, progress });
+    return checkReport(await judgeLive(() => Promise.resolve([file]), spec, session));
+  });
+
+describe.skipIf(!toolchain.ok)("a later part of a growing log", { tags: "nightly" }, () => {
+  const move = { declarations: { compose: new Map([["Move", [{ action: "IncX" }, { action: "IncY" }]]]) } };
+  const temporal = { cfg: "PROPERTY ExclusiveForEver" };
+  const overlapping = log(operation("SetX 1", 1, 3), operation("SetX 2", 2, 4));
+
+  test.for<readonly [name: string, verdict: string, parts: readonly Log[], options?: Options]>([
+    ["needs the other order of two operations", "conforms", [overlapping, sequential(5, "GetX 1")]],
+    [
+      "needs both orders of two operations",
+      "diverges",
+      [overlapping, sequential(5, "GetX 1"), sequential(7, "GetX 2")],
+    ],
+    [
+      "sees an indeterminate operation that ended a part",
+      "conforms",
+      [log(operation("SetX 1", 1)), sequential(5, "GetX 1")],
+    ],
+    [
+      "sees an indeterminate operation that had no effect so far",
+      "conforms",
+      [log(operation("SetX 1", 1), sequential(2, "GetX 0")), sequential(5, "GetX 1")],
+    ],
+    [
+      "sees all of a composed operation",
+      "conforms",
+      [log(operation("Move", 1)), sequential(5, "GetX 1", "GetY 1")],
+      move,
+    ],
+    [
+      "sees half of a composed operation",
+      "diverges",
+      [log(operation("Move", 1)), sequential(5, "GetX 1", "GetY 0")],
+      move,
+    ],
+    ["violates a temporal property", "diverges", [log("SetX 1"), log("SetX 0"), log("SetY 1")], temporal],
+    [
+      "keeps a temporal property in one of the states",
+      "conforms",
+      [log("SetX"), log("SetX 0"), log("SetY 1")],
+      temporal,
+    ],
+  ])("%s: %s", async ([, verdict, parts, options]) => {
+    const events = parts.flat().length;
+    expect(await inParts(parts, options)).toMatchObject({
+      ...{ verdict, errors: [] },
+      traces: [{ events, matched: verdict === "conforms" ? events : events - 1 }],
+    });
+  });
 });

@@ -1,0 +1,269 @@
+import { beforeAll, describe, expect, test } from "vitest";
+import { createRandom } from "../mutate/makeMutants.ts";
+import type { SearchReport } from "../checkReport.ts";
+import { toolchain } from "../fixtures/judge.ts";
+import {
+  checkRuns,
+  event,
+  log,
+  operation,
+  padded,
+  SEARCHES,
+  sequential,
+  work,
+  wrongVerdicts,
+  type Line,
+  type Log,
+  type Reports,
+  type Runs,
+} from "../fixtures/runs.ts";
+
+const NIGHTLY = { tags: "nightly" };
+
+type Reduction = SearchReport["reductions"][number];
+
+/** Each round needs one of the indeterminate writes, and any of them will do. */
+const rounds = (writes: number, count: number, last: string): readonly Log[] => [
+  log(
+    Array.from({ length: writes }, (_, index) => operation(`SetX ${index + 1}`, 1)),
+    sequential(2, ...Array.from({ length: count }, () => ["Positive", "SetX 0"]).flat(), last),
+  ),
+];
+
+/** Either indeterminate operation explains the first read. The later reads say which of them must be left. */
+const twoWays = (...later: readonly string[]): readonly Log[] => [
+  log(operation("SetX 1", 1), operation("IncX", 1), sequential(2, "GetX 1", "SetX 5", ...later)),
+];
+
+/** `Clear` conflicts with all writers, so the run has one part. */
+const race = (read: string): readonly Log[] => padded([log("SetX 1"), log("SetX 2")], log(read, "Clear"));
+
+const keys = (logs: readonly Log[], ...last: readonly string[]): readonly Log[] => padded(logs, log(...last));
+
+/**
+ * The refutation of the first run of each group relies on the reduction. A careless version of the reduction gets one of the
+ * other runs wrong. Runs come in mirrored pairs where the heuristics might guess the right order of one.
+ */
+const RUNS: Readonly<Record<Exclude<Reduction, "relaxation">, Runs>> = {
+  "read-only": {
+    "diverges: a stale read": [log("GetX 0"), log("SetX 1", "GetX 0")],
+    "conforms: a write that would change nothing now is needed later": [
+      log("SetX 0"),
+      log("SetX 1", "GetX 0"),
+    ],
+    "conforms: a read that is not enabled yet": [log("GetX 1"), log("SetX 1", "GetX 1")],
+    "diverges: an indeterminate read explains nothing": [
+      log(operation("GetX 1", 1), sequential(2, "GetX 1")),
+    ],
+    "conforms: an indeterminate write does": [log(operation("SetX 1", 1), sequential(2, "GetX 1"))],
+  },
+  symmetry: {
+    "diverges: three increments do not make 4": [log("IncX"), log("IncX"), log("IncX", "GetX 4")],
+    "conforms: the increment with a successor is first": [log("IncX"), log("IncX"), log("IncX", "GetX 1")],
+    "conforms: the increment with a successor is last": [log("IncX", "GetX 3"), log("IncX"), log("IncX")],
+    "conforms: increments that log different states": [3, 2, 1].map((x) =>
+      log(event("IncX", { state: { x } })),
+    ),
+    "conforms: all of three equal indeterminate increments": [
+      log(
+        [1, 2, 3].map((began) => operation("IncX", began)),
+        sequential(4, "GetX 3"),
+      ),
+    ],
+  },
+  subsumption: {
+    "diverges: two indeterminate operations for three reads": twoWays("GetX 6", "SetX 5", "GetX 1"),
+    "conforms: the increment must be left": twoWays("GetX 6"),
+    "conforms: the write must be left": twoWays("GetX 1"),
+  },
+  "partial-order": {
+    "diverges: nobody wrote the value": race("GetX 3"),
+    "conforms: the first writer wins": race("GetX 1"),
+    "conforms: the second writer wins": race("GetX 2"),
+    "conforms: the conflicting write is not ready yet": padded(
+      [log("SetX 1"), log(work(2, 3), "SetX 2")],
+      log("GetX 1", "Clear"),
+    ),
+    "conforms: the conflicting write waits for a third process": padded(
+      [
+        log("SetX 1"),
+        log(event("SetX 2", { after: ["go"] })),
+        log(work(3, 2), event("SetY 1", { id: "go" })),
+      ],
+      log("GetX 1", "Clear"),
+    ),
+  },
+  partitioning: {
+    "diverges: nobody wrote the value of a key": keys(
+      [log("Write 1 1"), log("Write 1 2"), log("Write 2 3")],
+      "Read 1 3",
+    ),
+    "conforms: the value is copied from another key": keys(
+      [log("Copy 1 2"), log("Write 1 2"), log("Write 2 3")],
+      "Read 1 3",
+    ),
+    "conforms: a read of two keys": keys([log("Write 1 1"), log("Write 1 2"), log("Write 2 3")], "Sum 4"),
+    "diverges: a wrong read of two keys": keys(
+      [log("Write 1 1"), log("Write 1 2"), log("Write 2 3")],
+      "Sum 6",
+    ),
+    "diverges: each key has a witness, but the run has none": keys(
+      [log("Write 1 1", "Read 2 0"), log("Write 2 1", "Read 1 0")],
+      "Ping",
+    ),
+  },
+};
+
+const relaxation = (writes: number): Runs => ({
+  "diverges: no indeterminate write has the value": rounds(writes, writes - 1, "GetX 20"),
+  "conforms: the first write must be left for the end": rounds(writes, writes - 1, "GetX 1"),
+  "conforms: the last write must be left for the end": rounds(writes, writes - 1, `GetX ${writes}`),
+  "diverges: a write would have to take effect twice": rounds(writes, writes, "GetX 1"),
+});
+
+const expectRefutedWith = (reduction: string, reports: Reports): void => {
+  expect(wrongVerdicts(reports)).toEqual([]);
+  const { search } = Object.values(reports)[0] ?? {};
+  expect(search).toMatchObject({ mode: "default", decidedBy: "refutation" });
+  expect(search?.reductions).toContain(reduction);
+};
+
+const allOf = (groups: readonly Runs[]): Runs =>
+  Object.fromEntries(groups.flatMap((runs) => Object.entries(runs)));
+
+describe.skipIf(!toolchain.ok)("reductions", () => {
+  let reports: Reports = {};
+  beforeAll(async () => {
+    reports = await checkRuns(allOf(Object.values(RUNS)), { firstTrial: 1 });
+  });
+
+  test.for(Object.entries(RUNS))(
+    "%s is named in a refutation, and changes no verdict",
+    ([reduction, runs]) => {
+      const own = Object.entries(reports).filter(([name]) => name in runs);
+      expectRefutedWith(reduction, Object.fromEntries(own));
+    },
+  );
+
+  // With fewer writes, the ordinary search ends before the relaxed one has its first turn.
+  test("relaxation is named in a refutation, and changes no verdict", NIGHTLY, async () =>
+    expectRefutedWith("relaxation", await checkRuns(relaxation(10), { firstTrial: 1 })),
+  );
+
+  test("the exhaustive search has the same verdicts without any of them", NIGHTLY, async () => {
+    const exhaustive = await checkRuns(allOf([...Object.values(RUNS), relaxation(6)]), {
+      search: "exhaustive",
+    });
+    expect(wrongVerdicts(exhaustive)).toEqual([]);
+    for (const { search } of Object.values(exhaustive))
+      expect(search).toMatchObject({ mode: "exhaustive", reductions: [] });
+  });
+});
+
+describe.skipIf(!toolchain.ok)("partial-order reduction preserves", NIGHTLY, () => {
+  // The writes of x and y commute, but x stays 1 until y is 0 again. So x must wait, although it is ready.
+  const x = log(event("SetX 1", { id: "x is 1" }), event("SetX 0", { after: ["y is 0"] }));
+  const y = log("SetY 1", event("SetY 0", { id: "y is 0" }));
+  const overlapping = log("SetY 1", event("SetY 0", { id: "y is 0", after: ["x is 1"] }));
+  const runs = {
+    "conforms: x is in the first log": padded([x, y], log("Clear"), 5),
+    "conforms: x is in the second log": padded([y, x], log("Clear"), 5),
+    "conforms: y is not ready at first": padded([x, log(work(2, 3), y)], log("Clear"), 5),
+    "conforms: x and y are in different parts": padded([x, y], log("Ping"), 5),
+    "diverges: no order keeps them apart": padded([x, overlapping], log("Clear"), 5),
+    "diverges: no order keeps the parts apart": padded([x, overlapping], log("Ping"), 5),
+  };
+
+  test.for(["INVARIANT Exclusive", "PROPERTY ExclusiveStep", "PROPERTY ExclusiveForEver"])(
+    "%s",
+    async (cfg) => {
+      const reduced = await checkRuns(runs, { cfg, firstTrial: 1 });
+      expect(wrongVerdicts(reduced)).toEqual([]);
+      for (const name of ["conforms: x is in the first log", "diverges: no order keeps them apart"])
+        expect(reduced[name]?.search?.reductions, name).toContain("partial-order");
+      expect(wrongVerdicts(await checkRuns(runs, { cfg, search: "exhaustive" }))).toEqual([]);
+    },
+  );
+});
+
+describe.skipIf(!toolchain.ok)("after partitioning", NIGHTLY, () => {
+  test.for(SEARCHES)("the event that no order reaches is blamed: %s", async ([, options]) => {
+    // IsStrict matches in one of the two initial states. A search that starts in the other one is blocked there.
+    const late = (first: string, last: string): readonly Log[] => [
+      log(work(1, 2), first, work(1, 15), last),
+      work(2, 15),
+      work(3, 15),
+    ];
+    const reports = await checkRuns(
+      { strict: late("IsStrict", "GetX 2"), lax: late("IsLax", "GetX 2"), both: late("IsStrict", "IsLax") },
+      { ...options, init: "OpenInit", reasons: "none" },
+    );
+    for (const report of Object.values(reports))
+      expect(report).toMatchObject({
+        verdict: "diverges",
+        events: 49,
+        matched: 48,
+        divergence: { line: 20 },
+      });
+  });
+});
+
+interface Workload {
+  readonly remove: "Take" | "Pop";
+  /** How many values are put in before the first one is removed. */
+  readonly backlog: number;
+  readonly isDrained: boolean;
+  /** The share of the Puts that get no response. Half of them take effect. */
+  readonly indeterminate?: number;
+}
+
+/** A linearizable history of 300 operations and those that drain the container. About six of them overlap at any time. */
+const history = ({ remove, backlog, isDrained, indeterminate = 0 }: Workload, seed: number): Log => {
+  const random = createRandom(`${seed}`);
+  const items: number[] = [];
+  const operations: Line[] = [];
+  for (let step = 1; step <= 300 || (isDrained && items.length > 0); step++) {
+    const [began, ended] = [
+      100 + 10 * step - Math.floor(60 * random()),
+      101 + 10 * step + Math.floor(60 * random()),
+    ];
+    if (step <= 300 && (step <= backlog || items.length === 0 || random() < 0.5)) {
+      const isIndeterminate = random() < indeterminate;
+      if (!isIndeterminate || random() < 0.5) items.push(step);
+      operations.push(operation(`Put ${step}`, began, isIndeterminate ? undefined : ended));
+    } else
+      operations.push(
+        operation(`${remove} ${remove === "Take" ? items.shift() : items.pop()}`, began, ended),
+      );
+  }
+  return operations.toSorted((left, right) => Number(left["began"]) - Number(right["began"]));
+};
+
+describe.skipIf(!toolchain.ok)("the ordering heuristics find a linearization in few moves", NIGHTLY, () => {
+  // Each ordering that is tried before the right one wastes a trial of about 20,000 moves.
+  const WORKLOADS: readonly (readonly [name: string, workload: Workload, mostMoves: number])[] = [
+    ["a queue with a backlog", { remove: "Take", backlog: 60, isDrained: true }, 1500],
+    [
+      "a queue with indeterminate Puts",
+      { remove: "Take", backlog: 60, isDrained: true, indeterminate: 0.1 },
+      1500,
+    ],
+    ["a queue that is not drained", { remove: "Take", backlog: 60, isDrained: false }, 30_000],
+    [
+      "the same with indeterminate Puts",
+      { remove: "Take", backlog: 60, isDrained: false, indeterminate: 0.1 },
+      30_000,
+    ],
+    ["a stack", { remove: "Pop", backlog: 0, isDrained: true }, 60_000],
+    ["a stack that is not drained", { remove: "Pop", backlog: 60, isDrained: false }, 60_000],
+  ];
+
+  test.for(WORKLOADS)("%s", async ([, workload, mostMoves]) => {
+    const runs = Object.fromEntries(
+      [1, 2].map((seed) => [`conforms: seed ${seed}`, [history(workload, seed)]]),
+    );
+    const reports = await checkRuns(runs);
+    expect(wrongVerdicts(reports)).toEqual([]);
+    for (const { search } of Object.values(reports)) expect(search?.moves).toBeLessThan(mostMoves);
+  });
+});

@@ -1,0 +1,433 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import type { CompositionStep } from "../../spec/actionContext.ts";
+import { inFolder, toolchain } from "../fixtures/judge.ts";
+import {
+  checkRuns,
+  event,
+  log,
+  operation,
+  padded,
+  SEARCHES,
+  sequential,
+  work,
+  wrongVerdicts,
+  type Line,
+  type Log,
+  type Options,
+  type Runs,
+} from "../fixtures/runs.ts";
+
+// Runs on which a plausible shortcut in the search gives a wrong verdict, or blames the wrong event.
+
+const NIGHTLY = { tags: "nightly" };
+
+const expectVerdicts = async (runs: Runs, options: Options): Promise<void> =>
+  expect(wrongVerdicts(await checkRuns(runs, options))).toEqual([]);
+
+const compose = new Map<string, readonly CompositionStep[]>([
+  ["Move", [{ action: "IncX" }, { action: "IncY" }]],
+  ["Burst", [{ action: "IncX", times: [2, 3] }, { action: "IncY" }]],
+  ["OptionalFirst", [{ action: "IncX", times: [0, 2] }, { action: "IncY" }]],
+  ["OptionalLast", [{ action: "IncX" }, { action: "IncY", times: [0, 2] }]],
+  ["TwoPings", [{ action: "Ping" }, { action: "Ping" }]],
+]);
+
+const sees = (x: number, y: number, more: Line = {}): Line => event("Ping", { state: { x, y }, ...more });
+const seesAt = (began: number, x: number, y: number): Line => sees(x, y, { began, ended: began + 1 });
+const lost = (action: string, more: Line = {}): Line => event(action, { began: 5, ...more });
+
+const ALL_OR_NOTHING: Runs = {
+  "diverges: another log sees the first step only": [log(lost("Move")), log(sees(1, 0))],
+  "diverges: another log sees the second step only": [log(lost("Move")), log(sees(0, 1))],
+  "conforms: another log sees nothing, and then both steps": [log(lost("Move")), log(sees(0, 0), sees(1, 1))],
+  "diverges: half of it, in one file": [log(lost("Move"), seesAt(6, 1, 0))],
+  "diverges: half of it, and later the rest": [log(lost("Move"), seesAt(6, 1, 0), seesAt(8, 1, 1))],
+  "diverges: half of it, and it is the last line": [log(sees(1, 0, { began: 1, ended: 9 }), lost("Move"))],
+  "conforms: all of it, and it is the last line": [log(sees(1, 1, { began: 1, ended: 9 }), lost("Move"))],
+  "conforms: it is the only event": [log(lost("Move"))],
+  "conforms: it is last, and its second step is disabled": [log(sequential(1, "SetY 3"), lost("Move"))],
+  "diverges: its second step is disabled, and the first is seen": [
+    log(sequential(1, "SetY 3"), lost("Move"), seesAt(6, 1, 3)),
+  ],
+  "diverges: half of it, with the state before": [log(lost("Move", { before: { x: 0 } }), seesAt(6, 1, 0))],
+  "conforms: all of it, with the state before": [log(lost("Move", { before: { x: 0 } }), seesAt(6, 1, 1))],
+  "conforms: nothing of it, with a wrong state before": [
+    log(lost("Move", { before: { x: 7 } }), seesAt(6, 0, 0)),
+  ],
+  "diverges: all of it, with a wrong state before": [
+    log(lost("Move", { before: { x: 7 } }), seesAt(6, 1, 1)),
+  ],
+  "conforms: nothing of it, with a state after": [log(lost("Move", { state: { x: 1 } }), seesAt(6, 0, 0))],
+  "diverges: half of it, with a state after": [log(lost("Move", { state: { x: 1 } }), seesAt(6, 1, 0))],
+  "conforms: the fewest repetitions": [log(lost("Burst"), seesAt(6, 2, 1))],
+  "conforms: the most repetitions": [log(lost("Burst"), seesAt(6, 3, 1))],
+  "diverges: too few repetitions": [log(lost("Burst"), seesAt(6, 1, 1))],
+  "diverges: only the repetitions": [log(lost("Burst"), seesAt(6, 2, 0))],
+  "conforms: without its optional first step": [log(lost("OptionalFirst"), seesAt(6, 0, 1))],
+  "diverges: only its optional first step": [log(lost("OptionalFirst"), seesAt(6, 1, 0))],
+  "conforms: without its optional last step": [log(lost("OptionalLast"), seesAt(6, 1, 0))],
+  "diverges: only its optional last step": [log(lost("OptionalLast"), seesAt(6, 0, 1))],
+  "conforms: the receiver of its message sees all of it": [
+    log(lost("Move", { sent: ["m"] })),
+    log(sees(1, 1, { received: "m" })),
+  ],
+  "diverges: the receiver of its message sees half of it": [
+    log(lost("Move", { sent: ["m"] })),
+    log(sees(1, 0, { received: "m" })),
+  ],
+  "diverges: an event that comes after it sees half of it": [
+    log(lost("Move", { id: "m" })),
+    log(sees(0, 1, { after: ["m"] })),
+  ],
+  "conforms: an event that comes after it sees nothing": [
+    log(lost("Move", { id: "m" })),
+    log(sees(0, 0, { after: ["m"] })),
+  ],
+  "conforms: one of two": [log(lost("Move"), lost("Move"), seesAt(6, 1, 1))],
+  "diverges: one and a half of two": [log(lost("Move"), lost("Move"), seesAt(6, 2, 1))],
+  "diverges: half of it, in long logs": padded([log(lost("Move"))], log(sees(1, 0))),
+  "conforms: all of it, in long logs": padded([log(lost("Move"))], log(sees(1, 1))),
+};
+
+/** Logs of these lengths have too many interleavings for the first search, unless it guesses well. */
+const long = (processes: number, ...logs: readonly Log[]): readonly Log[] =>
+  Array.from({ length: processes }, (_, index) => log(logs[index] ?? [], work(index + 1, 30)));
+
+/** `SetX 1` is ready in all other logs, but must wait for the third event of the second log. */
+const early = (third: Line | Log, processes = 3): readonly Log[] =>
+  long(
+    processes,
+    ...Array.from({ length: processes }, (_, index) =>
+      index === 1 ? log(work(2, 2), third) : log("SetX 1"),
+    ),
+  );
+
+const worksWith = (more: Line): Line => ({ action: "Work", args: { p: 2 }, ...more });
+
+const LOGGED_STATE: Runs = {
+  "conforms: the state before an unrelated action": early(worksWith({ before: { x: 0 } })),
+  "conforms: the state after an unrelated action": early(worksWith({ state: { x: 0 } })),
+  "conforms: the state before a read-only action": early(event("Ping", { before: { x: 0 } })),
+  "conforms: the state before a write of the same value": early(event("SetX 1", { before: { x: 0 } })),
+  "conforms: the state before a composed event": early(event("TwoPings", { before: { x: 0 } })),
+  "conforms: the state before an event without an action": early({ before: { x: 0 }, state: { y: 2 } }),
+  "diverges: a state before that never existed": early(worksWith({ before: { x: 2 } })),
+  "diverges: a state before that no longer exists": early(log("GetX 1", worksWith({ before: { x: 0 } }))),
+  "conforms: the state before an operation": [
+    log(
+      operation("SetX 1", 1, 3),
+      operation("SetX 1", 1, 4),
+      worksWith({ before: { x: 0 }, began: 2, ended: 9 }),
+    ),
+  ],
+  "conforms: a key of the state before": long(
+    3,
+    log("Write 1 1"),
+    log(work(2, 2), worksWith({ before: { store: [0, 0, 0] } })),
+    log("Write 2 1"),
+  ),
+};
+
+/** In the strict mode, Mark must come before every `SetX 1`. */
+const OPEN_STATE: Runs = {
+  "conforms: Init chooses the mode": early(log("Mark", "IsStrict")),
+  "conforms: the mode shows at the very end": padded(
+    [log("SetX 1"), log(work(2, 2), "Mark"), log("SetX 1")],
+    log("IsStrict"),
+  ),
+  "conforms: a logged state shows the mode": early(log("Mark", worksWith({ state: { mode: "strict" } }))),
+  "conforms: an action chooses the mode": early(log("IsLax", "PickMode", "Mark", "IsStrict")),
+  "conforms: an event leaves its argument open": early(log("SetY", "Mark", "GetY 7", "IsStrict")),
+  "conforms: only the lax mode allows the order": early(log("GetX 1", "Mark", "IsLax")),
+  "diverges: the strict mode forbids the order": early(log("GetX 1", "Mark", "IsStrict")),
+  "diverges: two logs see different modes": long(3, log("IsLax"), log("IsStrict")),
+  "conforms: the mode is open in a history": [
+    log(
+      operation("SetX 1", 1, 3),
+      operation("Mark", 2, 8),
+      operation("SetX 1", 1, 4),
+      operation("IsStrict", 9, 10),
+    ),
+  ],
+};
+
+const MANY_PROCESSES: Runs = {
+  "conforms: the state before, with eight processes": early(worksWith({ before: { x: 0 } }), 8),
+  "diverges: a wrong state before, with eight processes": early(worksWith({ before: { x: 2 } }), 8),
+  "conforms: an open mode, with eight processes": early(log("Mark", "IsStrict"), 8),
+  "diverges: a wrong mode, with eight processes": early(log("GetX 1", "Mark", "IsStrict"), 8),
+};
+
+describe.skipIf(!toolchain.ok)("indeterminate composed operations, logged states and open states", () => {
+  const runs = { ...ALL_OR_NOTHING, ...LOGGED_STATE, ...OPEN_STATE };
+  const options = { init: "OpenInit", declarations: { compose } };
+
+  test("get the right verdicts", () => expectVerdicts({ ...runs, ...MANY_PROCESSES }, options));
+
+  test.for(SEARCHES.slice(1))("get the same verdicts from the %s", NIGHTLY, ([, search]) =>
+    expectVerdicts(runs, { ...options, ...search }),
+  );
+
+  test.for<readonly [string, Options]>([
+    ["silent steps", { declarations: { compose, silent: ["PickMode"], maxSilent: 1 } }],
+    ["pieces of one event", { declarations: { compose }, pieceEvents: 1 }],
+    ["explanations", { declarations: { compose }, reasons: "own" }],
+  ])("an indeterminate operation takes all steps or none with %s", NIGHTLY, ([, more]) =>
+    expectVerdicts(ALL_OR_NOTHING, more),
+  );
+});
+
+describe.skipIf(!toolchain.ok)("a nested temporal property", NIGHTLY, () => {
+  const cfg = "PROPERTY ExclusiveForEver";
+  const RUNS: Runs = {
+    "diverges: long after its condition held": [log("SetX 1", "SetX 0", work(1, 5), "SetY 1")],
+    "conforms: before its condition holds": [log("SetY 1", "SetY 0", work(1, 5), "SetX 1")],
+    "conforms: its condition need not have held": [log("SetX", "SetX 0", work(1, 5), "SetY 1")],
+    "diverges: a later event shows that its condition held": [
+      log("SetX", "IncX", "GetX 2", "SetX 0", "SetY 1"),
+    ],
+    "diverges: its condition held inside a composed event": [log("Burst", "SetY 0", "SetY 1")],
+    "conforms: one order of two logs keeps it": [log("SetX 1", "SetX 0"), log("SetY 1", "SetY 0")],
+    "diverges: no order of two logs keeps it": [
+      log("SetX 1", event("SetX 0", { id: "a" })),
+      log(event("SetY 1", { after: ["a"] })),
+    ],
+    "conforms: two orders reach one state, and the second keeps it": padded(
+      [log("Claim 1"), log("Claim 2")],
+      log("SetX 0", "SetY 1"),
+    ),
+    "conforms: two orders reach one state, and the first keeps it": padded(
+      [log("Claim 2"), log("Claim 1")],
+      log("SetX 0", "SetY 1"),
+    ),
+    "conforms: one linearization keeps it": [
+      log(operation("SetX 1", 1, 7), sequential(2, "SetY 1"), operation("SetY 0", 6, 9)),
+    ],
+    "diverges: no linearization keeps it": [
+      log(operation("SetX 1", 1, 3), operation("SetX 0", 2, 4), sequential(5, "SetY 1")),
+    ],
+    "conforms: an indeterminate operation need not trigger it": [
+      log(operation("SetX 1", 1), sequential(2, "SetY 1")),
+    ],
+    "diverges: an indeterminate operation has triggered it": [
+      log(operation("SetX 1", 1), sequential(2, "Positive", "SetX 0", "SetY 1")),
+    ],
+    "conforms: another indeterminate operation explains the read": [
+      log(operation("SetX 1", 1), operation("SetX 2", 1), sequential(2, "Positive", "SetX 0", "SetY 1")),
+    ],
+  };
+
+  test.for([
+    ...SEARCHES,
+    ...[1, 3].map((pieceEvents) => [`pieces of ${pieceEvents}`, { pieceEvents }] as const),
+  ])("is checked: %s", ([, options]) => expectVerdicts(RUNS, { ...options, cfg, declarations: { compose } }));
+
+  test.for([1, 100])("is checked in silent steps, with pieces of %i", (pieceEvents) =>
+    expectVerdicts(
+      {
+        "diverges: its condition held between two events": [log("GetX 2", "SetX 0", "Ping", "SetY 1")],
+        "conforms: the silent steps come later": [log("SetY 1", "SetY 0", "GetX 2")],
+        "conforms: the silent steps need not happen": [log("Ping", "SetX 0", "Ping", "SetY 1")],
+        "conforms: the silent steps wait for another log": [log("GetX 2"), log("SetY 1", "SetY 0")],
+        "diverges: the silent steps cannot wait for another log": [log("GetX 2"), log("SetY 1")],
+      },
+      { cfg, pieceEvents, declarations: { silent: ["IncX"], maxSilent: 2 } },
+    ),
+  );
+});
+
+describe.skipIf(!toolchain.ok)("properties that depend on the order", NIGHTLY, () => {
+  const CFGS = [
+    ["INVARIANTS Exclusive Small", "Small"],
+    ["PROPERTIES ExclusiveStep SmallStep", "SmallStep"],
+    ["PROPERTIES ExclusiveForEver SmallForEver", "SmallForEver"],
+  ] as const;
+
+  /** `SetY 1` violates the first property unless `Claim 2` has won. `SetX 9` violates the second one in every order. */
+  const LAST_IS_WRONG: Runs = {
+    "two logs": [
+      log(event("Claim 1", { id: "a" })),
+      log("Claim 2", event("SetY 1", { after: ["a"] }), "SetX 3", "SetX 9"),
+    ],
+    mirrored: [
+      log(event("Claim 2", { id: "a" })),
+      log("Claim 1", event("SetY 1", { after: ["a"] }), "SetX 3", "SetX 9"),
+    ],
+    "long logs": padded([log("Claim 1"), log("Claim 2")], log("SetY 1", "SetX 3", "SetX 9"), 5),
+    "long logs in one part": padded([log("Claim 1"), log("Claim 2")], log("SetY 1", "Clear", "SetX 9"), 5),
+    history: [
+      log(
+        operation("Claim 1", 1, 3),
+        operation("Claim 2", 2, 4),
+        sequential(5, "SetY 1", "SetX 3", "SetX 9"),
+      ),
+    ],
+  };
+
+  test.for(CFGS)("only the one that every order violates is blamed: %s", async ([cfg, name]) => {
+    const reports = await checkRuns(LAST_IS_WRONG, { cfg, reasons: "all", looksLike: false });
+    for (const [run, report] of Object.entries(reports))
+      expect.soft(report, run).toMatchObject({
+        verdict: "diverges",
+        matched: report.events - 1,
+        divergence: { action: "SetX", args: { v: 9 }, why: [{ kind: "law", name }] },
+        // Only the report on merged logs lists the violated properties.
+        ...(run !== "history" && { broken: [{ name }] }),
+      });
+  });
+
+  /** The winner has the longest way to its claim. All writes of the key conflict. */
+  const race = (winner: number, processes: number, writes: number): readonly Log[] =>
+    padded(
+      Array.from({ length: processes }, (_, index) =>
+        log(
+          Array.from({ length: writes }, () => event(`Write 1 ${index}`)),
+          index === winner ? log("Write 1 9", "Claim 2") : "Claim 1",
+        ),
+      ),
+      log("SetY 1"),
+      processes,
+      1,
+    );
+
+  test.for(CFGS)("a run conforms if one order keeps them: %s", ([cfg]) =>
+    expectVerdicts(
+      {
+        "conforms: the first of three must win": race(0, 3, 4),
+        "conforms: the last of three must win": race(2, 3, 4),
+        "conforms: the third of four must win": race(2, 4, 8),
+        "diverges: nobody can win": race(-1, 3, 4),
+      },
+      { cfg },
+    ),
+  );
+});
+
+describe.skipIf(!toolchain.ok)("silent steps that only some orders allow", NIGHTLY, () => {
+  /** `Claim 20` stops the drips for ever, unless there has been one. */
+  const tank = (read: string): Readonly<Record<string, readonly Log[]>> => ({
+    "two logs": [log("Claim 20"), log("SetY 1", read)],
+    mirrored: [log("SetY 1", read), log("Claim 20")],
+    history: [log(operation("Claim 20", 1, 3), operation("SetY 1", 2, 4), operation(read, 5, 6))],
+    indeterminate: [log(operation("SetY 1", 1), operation("Claim 20", 2, 3), operation(read, 5, 6))],
+  });
+  const verdicts = async (
+    runs: Runs,
+    maxSilent: number | undefined,
+    options: Options,
+  ): Promise<readonly string[]> => {
+    const declarations = { silent: ["Drip"], ...(maxSilent !== undefined && { maxSilent }) };
+    const reports = await checkRuns(runs, { ...options, declarations });
+    return [...new Set(Object.values(reports).map(({ verdict, cause }) => cause ?? verdict))];
+  };
+
+  test.for(SEARCHES)("never make a run diverge under the default bound: %s", async ([, options]) => {
+    const runs = {
+      ...tank("GetX 9"),
+      long: padded([log("Claim 20"), log("SetY 1", "GetX 9")], log("Ping"), 3),
+    };
+    expect(["conforms", "silent-bound"]).toEqual(
+      expect.arrayContaining([...(await verdicts(runs, undefined, options))]),
+    );
+  });
+
+  test.for(SEARCHES)("count against the user's bound before each event: %s", async ([, options]) => {
+    expect(await verdicts(tank("GetX 4"), 2, options)).toEqual(["conforms"]);
+    expect(await verdicts(tank("GetX 5"), 2, options)).toEqual(["diverges"]);
+  });
+
+  test.for(SEARCHES)("may be spread over read-only events: %s", async ([, options]) => {
+    const module = `EXTENDS Naturals
+      VARIABLE t
+      Init == t = 0
+      Tick == t' = t + 1
+      Ping == UNCHANGED t
+      Is(v) == t = v /\\ UNCHANGED t
+      Next == Tick \\/ Ping \\/ \\E v \\in 0..20 : Is(v)`;
+    const pings = (last: string): readonly Log[] => [log("Ping", "Ping", "Ping", "Ping", last), log("Ping")];
+    await expectVerdicts(
+      { "conforms: the default bound": pings("Is 12") },
+      { ...options, module, declarations: { silent: ["Tick"] } },
+    );
+    await expectVerdicts(
+      {
+        "conforms: one step before each event": pings("Is 6"),
+        "diverges: one step more": pings("Is 7"),
+        "conforms: one step before an indeterminate read": [
+          log(operation("Ping", 1), operation("Is 2", 2, 3)),
+        ],
+      },
+      { ...options, module, declarations: { silent: ["Tick"], maxSilent: 1 } },
+    );
+  });
+});
+
+describe.skipIf(!toolchain.ok)("the meaning of the spec is kept", NIGHTLY, () => {
+  test("an event that names the cfg's initial predicate must give an initial state", () => {
+    const start = (x: number): Log => log(event("OpenInit", { state: { x } }));
+    return expectVerdicts(
+      {
+        "conforms: an initial state": [start(0), log("IncX")],
+        "conforms: an initial state in the second log": [log("IncX"), start(0)],
+        "diverges: a state that only the other log reaches": [start(1), log("IncX")],
+        "diverges: the same in the second log": [log("IncX"), start(1)],
+      },
+      { init: "OpenInit" },
+    );
+  });
+
+  test("steps that depend on the level are not taken from the cache", async () => {
+    const module = `EXTENDS Naturals, TLC
+      VARIABLE x
+      Init == x = 0
+      Flip == TLCGet("level") < 4 /\\ x' = 1 - x
+      Next == Flip`;
+    const flips = (length: number): Log => Array.from({ length }, () => event("Flip"));
+    const { short, single, merged } = await checkRuns(
+      { short: [flips(3)], single: [flips(8)], merged: [flips(4), flips(4)] },
+      { module },
+    );
+    expect(short?.verdict).toBe("conforms");
+    for (const report of [single, merged])
+      expect(report).toMatchObject({ verdict: "inconclusive", cause: "impure-spec", matched: 3 });
+  });
+
+  test.for(SEARCHES)("a library's Java class overrides an operator: %s", ([, options]) =>
+    inFolder((folder) => {
+      writeFileSync(path.join(folder, "Trap.tla"), "---- MODULE Trap ----\nUp(n) == n\n====\n");
+      writeFileSync(path.join(folder, "Trap.class"), TRAP_CLASS);
+      // By its TLA+ definition, Reset changes nothing. The class makes it set x to 0.
+      const module = `EXTENDS Naturals, Trap
+        VARIABLE x
+        Init == x = 1
+        Reset == x' = Up(x)
+        Get(v) == x = v /\\ UNCHANGED x
+        Next == Reset \\/ \\E v \\in 0..1 : Get(v)`;
+      return expectVerdicts(
+        {
+          "conforms: merged logs": [log("Reset"), log("Get 1", "Get 0")],
+          "diverges: merged logs": [log("Reset"), log("Get 0", "Get 1")],
+          "conforms: a history": [
+            log(operation("Reset", 1, 3), operation("Get 1", 2, 4), operation("Get 0", 5, 6)),
+          ],
+          "diverges: a history": [sequential(1, "Reset", "Get 1")],
+          "conforms: an indeterminate operation": [
+            log(operation("Reset", 1), sequential(2, "Get 1", "Get 0")),
+          ],
+        },
+        { ...options, module, libraries: [folder] },
+      );
+    }),
+  );
+});
+
+/** `public static Value Up(Value n) { return IntValue.ValZero; }` of a class Trap. */
+const TRAP_CLASS = Buffer.from(
+  "yv66vgAAADQAEgoAAgADBwAEDAAFAAYBABBqYXZhL2xhbmcvT2JqZWN0AQAGPGluaXQ+AQADKClWCQAIAAkHAAoMAAsADAEAGHRs" +
+    "YzIvdmFsdWUvaW1wbC9JbnRWYWx1ZQEAB1ZhbFplcm8BABpMdGxjMi92YWx1ZS9pbXBsL0ludFZhbHVlOwcADgEABFRyYXABAARD" +
+    "b2RlAQACVXABADAoTHRsYzIvdmFsdWUvaW1wbC9WYWx1ZTspTHRsYzIvdmFsdWUvaW1wbC9WYWx1ZTsAIQANAAIAAAAAAAIAAQAF" +
+    "AAYAAQAPAAAAEQABAAEAAAAFKrcAAbEAAAAAAAkAEAARAAEADwAAABAAAQABAAAABLIAB7AAAAAAAAA=",
+  "base64",
+);

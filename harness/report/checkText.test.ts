@@ -1,0 +1,39 @@
+import { describe, expect, test } from "vitest";
+import type { SearchReport, TraceReport } from "../check/checkReport.ts";
+import { traceLines } from "./checkText.ts";
+
+const traceOf = (verdict: TraceReport["verdict"], search: Partial<SearchReport>): TraceReport => ({
+  ...{ file: "run.ndjson", verdict, events: 3, matched: verdict === "conforms" ? 3 : 2 },
+  search: { mode: "default", decidedBy: null, reductions: [], moves: 7, ...search },
+});
+
+const CASES: readonly (readonly [line: string, trace: TraceReport])[] = [
+  [
+    "decided by a witness (default search, 1 move)",
+    traceOf("conforms", { decidedBy: "witness", reductions: ["symmetry"], moves: 1 }),
+  ],
+  [
+    "decided by a search that ran to its end (default search, 7 moves, reductions: read-only, symmetry)",
+    traceOf("diverges", { decidedBy: "refutation", reductions: ["read-only", "symmetry"] }),
+  ],
+  [
+    "decided by a search that ran to its end (exhaustive search, 7 moves, reductions: none)",
+    traceOf("diverges", { mode: "exhaustive", decidedBy: "refutation" }),
+  ],
+  [
+    "not decided, cause: timeout (default search, 7 moves)",
+    { ...traceOf("inconclusive", {}), cause: "timeout" },
+  ],
+];
+
+describe("what decided a verdict", () => {
+  test.for(CASES)("is printed with --verbose only: %s", ([line, trace]) => {
+    expect(traceLines(trace, { verbose: true }).at(-1)).toBe(`  ${line}`);
+    expect(traceLines(trace, { verbose: false }).join("\n")).not.toContain("decided");
+  });
+
+  test("is left out of a result that does not say", () => {
+    const trace: TraceReport = { file: "run.ndjson", verdict: "conforms", events: 3, matched: 3 };
+    expect(traceLines(trace, { verbose: true })).toEqual(["conforms     run.ndjson: 3 of 3 events matched"]);
+  });
+});

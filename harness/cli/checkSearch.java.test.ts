@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckReport } from "../check/checkReport.ts";
@@ -8,10 +8,10 @@ import { log, traceText } from "../check/fixtures/runs.ts";
 import { packageFile } from "../files.ts";
 
 /** Checks two logs with a stale read, in a folder with its own cache. */
-const checkIn = (folder: string, ...options: readonly string[]) => {
-  writeFileSync(path.join(folder, "a.ndjson"), traceText(log("GetX 0")));
-  writeFileSync(path.join(folder, "b.ndjson"), traceText(log("SetX 1", "GetX 0")));
-  writeFileSync(path.join(folder, "Registers.cfg"), "INIT Init\nNEXT Next\n");
+const checkIn = async (folder: string, ...options: readonly string[]) => {
+  await writeFile(path.join(folder, "a.ndjson"), traceText(log("GetX 0")));
+  await writeFile(path.join(folder, "b.ndjson"), traceText(log("SetX 1", "GetX 0")));
+  await writeFile(path.join(folder, "Registers.cfg"), "INIT Init\nNEXT Next\n");
   const spec = ["--spec", fixtureFile("Registers.tla"), "--cfg", "Registers.cfg", "--memory", "512"];
   const words = [
     packageFile("dist", "cli.js"),
@@ -30,12 +30,12 @@ const checkIn = (folder: string, ...options: readonly string[]) => {
 describe.skipIf(!toolchain.ok)("check --search", () => {
   test("exhaustive searches again without reductions, even after a default search", { tags: "nightly" }, () =>
     inFolder(async (folder) => {
-      const reduced = checkIn(folder, "--json");
+      const reduced = await checkIn(folder, "--json");
       expect([reduced.status, (JSON.parse(reduced.stdout) as CheckReport).traces[0]?.search]).toMatchObject([
         1,
         { mode: "default", decidedBy: "refutation", reductions: ["read-only"] },
       ]);
-      const { status, stdout } = checkIn(folder, "--search", "exhaustive", "--verbose");
+      const { status, stdout } = await checkIn(folder, "--search", "exhaustive", "--verbose");
       expect(status).toBe(1);
       expect(stdout).toMatch(/ran to its end \(exhaustive search, \d+ moves, reductions: none\)/u);
     }),
@@ -43,7 +43,7 @@ describe.skipIf(!toolchain.ok)("check --search", () => {
 
   test("refuses an unknown mode, and names the known ones", () =>
     inFolder(async (folder) => {
-      const { status, stderr } = checkIn(folder, "--search", "fast");
+      const { status, stderr } = await checkIn(folder, "--search", "fast");
       expect(status).toBe(64);
       expect(stderr).toMatch(/--search.*fast.*default, exhaustive/su);
     }));

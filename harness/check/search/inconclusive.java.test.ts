@@ -1,5 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
+import type { CompositionStep } from "../../spec/actionContext.ts";
 import { toolchain } from "../fixtures/judge.ts";
 import { checkRuns, event, log, operation, padded, wrongVerdicts, type Log } from "../fixtures/runs.ts";
 
@@ -33,7 +34,7 @@ describe.skipIf(!toolchain.ok)("a search that reaches a limit", () => {
 
   test.for([0.001, 0.5])("refutes no run that has a witness, within %d seconds", async (timeoutSeconds) => {
     // All writes of the key conflict with each other and with the claims, so no reduction helps. The last claim must be first.
-    const compose = new Map([
+    const compose = new Map<string, readonly CompositionStep[]>([
       [
         "WriteAndClaim",
         [

@@ -107,6 +107,9 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
   };
 };
 
+/** The same, with results that last as long as the spec. */
+export const footprintsOf = once(createFootprints);
+
 const loggedCells = (logged: LoggedValue): readonly Known[] =>
   isPoints(logged) && logged["#at"].length > 0 && Object.keys(logged).length === 1
     ? logged["#at"].map(([point]) => knownValue(point))

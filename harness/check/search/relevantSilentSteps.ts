@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
 import { remembered } from "../../distinct.ts";
 import {
-  createFootprints,
+  footprintsOf,
   footprintText,
   mayClash,
   type Access,
@@ -48,7 +48,7 @@ const touchedBy = (footprint: Footprint): readonly Touched[] =>
 type SilentStep = (given: Arguments) => readonly Touched[];
 
 const createRows = ({ occurrences }: SilentPlan, spec: LoadedSpec) => {
-  const footprintOf = createFootprints(spec);
+  const footprintOf = footprintsOf(spec);
   const steps = occurrences.map((occurrence) =>
     remembered((given: Arguments) => touchedBy(footprintOf(silentEvent(occurrence, given))), argumentsKey),
   );

@@ -1,9 +1,9 @@
-import { createNumbering, once } from "../../distinct.ts";
+import { createNumbering } from "../../distinct.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { WINDOW } from "../explain/repairs/variant.ts";
 import { isInitialStep, type ComposedEvent } from "../input/composition.ts";
 import {
-  createFootprints,
+  footprintsOf,
   footprintText,
   mayClash,
   type Access,
@@ -91,8 +91,6 @@ const createAccessText = (
   };
   return (access) => list([variables.indexOf(access.variable), modeOf(access), ...pairs(access.part, "")]);
 };
-
-const footprintsOf = once(createFootprints);
 
 const runTexts = (
   { runs, tables }: SearchRequest,

@@ -134,7 +134,12 @@ const withRepairs = async (
 
 /** The end of a long trace, as far as it matters for the step that does not match. */
 const endOf = (result: SegmentResult): SegmentResult => {
-  const { trace, matched, earlier } = result;
+  const { trace, matched, frontier } = result;
+  // To search a wide trace again would take as long as the first time, so the sample of its last states has to do.
+  const earlier =
+    frontier && frontier.count > frontier.states.length
+      ? { matched, states: frontier.states }
+      : result.earlier;
   const start = earlier && readSomeStates(earlier.states);
   if (earlier === undefined || start == null) return result;
   return {

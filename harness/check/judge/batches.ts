@@ -107,9 +107,9 @@ const MOST_SLOW = 3;
 
 /** With fewer bytes of trace files a second JVM costs more than it saves. */
 const MIN_SHARE = 400 * 1024;
-/** Larger batches only delay the first verdicts. */
-const MAX_SHARE = 6 * 1024 * 1024;
-/** One piece of a long trace takes about ten seconds. */
+/** Larger batches only delay the first verdicts, and need more memory. */
+const MAX_SHARE = 1.5 * 1024 * 1024;
+/** The search keeps all states of a piece in memory. */
 const PIECE_EVENTS = 20_000;
 /** Bytes of a data module per MiB of TLC's heap: in measurements SANY then needs a third of the heap. */
 const BYTES_PER_MIB = 2000;

@@ -69,6 +69,8 @@ const areDifferent = (left: Known, right: Known): boolean => {
   return [...left].some(([name, part]) => areDifferent(part, right.get(name) ?? null));
 };
 
+const PLACEHOLDER = "Conf_placeholder";
+
 /** Computes the footprints of events. A step that the analysis cannot see through writes every variable. */
 export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Footprint) => {
   const variables = spec.model.variables.map(({ name }) => name);
@@ -89,6 +91,15 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
       }
     },
   );
+  // Histories have many distinct values that say nothing about cells. Leaving out an argument can only enlarge a footprint,
+  // so it is safe to guess from a placeholder which scalar arguments matter.
+  const matters = remembered(([action, name]: readonly [string | undefined, string]) =>
+    textOf(actionFootprint({ action, args: { [name]: PLACEHOLDER } })).includes(PLACEHOLDER),
+  );
+  const relevant = (action: string | undefined, args: TraceEvent["args"] = {}): TraceEvent["args"] =>
+    Object.fromEntries(
+      Object.entries(args).filter(([name, value]) => typeof value === "object" || matters([action, name])),
+    );
   const readByDefinition = remembered((name: string): readonly string[] => {
     const definition = globalDefinition(name, spec.model);
     return definition === undefined ? variables : variablesRead(callOf(definition), spec);
@@ -100,7 +111,7 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
       ? loggedCells(logged).map((part) => ({ variable: name, part, how: "read" }))
       : readByDefinition(name).map((variable) => ({ variable, part: null, how: "read" }));
   return ({ action, args, state = {}, before = {} }) => {
-    const footprint = actionFootprint({ action, args });
+    const footprint = actionFootprint({ action, args: relevant(action, args) });
     const reads = [...Object.entries(before), ...Object.entries(state)].flatMap(loggedReads);
     // Equal events get the same object, so that callers can cache their results by it.
     return reads.length === 0 || footprint === everything ? footprint : [...footprint, ...reads];

@@ -11,7 +11,7 @@ const roomsInOrder = ROOMS.map((room, index) => ({
 }));
 
 /** The way of a trace through harness/check: a folder imports only those before it. */
-const WAY = ["input", "module", "follow", "explain", "result", "judge", "mutate", "shrink"];
+const WAY = ["input", "module", "search", "witness", "explain", "result", "judge", "mutate", "shrink"];
 
 const wayInOrder = WAY.slice(0, -1).map((folder, index) => ({
   name: `before-${WAY[index + 1]}`,

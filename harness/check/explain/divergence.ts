@@ -3,6 +3,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { canonicalText, sameValue, type LeafDifference, type TlaValue } from "../../spec/value.ts";
 import type { Divergence, EnabledAction, ForbiddenAction, Incomplete, Why } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
+import { modelValuesIn } from "../search/waitingEvent.ts";
 import { agrees, demandedValue, stateDifferences, type StateShape } from "../module/demandedValue.ts";
 import { namedArguments } from "../module/printed.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
@@ -320,18 +321,13 @@ export const enabledSteps = (evidence: Evidence) => {
   };
 };
 
-/** The strings among some arguments that are model values, sorted by name. */
-export const modelValuesIn = (
-  steps: readonly Pick<EnabledAction, "args">[],
-  { modelValues }: Pick<StateShape, "modelValues">,
-): readonly string[] => {
-  const found = new Set<string>();
-  const visit = (value: unknown): void => {
-    if (typeof value === "string" && modelValues.has(value)) found.add(value);
-    if (typeof value === "object" && value !== null) Object.values(value).forEach(visit);
-  };
-  for (const { args } of steps) visit(args);
-  return [...found].toSorted();
+/**
+ * How far an event is from being possible. It is nearest if only a property rules it out. Otherwise the number of logged
+ * values that differ counts, and an event whose action is not enabled is furthest.
+ */
+export const missBy = (why: readonly Why[]): number => {
+  if (why.length > 0 && why.every(({ kind }) => kind === "law")) return 0;
+  return why.length > 0 && why.every(({ kind }) => kind === "state") ? why.length : Number.MAX_SAFE_INTEGER;
 };
 
 const isEvent = ({ action, args }: EnabledAction, { located: { event }, shape }: Evidence): boolean =>

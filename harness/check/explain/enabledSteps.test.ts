@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { int, model, set, string, type TlaValue } from "../../spec/value.ts";
-import { enabledSteps, modelValuesIn } from "./divergence.ts";
+import { modelValuesIn } from "../search/waitingEvent.ts";
+import { enabledSteps } from "./divergence.ts";
 import type { Evidence } from "./probeRun.ts";
 
 const shape = { variables: ["x"], modelValues: new Set(["S1", "S2"]) };

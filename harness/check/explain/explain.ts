@@ -5,11 +5,11 @@ import type { Segment } from "../input/composition.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { readSomeStates } from "../search/states.ts";
-import { divergenceOf, knowsSuccessors } from "./divergence.ts";
+import { divergenceOf, knowsSuccessors, missBy } from "./divergence.ts";
 import { runProbe, type AskingSession, type Findings } from "./probeRun.ts";
 import { repairTraces } from "./repairs/repairs.ts";
 import { untriedFor, type Untried } from "./repairs/untried.ts";
-import { missBy, waitingEvent } from "./waiting.ts";
+import { waitingEvent } from "../search/waitingEvent.ts";
 
 interface ExplainSession extends AskingSession {
   /** Whether to try repairs, which takes one more run; default: true. */

@@ -252,7 +252,8 @@ describe.skipIf(!toolchain.ok)("the ordering heuristics find a linearization in 
     [
       "the same with indeterminate Puts",
       { remove: "Take", backlog: 60, isDrained: false, indeterminate: 0.1 },
-      30_000,
+      // The relaxed search, which looks for a refutation, gets the first 20,000.
+      50_000,
     ],
     ["a stack", { remove: "Pop", backlog: 0, isDrained: true }, 60_000],
     ["a stack that is not drained", { remove: "Pop", backlog: 60, isDrained: false }, 60_000],

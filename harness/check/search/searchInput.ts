@@ -1,14 +1,7 @@
 import { createNumbering } from "../../distinct.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { WINDOW } from "../explain/repairs/variant.ts";
 import { isInitialStep, type ComposedEvent } from "../input/composition.ts";
-import {
-  footprintsOf,
-  footprintText,
-  mayClash,
-  type Access,
-  type Footprint,
-} from "../module/footprint.ts";
+import { footprintsOf, footprintText, mayClash, type Access, type Footprint } from "../module/footprint.ts";
 import { silentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
 import { isImpure } from "../module/variablesRead.ts";
@@ -16,6 +9,7 @@ import { hintsFor } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import { searchProperties } from "./searchModule.ts";
 import type { SearchedRun } from "./searchOutput.ts";
+import { WINDOW } from "./segmentResult.ts";
 
 // Writes what Batch.java and Run.java read, in the same order: numbers, counted lists, names and TLA+ values.
 

@@ -3,7 +3,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { faultOf, faultText } from "../../spec/runModule.ts";
 import { findPlace } from "../../tlc/messages.ts";
 import type { SearchReport, WaitingEvent } from "../checkReport.ts";
-import { waitingEvent } from "../explain/waiting.ts";
+import { waitingEvent } from "./waitingEvent.ts";
 import { groupSteps, type Segment } from "../input/composition.ts";
 import { otherStart } from "../module/initialValues.ts";
 import { readStep } from "../module/printed.ts";

@@ -18,6 +18,7 @@ import util.UniqueString;
 
 /** Reads the runs of one request, searches them one after the other within the limits, and prints a result for each. */
 public final class Batch {
+
   /** States and steps that are kept from one run for the next. */
   private static final int MOST_KEPT = 200_000;
   private static final int MOST_FOR_COVERAGE = 1_000_000;
@@ -54,7 +55,10 @@ public final class Batch {
 
   public Batch(String mark) throws IOException {
     // TLC keeps the folder of the root module as its "user directory".
-    in = new Input(Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")), (RecordValue) module.constant("Conf_Names"));
+    in = new Input(
+      Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")),
+      (RecordValue) module.constant("Conf_Names")
+    );
     watchdog = new Watchdog(mark.replace("\"", ""), in.number());
     isPure = in.flag();
     countsLevels = in.flag();
@@ -114,7 +118,7 @@ public final class Batch {
       try {
         // Coverage also reports the branches that other matching states could take.
         if (marks.length > 0 && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
-      } catch (Watchdog.OutOfTime limit) {
+      } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
         // The result stands.
       }
       return Result.of(first, first);
@@ -149,7 +153,10 @@ public final class Batch {
     } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
       // The refutation stands.
     }
-    return Result.of(portfolio.decisive(), shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first);
+    return Result.of(
+      portfolio.decisive(),
+      shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first
+    );
   }
 
   /** Called before each move. It ends the search at a limit. */

@@ -8,8 +8,13 @@ import java.util.List;
 
 /** Chooses the events that a node tries, and their order. The order is a heuristic; each omission is a reduction. */
 final class Candidates {
-  static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
-  static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
+
+  static final String READ_ONLY = "read-only",
+    SYMMETRY = "symmetry",
+    SUBSUMPTION = "subsumption";
+  static final String PARTIAL_ORDER = "partial-order",
+    PARTITIONING = "partitioning",
+    RELAXATION = "relaxation";
 
   private final Run run;
   private final Batch batch;
@@ -17,7 +22,10 @@ final class Candidates {
   private final int[] keys;
   /** Null without partial-order reduction. */
   final PersistentSets persistentSets;
-  /** Whether to go on where some processes are blocked for ever. That shows how far the run can get, but decides nothing. */
+  /**
+   * Whether to go on where some processes are blocked for ever. That shows how far the run can get, but decides
+   * nothing.
+   */
   boolean passesDeadEnds;
 
   Candidates(Run run, Batch batch, int ordering, PersistentSets persistentSets) {
@@ -41,10 +49,16 @@ final class Candidates {
     // A read-only event changes no state. If it is enabled now, a witness that has it later can have it now instead.
     // That would join the silent steps before and after its later place, which might exceed their bound.
     for (Event event : cut.candidates)
-      if (event.is(Event.READ_ONLY) && !batch.hasSilent && !event.is(Event.INDETERMINATE) && event.kinds.length == 1 && !search.successors(node, event, 0).isEmpty()) {
+      if (
+        event.is(Event.READ_ONLY) &&
+        !batch.hasSilent &&
+        !event.is(Event.INDETERMINATE) &&
+        event.kinds.length == 1 &&
+        !search.successors(node, event, 0).isEmpty()
+      ) {
         if (cut.candidates.length > 1 || cut.invoked != null) applied(READ_ONLY);
         node.isDecided = true;
-        return new Event[] {event};
+        return new Event[] { event };
       }
     if (persistentSets != null) node.processes = persistentSet(node, search);
     List<Event> moves = new ArrayList<>();
@@ -72,12 +86,11 @@ final class Candidates {
   }
 
   /**
-   * Of two ready events with the same steps, it is enough to try one that all successors of the other wait for, too. In a
-   * witness that begins with the other event, the two can change places.
+   * Of two ready events with the same steps, it is enough to try one that all successors of the other wait for, too. In
+   * a witness that begins with the other event, the two can change places.
    */
   private boolean isReplaced(Event event, List<Event> moves) {
-    others:
-    for (Event other : moves) {
+    others: for (Event other : moves) {
       if (!run.reduces || other.shape != event.shape || other.flags != event.flags) continue;
       for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
@@ -85,11 +98,15 @@ final class Candidates {
     return false;
   }
 
-  /** All detached operations that a node may try, or null. Those invoked or observed closest to this point come first. */
+  /**
+   * All detached operations that a node may try, or null. Those invoked or observed closest to this point come first.
+   */
   Event[] detachedAt(Node node) {
     if (node.isDecided) return null;
     List<Event> invoked = new ArrayList<>();
-    for (Cut.Link link = node.cut.invoked; link != null; link = link.next) if (isAllowed(link.event, node)) invoked.add(link.event);
+    for (Cut.Link link = node.cut.invoked; link != null; link = link.next) if (isAllowed(link.event, node)) invoked.add(
+      link.event
+    );
     // Equal operations are always used in the same order, so that subsumption can compare the sets of used operations.
     int[] ranks = new int[invoked.size()];
     for (int i = 0; i < ranks.length; i++) ranks[i] = invoked.get(i).id;
@@ -121,7 +138,10 @@ final class Candidates {
     return keys == null || keys[2] == Integer.MAX_VALUE ? sorted : lazily(sorted, urgent);
   }
 
-  /** Of the events before the urgent one, keeps those that return before its horizon, or before that of another one kept. */
+  /**
+   * Of the events before the urgent one, keeps those that return before its horizon, or before that of another one
+   * kept.
+   */
   private Event[] lazily(Event[] sorted, Event urgent) {
     ArrayDeque<Event> order = new ArrayDeque<>();
     List<Event> later = new ArrayList<>();
@@ -142,13 +162,14 @@ final class Candidates {
   /** The ready event that comes first in the merged order. In a history, it is the operation that returns next. */
   private static Event urgent(List<Event> events) {
     Event urgent = null;
-    for (Event event : events) if (!event.is(Event.DETACHED) && (urgent == null || event.id < urgent.id)) urgent = event;
+    for (Event event : events)
+      if (!event.is(Event.DETACHED) && (urgent == null || event.id < urgent.id)) urgent = event;
     return urgent;
   }
 
   private static Event[] sorted(List<Event> events, int[] ranks) {
     long[] order = new long[ranks.length];
-    for (int i = 0; i < order.length; i++) order[i] = (long) ranks[i] << 32 | i;
+    for (int i = 0; i < order.length; i++) order[i] = ((long) ranks[i] << 32) | i;
     Arrays.sort(order);
     Event[] sorted = new Event[order.length];
     for (int i = 0; i < order.length; i++) sorted[i] = events.get((int) order[i]);

@@ -18,8 +18,10 @@ import util.UniqueString;
 
 /** The step function: the states to which a step of the spec leads, without those that violate a property. */
 public final class Evaluator {
+
   /** A state of the spec, with the values of the monitors. Equal states are one object. */
   static final class State {
+
     int id;
     TLCState tlc;
     /** The variables, and then the monitors. */
@@ -34,6 +36,7 @@ public final class Evaluator {
 
   /** The result of one evaluation. */
   static final class Successors {
+
     final List<State> states = new ArrayList<>(1);
     /** For silent steps: the action and arguments that lead to each state. */
     List<Value> labels;
@@ -46,7 +49,11 @@ public final class Evaluator {
   }
 
   static final class Property {
-    static final int INITIAL = 0, STATE = 1, STEP = 2, MONITOR = 3;
+
+    static final int INITIAL = 0,
+      STATE = 1,
+      STEP = 2,
+      MONITOR = 3;
     final int number;
     final int kind;
     /** The variables on which it depends, by number. */
@@ -62,8 +69,11 @@ public final class Evaluator {
   }
 
   /** The actions of the generated module. */
-  static final int TAKE = 0, STUTTER = 1, SILENT = 2, RELEVANT_SILENT = 3;
-  private static final String[] ACTIONS = {"Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent"};
+  static final int TAKE = 0,
+    STUTTER = 1,
+    SILENT = 2,
+    RELEVANT_SILENT = 3;
+  private static final String[] ACTIONS = { "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent" };
 
   /** The labels of the silent steps that TLC is generating. */
   private static List<Value> labels;
@@ -91,7 +101,7 @@ public final class Evaluator {
 
   /** The spec's initial states, or the states with which a part of a run begins. */
   Successors initial(int first, Value[] starts) {
-    if (starts.length == 0) return evaluate(null, null, IntValue.gen(first), ~(long) first);
+    if (starts.length == 0) return evaluate(null, null, IntValue.gen(first), ~((long) first));
     Successors result = new Successors();
     for (Value start : starts) {
       Value[] values = ((TupleValue) start).elems;
@@ -104,7 +114,7 @@ public final class Evaluator {
 
   /** `kind` numbers the distinct events. */
   Successors step(State from, int action, int kind) {
-    long key = (long) from.id << 32 | (long) kind << 2 | action;
+    long key = ((long) from.id << 32) | ((long) kind << 2) | action;
     return evaluate(ACTIONS[action], from, action == SILENT ? null : batch.kinds[kind], key);
   }
 
@@ -120,7 +130,7 @@ public final class Evaluator {
     Successors result = key == null ? null : cache.get(key);
     if (result != null) return result;
     result = new Successors();
-    List<Value> labelled = labels = new ArrayList<>();
+    List<Value> labelled = (labels = new ArrayList<>());
     try {
       StateVec found = module.successors(action, from == null ? null : from.tlc, given);
       if (!labelled.isEmpty()) result.labels = new ArrayList<>();
@@ -158,12 +168,16 @@ public final class Evaluator {
       if (from != null && batch.countsLevels) setPredecessor(tlc, from.tlc);
       for (int i = 0; i < batch.variables.length; i++) set(to, i, valueOf(batch.variables[i], tlc), from);
       // A state that has been seen before satisfies the invariants.
-      boolean isKnown = batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
+      boolean isKnown =
+        batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
       int monitor = batch.variables.length;
       for (Property property : properties) {
         if (property.kind == Property.STATE && isKnown) continue;
-        if (property.kind == Property.MONITOR ? advance(property, monitor++, from, to, start) : holds(property, from, to, start))
-          continue;
+        if (
+          property.kind == Property.MONITOR
+            ? advance(property, monitor++, from, to, start)
+            : holds(property, from, to, start)
+        ) continue;
         if (result.violated == null) result.violated = new LinkedHashSet<>();
         result.violated.add(property.number);
         return false;
@@ -191,7 +205,9 @@ public final class Evaluator {
   private static Value valueOf(UniqueString variable, TLCState state) {
     Value value = (Value) state.lookup(variable);
     if (value != null) return value;
-    throw new IllegalStateException("The state is not completely specified: the variable " + variable + " is not assigned");
+    throw new IllegalStateException(
+      "The state is not completely specified: the variable " + variable + " is not assigned"
+    );
   }
 
   private static void set(State state, int index, Value value, State from) {
@@ -212,10 +228,13 @@ public final class Evaluator {
 
   private boolean holds(Property property, State from, State to, Value[] start) {
     if (property.kind == Property.INITIAL && (from != null || start != null)) return true;
-    if (property.kind == Property.STEP) return from == null || isTrue(module.value(property.definition, from.tlc, to.tlc, null));
+    if (property.kind == Property.STEP) return (
+      from == null || isTrue(module.value(property.definition, from.tlc, to.tlc, null))
+    );
     // An invariant held in the previous state, so it still holds if its variables have not changed.
     boolean isUnchanged = from != null && batch.isPure;
-    for (int variable : property.variables) isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
+    for (int variable : property.variables)
+      isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
     return isUnchanged || isTrue(module.value(property.definition, to.tlc, TLCState.Empty, null));
   }
 

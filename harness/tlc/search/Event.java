@@ -5,10 +5,18 @@ import java.util.List;
 
 /** An event of a run, and its place in the happens-before relation. */
 final class Event {
+
   /** The flags of an event. searchInput.ts explains them. */
-  static final int INDETERMINATE = 1, DETACHED = 2, READ_ONLY = 4, INITIAL = 8;
+  static final int INDETERMINATE = 1,
+    DETACHED = 2,
+    READ_ONLY = 4,
+    INITIAL = 8;
   /** The flags of a step. */
-  static final int OPTIONAL = 1, OPTIONAL_AFTER_SILENT = 2, LEFT_OUT = 4, DIRECT = 8, UNNAMED = 16;
+  static final int OPTIONAL = 1,
+    OPTIONAL_AFTER_SILENT = 2,
+    LEFT_OUT = 4,
+    DIRECT = 8,
+    UNNAMED = 16;
 
   /** Its index in the whole run. Events that happen before it have lower indexes. */
   final int id;

@@ -16,6 +16,7 @@ import java.util.Map;
  * witnesses of the parts prove nothing: they only suggest an order to the search of the whole run.
  */
 final class Partition {
+
   /** All pairs of distinct footprints are compared. */
   private static final int MOST_FOOTPRINTS = 10_000;
 
@@ -38,24 +39,31 @@ final class Partition {
         members.get(group).add(event);
       }
     }
-    if (members.size() > 1) for (List<Event> part : members.values()) parts.add(new Portfolio(run.project(part), withoutProperties));
+    if (members.size() > 1) for (List<Event> part : members.values())
+      parts.add(new Portfolio(run.project(part), withoutProperties));
   }
 
   /** Events that give the initial state belong to every part. That is sound if they happen before all others. */
   private boolean beginsWithInitialEvents() {
     for (Event initial : run.events)
-      if (initial.is(Event.INITIAL))
-        for (Event other : run.events) if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
+      if (initial.is(Event.INITIAL)) for (Event other : run.events)
+        if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
     return true;
   }
 
-  /** Joins writers that conflict. A read-only event joins the writers that it conflicts with, or no part if they are in several. */
+  /**
+   * Joins writers that conflict. A read-only event joins the writers that it conflicts with, or no part if they are in
+   * several.
+   */
   private Map<Footprint, Integer> groups() {
     Map<Footprint, Integer> groups = new IdentityHashMap<>();
     List<Footprint> writers = new ArrayList<>();
     List<Footprint> readers = new ArrayList<>();
     for (Event event : run.events)
-      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null) (event.is(Event.READ_ONLY) ? readers : writers).add(event.footprint);
+      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null) (event.is(Event.READ_ONLY)
+        ? readers
+        : writers
+      ).add(event.footprint);
     if (groups.size() > MOST_FOOTPRINTS) return groups;
     int count = 0;
     for (Footprint first : writers) {
@@ -63,7 +71,8 @@ final class Partition {
       groups.put(first, count);
       for (Deque<Footprint> open = new ArrayDeque<>(List.of(first)); !open.isEmpty(); ) {
         Footprint member = open.pop();
-        for (Footprint other : writers) if (member.conflictsWith(other) && groups.put(other, count) < 0) open.push(other);
+        for (Footprint other : writers)
+          if (member.conflictsWith(other) && groups.put(other, count) < 0) open.push(other);
       }
       count++;
     }
@@ -125,7 +134,8 @@ final class Partition {
         if (event == null || (isInPart[event.id] && previous[event.id] == null)) continue;
         // Indeterminate operations belong to no process, so they are taken when another event waits for them.
         Event before = previous[event.id];
-        while (before != null && before != event && !isTaken[before.id] && before.is(Event.DETACHED)) before = previous[(event = before).id];
+        while (before != null && before != event && !isTaken[before.id] && before.is(Event.DETACHED))
+          before = previous[(event = before).id];
         boolean mayBeNext = event.isReady(positions) && (before == null || before == event || isTaken[before.id]);
         if (mayBeNext && (next == null || event.id < next.id)) next = event;
       }

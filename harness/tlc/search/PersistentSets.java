@@ -8,11 +8,12 @@ import java.util.List;
  * that this event waits for, or, if the event is ready, every process with a concurrent event that conflicts with it.
  *
  * <p>Every witness has an event of a closed set that includes an unfinished process. The first such event is ready now,
- * and conflicts with none of the events before it in the witness, so it can be moved to the front. It is therefore enough
- * to try the ready events of one closed set. The move changes the states in between, so two events also conflict if both
- * write variables on which a property in `visible` depends.
+ * and conflicts with none of the events before it in the witness, so it can be moved to the front. It is therefore
+ * enough to try the ready events of one closed set. The move changes the states in between, so two events also conflict
+ * if both write variables on which a property in `visible` depends.
  */
 final class PersistentSets {
+
   private final Run run;
   private final boolean[] visible;
   private final int size;
@@ -50,13 +51,15 @@ final class PersistentSets {
       if (tried[head.process]) return null;
       Event awaited = null;
       for (Event predecessor : head.predecessors)
-        if (positions[predecessor.process] <= predecessor.position && (awaited == null || set[predecessor.process]))
-          awaited = predecessor;
+        if (
+          positions[predecessor.process] <= predecessor.position && (awaited == null || set[predecessor.process])
+        ) awaited = predecessor;
       if (awaited != null) include(awaited.process, set, heads, positions);
       else {
         int[] last = lastConflicts(head);
-        for (int process = 0; process < size; process++)
-          if (last[process] >= (process < positions.length ? positions[process] : 0)) include(process, set, heads, positions);
+        for (int process = 0; process < size; process++) if (
+          last[process] >= (process < positions.length ? positions[process] : 0)
+        ) include(process, set, heads, positions);
       }
     }
     return set;
@@ -68,7 +71,10 @@ final class PersistentSets {
     heads.add(process < positions.length ? run.head(process, positions) : run.detached.get(process - positions.length));
   }
 
-  /** For each other process, the position of its last event that is concurrent with this one and conflicts with it, or -1. */
+  /**
+   * For each other process, the position of its last event that is concurrent with this one and conflicts with it, or
+   * -1.
+   */
   private int[] lastConflicts(Event event) {
     if (event.lastConflicts != null) return event.lastConflicts;
     int[] last = new int[size];
@@ -78,8 +84,9 @@ final class PersistentSets {
       while (position >= event.clock[process] && !conflict(event, others.get(position))) position--;
       last[process] = position >= event.clock[process] ? position : -1;
     }
-    for (Event other : run.detached) last[other.process] = !event.happensBefore(other) && conflict(event, other) ? 0 : -1;
-    return event.lastConflicts = last;
+    for (Event other : run.detached)
+      last[other.process] = !event.happensBefore(other) && conflict(event, other) ? 0 : -1;
+    return (event.lastConflicts = last);
   }
 
   private static int firstAfter(Event event, List<Event> process) {
@@ -93,6 +100,9 @@ final class PersistentSets {
   }
 
   private boolean conflict(Event left, Event right) {
-    return left.footprint.conflictsWith(right.footprint) || (left.footprint.writesAny(visible) && right.footprint.writesAny(visible));
+    return (
+      left.footprint.conflictsWith(right.footprint) ||
+      (left.footprint.writesAny(visible) && right.footprint.writesAny(visible))
+    );
   }
 }

@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Searches one run with several heuristics. Each of them is a complete search, so the first result counts. They all get a
- * short trial, and then the one that has got furthest runs to its end.
+ * Searches one run with several heuristics. Each of them is a complete search, so the first result counts. They all get
+ * a short trial, and then the one that has got furthest runs to its end.
  */
 final class Portfolio {
+
   /** The patience of a trial; see `Search.advance`. */
   static final long TRIAL = 20_000;
 
@@ -43,12 +44,14 @@ final class Portfolio {
   }
 
   /**
-   * Most nodes of a wrong history differ only in the indeterminate operations that they have used up. If each may take effect
-   * any number of times, these nodes are one. That allows more behaviours, so a refutation still holds.
+   * Most nodes of a wrong history differ only in the indeterminate operations that they have used up. If each may take
+   * effect any number of times, these nodes are one. That allows more behaviours, so a refutation still holds.
    */
   private void advanceRelaxed(long patience) {
     Status status = relaxed.advance(patience);
-    if (status == Status.EXHAUSTED && relaxed.failure == null && !relaxed.wasBounded()) relaxed.candidates.applied(Candidates.RELAXATION);
+    if (status == Status.EXHAUSTED && relaxed.failure == null && !relaxed.wasBounded()) relaxed.candidates.applied(
+      Candidates.RELAXATION
+    );
     else if (status != Status.OPEN) relaxed = null;
   }
 
@@ -59,7 +62,9 @@ final class Portfolio {
   /** After the relaxed search has refuted the run, looks for a real path to the same event, for the report. */
   void catchUp() {
     if (!isRelaxedRefuted() || relaxed.best == null) return;
-    for (int round = 0; round < 10 && leader.best.cut.events < relaxed.best.cut.events; round++) leader.advance(leader.stalled + TRIAL);
+    for (int round = 0; round < 10 && leader.best.cut.events < relaxed.best.cut.events; round++) leader.advance(
+      leader.stalled + TRIAL
+    );
   }
 
   /** The search that has the result. */
@@ -68,8 +73,8 @@ final class Portfolio {
   }
 
   /**
-   * Partial-order reduction stops at the first process that is blocked for ever. This search continues the best path as far
-   * as the others can get.
+   * Partial-order reduction stops at the first process that is blocked for ever. This search continues the best path as
+   * far as the others can get.
    */
   Search longest() {
     catchUp();
@@ -105,8 +110,9 @@ final class Portfolio {
   }
 
   /**
-   * A search in which only some properties have ruled out steps is also a search for the spec with only these properties.
-   * If the reduction has preserved all of them, the refutation holds. Otherwise the search starts again, and this returns true.
+   * A search in which only some properties have ruled out steps is also a search for the spec with only these
+   * properties. If the reduction has preserved all of them, the refutation holds. Otherwise the search starts again,
+   * and this returns true.
    */
   private boolean makeVisible() {
     if (persistentSets == null) return false;

@@ -17,8 +17,10 @@ import java.util.Set;
 
 /** What a search has found, as JSON. searchOutput.ts documents the fields. */
 final class Result {
+
   /** Of more states than this, only a sample is printed. */
-  private static final int MOST_STATES = 1_000, SAMPLE = 20;
+  private static final int MOST_STATES = 1_000,
+    SAMPLE = 20;
   /** The number of nodes from which a search counts as slow. */
   private static final int MANY_NODES = 3_000;
 
@@ -60,8 +62,8 @@ final class Result {
   /** In a single trace, the first steps of the event that does not match belong to the path. */
   private static Node deepest(Search search) {
     Node deepest = search.best;
-    if (deepest != null && search.run.hasOneOrder())
-      for (Node node : nodesOf(deepest.cut)) if (node.depth() > deepest.depth()) deepest = node;
+    if (deepest != null && search.run.hasOneOrder()) for (Node node : nodesOf(deepest.cut))
+      if (node.depth() > deepest.depth()) deepest = node;
     return deepest;
   }
 
@@ -75,20 +77,29 @@ final class Result {
   private void addPath(Search search, Node last) {
     fields.put("reductions", search.evaluator.batch.reductions);
     if (last == null) return;
-    List<Object> order = new ArrayList<>(), skipped = new ArrayList<>(), silent = new ArrayList<>();
-    List<Object> stuttering = new ArrayList<>(), cycles = new ArrayList<>();
+    List<Object> order = new ArrayList<>(),
+      skipped = new ArrayList<>(),
+      silent = new ArrayList<>();
+    List<Object> stuttering = new ArrayList<>(),
+      cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
     for (Node node : path.subList(1, path.size())) {
-      if (node.label != null) silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString()));
+      if (node.label != null) silent.add(
+        List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString())
+      );
       else if (!node.isInsideEvent()) order.add(node.event.id);
       if (node.isSkipped) skipped.add(node.event.id);
-      else if (node.label == null && (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0
-          && !search.evaluator.step(node.parent.state, Evaluator.STUTTER, node.event.kinds[node.done - 1]).states.isEmpty())
-        stuttering.add(node.event.id);
+      else if (
+        node.label == null &&
+        (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0 &&
+        !search.evaluator.step(node.parent.state, Evaluator.STUTTER, node.event.kinds[node.done - 1]).states.isEmpty()
+      ) stuttering.add(node.event.id);
     }
     for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet())
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
-    fields.putAll(object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
+    fields.putAll(
+      object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles)
+    );
     if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
@@ -96,20 +107,28 @@ final class Result {
   private void addBranches(Search search, List<Node> path) {
     List<Object> steps = new ArrayList<>();
     for (Node node : path.subList(1, path.size())) {
-      if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)) continue;
+      if (
+        node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)
+      ) continue;
       List<Integer> taken = null;
       Set<Integer> possible = new LinkedHashSet<>();
       for (Node from : node.label == null ? nodesOf(node.parent.cut) : List.of(node.parent)) {
         if (node.label == null && from.stepOf(node.event) != node.done - 1) continue;
-        for (Successors next : node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.allSilent(from)))
+        for (Successors next : node.label == null
+          ? search.evaluate(from, node.event, node.done - 1)
+          : List.of(search.allSilent(from)))
           for (int i = 0; i < next.states.size(); i++) {
-            boolean isSame = next.states.get(i) == node.state && (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
+            boolean isSame =
+              next.states.get(i) == node.state &&
+              (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
             if (taken == null && from == node.parent && isSame) taken = next.branches.get(i);
             possible.addAll(next.branches.get(i));
           }
       }
       if (taken == null) taken = List.of();
-      steps.add(object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null));
+      steps.add(
+        object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null)
+      );
     }
     fields.put("branches", steps);
   }
@@ -132,7 +151,9 @@ final class Result {
     int wide = 0;
     for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many; ) wide++;
     Set<State> sample = new LinkedHashSet<>();
-    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling) sample.add(node.state);
+    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling) sample.add(
+      node.state
+    );
     fields.put("width", object("counts", widths, "events", wide, "states", sample));
   }
 
@@ -151,38 +172,46 @@ final class Result {
   private static boolean isIdle(Search search) {
     Node node = new Node();
     node.cut = search.best.cut;
-    states:
-    for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
+    states: for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
       node.state = state;
       for (Event event : search.run.events)
-        for (int step = 0; step < event.kinds.length; step++)
-          if (!event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)) continue states;
+        for (int step = 0; step < event.kinds.length; step++) if (
+          !event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)
+        ) continue states;
       return true;
     }
     return false;
   }
 
-  /** The ready events at the furthest cut. If a part of the run was refuted, those of that part come before all others. */
+  /**
+   * The ready events at the furthest cut. If a part of the run was refuted, those of that part come before all others.
+   */
   private void addFrontier(Search search, Run refuted) {
     fields.put("violated", search.violated);
     if (search.best == null) return;
     Set<Integer> suspects = new HashSet<>();
     for (Event event : refuted.events) suspects.add(event.id);
     List<Object> blocked = new ArrayList<>();
-    for (Event event : search.best.cut.ready(search.run)) blocked.add(blocked(search, event, suspects.contains(event.id)));
+    for (Event event : search.best.cut.ready(search.run))
+      blocked.add(blocked(search, event, suspects.contains(event.id)));
     fields.put("blocked", blocked);
     Node earlier = search.best;
     int steps = earlier.cut.steps - search.evaluator.batch.lookBack;
-    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0)) earlier = earlier.parent;
+    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0))
+      earlier = earlier.parent;
     int events = 0;
-    for (Node node = earlier; node.parent != null; node = node.parent) if (node.label == null && !node.isInsideEvent()) events++;
+    for (Node node = earlier; node.parent != null; node = node.parent) if (
+      node.label == null && !node.isInsideEvent()
+    ) events++;
     Set<State> states = new LinkedHashSet<>();
     for (Node node : nodesOf(earlier.cut))
       if (node.silent == 0 && !node.isInsideEvent() && node.used.equals(earlier.used)) states.add(node.state);
     if (events > 0) fields.put("earlier", object("events", events, "states", limited(states, earlier.state)));
   }
 
-  /** The first step of an event that is not enabled, the states before that step, and the properties that rule it out. */
+  /**
+   * The first step of an event that is not enabled, the states before that step, and the properties that rule it out.
+   */
   private static Object blocked(Search search, Event event, boolean isSuspect) {
     List<Node> nodes = nodesOf(search.best.cut);
     int step = 0;
@@ -199,8 +228,20 @@ final class Result {
     }
     for (Node node : nodes) if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
     if (states.isEmpty()) states.add(search.best.state);
-    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated,
-        "count", states.size(), "states", limited(states, states.iterator().next()));
+    return object(
+      "event",
+      event.id,
+      "step",
+      step,
+      "isSuspect",
+      isSuspect,
+      "violated",
+      violated,
+      "count",
+      states.size(),
+      "states",
+      limited(states, states.iterator().next())
+    );
   }
 
   private static List<Node> nodesOf(Cut cut) {
@@ -222,16 +263,30 @@ final class Result {
     SearchModule.Failure failure = search.failure.successors.failure;
     Throwable cause = failure.getCause();
     Map<String, Object> found = object(
-        "message", cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
-        "places", search.evaluator.batch.module.placesOf(failure));
+      "message",
+      cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
+      "places",
+      search.evaluator.batch.module.placesOf(failure)
+    );
     List<Object> values = new ArrayList<>();
-    if (failure.query != null && failure.query.from != null)
-      for (util.UniqueString variable : search.evaluator.batch.variables) values.add(String.valueOf(failure.query.from.lookup(variable)));
+    if (
+      failure.query != null && failure.query.from != null
+    ) for (util.UniqueString variable : search.evaluator.batch.variables)
+      values.add(String.valueOf(failure.query.from.lookup(variable)));
     else if (node != null) for (Object value : node.state.values) values.add(value.toString());
     found.put("values", values);
     if (node != null) {
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
-      found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly", search.firstFailure == node.depth()));
+      found.putAll(
+        object(
+          "event",
+          event.id,
+          "step",
+          node.isInsideEvent() ? node.done : 0,
+          "isOnly",
+          search.firstFailure == node.depth()
+        )
+      );
     }
     fields.put("failure", found);
   }

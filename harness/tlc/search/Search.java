@@ -17,19 +17,27 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * A best-first search for a behaviour of the spec that matches a run. docs/maintainers/search.md explains it. Priorities
- * only decide which move is tried next: the search is refuted only when no move is left.
+ * A best-first search for a behaviour of the spec that matches a run. docs/maintainers/search.md explains it.
+ * Priorities only decide which move is tried next: the search is refuted only when no move is left.
  */
 final class Search {
-  enum Status { OPEN, WITNESS, EXHAUSTED }
+
+  enum Status {
+    OPEN,
+    WITNESS,
+    EXHAUSTED,
+  }
 
   /** What has been matched, and the state of the spec after it. */
   static final class Node implements Comparable<Node> {
+
     Cut cut;
     State state;
     /** The detached operations that have taken effect, by process. */
     BitSet used;
-    /** The event of the latest step, and how many of its steps are done. Null after a silent step between two events. */
+    /**
+     * The event of the latest step, and how many of its steps are done. Null after a silent step between two events.
+     */
     Event event;
     int done;
     /** The silent steps since the latest step of an event. */
@@ -79,6 +87,7 @@ final class Search {
 
   /** A step that a property has ruled out, or that TLC could not evaluate. */
   static final class Obstacle {
+
     final Node node;
     /** Null for a silent step. */
     final Event event;
@@ -92,9 +101,16 @@ final class Search {
   }
 
   /** The stages of a node, in their order. */
-  private static final int EVENTS = 0, RELEVANT_SILENT = 1, DETACHED = 2, ANY_SILENT = 3, CLOSED = 4;
+  private static final int EVENTS = 0,
+    RELEVANT_SILENT = 1,
+    DETACHED = 2,
+    ANY_SILENT = 3,
+    CLOSED = 4;
   /** Penalties, in steps: the search backtracks that far before it tries such a move. */
-  private static final int DETACHED_IF_STUCK = 3, DETACHED_OTHERWISE = 8, NEEDLESS_SILENT = 6, LAST_RESORT = 1 << 28;
+  private static final int DETACHED_IF_STUCK = 3,
+    DETACHED_OTHERWISE = 8,
+    NEEDLESS_SILENT = 6,
+    LAST_RESORT = 1 << 28;
   private static final int MOVES_PER_STEP = 50;
   private static final BitSet NONE = new BitSet();
 
@@ -166,15 +182,22 @@ final class Search {
     }
   }
 
-  /** The earliest mismatch whose event is enabled in no state of its cut, or else the earliest of all. Null if there is none. */
+  /**
+   * The earliest mismatch whose event is enabled in no state of its cut, or else the earliest of all. Null if there is
+   * none.
+   */
   Obstacle mismatch() {
     Obstacle earliest = null;
     long least = Long.MAX_VALUE;
     for (Obstacle mismatch : mismatches) {
       long rank = mismatch.node.depth();
       int step = mismatch.node.stepOf(mismatch.event);
-      for (Node other = mismatch.node.cut.nodes; other != null && rank < Math.min(least, LAST_RESORT); other = other.sibling)
-        if (other.stepOf(mismatch.event) == step && !successors(other, mismatch.event, step).isEmpty()) rank += LAST_RESORT;
+      for (
+        Node other = mismatch.node.cut.nodes;
+        other != null && rank < Math.min(least, LAST_RESORT);
+        other = other.sibling
+      ) if (other.stepOf(mismatch.event) == step && !successors(other, mismatch.event, step).isEmpty()) rank +=
+        LAST_RESORT;
       if (rank < least) earliest = mismatch;
       least = Math.min(least, rank);
     }
@@ -184,7 +207,9 @@ final class Search {
   /** The events on the path to the best node. */
   List<Event> order() {
     List<Event> order = new ArrayList<>();
-    for (Node node = best; node != null; node = node.parent) if (node.label == null && node.event != null && !node.isInsideEvent()) order.add(node.event);
+    for (Node node = best; node != null; node = node.parent) if (
+      node.label == null && node.event != null && !node.isInsideEvent()
+    ) order.add(node.event);
     Collections.reverse(order);
     return order;
   }
@@ -220,7 +245,7 @@ final class Search {
   }
 
   private Event[] firstMoves(Node node) {
-    if (node.isInsideEvent()) return new Event[] {node.event};
+    if (node.isInsideEvent()) return new Event[] { node.event };
     Event[] moves = candidates.at(node, this);
     if (!isGuided(node)) return moves;
     Event[] guided = new Event[moves.length + 1];
@@ -300,10 +325,12 @@ final class Search {
   }
 
   List<Successors> evaluate(Node node, Event event, int step) {
-    int flags = event.stepFlags[step], kind = event.kinds[step];
+    int flags = event.stepFlags[step],
+      kind = event.kinds[step];
     if ((flags & Event.LEFT_OUT) != 0) return List.of(evaluator.step(node.state, Evaluator.STUTTER, kind));
     Successors taken = evaluator.step(node.state, Evaluator.TAKE, kind);
-    boolean mayStutter = (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
+    boolean mayStutter =
+      (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
     return mayStutter ? List.of(taken, evaluator.step(node.state, Evaluator.STUTTER, kind)) : List.of(taken);
   }
 
@@ -377,7 +404,11 @@ final class Search {
     int depth = node == null ? -1 : node.depth();
     if (successors.failure != null) {
       firstFailure = Math.min(firstFailure, event == null ? -1 : depth);
-      if (failure == null || failure.node == null || depth > failure.node.depth()) failure = new Obstacle(node, event, successors);
+      if (failure == null || failure.node == null || depth > failure.node.depth()) failure = new Obstacle(
+        node,
+        event,
+        successors
+      );
     }
     if (successors.violated != null) {
       violated.addAll(successors.violated);
@@ -418,17 +449,19 @@ final class Search {
   }
 
   private static long key(Node node) {
-    return ((long) node.cut.id << 32 | node.state.id) * 0x9E3779B97F4A7C15L;
+    return (((long) node.cut.id << 32) | node.state.id) * 0x9E3779B97F4A7C15L;
   }
 
   /**
-   * Whether an earlier node can make every move that this one can. It has the same cut and state, has taken no more silent
-   * steps, and has used the same indeterminate operations or, with subsumption, only some of them: the others need not
-   * take effect.
+   * Whether an earlier node can make every move that this one can. It has the same cut and state, has taken no more
+   * silent steps, and has used the same indeterminate operations or, with subsumption, only some of them: the others
+   * need not take effect.
    */
   private boolean isCovered(Node node, Node twins) {
     for (Node twin = twins; twin != null; twin = twin.twin) {
-      boolean isSameStep = node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
+      boolean isSameStep = node.isInsideEvent()
+        ? twin.event == node.event && twin.done == node.done
+        : !twin.isInsideEvent();
       if (!isSameStep || twin.silent > node.silent) continue;
       if (twin.used.equals(node.used)) return true;
       if (run.reduces && isSubset(twin.used, node.used)) return candidates.applied(Candidates.SUBSUMPTION);

@@ -1,5 +1,6 @@
 import { isOperation } from "../../../../traces/times.ts";
 import type { LocatedEvent } from "../../../../traces/trace.ts";
+import { WINDOW } from "../../search/segmentResult.ts";
 
 /** A possible mistake in a trace, as the edit that would repair it; positions are indexes of its events, from 0. */
 export type Edit =
@@ -41,9 +42,6 @@ export interface Repair {
   /** Whether it can evaluate unknown steps; there may be many, and some that cannot be evaluated. */
   readonly anyStep: boolean;
 }
-
-/** How far before and after the failed event to look for mistakes. */
-export const WINDOW = 10;
 
 /** Every edit to try on a trace, each only once. */
 export const variantsOf = (repair: Repair): readonly Variant[] => {

@@ -1,16 +1,21 @@
 import type { LocatedEvent } from "../../../traces/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { WaitingEvent, Why } from "../checkReport.ts";
+import type { EnabledAction, WaitingEvent, Why } from "../checkReport.ts";
 import type { ComposedEvent } from "../input/composition.ts";
-import { modelValuesIn } from "./divergence.ts";
+import type { StateShape } from "../module/demandedValue.ts";
 
-/**
- * How far an event is from being possible. It is nearest if only a property rules it out. Otherwise the number of logged
- * values that differ counts, and an event whose action is not enabled is furthest.
- */
-export const missBy = (why: readonly Why[]): number => {
-  if (why.length > 0 && why.every(({ kind }) => kind === "law")) return 0;
-  return why.length > 0 && why.every(({ kind }) => kind === "state") ? why.length : Number.MAX_SAFE_INTEGER;
+/** The strings among some arguments that are model values, sorted by name. */
+export const modelValuesIn = (
+  steps: readonly Pick<EnabledAction, "args">[],
+  { modelValues }: Pick<StateShape, "modelValues">,
+): readonly string[] => {
+  const found = new Set<string>();
+  const visit = (value: unknown): void => {
+    if (typeof value === "string" && modelValues.has(value)) found.add(value);
+    if (typeof value === "object" && value !== null) Object.values(value).forEach(visit);
+  };
+  for (const { args } of steps) visit(args);
+  return [...found].toSorted();
 };
 
 /** The next event of a process that cannot continue. `after`: an unmatched event that happens before it. */

@@ -73,6 +73,17 @@ export interface TraceSummary extends Omit<TraceSource, "bytes" | "read"> {
   readonly undecided?: string | undefined;
 }
 
+type SearchSummary = SegmentResult["search"];
+
+const addSearch = (
+  total: SearchSummary | undefined,
+  { mode, reductions, moves }: SearchSummary,
+): SearchSummary => ({
+  mode,
+  reductions: [...new Set([...(total?.reductions ?? []), ...reductions])],
+  moves: (total?.moves ?? 0) + moves,
+});
+
 export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: CoveragePlan): TraceTally => {
   const actions = new Map<string, ActionCount>();
   const coverage = plan && createTraceCoverage(plan);
@@ -80,7 +91,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
   let [matched, stuttering, silentSteps] = [0, 0, 0];
   let [idle, cut] = [true, false];
   let silent: SilentReport | undefined;
-  let search: SegmentResult["search"] | undefined;
+  let search: SearchSummary | undefined;
   let last: LastPiece | undefined;
   const count = (name: string, how: keyof ActionCount): void => {
     const known = actions.get(name) ?? { matched: 0 };
@@ -109,11 +120,7 @@ export const createTraceTally = (source: TraceSummary, spec: LoadedSpec, plan?: 
     last = { followed, logged };
     matched += logged.matched;
     stuttering += followed.stuttering;
-    search = {
-      mode: followed.search.mode,
-      reductions: [...new Set([...(search?.reductions ?? []), ...followed.search.reductions])],
-      moves: (search?.moves ?? 0) + followed.search.moves,
-    };
+    search = addSearch(search, followed.search);
     idle &&= followed.idle;
     silent = together(silent, logged.silent);
   };

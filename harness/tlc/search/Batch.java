@@ -18,7 +18,6 @@ import util.UniqueString;
 
 /** Reads the runs of one request, searches them one after the other within the limits, and prints a result for each. */
 public final class Batch {
-
   /** States and steps that are kept from one run for the next. */
   private static final int MOST_KEPT = 200_000;
   private static final int MOST_FOR_COVERAGE = 1_000_000;
@@ -56,9 +55,7 @@ public final class Batch {
   public Batch(String mark) throws IOException {
     // TLC keeps the folder of the root module as its "user directory".
     in = new Input(
-      Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")),
-      (RecordValue) module.constant("Conf_Names")
-    );
+        Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")), (RecordValue) module.constant("Conf_Names"));
     watchdog = new Watchdog(mark.replace("\"", ""), in.number());
     isPure = in.flag();
     countsLevels = in.flag();
@@ -72,7 +69,8 @@ public final class Batch {
     variables = in.names();
     marks = in.names();
     for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
-    for (Property property : properties) if (property.kind == Property.MONITOR) monitors++;
+    for (Property property : properties)
+      if (property.kind == Property.MONITOR) monitors++;
     for (int count = in.number(); count > 0; count--) module.define(in.word(), in.value());
     kinds = ((TupleValue) module.constant("Conf_E").toTuple()).elems;
     int[][] modeConflicts = new int[in.number()][];
@@ -154,9 +152,7 @@ public final class Batch {
       // The refutation stands.
     }
     return Result.of(
-      portfolio.decisive(),
-      shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first
-    );
+        portfolio.decisive(), shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first);
   }
 
   /** Called before each move. It ends the search at a limit. */

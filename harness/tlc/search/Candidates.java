@@ -8,13 +8,8 @@ import java.util.List;
 
 /** Chooses the events that a node tries, and their order. The order is a heuristic; each omission is a reduction. */
 final class Candidates {
-
-  static final String READ_ONLY = "read-only",
-    SYMMETRY = "symmetry",
-    SUBSUMPTION = "subsumption";
-  static final String PARTIAL_ORDER = "partial-order",
-    PARTITIONING = "partitioning",
-    RELAXATION = "relaxation";
+  static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
+  static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
 
   private final Run run;
   private final Batch batch;
@@ -49,20 +44,16 @@ final class Candidates {
     // A read-only event changes no state. If it is enabled now, a witness that has it later can have it now instead.
     // That would join the silent steps before and after its later place, which might exceed their bound.
     for (Event event : cut.candidates)
-      if (
-        event.is(Event.READ_ONLY) &&
-        !batch.hasSilent &&
-        !event.is(Event.INDETERMINATE) &&
-        event.kinds.length == 1 &&
-        !search.successors(node, event, 0).isEmpty()
-      ) {
+      if (event.is(Event.READ_ONLY) && !batch.hasSilent && !event.is(Event.INDETERMINATE) && event.kinds.length == 1
+          && !search.successors(node, event, 0).isEmpty()) {
         if (cut.candidates.length > 1 || cut.invoked != null) applied(READ_ONLY);
         node.isDecided = true;
-        return new Event[] { event };
+        return new Event[] {event};
       }
     if (persistentSets != null) node.processes = persistentSet(node, search);
     List<Event> moves = new ArrayList<>();
-    for (Event event : cut.candidates) if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
+    for (Event event : cut.candidates)
+      if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
     return moves.size() == cut.candidates.length ? cut.candidates : moves.toArray(new Event[0]);
   }
 
@@ -90,9 +81,11 @@ final class Candidates {
    * a witness that begins with the other event, the two can change places.
    */
   private boolean isReplaced(Event event, List<Event> moves) {
-    others: for (Event other : moves) {
+  others:
+    for (Event other : moves) {
       if (!run.reduces || other.shape != event.shape || other.flags != event.flags) continue;
-      for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
+      for (Event successor : event.successors)
+        if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
     }
     return false;
@@ -104,14 +97,14 @@ final class Candidates {
   Event[] detachedAt(Node node) {
     if (node.isDecided) return null;
     List<Event> invoked = new ArrayList<>();
-    for (Cut.Link link = node.cut.invoked; link != null; link = link.next) if (isAllowed(link.event, node)) invoked.add(
-      link.event
-    );
+    for (Cut.Link link = node.cut.invoked; link != null; link = link.next)
+      if (isAllowed(link.event, node)) invoked.add(link.event);
     // Equal operations are always used in the same order, so that subsumption can compare the sets of used operations.
     int[] ranks = new int[invoked.size()];
     for (int i = 0; i < ranks.length; i++) ranks[i] = invoked.get(i).id;
     List<Event> moves = new ArrayList<>();
-    for (Event event : sorted(invoked, ranks)) if (!isReplaced(event, moves)) moves.add(event);
+    for (Event event : sorted(invoked, ranks))
+      if (!isReplaced(event, moves)) moves.add(event);
     int now = urgent(Arrays.asList(node.cut.candidates)).id;
     ranks = new int[moves.size()];
     for (int i = 0; i < ranks.length; i++) {

@@ -8,7 +8,6 @@ import tlc2.value.impl.Value;
  * the spec, applied the cfg and loaded the user's libraries in whatever way its version does.
  */
 public final class Conf_Search {
-
   public static Value Conf_RunSearch(Value mark) throws IOException, InterruptedException {
     new Batch(mark.toString()).run();
     return BoolValue.ValTrue;

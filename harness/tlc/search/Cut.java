@@ -6,10 +6,8 @@ import java.util.List;
 
 /** How many events of each process have been matched. Equal cuts of a search are one object. */
 final class Cut {
-
   /** A list that shares its tail with those of earlier cuts. */
   static final class Link {
-
     final Event event;
     final Link next;
 
@@ -49,9 +47,8 @@ final class Cut {
     events = previous.events + 1;
     steps = previous.steps + matched.kinds.length;
     invoked = previous.invoked;
-    for (Link link = previous.observed; link != null; link = link.next) if (
-      link.event.firstUse != matched.id
-    ) observed = new Link(link.event, observed);
+    for (Link link = previous.observed; link != null; link = link.next)
+      if (link.event.firstUse != matched.id) observed = new Link(link.event, observed);
     invoke(matched.successors);
   }
 

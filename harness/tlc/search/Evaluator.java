@@ -18,10 +18,8 @@ import util.UniqueString;
 
 /** The step function: the states to which a step of the spec leads, without those that violate a property. */
 public final class Evaluator {
-
   /** A state of the spec, with the values of the monitors. Equal states are one object. */
   static final class State {
-
     int id;
     TLCState tlc;
     /** The variables, and then the monitors. */
@@ -36,7 +34,6 @@ public final class Evaluator {
 
   /** The result of one evaluation. */
   static final class Successors {
-
     final List<State> states = new ArrayList<>(1);
     /** For silent steps: the action and arguments that lead to each state. */
     List<Value> labels;
@@ -49,11 +46,7 @@ public final class Evaluator {
   }
 
   static final class Property {
-
-    static final int INITIAL = 0,
-      STATE = 1,
-      STEP = 2,
-      MONITOR = 3;
+    static final int INITIAL = 0, STATE = 1, STEP = 2, MONITOR = 3;
     final int number;
     final int kind;
     /** The variables on which it depends, by number. */
@@ -69,11 +62,8 @@ public final class Evaluator {
   }
 
   /** The actions of the generated module. */
-  static final int TAKE = 0,
-    STUTTER = 1,
-    SILENT = 2,
-    RELEVANT_SILENT = 3;
-  private static final String[] ACTIONS = { "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent" };
+  static final int TAKE = 0, STUTTER = 1, SILENT = 2, RELEVANT_SILENT = 3;
+  private static final String[] ACTIONS = {"Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent"};
 
   /** The labels of the silent steps that TLC is generating. */
   private static List<Value> labels;
@@ -169,15 +159,13 @@ public final class Evaluator {
       for (int i = 0; i < batch.variables.length; i++) set(to, i, valueOf(batch.variables[i], tlc), from);
       // A state that has been seen before satisfies the invariants.
       boolean isKnown =
-        batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
+          batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
       int monitor = batch.variables.length;
       for (Property property : properties) {
         if (property.kind == Property.STATE && isKnown) continue;
-        if (
-          property.kind == Property.MONITOR
-            ? advance(property, monitor++, from, to, start)
-            : holds(property, from, to, start)
-        ) continue;
+        if (property.kind == Property.MONITOR ? advance(property, monitor++, from, to, start)
+                                              : holds(property, from, to, start))
+          continue;
         if (result.violated == null) result.violated = new LinkedHashSet<>();
         result.violated.add(property.number);
         return false;
@@ -206,8 +194,7 @@ public final class Evaluator {
     Value value = (Value) state.lookup(variable);
     if (value != null) return value;
     throw new IllegalStateException(
-      "The state is not completely specified: the variable " + variable + " is not assigned"
-    );
+        "The state is not completely specified: the variable " + variable + " is not assigned");
   }
 
   private static void set(State state, int index, Value value, State from) {
@@ -228,9 +215,8 @@ public final class Evaluator {
 
   private boolean holds(Property property, State from, State to, Value[] start) {
     if (property.kind == Property.INITIAL && (from != null || start != null)) return true;
-    if (property.kind == Property.STEP) return (
-      from == null || isTrue(module.value(property.definition, from.tlc, to.tlc, null))
-    );
+    if (property.kind == Property.STEP)
+      return (from == null || isTrue(module.value(property.definition, from.tlc, to.tlc, null)));
     // An invariant held in the previous state, so it still holds if its variables have not changed.
     boolean isUnchanged = from != null && batch.isPure;
     for (int variable : property.variables)

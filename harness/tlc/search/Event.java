@@ -5,18 +5,10 @@ import java.util.List;
 
 /** An event of a run, and its place in the happens-before relation. */
 final class Event {
-
   /** The flags of an event. searchInput.ts explains them. */
-  static final int INDETERMINATE = 1,
-    DETACHED = 2,
-    READ_ONLY = 4,
-    INITIAL = 8;
+  static final int INDETERMINATE = 1, DETACHED = 2, READ_ONLY = 4, INITIAL = 8;
   /** The flags of a step. */
-  static final int OPTIONAL = 1,
-    OPTIONAL_AFTER_SILENT = 2,
-    LEFT_OUT = 4,
-    DIRECT = 8,
-    UNNAMED = 16;
+  static final int OPTIONAL = 1, OPTIONAL_AFTER_SILENT = 2, LEFT_OUT = 4, DIRECT = 8, UNNAMED = 16;
 
   /** Its index in the whole run. Events that happen before it have lower indexes. */
   final int id;
@@ -67,7 +59,8 @@ final class Event {
 
   /** Whether all its predecessors are among the first `positions` events of each process. */
   boolean isReady(int[] positions) {
-    for (Event predecessor : predecessors) if (positions[predecessor.process] <= predecessor.position) return false;
+    for (Event predecessor : predecessors)
+      if (positions[predecessor.process] <= predecessor.position) return false;
     return true;
   }
 }

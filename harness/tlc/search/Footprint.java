@@ -2,7 +2,6 @@ package conformance;
 
 /** The parts of the state that an event reads and writes, as footprint.ts has found them. */
 final class Footprint {
-
   private static final int READ = 0;
 
   /** Each access is a variable, a mode, and then pairs of a path and a value that say which part it concerns. */
@@ -25,14 +24,15 @@ final class Footprint {
   }
 
   private static boolean areDisjoint(int[] left, int[] right) {
-    for (int i = 2; i < left.length; i += 2) for (int j = 2; j < right.length; j += 2) if (
-      left[i] == right[j] && left[i + 1] != right[j + 1]
-    ) return true;
+    for (int i = 2; i < left.length; i += 2)
+      for (int j = 2; j < right.length; j += 2)
+        if (left[i] == right[j] && left[i + 1] != right[j + 1]) return true;
     return false;
   }
 
   boolean writesAny(boolean[] variables) {
-    for (int[] access : accesses) if (access[1] != READ && variables[access[0]]) return true;
+    for (int[] access : accesses)
+      if (access[1] != READ && variables[access[0]]) return true;
     return false;
   }
 }

@@ -19,7 +19,6 @@ import util.UniqueString;
  * about a millisecond for each record literal, which is far more than the search needs for an event.
  */
 final class Input {
-
   private final String text;
   private int at;
   /** The values of TRUE and FALSE, of model values and of long strings, by their names. */
@@ -56,11 +55,10 @@ final class Input {
   String word() {
     skipSpace();
     int start = at;
-    for (
-      char c;
-      at < text.length() && (Character.isLetterOrDigit((c = text.charAt(at))) || c == '_' || c == '-');
+    for (char c; at < text.length() && (Character.isLetterOrDigit((c = text.charAt(at))) || c == '_' || c == '-');
 
-    ) at++;
+    )
+      at++;
     if (start == at) throw new IllegalStateException("the input of the search has no word at offset " + at);
     return text.substring(start, at);
   }
@@ -100,9 +98,8 @@ final class Input {
 
   private Value string() {
     StringBuilder content = new StringBuilder();
-    for (char c; (c = text.charAt(at++)) != '"'; ) content.append(
-      c == '\\' ? "\"\\\t\n\f\r".charAt("\"\\tnfr".indexOf(text.charAt(at++))) : c
-    );
+    for (char c; (c = text.charAt(at++)) != '"';)
+      content.append(c == '\\' ? "\"\\\t\n\f\r".charAt("\"\\tnfr".indexOf(text.charAt(at++))) : c);
     return new StringValue(content.toString());
   }
 

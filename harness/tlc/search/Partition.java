@@ -16,7 +16,6 @@ import java.util.Map;
  * witnesses of the parts prove nothing: they only suggest an order to the search of the whole run.
  */
 final class Partition {
-
   /** All pairs of distinct footprints are compared. */
   private static final int MOST_FOOTPRINTS = 10_000;
 
@@ -39,15 +38,16 @@ final class Partition {
         members.get(group).add(event);
       }
     }
-    if (members.size() > 1) for (List<Event> part : members.values())
-      parts.add(new Portfolio(run.project(part), withoutProperties));
+    if (members.size() > 1)
+      for (List<Event> part : members.values()) parts.add(new Portfolio(run.project(part), withoutProperties));
   }
 
   /** Events that give the initial state belong to every part. That is sound if they happen before all others. */
   private boolean beginsWithInitialEvents() {
     for (Event initial : run.events)
-      if (initial.is(Event.INITIAL)) for (Event other : run.events)
-        if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
+      if (initial.is(Event.INITIAL))
+        for (Event other : run.events)
+          if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
     return true;
   }
 
@@ -60,16 +60,14 @@ final class Partition {
     List<Footprint> writers = new ArrayList<>();
     List<Footprint> readers = new ArrayList<>();
     for (Event event : run.events)
-      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null) (event.is(Event.READ_ONLY)
-        ? readers
-        : writers
-      ).add(event.footprint);
+      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null)
+        (event.is(Event.READ_ONLY) ? readers : writers).add(event.footprint);
     if (groups.size() > MOST_FOOTPRINTS) return groups;
     int count = 0;
     for (Footprint first : writers) {
       if (groups.get(first) >= 0) continue;
       groups.put(first, count);
-      for (Deque<Footprint> open = new ArrayDeque<>(List.of(first)); !open.isEmpty(); ) {
+      for (Deque<Footprint> open = new ArrayDeque<>(List.of(first)); !open.isEmpty();) {
         Footprint member = open.pop();
         for (Footprint other : writers)
           if (member.conflictsWith(other) && groups.put(other, count) < 0) open.push(other);
@@ -106,7 +104,8 @@ final class Partition {
 
   private static int blockedAt(Search search) {
     int first = Integer.MAX_VALUE;
-    if (search.best != null) for (Event event : search.best.cut.ready(search.run)) first = Math.min(first, event.id);
+    if (search.best != null)
+      for (Event event : search.best.cut.ready(search.run)) first = Math.min(first, event.id);
     return first;
   }
 

@@ -9,7 +9,6 @@ import java.util.List;
  * a short trial, and then the one that has got furthest runs to its end.
  */
 final class Portfolio {
-
   /** The patience of a trial; see `Search.advance`. */
   static final long TRIAL = 20_000;
 
@@ -33,7 +32,7 @@ final class Portfolio {
   }
 
   Status advance(long patience) {
-    for (long turn = TRIAL; ; turn = Math.min(patience, 2 * leader.stalled)) {
+    for (long turn = TRIAL;; turn = Math.min(patience, 2 * leader.stalled)) {
       if (relaxed != null) advanceRelaxed(turn);
       if (leader == null) runTrials();
       if (isRelaxedRefuted()) return Status.EXHAUSTED;
@@ -49,9 +48,8 @@ final class Portfolio {
    */
   private void advanceRelaxed(long patience) {
     Status status = relaxed.advance(patience);
-    if (status == Status.EXHAUSTED && relaxed.failure == null && !relaxed.wasBounded()) relaxed.candidates.applied(
-      Candidates.RELAXATION
-    );
+    if (status == Status.EXHAUSTED && relaxed.failure == null && !relaxed.wasBounded())
+      relaxed.candidates.applied(Candidates.RELAXATION);
     else if (status != Status.OPEN) relaxed = null;
   }
 
@@ -62,9 +60,8 @@ final class Portfolio {
   /** After the relaxed search has refuted the run, looks for a real path to the same event, for the report. */
   void catchUp() {
     if (!isRelaxedRefuted() || relaxed.best == null) return;
-    for (int round = 0; round < 10 && leader.best.cut.events < relaxed.best.cut.events; round++) leader.advance(
-      leader.stalled + TRIAL
-    );
+    for (int round = 0; round < 10 && leader.best.cut.events < relaxed.best.cut.events; round++)
+      leader.advance(leader.stalled + TRIAL);
   }
 
   /** The search that has the result. */

@@ -17,10 +17,8 @@ import java.util.Set;
 
 /** What a search has found, as JSON. searchOutput.ts documents the fields. */
 final class Result {
-
   /** Of more states than this, only a sample is printed. */
-  private static final int MOST_STATES = 1_000,
-    SAMPLE = 20;
+  private static final int MOST_STATES = 1_000, SAMPLE = 20;
   /** The number of nodes from which a search counts as slow. */
   private static final int MANY_NODES = 3_000;
 
@@ -62,8 +60,9 @@ final class Result {
   /** In a single trace, the first steps of the event that does not match belong to the path. */
   private static Node deepest(Search search) {
     Node deepest = search.best;
-    if (deepest != null && search.run.hasOneOrder()) for (Node node : nodesOf(deepest.cut))
-      if (node.depth() > deepest.depth()) deepest = node;
+    if (deepest != null && search.run.hasOneOrder())
+      for (Node node : nodesOf(deepest.cut))
+        if (node.depth() > deepest.depth()) deepest = node;
     return deepest;
   }
 
@@ -77,29 +76,23 @@ final class Result {
   private void addPath(Search search, Node last) {
     fields.put("reductions", search.evaluator.batch.reductions);
     if (last == null) return;
-    List<Object> order = new ArrayList<>(),
-      skipped = new ArrayList<>(),
-      silent = new ArrayList<>();
-    List<Object> stuttering = new ArrayList<>(),
-      cycles = new ArrayList<>();
+    List<Object> order = new ArrayList<>(), skipped = new ArrayList<>(), silent = new ArrayList<>();
+    List<Object> stuttering = new ArrayList<>(), cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
     for (Node node : path.subList(1, path.size())) {
-      if (node.label != null) silent.add(
-        List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString())
-      );
+      if (node.label != null)
+        silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString()));
       else if (!node.isInsideEvent()) order.add(node.event.id);
       if (node.isSkipped) skipped.add(node.event.id);
-      else if (
-        node.label == null &&
-        (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0 &&
-        !search.evaluator.step(node.parent.state, Evaluator.STUTTER, node.event.kinds[node.done - 1]).states.isEmpty()
-      ) stuttering.add(node.event.id);
+      else if (node.label == null && (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0
+          && !search.evaluator.step(node.parent.state, Evaluator.STUTTER, node.event.kinds[node.done - 1])
+              .states.isEmpty())
+        stuttering.add(node.event.id);
     }
     for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet())
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
     fields.putAll(
-      object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles)
-    );
+        object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
     if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
@@ -107,28 +100,24 @@ final class Result {
   private void addBranches(Search search, List<Node> path) {
     List<Object> steps = new ArrayList<>();
     for (Node node : path.subList(1, path.size())) {
-      if (
-        node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)
-      ) continue;
+      if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0))
+        continue;
       List<Integer> taken = null;
       Set<Integer> possible = new LinkedHashSet<>();
       for (Node from : node.label == null ? nodesOf(node.parent.cut) : List.of(node.parent)) {
         if (node.label == null && from.stepOf(node.event) != node.done - 1) continue;
-        for (Successors next : node.label == null
-          ? search.evaluate(from, node.event, node.done - 1)
-          : List.of(search.allSilent(from)))
+        for (Successors next :
+            node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.allSilent(from)))
           for (int i = 0; i < next.states.size(); i++) {
-            boolean isSame =
-              next.states.get(i) == node.state &&
-              (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
+            boolean isSame = next.states.get(i) == node.state
+                && (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
             if (taken == null && from == node.parent && isSame) taken = next.branches.get(i);
             possible.addAll(next.branches.get(i));
           }
       }
       if (taken == null) taken = List.of();
       steps.add(
-        object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null)
-      );
+          object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null));
     }
     fields.put("branches", steps);
   }
@@ -137,34 +126,36 @@ final class Result {
     return node.isInsideEvent() ? node.event : node.cut.ready(search.run).get(0);
   }
 
-  /** How many nodes each cut on the path has, and some states of the first cut that has many. */
+  /** How many nodes between events each cut on the path has, and some states of the first cut that has many. */
   private void addWidths(List<Node> path) {
     List<Cut> cuts = new ArrayList<>();
     List<Integer> widths = new ArrayList<>();
     for (Node node : path) {
       if (node.cut.events < cuts.size()) continue;
       int width = 0;
-      for (Node other = node.cut.nodes; other != null; other = other.sibling) width++;
+      for (Node other = node.cut.nodes; other != null; other = other.sibling)
+        if (!other.isInsideEvent()) width++;
       cuts.add(node.cut);
       widths.add(width);
     }
     int wide = 0;
-    for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many; ) wide++;
+    for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many;) wide++;
     Set<State> sample = new LinkedHashSet<>();
-    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling) sample.add(
-      node.state
-    );
+    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling)
+      if (!node.isInsideEvent()) sample.add(node.state);
     fields.put("width", object("counts", widths, "events", wide, "states", sample));
   }
 
   private void addWitness(Search search) {
     Set<State> ends = new LinkedHashSet<>();
-    if (search.run.continues) for (Node node : search.ends) ends.add(node.state);
+    if (search.run.continues)
+      for (Node node : search.ends) ends.add(node.state);
     fields.put("ends", ends);
     fields.put("isIdle", isIdle(search));
     if (!search.evaluator.batch.wantsStates) return;
     List<State> states = new ArrayList<>();
-    for (Node node : pathTo(search.best)) if (!node.isSkipped) states.add(node.state);
+    for (Node node : pathTo(search.best))
+      if (!node.isSkipped) states.add(node.state);
     fields.put("states", states);
   }
 
@@ -172,12 +163,12 @@ final class Result {
   private static boolean isIdle(Search search) {
     Node node = new Node();
     node.cut = search.best.cut;
-    states: for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
+  states:
+    for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
       node.state = state;
       for (Event event : search.run.events)
-        for (int step = 0; step < event.kinds.length; step++) if (
-          !event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)
-        ) continue states;
+        for (int step = 0; step < event.kinds.length; step++)
+          if (!event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)) continue states;
       return true;
     }
     return false;
@@ -200,9 +191,8 @@ final class Result {
     while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0))
       earlier = earlier.parent;
     int events = 0;
-    for (Node node = earlier; node.parent != null; node = node.parent) if (
-      node.label == null && !node.isInsideEvent()
-    ) events++;
+    for (Node node = earlier; node.parent != null; node = node.parent)
+      if (node.label == null && !node.isInsideEvent()) events++;
     Set<State> states = new LinkedHashSet<>();
     for (Node node : nodesOf(earlier.cut))
       if (node.silent == 0 && !node.isInsideEvent() && node.used.equals(earlier.used)) states.add(node.state);
@@ -226,22 +216,11 @@ final class Result {
       while (before.label != null) before = before.parent;
       states.add(before.state);
     }
-    for (Node node : nodes) if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
+    for (Node node : nodes)
+      if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
     if (states.isEmpty()) states.add(search.best.state);
-    return object(
-      "event",
-      event.id,
-      "step",
-      step,
-      "isSuspect",
-      isSuspect,
-      "violated",
-      violated,
-      "count",
-      states.size(),
-      "states",
-      limited(states, states.iterator().next())
-    );
+    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated, "count", states.size(),
+        "states", limited(states, states.iterator().next()));
   }
 
   private static List<Node> nodesOf(Cut cut) {
@@ -254,7 +233,8 @@ final class Result {
   private static Collection<State> limited(Set<State> states, State first) {
     if (states.size() <= MOST_STATES) return states;
     Set<State> sample = new LinkedHashSet<>(List.of(first));
-    for (State state : states) if (sample.size() < SAMPLE) sample.add(state);
+    for (State state : states)
+      if (sample.size() < SAMPLE) sample.add(state);
     return sample;
   }
 
@@ -262,31 +242,20 @@ final class Result {
     Node node = search.failure.node;
     SearchModule.Failure failure = search.failure.successors.failure;
     Throwable cause = failure.getCause();
-    Map<String, Object> found = object(
-      "message",
-      cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
-      "places",
-      search.evaluator.batch.module.placesOf(failure)
-    );
+    Map<String, Object> found =
+        object("message", cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
+            "places", search.evaluator.batch.module.placesOf(failure));
     List<Object> values = new ArrayList<>();
-    if (
-      failure.query != null && failure.query.from != null
-    ) for (util.UniqueString variable : search.evaluator.batch.variables)
-      values.add(String.valueOf(failure.query.from.lookup(variable)));
-    else if (node != null) for (Object value : node.state.values) values.add(value.toString());
+    if (failure.query != null && failure.query.from != null)
+      for (util.UniqueString variable : search.evaluator.batch.variables)
+        values.add(String.valueOf(failure.query.from.lookup(variable)));
+    else if (node != null)
+      for (Object value : node.state.values) values.add(value.toString());
     found.put("values", values);
     if (node != null) {
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
-      found.putAll(
-        object(
-          "event",
-          event.id,
-          "step",
-          node.isInsideEvent() ? node.done : 0,
-          "isOnly",
-          search.firstFailure == node.depth()
-        )
-      );
+      found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly",
+          search.firstFailure == node.depth()));
     }
     fields.put("failure", found);
   }

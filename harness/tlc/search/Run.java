@@ -6,7 +6,6 @@ import tlc2.value.impl.Value;
 
 /** The events of a run and their happens-before relation. A single trace is a run with one process. */
 final class Run {
-
   final List<Event> events = new ArrayList<>();
   /** The processes that must run to their ends. */
   final List<List<Event>> processes = new ArrayList<>();
@@ -41,15 +40,8 @@ final class Run {
     run.starts = new Value[in.number()];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
     for (int id = 0, count = in.number(); id < count; id++) {
-      Event event = new Event(
-        id,
-        in.number(),
-        in.numbers(),
-        in.numbers(),
-        in.number(),
-        footprints[in.number()],
-        in.number()
-      );
+      Event event =
+          new Event(id, in.number(), in.numbers(), in.numbers(), in.number(), footprints[in.number()], in.number());
       int process = in.number();
       List<Event> predecessors = new ArrayList<>();
       for (int other : in.numbers()) predecessors.add(run.events.get(other));

@@ -21,7 +21,6 @@ import tlc2.value.impl.Value;
  * Priorities only decide which move is tried next: the search is refuted only when no move is left.
  */
 final class Search {
-
   enum Status {
     OPEN,
     WITNESS,
@@ -30,7 +29,6 @@ final class Search {
 
   /** What has been matched, and the state of the spec after it. */
   static final class Node implements Comparable<Node> {
-
     Cut cut;
     State state;
     /** The detached operations that have taken effect, by process. */
@@ -87,7 +85,6 @@ final class Search {
 
   /** A step that a property has ruled out, or that TLC could not evaluate. */
   static final class Obstacle {
-
     final Node node;
     /** Null for a silent step. */
     final Event event;
@@ -101,16 +98,9 @@ final class Search {
   }
 
   /** The stages of a node, in their order. */
-  private static final int EVENTS = 0,
-    RELEVANT_SILENT = 1,
-    DETACHED = 2,
-    ANY_SILENT = 3,
-    CLOSED = 4;
+  private static final int EVENTS = 0, RELEVANT_SILENT = 1, DETACHED = 2, ANY_SILENT = 3, CLOSED = 4;
   /** Penalties, in steps: the search backtracks that far before it tries such a move. */
-  private static final int DETACHED_IF_STUCK = 3,
-    DETACHED_OTHERWISE = 8,
-    NEEDLESS_SILENT = 6,
-    LAST_RESORT = 1 << 28;
+  private static final int DETACHED_IF_STUCK = 3, DETACHED_OTHERWISE = 8, NEEDLESS_SILENT = 6, LAST_RESORT = 1 << 28;
   private static final int MOVES_PER_STEP = 50;
   private static final BitSet NONE = new BitSet();
 
@@ -192,12 +182,10 @@ final class Search {
     for (Obstacle mismatch : mismatches) {
       long rank = mismatch.node.depth();
       int step = mismatch.node.stepOf(mismatch.event);
-      for (
-        Node other = mismatch.node.cut.nodes;
-        other != null && rank < Math.min(least, LAST_RESORT);
-        other = other.sibling
-      ) if (other.stepOf(mismatch.event) == step && !successors(other, mismatch.event, step).isEmpty()) rank +=
-        LAST_RESORT;
+      for (Node other = mismatch.node.cut.nodes; other != null && rank < Math.min(least, LAST_RESORT);
+          other = other.sibling)
+        if (other.stepOf(mismatch.event) == step && !successors(other, mismatch.event, step).isEmpty())
+          rank += LAST_RESORT;
       if (rank < least) earliest = mismatch;
       least = Math.min(least, rank);
     }
@@ -207,9 +195,8 @@ final class Search {
   /** The events on the path to the best node. */
   List<Event> order() {
     List<Event> order = new ArrayList<>();
-    for (Node node = best; node != null; node = node.parent) if (
-      node.label == null && node.event != null && !node.isInsideEvent()
-    ) order.add(node.event);
+    for (Node node = best; node != null; node = node.parent)
+      if (node.label == null && node.event != null && !node.isInsideEvent()) order.add(node.event);
     Collections.reverse(order);
     return order;
   }
@@ -245,7 +232,7 @@ final class Search {
   }
 
   private Event[] firstMoves(Node node) {
-    if (node.isInsideEvent()) return new Event[] { node.event };
+    if (node.isInsideEvent()) return new Event[] {node.event};
     Event[] moves = candidates.at(node, this);
     if (!isGuided(node)) return moves;
     Event[] guided = new Event[moves.length + 1];
@@ -279,7 +266,8 @@ final class Search {
   private boolean allowsSilent(Node node) {
     if (!batch.hasSilent) return false;
     if (node.isInsideEvent()) return (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
-    for (Event event : node.cut.ready(run)) if (!event.is(Event.INITIAL)) return true;
+    for (Event event : node.cut.ready(run))
+      if (!event.is(Event.INITIAL)) return true;
     return false;
   }
 
@@ -325,12 +313,11 @@ final class Search {
   }
 
   List<Successors> evaluate(Node node, Event event, int step) {
-    int flags = event.stepFlags[step],
-      kind = event.kinds[step];
+    int flags = event.stepFlags[step], kind = event.kinds[step];
     if ((flags & Event.LEFT_OUT) != 0) return List.of(evaluator.step(node.state, Evaluator.STUTTER, kind));
     Successors taken = evaluator.step(node.state, Evaluator.TAKE, kind);
     boolean mayStutter =
-      (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
+        (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
     return mayStutter ? List.of(taken, evaluator.step(node.state, Evaluator.STUTTER, kind)) : List.of(taken);
   }
 
@@ -386,7 +373,8 @@ final class Search {
   private List<Value> nextKinds(Node node) {
     List<Value> kinds = new ArrayList<>();
     if (node.isInsideEvent()) kinds.add(IntValue.gen(node.event.kinds[node.done] + 1));
-    else for (Event event : node.cut.ready(run)) kinds.add(IntValue.gen(event.kinds[0] + 1));
+    else
+      for (Event event : node.cut.ready(run)) kinds.add(IntValue.gen(event.kinds[0] + 1));
     return kinds;
   }
 
@@ -404,11 +392,8 @@ final class Search {
     int depth = node == null ? -1 : node.depth();
     if (successors.failure != null) {
       firstFailure = Math.min(firstFailure, event == null ? -1 : depth);
-      if (failure == null || failure.node == null || depth > failure.node.depth()) failure = new Obstacle(
-        node,
-        event,
-        successors
-      );
+      if (failure == null || failure.node == null || depth > failure.node.depth())
+        failure = new Obstacle(node, event, successors);
     }
     if (successors.violated != null) {
       violated.addAll(successors.violated);
@@ -420,7 +405,8 @@ final class Search {
   /** Of the successors of one step, the first is tried first. */
   private void visitAll(List<Node> siblings) {
     List<Node> open = new ArrayList<>();
-    for (Node node : siblings) if (visit(node)) open.add(node);
+    for (Node node : siblings)
+      if (visit(node)) open.add(node);
     for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
   }
 
@@ -459,9 +445,8 @@ final class Search {
    */
   private boolean isCovered(Node node, Node twins) {
     for (Node twin = twins; twin != null; twin = twin.twin) {
-      boolean isSameStep = node.isInsideEvent()
-        ? twin.event == node.event && twin.done == node.done
-        : !twin.isInsideEvent();
+      boolean isSameStep =
+          node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
       if (!isSameStep || twin.silent > node.silent) continue;
       if (twin.used.equals(node.used)) return true;
       if (run.reduces && isSubset(twin.used, node.used)) return candidates.applied(Candidates.SUBSUMPTION);
@@ -470,7 +455,8 @@ final class Search {
   }
 
   private static boolean isSubset(BitSet part, BitSet whole) {
-    for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1)) if (!whole.get(i)) return false;
+    for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1))
+      if (!whole.get(i)) return false;
     return true;
   }
 

@@ -15,10 +15,8 @@ import tlc2.value.impl.Value;
 
 /** The generated module (searchModule.ts), as TLC has loaded it. All evaluation goes through this class. */
 final class SearchModule {
-
   /** TLC could not evaluate something. */
   static final class Failure extends RuntimeException {
-
     private static final long serialVersionUID = 1;
     final transient Query query;
 
@@ -30,7 +28,6 @@ final class SearchModule {
 
   /** Something to evaluate, with all that is needed to evaluate it again. */
   static final class Query {
-
     /** An action, or an expression if `to` is given; null for the initial states. */
     final String name;
     final TLCState from;

@@ -9,9 +9,7 @@ import util.ToolIO;
  * Watches time and memory, and prints progress and results. It has a thread, because one evaluation may never return.
  */
 final class Watchdog extends Thread {
-
   static final class OutOfTime extends RuntimeException {
-
     private static final long serialVersionUID = 1;
   }
 
@@ -77,9 +75,8 @@ final class Watchdog extends Thread {
     if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 2) return false;
     // Only the old generation supports a threshold.
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans())
-      if (
-        pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null
-      ) return pool.getCollectionUsage().getUsed() > 0.95 * pool.getUsage().getMax();
+      if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null)
+        return pool.getCollectionUsage().getUsed() > 0.95 * pool.getUsage().getMax();
     return false;
   }
 

@@ -1,5 +1,6 @@
 import { createNumbering } from "../../distinct.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { WINDOW } from "../repairWindow.ts";
 import { isInitialStep, type ComposedEvent } from "../input/composition.ts";
 import { footprintsOf, footprintText, mayClash, type Access, type Footprint } from "../module/footprint.ts";
 import { silentSteps } from "../module/silentSteps.ts";
@@ -9,7 +10,6 @@ import { hintsFor } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import { searchProperties } from "./searchModule.ts";
 import type { SearchedRun } from "./searchOutput.ts";
-import { WINDOW } from "./segmentResult.ts";
 
 // Writes what Batch.java and Run.java read, in the same order: numbers, counted lists, names and TLA+ values.
 

@@ -99,6 +99,3 @@ export interface BatchResult {
   readonly runs: number;
   readonly problems: readonly Problem[];
 }
-
-/** How many events before and after a mismatch are searched for a mistake in the log. */
-export const WINDOW = 10;

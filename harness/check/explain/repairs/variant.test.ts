@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/schema.ts";
-import { WINDOW } from "../../search/segmentResult.ts";
+import { WINDOW } from "../../repairWindow.ts";
 import { TAKE, variantsOf, type Repair, type Variant } from "./variant.ts";
 
 type Askable = Partial<Pick<Repair, "asLogged" | "anyStep">>;

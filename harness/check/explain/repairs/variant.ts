@@ -1,6 +1,6 @@
 import { isOperation } from "../../../../traces/times.ts";
 import type { LocatedEvent } from "../../../../traces/trace.ts";
-import { WINDOW } from "../../search/segmentResult.ts";
+import { WINDOW } from "../../repairWindow.ts";
 
 /** A possible mistake in a trace, as the edit that would repair it; positions are indexes of its events, from 0. */
 export type Edit =

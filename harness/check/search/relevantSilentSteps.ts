@@ -3,13 +3,7 @@ import type { ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
 import { remembered } from "../../distinct.ts";
-import {
-  footprintsOf,
-  footprintText,
-  mayClash,
-  type Access,
-  type Footprint,
-} from "../module/footprint.ts";
+import { footprintsOf, footprintText, mayClash, type Access, type Footprint } from "../module/footprint.ts";
 import type { SilentPlan } from "../module/silentSteps.ts";
 import { tuple } from "../module/tlaText.ts";
 

@@ -185,7 +185,7 @@ const readPiece = async (
 };
 
 /** Equal for traces that one TLC run can judge together: they have the same constants. */
-export const constantsKey = (
+const constantsKey = (
   { constants = {} }: TraceHeader,
   { modelValues }: Pick<LoadedSpec, "modelValues">,
 ): string =>

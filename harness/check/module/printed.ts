@@ -82,7 +82,7 @@ export const printedParts = (line: string): readonly TlaValue[] | null => {
 };
 
 /** The value in a line of `PrintT(ToString(...))`; null for any other line. */
-export const printedValue = (line: string): TlaValue | null => {
+const printedValue = (line: string): TlaValue | null => {
   const text = readTlaValue(line);
   const value = text?.kind === "string" ? readTlaValue(text.value) : null;
   return value !== null && hasEncoded(line) ? decodeStrings(value) : value;

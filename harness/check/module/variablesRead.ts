@@ -44,7 +44,7 @@ export interface Dependencies {
 }
 
 /** SANY's names of the built-in operators that refer to later states. */
-export const NEXT_STATE_OPERATORS: ReadonlySet<string> = new Set([
+const NEXT_STATE_OPERATORS: ReadonlySet<string> = new Set([
   ...["'", "UNCHANGED", "ENABLED", "\\cdot", "$SquareAct", "$AngleAct"],
   ...["[]", "<>", "~>", "-+->", "$WF", "$SF", "$TemporalExists", "$TemporalForall"],
 ]);
@@ -123,7 +123,7 @@ const PURE_OPERATORS: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether an operator itself, apart from what its body uses, may depend on more than its operands and the state. */
-export const isImpureOperator = (definition: Definition, { modules }: LoadedSpec): boolean => {
+const isImpureOperator = (definition: Definition, { modules }: LoadedSpec): boolean => {
   const [module, name] = [originOf(definition), ownName(definition.name)];
   // After an override by the cfg, the body is an application of the other operator.
   if (module === "TLC") return IMPURE_TLC_OPERATORS.has(name) && definition.body.kind === "opaque";

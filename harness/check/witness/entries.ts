@@ -6,7 +6,7 @@ import { CHECK } from "../input/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
 
 /** In the place of an action of the spec. */
-export const INITIAL = "(initial)";
+const INITIAL = "(initial)";
 export const STUTTERING = "(stuttering)";
 export const UNNAMED = "(unnamed)";
 

@@ -79,6 +79,10 @@ const BUNDLED_CONFIGS = {
   },
 };
 
+/** Bundled CommonJS packages load Node's built-in modules with require. */
+const REQUIRE_BANNER =
+  'import { createRequire as createRequireHere } from "node:module"; const require = createRequireHere(import.meta.url);';
+
 /** Records the inputs of the last build. Its directory is not published. */
 const STAMP = "dist/systems/built.json";
 
@@ -109,10 +113,7 @@ const main = async () => {
     // Identifiers are not minified, so that stack traces in bug reports are readable.
     minifyWhitespace: isPackage,
     minifySyntax: isPackage,
-    // Bundled CommonJS packages load Node's built-in modules with require.
-    banner: {
-      js: 'import { createRequire as createRequireHere } from "node:module"; const require = createRequireHere(import.meta.url);',
-    },
+    banner: { js: REQUIRE_BANNER },
   };
   const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", banner: {}, minify: true };
   const [{ metafile }] = await Promise.all([
@@ -121,7 +122,7 @@ const main = async () => {
       entryPoints: PACKAGE,
       outdir: "dist",
       splitting: true,
-      plugins: [OMIT_ZOD_LOCALES, OMIT_SCHEMA_DESCRIPTIONS],
+      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
       chunkNames: "chunks/[name]-[hash]",
     }),
     build({ ...common, entryPoints: SYSTEMS, outdir: "dist/systems" }),
@@ -152,6 +153,7 @@ const main = async () => {
     writeFileSync(STAMP, JSON.stringify({ sources, isPackage }));
     return;
   }
+  removeUnusedBanners(metafile);
   await minifyDependencyChunks(metafile, transform);
   const tlc = await copyTlc();
   writeFileSync(
@@ -186,14 +188,32 @@ const digestOfSources = () => {
 };
 
 /**
- * Omits zod's messages in fifty languages, which would be a fifth of the code that the MCP server loads.
+ * Modules of dependencies that re-export code which the tool never runs, but which the bundler cannot remove.
+ * Each is replaced by the exports that are needed.
  *
- * @type {import("esbuild").Plugin}
+ * @type {readonly (readonly [file: RegExp, contents: string])[]}
  */
-const OMIT_ZOD_LOCALES = {
-  name: "omit-zod-locales",
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: "export {};" })),
+const NARROWED_MODULES = [
+  // Messages in fifty languages.
+  [/zod[\\/]v4[\\/]locales[\\/]index\.js$/, "export {};"],
+  // The XML parser. The tool only writes XML with this library.
+  [/xml2js[\\/]lib[\\/]xml2js\.js$/, 'export { Builder } from "./builder.js";'],
+  // Creating and updating archives. njre only extracts them.
+  [/tar[\\/]dist[\\/]commonjs[\\/]index\.min\.js$/, 'export { extract as x } from "tar/extract";'],
+  // The larger of the library's two JSON Schema validators. The arguments of our tools are validated by zod.
+  [
+    /@modelcontextprotocol[\\/]server[\\/]dist[\\/]shimsNode\.mjs$/,
+    `export { default as process } from "node:process";
+     export { CfWorkerJsonSchemaValidator as DefaultJsonSchemaValidator } from "@modelcontextprotocol/server/validators/cf-worker";`,
+  ],
+];
+
+/** @type {import("esbuild").Plugin} */
+const OMIT_UNUSED_EXPORTS = {
+  name: "omit-unused-exports",
+  setup: ({ onLoad }) => {
+    for (const [filter, contents] of NARROWED_MODULES) onLoad({ filter }, () => ({ contents }));
+  },
 };
 
 /**
@@ -328,6 +348,14 @@ const writeTypes = async (entries) => {
     // Only the recorder supports CommonJS.
     if (file === RECORDER || file.endsWith("/specTypes.ts"))
       writeFileSync(`${target}.d.cts`, text.replaceAll('.js"', '.cjs"'));
+  }
+};
+
+/** esbuild adds the banner to every chunk, although few of them use it. */
+const removeUnusedBanners = (/** @type {import("esbuild").Metafile} */ { outputs }) => {
+  for (const file of Object.keys(outputs)) {
+    const code = readFileSync(file, "utf8").replace(`${REQUIRE_BANNER}\n`, "");
+    if (!/\brequire\b/.test(code)) writeFileSync(file, code);
   }
 };
 

@@ -90,7 +90,7 @@ const runBatch = async <World>(
   walks: number,
   seed: number,
 ): Promise<ShrunkDifference | null> => {
-  const fc = await import("fast-check");
+  const fc = await import("./fastCheck.ts");
   const { start, command } = walkArbitraries(fc, walker);
   const commands = fc.commands([command], { maxCommands: walker.length, size: "max" });
   const property = fc.property(start, commands, (state, sequence) => {
@@ -154,7 +154,7 @@ const PICK_RANGE = 64;
  * be generated before the commands of its walk. The result depends only on fast-check's seed, and fast-check
  * shrinks a failing walk by dropping commands.
  */
-const walkArbitraries = <World>(fc: typeof import("fast-check"), walker: Walker<World>) => {
+const walkArbitraries = <World>(fc: typeof import("./fastCheck.ts"), walker: Walker<World>) => {
   const { graph } = walker;
   const cursor = { state: 0 };
   const cache = new Map<number, WalkCommand<World>>();

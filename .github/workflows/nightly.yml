@@ -29,6 +29,8 @@ jobs:
         with:
           python-version: "3.13"
       - run: pip install pytest mypy ruff
+      # The example of docs/postgresql.md starts its own server.
+      - run: sudo apt-get update && sudo apt-get install -y postgresql
       - run: .ci/run
         env:
           CONFORMANCE_FULL: 1

@@ -61,12 +61,15 @@ export const strictVerdicts = (strict: boolean, warnings: readonly Problem[]): r
   strict && strictWarnings(warnings).length > 0 ? ["diverges"] : [];
 
 /**
- * Returns the warnings that `--strict` fails on. Acknowledged warnings are excluded, and so are cache
- * warnings, which do not concern traces or specs.
+ * Returns the warnings that `--strict` fails on. Acknowledged and advisory warnings are excluded, and so are
+ * cache warnings, which do not concern traces or specs.
  */
 export const strictWarnings = (warnings: readonly Problem[]): readonly Problem[] =>
   warnings.filter(
-    (warning) => warning.acknowledged === undefined && outcomeOfProblem(warning) !== "conforms",
+    (warning) =>
+      warning.acknowledged === undefined &&
+      warning.advisory !== true &&
+      outcomeOfProblem(warning) !== "conforms",
   );
 
 /** Computes the exit code of a command from its verdicts and problems. */

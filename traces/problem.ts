@@ -21,6 +21,8 @@ export interface Problem {
   readonly about?: readonly string[];
   /** For a warning that the config file acknowledges: the reason given there. */
   readonly acknowledged?: string;
+  /** Set for a warning about a setup that may be intended. It does not fail `--strict`. */
+  readonly advisory?: true;
 }
 
 /**

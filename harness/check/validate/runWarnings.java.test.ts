@@ -3,6 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
+import { strictWarnings } from "../../verdict.ts";
 import {
   withTempDir,
   SPEC_CACHE,
@@ -87,12 +88,35 @@ describe.skipIf(!toolchain.ok)("a run in which a program is restarted", () => {
     }));
 });
 
-it("warns about timestamps that are not compared, unless the operations all come from one program", () => {
-  const warningsFor = (...files: readonly string[]) =>
-    unusedTimestampWarnings({
-      ...{ file: "run", header: { format: "tla-trace", version: 1, spec: "Disk" } },
-      events: files.map((file) => ({ file, line: 2, event: { seq: 1, action: "Save", began: 1, ended: 2 } })),
-    }).map(({ code }) => code);
-  expect(warningsFor("a.ndjson", "b.ndjson")).toEqual(["TRC071"]);
-  expect(warningsFor("a.ndjson.1", "a.ndjson")).toEqual([]);
+describe("the warning about timestamps that are not compared", () => {
+  const warningsFor = (
+    report: Parameters<typeof unusedTimestampWarnings>[1],
+    files = ["a.ndjson", "b.ndjson"],
+  ) =>
+    unusedTimestampWarnings(
+      {
+        ...{ file: "run", header: { format: "tla-trace", version: 1, spec: "Disk" } },
+        events: files.map((file) => ({
+          file,
+          line: 2,
+          event: { seq: 1, action: "Save", began: 1, ended: 2 },
+        })),
+      },
+      report,
+    );
+
+  it("accompanies a pass, without failing --strict", () => {
+    const warnings = warningsFor({ verdict: "conforms" });
+    expect(warnings).toMatchObject([{ code: "TRC071" }]);
+    expect(strictWarnings(warnings)).toEqual([]);
+  });
+
+  it("fails --strict if the search ran out of time", () => {
+    expect(strictWarnings(warningsFor({ verdict: "inconclusive", cause: "timeout" }))).toHaveLength(1);
+  });
+
+  it("is omitted for a divergence, and if the operations all come from one program", () => {
+    expect(warningsFor({ verdict: "diverges" })).toEqual([]);
+    expect(warningsFor({ verdict: "conforms" }, ["a.ndjson.1", "a.ndjson"])).toEqual([]);
+  });
 });

@@ -1,8 +1,10 @@
 import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
+import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import type { TraceReport } from "../checkReport.ts";
 import { findEarlierIncarnations, type MergedRun } from "../input/mergedRuns.ts";
 
 // The files of a restarted program do not show whether they belong to one run. If they do not match the spec,
@@ -41,11 +43,19 @@ export const mergedRestartWarnings = ({ files }: MergedRun): readonly Problem[] 
  * Warns that timestamps are not compared across logs without `skew`, so an operation may be linearized before
  * one in another log that returned long before.
  */
-export const unusedTimestampWarnings = ({ file: run, events }: Trace): readonly Problem[] => {
+export const unusedTimestampWarnings = (
+  { file: run, header, events }: Trace,
+  report: Pick<TraceReport, "verdict" | "cause"> | undefined,
+): readonly Problem[] => {
   const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
   const { length } = groupRotatedFiles([...files]).logs;
   const message = `the timestamps of operations in ${length} logs were not compared, so operations from different logs may be linearized in any order`;
-  return length < 2 ? [] : [traceProblem("TRC071", { file: run }, message)];
+  if (length < 2) return [];
+  const warning = traceProblem("TRC071", { file: run }, message);
+  if (isFromRecorder({ header }) || ["timeout", "memory"].includes(report?.cause ?? "")) return [warning];
+  // Recorders add timestamps automatically, whereas a user who adds them by hand may know that the clocks are
+  // not comparable, or may want sequential consistency. Comparing them could only refute a pass.
+  return report?.verdict === "conforms" ? [{ ...warning, advisory: true }] : [];
 };
 
 /** Warns about files that may be either one rotated log, whose order would be known, or separate logs. */

@@ -1,4 +1,3 @@
-import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
@@ -39,16 +38,11 @@ export const validateMergedRuns = async (
   ]);
   const result = await withViolatedProperties(searchResult, traces, spec, meteredSession);
   const reports = new Map(result.traces.map(({ file, outcome }) => [file, outcome.report]));
-  // Recorders add timestamps automatically, whereas a user who adds them by hand may know that the clocks are
-  // not comparable.
-  const needsSkewWarning = (trace: Trace): boolean =>
-    isFromRecorder(trace) || ["timeout", "memory"].includes(reports.get(trace.file)?.cause ?? "");
   const divergingFiles = new Set(result.traces.filter(isDiverging).map(({ file }) => file));
   const restartWarnings = unmergedRuns
     .filter((run) => divergingFiles.has(runName(run)))
     .flatMap(mergedRestartWarnings);
-  const tracesNeedingSkewWarning =
-    spec.declarations?.skew === undefined ? merged.traces.filter(needsSkewWarning) : [];
+  const tracesWithoutSkew = spec.declarations?.skew === undefined ? merged.traces : [];
   const partiallyOrderedTraces =
     session.everyOrder === true ? traces.filter(({ order }) => order && !isTotalOrder(order)) : [];
   const reordered = traces.flatMap((trace) => {
@@ -70,7 +64,7 @@ export const validateMergedRuns = async (
           ),
         ...restartWarnings,
         ...merged.traces.flatMap(ambiguousRotationWarnings),
-        ...tracesNeedingSkewWarning.flatMap(unusedTimestampWarnings),
+        ...tracesWithoutSkew.flatMap((trace) => unusedTimestampWarnings(trace, reports.get(trace.file))),
       ],
       errors: [...merged.problems, ...result.report.errors],
     },

@@ -12,6 +12,7 @@ import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
+import { findCheckedArguments } from "../module/analysis/checkedArguments.ts";
 import { compareByFile, collectVacuityInput, collectVacuityWarnings, type SpecShape } from "./vacuity.ts";
 
 /** Returns whether a trace diverges. */
@@ -70,11 +71,12 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
   warnings: collectSpecWarnings(spec),
   isSilent: planSilentSteps(spec) !== undefined,
   shape: {
-    occurrences: spec.shape.occurrences.map(({ name, path, leaf, args }) => ({
-      name,
-      path,
-      leaf,
-      args: args.map(({ parameter }) => ({ parameter })),
+    occurrences: spec.shape.occurrences.map((occurrence) => ({
+      name: occurrence.name,
+      path: occurrence.path,
+      leaf: occurrence.leaf,
+      args: occurrence.args.map(({ parameter }) => ({ parameter })),
+      checkedArguments: findCheckedArguments(occurrence, spec.model),
     })),
   },
   model: { variables: summarizeVariables(spec) },

@@ -286,6 +286,7 @@ export type DivergenceReason =
       readonly values: Readonly<Record<string, string>>;
       /** The number of preceding conjuncts of the same action instance that hold. */
       readonly held?: number;
+      readonly comparison?: OperandComparison;
     }
   | {
       readonly kind: "state";
@@ -294,6 +295,8 @@ export type DivergenceReason =
       readonly logged: string;
       /** The values that other, equally close steps produce instead of `expected`. */
       readonly others?: readonly string[];
+      /** Set for a large collection. The other fields then describe its first differing leaf. */
+      readonly elements?: ElementDifference;
     }
   | {
       /** A property violation. `name` is the invariant or property in the cfg. */
@@ -306,6 +309,7 @@ export type DivergenceReason =
         readonly conjunct: string;
         readonly at: { readonly module: string; readonly line: number; readonly column: number };
         readonly values: Readonly<Record<string, string>>;
+        readonly comparison?: OperandComparison;
       };
     }
   | {
@@ -320,6 +324,36 @@ export type DivergenceReason =
       readonly values?: Readonly<Record<string, string>>;
     }
   | { readonly kind: "evaluation"; readonly message: string };
+
+/**
+ * The elements in which a logged set, sequence or function differs from the spec's, in TLA+ syntax. An entry
+ * of a function or record has the form `key :> value`.
+ */
+export interface ElementDifference {
+  /** The path to the collection, such as `lists[3]`. */
+  readonly path: string;
+  /** The elements that only the spec's value has. */
+  readonly missing: readonly string[];
+  /** The elements that only the logged value has. */
+  readonly extra: readonly string[];
+  /** The elements that both sequences have, but in a different order. */
+  readonly moved?: readonly string[];
+  /** The first index at which two sequences differ, starting at 1. */
+  readonly firstIndex?: number;
+}
+
+/** How the two collections in a false `=` or `\subseteq` differ. */
+export interface OperandComparison {
+  /** The text of the operand that depends only on arguments, or else of the left operand. */
+  readonly logged: string;
+  /** The text of the other operand. */
+  readonly expected: string;
+  readonly differences: readonly Difference[];
+}
+
+/** The differing elements of a collection, or a single differing value. */
+export type Difference =
+  ElementDifference | { readonly path: string; readonly expected: string; readonly logged: string };
 
 export interface EnabledAction {
   readonly action: string;

@@ -3,6 +3,7 @@ import type { EnabledSteps, EnabledStep } from "./protocol.ts";
 import { diffStates, toItfFields, formatState, type QueryContext, type StateValues } from "./state.ts";
 import { createTypeClashes } from "../check/module/analysis/typeClashes.ts";
 import { NO_DECLARATIONS } from "../spec/actionContext.ts";
+import { STATE_TOO_LARGE } from "../check/explain/divergence.ts";
 import { runProbe, type ProbeFindings, type Successor } from "../check/explain/probeRun.ts";
 import { actionText } from "../replay/graph/stateGraph.ts";
 import { describeTlcError } from "./evaluate.ts";
@@ -48,6 +49,7 @@ const collectSteps = (
   const listedSteps = [...steps.values()].slice(0, MAX_STEPS);
   const isTruncated = findings.truncatedLists.size > 0 || steps.size > MAX_STEPS;
   const truncationReason = isTruncated ? `there are more than ${listedSteps.length} steps` : undefined;
+  if (findings.truncatedLists.has("states")) return { steps: listedSteps, incompleteReason: STATE_TOO_LARGE };
   return {
     steps: listedSteps,
     incompleteReason:

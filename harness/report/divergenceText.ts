@@ -9,8 +9,12 @@ import type {
 } from "../check/checkReport.ts";
 import { groupItems } from "../collections.ts";
 import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../text.ts";
-import { flattenLines, formatBindings, type Lines, formatSpecLocation } from "./lines.ts";
+import { flattenLines, type Lines, formatSpecLocation } from "./lines.ts";
+import { formatElements } from "../check/explain/differenceText.ts";
+import { formatFalseCondition } from "./conditionText.ts";
 import { formatEncodingHints } from "./encodingHints.ts";
+
+export { formatFalseCondition, type FalseCondition } from "./conditionText.ts";
 
 /** The maximum number of enabled steps listed. */
 const MAX_ENABLED = 12;
@@ -44,7 +48,7 @@ export const formatDivergence = (
       : `  ${file}:${line}: event ${event}, ${formatEventPart(divergence)}${formatUnmatchedEvent(divergence)}`,
     otherLines && `  also logged at ${otherLines.map((otherLine) => `${file}:${otherLine}`).join(", ")}`,
     formatReasons(divergence, detail),
-    !initial && !before && formatEnabledActions(divergence),
+    event !== 0 && !initial && !before && formatEnabledActions(divergence),
     formatIncompleteParts(incomplete),
     formatFrontierSize(divergence),
     detail.verbose && frontier.flatMap(formatState),
@@ -69,16 +73,25 @@ export const formatBlockedEvents = (file: string, blockedEvents: readonly Blocke
   const lines = blockedEvents.flatMap(({ after, why: reasons, ...event }) => {
     const prefix = `    ${event.file ?? file}:${event.line}: ${formatEventStep(event)}`;
     return after === undefined
-      ? [`${prefix} is not allowed by the spec`, ...reasons.map((reason) => `      ${formatReason(reason)}`)]
+      ? [
+          `${prefix} is not allowed by the spec`,
+          ...firstPerCondition(reasons).map((reason) => `      ${formatReason(reason, event)}`),
+        ]
       : [`${prefix} must come after ${after.file ?? file}:${after.line}`];
   });
   return lines.length > 0 && ["  the next events of the other processes are blocked too:", ...lines];
 };
 
+/** Keeps one instance of each false condition, which is enough to show that an event is blocked. */
+const firstPerCondition = (reasons: readonly DivergenceReason[]): readonly DivergenceReason[] =>
+  groupItems(reasons, (reason) => JSON.stringify(reason.kind === "guard" ? reason.at : reason)).map(
+    ([first]) => first,
+  );
+
 /** Formats the reasons why an event does not match, and the possible causes. */
 export const formatReasons = (divergence: Divergence, detail: DetailOptions): readonly string[] => [
   ...formatSilentBound(divergence),
-  ...divergence.why.map((reason) => `    ${formatReason(reason)}`),
+  ...divergence.why.map((reason) => `    ${formatReason(reason, divergence)}`),
   ...formatEncodingHints(divergence.why, "traceHint"),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail),
 ];
@@ -106,20 +119,20 @@ const formatUnmatchedEvent = (divergence: Divergence): string => {
  * Formats an event's step, such as `RequestVote(i = S1, j = S2)`, or a placeholder for an event without an
  * action.
  */
-export const formatEventStep = ({ action, args, modelValues }: Step): string =>
-  action === null
-    ? "a step to this state"
-    : truncateText(formatAction({ action, args }, new Set(modelValues)));
+export const formatEventStep = (step: Step): string => truncateText(formatWholeStep(step));
+
+const formatWholeStep = ({ action, args, modelValues }: Step): string =>
+  action === null ? "a step to this state" : formatAction({ action, args }, new Set(modelValues));
 
 type Step = Pick<Divergence, "action" | "args" | "modelValues">;
 
-/** Formats one reason as a single line. */
-export const formatReason = (reason: DivergenceReason): string => {
+/** Formats one reason as a single line. `step` is the event, if it is shown next to the reason. */
+export const formatReason = (reason: DivergenceReason, step?: Step): string => {
   switch (reason.kind) {
     case "state":
       return formatDifference(reason);
     case "guard":
-      return formatFalseCondition(reason);
+      return formatFalseCondition(reason, step && formatWholeStep(step));
     case "law":
       return reason.broken === undefined
         ? `the step would violate ${reason.name}`
@@ -136,34 +149,17 @@ const formatDifference = ({
   expected,
   others = [],
   logged,
+  elements,
 }: Extract<DivergenceReason, { kind: "state" }>): string => {
+  if (elements !== undefined) {
+    const suffix = others.length === 0 ? "" : ", compared with the closest value that the spec allows";
+    return `${elements.path}: the trace ${formatElements(elements)}${suffix}`;
+  }
   const [specText, traceText] =
     others.length === 0
       ? truncateAroundDifference(expected, logged)
       : [truncateText([expected, ...others].join(" or ")), truncateText(logged)];
   return `${path}: the spec expects ${specText}, the trace has ${traceText}`;
-};
-
-export type FalseCondition = Pick<
-  Extract<DivergenceReason, { kind: "guard" }>,
-  "conjunct" | "at" | "values" | "args"
->;
-
-/**
- * Formats a false condition with its values and location. Arguments that already appear among the values are
- * not repeated.
- */
-export const formatFalseCondition = (condition: FalseCondition): string => {
-  const values = formatBindings(condition.values);
-  const args = Object.entries(condition.args)
-    .filter(([name]) => !Object.hasOwn(condition.values, name))
-    .map(([name, value]) => `${name} = ${truncateText(value)}`);
-  return (
-    `this condition is false: ${truncateConjunct(condition.conjunct)}` +
-    (values.length === 0 ? "" : `, where ${values.join(" and ")}`) +
-    (args.length === 0 ? "" : `, for ${args.join(", ")}`) +
-    ` (${formatSpecLocation(condition.at)})`
-  );
 };
 
 /** The maximum number of possible causes shown without `verbose`. */
@@ -189,15 +185,6 @@ export const formatEvidence = ({ rest: matchedAfterCount, whole: reachesEnd }: L
     return ` (with this correction, the ${reachesEnd ? "last" : "next"} event matches)`;
   return ` (with this correction, ${reachesEnd ? `all ${matchedAfterCount} remaining` : `the next ${matchedAfterCount}`} events match)`;
 };
-
-/**
- * The maximum length of a printed conjunct. A quantified conjunct can be a whole action, and its location
- * points to the rest.
- */
-const MAX_CONJUNCT_LENGTH = 120;
-
-const truncateConjunct = (conjunct: string): string =>
-  conjunct.length <= MAX_CONJUNCT_LENGTH ? conjunct : `${conjunct.slice(0, MAX_CONJUNCT_LENGTH)}...`;
 
 const formatEnabledActions = (divergence: Divergence): readonly string[] => {
   const { enabled, forbidden: violatingSteps = [], incomplete = [] } = divergence;

@@ -1,6 +1,6 @@
 import { splitActionNames, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { canonicalText, sameValue, type LeafDifference, type TlaValue } from "../../spec/value.ts";
+import { canonicalText, sameValue, type TlaValue } from "../../spec/value.ts";
 import type {
   Divergence,
   EnabledAction,
@@ -13,6 +13,8 @@ import { modelValuesIn } from "../search/waitingEvent.ts";
 import { argumentsMatch, requiredValue, stateDifferences, type StateShape } from "../module/requiredValue.ts";
 import { namedArguments } from "../module/moduleMessages.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
+import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
+import { formatDifferences } from "./differenceText.ts";
 import { explainDomains, explainGuards, explainProperty, listOtherInstances } from "./guardReasons.ts";
 import type { DivergenceEvidence, ProbeFindings, ProbeExtent, Successor } from "./probeRun.ts";
 
@@ -134,7 +136,7 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
  */
 interface Candidate {
   readonly violations: Successor["broken"];
-  readonly differences: readonly LeafDifference[];
+  readonly differences: readonly ValueDifference[];
 }
 
 /**
@@ -167,7 +169,7 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
   const [nearest] = allCandidates.toSorted(
     (left, right) =>
       Number(violatesProperty(left)) - Number(violatesProperty(right)) ||
-      left.differences.length - right.differences.length,
+      compareByDistance(left.differences, right.differences),
   );
   const disabledReasons = candidates.length === 0 ? explainNoSuccessor(evidence) : [];
   if (nearest === undefined) return disabledReasons;
@@ -182,6 +184,10 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
     ...(violatesProperty(nearest) ? explainViolations([nearest], evidence) : []),
   ];
 };
+
+const compareByDistance = (left: Candidate["differences"], right: Candidate["differences"]): number =>
+  left.length - right.length ||
+  countDifferences(left.map(toDifference)) - countDifferences(right.map(toDifference));
 
 /**
  * Returns the differences between each frontier state and the logged state. States without differences are
@@ -201,7 +207,7 @@ const diffState = (
  * Returns the alternative values for a leaf, taken from the candidates that differ from the trace only in
  * that leaf.
  */
-const findAlternativeValues = ({ path, expected }: LeafDifference, candidates: readonly Candidate[]) => {
+const findAlternativeValues = ({ path, expected }: ValueDifference, candidates: readonly Candidate[]) => {
   const values = candidates.flatMap((candidate) => {
     const [leaf, ...otherLeaves] = candidate.differences;
     return leaf?.path === path && otherLeaves.length === 0 && !violatesProperty(candidate)
@@ -260,8 +266,10 @@ const explainDisabledAction = (evidence: DivergenceEvidence): readonly Divergenc
 };
 
 const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): string => {
-  if (!hasComputedSuccessors(evidence.extent)) return `could not determine why ${action} is not allowed`;
   const instanceTexts = listOtherInstances(evidence);
+  const mayHaveSuccessor = instanceTexts.length === 0 && evidence.truncatedLists.has("successors");
+  if (!hasComputedSuccessors(evidence.extent) || mayHaveSuccessor)
+    return `could not determine why ${action} is not allowed`;
   return instanceTexts.length > 0
     ? `${action} has no instance with these arguments: they are outside the sets that Next quantifies over${formatInstances(instanceTexts)}`
     : `${action} has no successor in any state that matches the events before it`;
@@ -299,16 +307,31 @@ const findIncompleteParts = (
   if (evidence.truncatedLists.has("successors")) {
     const count = evidence.successors.filter((successor) => matchesAction(successor, evidence)).length;
     const message = `there are more than ${count} successors; ${count} were examined`;
-    truncatedParts.push({ what: "successors", reason: message });
+    truncatedParts.push({
+      what: "successors",
+      reason: evidence.truncatedLists.has("states") ? STATE_TOO_LARGE : message,
+    });
   }
-  const overflowReason = stepCount === 0 ? "there are too many" : `there are more than ${stepCount}`;
-  if (isTruncated || evidence.truncatedLists.has("steps"))
-    truncatedParts.push({ what: "enabled", reason: overflowReason });
+  const omissionReason = describeOmittedSteps(evidence, stepCount, isTruncated);
+  if (omissionReason !== undefined) truncatedParts.push({ what: "enabled", reason: omissionReason });
   return [
     ...skippedParts.map((part) => ({ what: part, reason })),
     ...truncatedParts.filter(({ what: part }) => !skippedParts.includes(part)),
   ];
 };
+
+/** Returns why the list of enabled steps is incomplete, or undefined if the probe run omitted no step. */
+const describeOmittedSteps = (
+  { truncatedLists }: ProbeFindings,
+  stepCount: number,
+  isTruncated: boolean,
+): string | undefined => {
+  if (truncatedLists.has("states")) return STATE_TOO_LARGE;
+  if (truncatedLists.has("arguments")) return "their arguments range over an infinite or very large set";
+  return isTruncated || truncatedLists.has("steps") ? `there are more than ${stepCount}` : undefined;
+};
+
+export const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
 
 const ALL_PARTS: readonly IncompletePart["what"][] = ["states", "guards", "successors", "enabled"];
 
@@ -354,6 +377,7 @@ const summarize = (step: string, [first]: readonly DivergenceReason[]): string =
   if (first === undefined) return `${step} is not allowed by the spec in this state`;
   switch (first.kind) {
     case "state":
+      if (first.elements) return `after ${step}, the trace's ${formatDifferences([first.elements])}`;
       return `${step} leads to ${first.path} = ${[first.expected, ...(first.others ?? [])].join(" or ")}, the trace has ${first.logged}`;
     case "guard":
       return `${step} is not enabled: ${first.conjunct} is false`;
@@ -385,7 +409,7 @@ const explainInitialState = (
     diffState(state, evidence).length === 0 ? [property] : [],
   );
   if (violatedProperties.length > 0) return [...new Set(violatedProperties)].toSorted().map(toPropertyReason);
-  const [nearest] = diffFrontier(evidence).toSorted((left, right) => left.length - right.length);
+  const [nearest] = diffFrontier(evidence).toSorted(compareByDistance);
   const isCloser = reasons[0]?.kind !== "state" || (nearest?.length ?? 0) <= reasons.length;
   if (nearest === undefined || !(isCloser || logsInitialState(evidence))) return null;
   return nearest.map((leaf) => ({ kind: "state", ...leaf }));
@@ -393,6 +417,8 @@ const explainInitialState = (
 
 const summarizeInitialState = ([first]: readonly DivergenceReason[], state: string): string => {
   if (first?.kind === "law") return `${state} violates ${first.name}`;
+  if (first?.kind === "state" && first.elements)
+    return `in ${state}, the trace's ${formatDifferences([first.elements])}`;
   return first?.kind === "state"
     ? `${state} has ${first.path} = ${first.expected}, the trace has ${first.logged}`
     : `${state} does not match the spec`;

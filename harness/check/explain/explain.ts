@@ -195,13 +195,13 @@ const buildExplanation = (
   };
 };
 
-const markAsSampled = (divergence: Divergence, stateCount: number, examinedCount: number): Divergence => ({
-  ...divergence,
-  incomplete: [
-    ...(divergence.incomplete ?? []),
-    { what: "states", reason: `there are ${stateCount}; ${examinedCount} were examined` },
-  ],
-});
+const markAsSampled = (divergence: Divergence, stateCount: number, examinedCount: number): Divergence => {
+  const incomplete = [...(divergence.incomplete ?? [])];
+  incomplete.push({ what: "states", reason: `there are ${stateCount}; ${examinedCount} were examined` });
+  if (!incomplete.some(({ what: part }) => part === "enabled"))
+    incomplete.push({ what: "enabled", reason: "only some of the matching states were examined" });
+  return { ...divergence, incomplete };
+};
 
 /** The maximum number of probe runs. Each costs a TLC startup, or at worst its whole time limit. */
 const MAX_RUNS = 8;

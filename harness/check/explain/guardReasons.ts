@@ -1,3 +1,4 @@
+import { groupItems } from "../../collections.ts";
 import { fromItf, canonicalText, type TlaValue } from "../../spec/value.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import { truncateText, needsTruncation } from "../../text.ts";
@@ -5,6 +6,8 @@ import type { DivergenceReason } from "../checkReport.ts";
 import type { FailedGuard } from "../module/moduleMessages.ts";
 import type { DivergenceEvidence } from "./probeRun.ts";
 import type { Guard, DomainFailure } from "../module/guardTable.ts";
+import { comparesLargeValues, countDifferences } from "../module/valueDifference.ts";
+import { compareOperands } from "./operandComparison.ts";
 import { findNearestElement } from "./nearestElement.ts";
 
 /**
@@ -22,7 +25,21 @@ export const explainGuards = (evidence: DivergenceEvidence): readonly Divergence
         right.guard.at.line - left.guard.at.line ||
         compareByText(left.failedGuard, right.failedGuard),
     );
-  return deduplicate(conditions.map(({ guard, failedGuard }) => explainGuard(guard, failedGuard, evidence)));
+  const reasons = conditions.map(({ guard, failedGuard }) => explainGuard(guard, failedGuard, evidence));
+  return keepClosestComparisons(reasons);
+};
+
+type GuardReason = Extract<DivergenceReason, { kind: "guard" }>;
+
+/**
+ * Removes duplicates, and keeps a comparison of large values only for the frontier state that comes closest.
+ * The other states would add the elements of concurrent operations, which are not part of the problem.
+ */
+const keepClosestComparisons = (reasons: readonly GuardReason[]): readonly GuardReason[] => {
+  const distance = ({ comparison }: GuardReason): number => countDifferences(comparison?.differences ?? []);
+  return groupItems(reasons, (reason) =>
+    JSON.stringify(comparesLargeValues(reason) ? [reason.at, reason.args] : reason),
+  ).map((group) => group.reduce((best, reason) => (distance(reason) < distance(best) ? reason : best)));
 };
 
 /** Pairs each failed guard that TLC printed with its entry in the guard table. */
@@ -130,11 +147,7 @@ const findNearestIfLarge = (value: TlaValue, set: string) =>
 const compareByText = (left: FailedGuard, right: FailedGuard): number =>
   JSON.stringify(left) < JSON.stringify(right) ? -1 : 1;
 
-const explainGuard = (
-  guard: Guard,
-  failedGuard: FailedGuard,
-  evidence: DivergenceEvidence,
-): DivergenceReason => {
+const explainGuard = (guard: Guard, failedGuard: FailedGuard, evidence: DivergenceEvidence): GuardReason => {
   const condition = describeCondition(guard, failedGuard, evidence);
   return {
     kind: "guard",
@@ -165,15 +178,17 @@ const describeCondition = (
   const boundVariables = guard.boundNames.map(
     (name, index) => [name, failedGuard.bound[index] ?? ""] as const,
   );
-  const values = guard.subexpressions.map(
-    (range, index) => [source(range), failedGuard.values[index] ?? ""] as const,
-  );
+  const values = guard.subexpressions
+    .map((range, index) => [source(range), failedGuard.values[index] ?? ""] as const)
+    .filter(([text, value]) => text !== value);
+  const comparison = guard.comparison && compareOperands(guard.comparison, new Map(values), source);
   const { module, line, column } = guard.at;
   return {
     args: Object.fromEntries(boundVariables),
     conjunct: guard.isNegated === true ? negate(source(guard.at)) : source(guard.at),
     at: { module, line, column },
-    values: Object.fromEntries(values.filter(([text, value]) => text !== value)),
+    values: Object.fromEntries(values),
+    ...(comparison && { comparison }),
   };
 };
 

@@ -6,7 +6,7 @@ import type { TlcSession } from "../../tlc/job.ts";
 import type { ComparisonPolicy } from "../module/analysis/typeClashes.ts";
 import { runTraceSpec, type TraceSpecRun } from "../module/runTraceSpec.ts";
 import type { Guard } from "../module/guardTable.ts";
-import type { FailedGuard, ModuleMessage } from "../module/moduleMessages.ts";
+import type { FailedGuard, ModuleMessage, OmittedList } from "../module/moduleMessages.ts";
 import { writeProbeFiles, type ProbeDepth } from "../module/probeModule.ts";
 import type { ExpandedStep, Segment } from "../input/composition.ts";
 import type { StateShape } from "../module/requiredValue.ts";
@@ -36,7 +36,7 @@ export interface ProbeFindings {
   /** The successors of the event's action, up to a limit, and one successor for each other kind of step. */
   readonly successors: readonly Successor[];
   /** The lists that were truncated because they were too long. */
-  readonly truncatedLists: ReadonlySet<"successors" | "steps">;
+  readonly truncatedLists: ReadonlySet<OmittedList>;
   readonly failedGuards: readonly FailedGuardInState[];
   /** The initial states that violate a property. */
   readonly invalidInitialStates: readonly {
@@ -145,7 +145,7 @@ const createCollector = () => {
   const [frontier, statesBeyondBound] = [new Map<string, readonly TlaValue[]>(), new Set<string>()];
   const [successors, failedGuards]: [Successor[], FailedGuardInState[]] = [[], []];
   const invalidInitialStates: { state: readonly TlaValue[]; property: string }[] = [];
-  const truncatedLists = new Set<"successors" | "steps">();
+  const truncatedLists = new Set<OmittedList>();
   const addMessage = (message: ModuleMessage): void => {
     if (message.kind === "frontier") frontier.set(stateText(message.state), message.state);
     if (message.kind === "beyondSilentBound") statesBeyondBound.add(stateText(message.state));
@@ -153,7 +153,7 @@ const createCollector = () => {
     if (message.kind === "propertyViolation" && message.state !== undefined)
       invalidInitialStates.push({ state: message.state, property: message.name });
     if (message.kind === "truncated") truncatedLists.add(message.omittedList);
-    if (message.kind === "stateTooLarge") truncatedLists.add("successors").add("steps");
+    if (message.kind === "stateTooLarge") truncatedLists.add("successors").add("states");
     if (message.kind === "guards")
       failedGuards.push(...message.failed.map((guard) => ({ ...guard, stateNumber: frontier.size })));
   };

@@ -30,8 +30,8 @@ LOCAL Conf_LeaveOut(trace, what) ==
           /\ Conf_Print(<<"Conf", "more", trace, what>>)
   /\ FALSE
 
-\* Replaces a domain that is too large to list its steps with the empty set, and reports the omission.
-Conf_Unlisted(trace) == IF Conf_LeaveOut(trace, "steps") THEN {} ELSE {}
+\* Replaces a domain that is too large to list its steps with a subset, and reports the omission.
+Conf_Unlisted(trace, subset) == IF Conf_LeaveOut(trace, "arguments") THEN subset ELSE subset
 
 \* TRUE if the budget allows one more successor of the event's own action, which is then counted.
 Conf_Spend(trace, probe) ==

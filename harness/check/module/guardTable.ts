@@ -2,12 +2,17 @@ import type { Scope } from "../../spec/scope.ts";
 import { symbolsUsedBy, type Expression } from "../../spec/expression.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { printExpression } from "../../spec/printExpression.ts";
-import { explanatorySubexpressions } from "./analysis/subexpressions.ts";
+import {
+  explanatorySubexpressions,
+  findFailedComparison,
+  type FailedComparison,
+} from "./analysis/subexpressions.ts";
 
 /** A conjunct that may be false, with the subexpressions whose values explain the failure. */
 export interface Guard {
   readonly at: SourceRange;
   readonly subexpressions: readonly SourceRange[];
+  readonly comparison?: FailedComparison;
   /** The names of the bound symbols and parameters that the conjunct refers to, outermost first. */
   readonly boundNames: readonly string[];
   /** The number of conjuncts of the same instance that held before this one failed. */
@@ -109,6 +114,7 @@ export const addFailedGuard = (
   const number = table.add({
     ...guard,
     subexpressions: shownExpressions.map(({ at }) => at),
+    comparison: findFailedComparison(expression),
     boundNames: usedSymbols.map(({ name }) => name),
     passedConjunctCount,
     isStepLevel,

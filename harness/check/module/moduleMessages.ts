@@ -41,10 +41,7 @@ type MessageContent =
       readonly recordedValue: TlaValue;
     }
   | { readonly kind: "guards"; readonly failed: readonly FailedGuard[] }
-  /**
-   * Some successors of the event's own action, or some other steps, were omitted because there are too many.
-   */
-  | { readonly kind: "truncated"; readonly omittedList: "successors" | "steps" }
+  | { readonly kind: "truncated"; readonly omittedList: OmittedList }
   | {
       readonly kind: "next";
       readonly probe: number;
@@ -54,6 +51,14 @@ type MessageContent =
       /** The properties that the step or its post-state violates. */
       readonly broken: readonly ViolatedProperty[];
     };
+
+/**
+ * What a probe run can omit: successors of the event's own action, other steps, the arguments in a domain that
+ * is too large to enumerate, and states that contain such a set.
+ */
+export type OmittedList = (typeof OMITTED_LISTS)[number];
+
+const OMITTED_LISTS = ["successors", "steps", "arguments", "states"] as const;
 
 /** The values of the variables. */
 type State = readonly TlaValue[];
@@ -156,7 +161,7 @@ const PARSERS: Readonly<Record<string, (values: readonly TlaValue[]) => MessageC
   }),
   more: ([omittedKind]) => ({
     kind: "truncated",
-    omittedList: asString(omittedKind) === "steps" ? "steps" : "successors",
+    omittedList: OMITTED_LISTS.find((list) => list === asString(omittedKind)) ?? "successors",
   }),
   next: ([probe, args, before, after, violations]) => ({
     kind: "next",

@@ -157,9 +157,11 @@ const probeDefinition = (
   const loggedNames = { parameters: parameters[actionIndex] ?? [], constants };
   // For a large domain, only the event's own arguments are tried.
   const binders = rewriteBinders(probe, loggedNames, ({ set, isLarge, values }) => {
-    const fallback = `(IF ${isEventAction} THEN ${set} ELSE Conf_Unlisted(Conf_tid))`;
+    const fallback = `(IF ${isEventAction} THEN ${set} ELSE Conf_Unlisted(Conf_tid, {}))`;
     const largeDomain =
-      values === null ? fallback : `(IF ${values.isLogged} THEN ${values.members} ELSE ${fallback})`;
+      values === null
+        ? fallback
+        : `(IF ${values.isLogged} THEN Conf_Unlisted(Conf_tid, ${values.members}) ELSE ${fallback})`;
     return `(IF ${isLarge} THEN ${largeDomain} ELSE ${set})`;
   });
   const after = [...probe.after, printConjunct];

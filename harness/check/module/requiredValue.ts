@@ -17,11 +17,10 @@ import {
   set,
   string,
   type TlaValue,
-  diffValues,
   entriesOf,
-  type LeafDifference,
 } from "../../spec/value.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { diffByElements, type ValueDifference } from "./valueDifference.ts";
 
 /**
  * The spec's values that correspond to a logged value: the value after the step and, for logged changes, the
@@ -190,7 +189,7 @@ export const stateDifferences = (
   event: TraceEvent,
   { before, after: state }: Record<"before" | "after", readonly TlaValue[]>,
   { variables, modelValues }: StateShape,
-): readonly LeafDifference[] =>
+): readonly ValueDifference[] =>
   Object.entries(event.state ?? {}).flatMap(([name, logged]) => {
     const index = variables.indexOf(name);
     const after = state[index];
@@ -207,9 +206,9 @@ const loggedDifferences = (
   path: string,
   logged: LoggedValue,
   specValues: SpecValues & { readonly after: TlaValue },
-): readonly LeafDifference[] => {
+): readonly ValueDifference[] => {
   if (!isPartialFunction(logged))
-    return diffValues(path, specValues.after, requiredValue(logged, specValues));
+    return diffByElements(path, specValues.after, requiredValue(logged, specValues));
   return logged["#at"].flatMap(([key, image]) => {
     const point = fromItf(key, specValues.modelValues);
     const entryPath = `${path}[${canonicalText(point)}]`;

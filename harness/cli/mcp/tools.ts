@@ -312,17 +312,22 @@ const listEnabledSteps = async ({
   const lines = [
     `${location}${otherStateCount === 0 ? "" : `, in one of ${otherStateCount + 1} matching states`}:`,
     ...Object.entries(state).map(([name, value]) => `  ${name} = ${truncateText(value)}`),
-    steps.length === 0 ? "no step is enabled" : "enabled steps:",
+    steps.length === 0 && truncationNote === undefined ? "no step is enabled" : "enabled steps:",
     ...steps.map(
       ({ text, changes, violates }) =>
         `  ${text}: ${changes.map(formatChange).join("; ") || "changes nothing"}${violates.length === 0 ? "" : `; violates ${violates.join(", ")}`}`,
     ),
-    ...(truncationNote === undefined ? [] : [truncationNote]),
+    ...(truncationNote === undefined ? [] : [`could not determine all enabled steps: ${truncationNote}`]),
   ];
   const texts = steps.slice(0, 50).map(({ text }) => truncateText(text));
   return {
     text: lines.join("\n"),
-    data: { event, ...(locatedEvent && { line: locatedEvent.line }), steps: texts },
+    data: {
+      event,
+      ...(locatedEvent && { line: locatedEvent.line }),
+      steps: texts,
+      ...(truncationNote !== undefined && { incomplete: truncationNote }),
+    },
   };
 };
 

@@ -1,9 +1,10 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import { pathSegment, fromItf, canonicalText } from "../../../spec/value.ts";
-import type { EnabledAction, LikelyCause } from "../../checkReport.ts";
+import { truncateText } from "../../../text.ts";
+import type { EnabledAction } from "../../checkReport.ts";
 import type { Move } from "./variant.ts";
 
-/** The maximum number of alternative steps or state leaves listed in one sentence. */
+/** The maximum number of alternative steps listed in one sentence. */
 const MAX_LISTED = 3;
 
 /**
@@ -52,13 +53,6 @@ export const formatAlternatives = (
   steps: readonly EnabledAction[],
   modelValues: ReadonlySet<string>,
 ): string => {
-  const texts = steps.slice(0, MAX_LISTED).map((step) => formatActionCall(step, modelValues));
+  const texts = steps.slice(0, MAX_LISTED).map((step) => truncateText(formatActionCall(step, modelValues)));
   return texts.join(" or ") + (steps.length > MAX_LISTED ? ` or ${steps.length - MAX_LISTED} more` : "");
-};
-
-export const formatLeaves = (leaves: NonNullable<LikelyCause["leaves"]>): string => {
-  const texts = leaves
-    .slice(0, MAX_LISTED)
-    .map(({ path, expected, logged }) => `${path} = ${logged} instead of ${expected}`);
-  return texts.join(", ") + (leaves.length > MAX_LISTED ? ` and ${leaves.length - MAX_LISTED} more` : "");
 };

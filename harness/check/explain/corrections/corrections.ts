@@ -18,7 +18,9 @@ import {
 } from "./correctionRun.ts";
 import type { ExpandedStep, Segment } from "../../input/composition.ts";
 import { argumentsMatch, stateDifferences } from "../../module/requiredValue.ts";
-import { formatAlternatives, formatOtherPositions, formatLeaves, formatMove } from "./correctionText.ts";
+import { countDifferences, toDifference } from "../../module/valueDifference.ts";
+import { formatDifferences } from "../differenceText.ts";
+import { formatAlternatives, formatOtherPositions, formatMove } from "./correctionText.ts";
 
 /** A diverging trace and its search result. */
 interface DivergingTrace {
@@ -342,14 +344,20 @@ const describeWrongValue = (corrections: EventCorrections, context: CauseContext
     .flatMap((correction) => {
       const after = correction.recordedValue.kind === "seq" ? correction.recordedValue.elements : [];
       const leaves = stateDifferences(event, { before: [], after }, shape);
-      return leaves.length === 0 ? [] : [{ correction, leaves, key: JSON.stringify(leaves) }];
+      const distance = countDifferences(leaves.map(toDifference));
+      return leaves.length === 0 ? [] : [{ correction, leaves, distance, key: JSON.stringify(leaves) }];
     })
-    .toSorted((left, right) => left.leaves.length - right.leaves.length || (left.key < right.key ? -1 : 1));
+    .toSorted(
+      (left, right) =>
+        left.leaves.length - right.leaves.length ||
+        left.distance - right.distance ||
+        (left.key < right.key ? -1 : 1),
+    );
   if (nearest === undefined) return [];
   const { correction, leaves } = nearest;
   // An event without an action matches any step, so a wrong value is plausible only if a single leaf differs.
   const rank = event.action !== undefined || leaves.length === 1 ? "value" : "implausibleValue";
-  const text = `event ${event.seq} has a wrong value: ${formatLeaves(leaves)}`;
+  const text = `event ${event.seq} has a wrong value: ${formatDifferences(leaves.map(toDifference))}`;
   return [createCause(correction, context, rank, { kind: "value", leaves, text })];
 };
 

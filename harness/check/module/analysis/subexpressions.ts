@@ -2,11 +2,13 @@ import { isConstant } from "../../../spec/actionContext.ts";
 import {
   isConjunction,
   isDisjunction,
+  subexpressionsOf,
   type Expression,
   type OperatorRef,
   type SpecModel,
 } from "../../../spec/expression.ts";
 import { isStandardModule } from "../../../spec/specModel.ts";
+import type { SourceRange } from "../../../tlc/messages.ts";
 
 /** The maximum number of subexpressions shown for one conjunct. */
 const MAX_SUBEXPRESSIONS = 8;
@@ -65,6 +67,33 @@ export const comparedOperands = (expression: Expression): readonly Expression[] 
   if (expression.operator.name === "\\lnot") return expression.operands.flatMap(comparedOperands);
   return COMPARISONS.has(expression.operator.name) ? expression.operands : [];
 };
+
+/** The operands of a false comparison, and the relation that `logged` should have had to `expected`. */
+export interface FailedComparison {
+  readonly logged: SourceRange;
+  readonly expected: SourceRange;
+  readonly relation: "equal" | "subset" | "superset";
+}
+
+/** Returns the last equation or inclusion that must be false if the formula has the given truth value. */
+export const findFailedComparison = (formula: Expression, truth = false): FailedComparison | undefined => {
+  if (formula.kind !== "apply") return undefined;
+  const { name } = formula.operator;
+  const [first, last] = [formula.operands[0], formula.operands.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  if (name === "\\lnot") return findFailedComparison(first, !truth);
+  if (!truth && (name === "=>" || isDisjunction(formula))) return findFailedComparison(last);
+  if (!(truth ? ["/=", "#"] : ["=", "\\subseteq"]).includes(name)) return undefined;
+  const isInclusion = name === "\\subseteq";
+  return first.level > 0 && last.level === 0 && !isFixed(last)
+    ? { logged: last.at, expected: first.at, relation: isInclusion ? "superset" : "equal" }
+    : { logged: first.at, expected: last.at, relation: isInclusion ? "subset" : "equal" };
+};
+
+/** Returns whether an expression mentions no parameter, so that its value cannot come from the trace. */
+const isFixed = (expression: Expression): boolean =>
+  !(expression.kind === "apply" && expression.operator.kind === "parameter") &&
+  subexpressionsOf(expression).every(isFixed);
 
 interface Candidate {
   readonly term: Expression;

@@ -1,0 +1,50 @@
+import { truncateAroundDifference, truncateText } from "../../text.ts";
+import type { Difference, ElementDifference } from "../checkReport.ts";
+
+/** The length of text after which further elements are only counted. */
+const MAX_LIST_LENGTH = 100;
+
+const joinElements = (texts: readonly string[]): string => {
+  let length = 0;
+  const listedTexts = texts.filter((text) => {
+    const hasRoom = length < MAX_LIST_LENGTH;
+    length += text.length + ", ".length;
+    return hasRoom;
+  });
+  const omittedCount = texts.length - listedTexts.length;
+  return listedTexts.join(", ") + (omittedCount > 0 ? ` and ${omittedCount} more` : "");
+};
+
+/** Formats the predicate of a sentence about the logged value, such as `is missing 3, 7 and has extra 9`. */
+export const formatElements = ({ missing, extra, moved = [], firstIndex }: ElementDifference): string => {
+  const format = (texts: readonly string[]): string => joinElements(texts.map((text) => truncateText(text)));
+  // One missing and one extra element are probably two versions of the same element.
+  const [missingText, extraText] =
+    missing.length === 1 && extra.length === 1
+      ? truncateAroundDifference(missing.join(), extra.join())
+      : [format(missing), format(extra)];
+  const clauses = [
+    ...(missing.length > 0 ? [`is missing ${missingText}`] : []),
+    ...(extra.length > 0 ? [`has extra ${extraText}`] : []),
+    ...(moved.length > 0 ? [`has ${format(moved)} out of order`] : []),
+  ];
+  return (
+    clauses.join(" and ") + (firstIndex === undefined ? "" : ` (first difference at index ${firstIndex})`)
+  );
+};
+
+/** The maximum number of differences listed in one sentence. */
+const MAX_DIFFERENCES = 3;
+
+/** Formats differences as one sentence, such as `n = 2 instead of 1, s is missing 3`. */
+export const formatDifferences = (differences: readonly Difference[]): string => {
+  const texts = differences
+    .slice(0, MAX_DIFFERENCES)
+    .map((difference) =>
+      "missing" in difference
+        ? `${difference.path} ${formatElements(difference)}`
+        : `${difference.path} = ${truncateAroundDifference(difference.logged, difference.expected).join(" instead of ")}`,
+    );
+  const omittedCount = differences.length - texts.length;
+  return texts.join(", ") + (omittedCount > 0 ? ` and ${omittedCount} more` : "");
+};

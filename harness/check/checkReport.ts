@@ -1,6 +1,7 @@
 import type { ItfValue } from "../../traces/format/itf.ts";
 import type { TimelineEntry } from "../../traces/logs/logEvent.ts";
 import type { Problem } from "../../traces/problem.ts";
+import type { Deadline } from "../spec/actionContext.ts";
 import type { Verdict } from "../verdict.ts";
 import type { EvaluationError } from "../spec/evaluationError.ts";
 import type { CoverageReport } from "./result/coverageReport.ts";
@@ -72,6 +73,14 @@ export interface TraceReport {
    * the diverging event.
    */
   readonly broken?: readonly PropertyViolation[];
+  /** The liveness properties that are pending at the end of a run that does not diverge. Absent if there are none. */
+  readonly pending?: {
+    readonly obligations: readonly PendingObligation[];
+    /** Whether the logs allow other orders of the events, in which other obligations may be pending. */
+    readonly hasOtherOrders: boolean;
+    /** The reasons why `obligations` may be incomplete. */
+    readonly untracked?: readonly string[];
+  };
   /** The timeline of the run, as returned by `fromRun` in the config file. */
   readonly story?: readonly TimelineEntry[];
   /** Present only if silent actions are declared. */
@@ -99,6 +108,25 @@ export interface TraceReport {
   readonly expected?: { readonly line: number; readonly mistake: string; readonly met: boolean };
   /** Present for a conforming run if `--witness` is set. */
   readonly witness?: WitnessReport;
+}
+
+/** An instance of a liveness property whose goal has not been reached. */
+export interface PendingObligation {
+  /** The name of the PROPERTY in the cfg. */
+  readonly name: string;
+  /** The condition that has to become true, as written in the spec. */
+  readonly goal: string;
+  /** The values of the quantified symbols, in TLA+ syntax. */
+  readonly args: Readonly<Record<string, string>>;
+  /** The event since which it is pending, or null if it is pending from the start. */
+  readonly since: Omit<EventLocation, "args"> | null;
+  readonly deadline?: Deadline;
+}
+
+/** The obligations that are not met by their deadline, or by the end of a complete run. */
+export interface UnmetObligations {
+  readonly by: "deadline" | "end";
+  readonly obligations: readonly PendingObligation[];
 }
 
 /** The files of a witness. If `reason` is absent, all other keys are present. */
@@ -146,6 +174,7 @@ export type InconclusiveCause =
   | "evaluation"
   | "gap"
   | "impure-spec"
+  | "missing-times"
   | "open-initial-state"
   | "open-state"
   | "state-too-large"
@@ -194,6 +223,8 @@ export interface Divergence extends EventLocation {
   readonly initial?: true;
   /** Set if the state that the event logs before its step differs from the spec's state. */
   readonly before?: true;
+  /** Set if the event matches, but a deadline has passed at this event, or the run must not end with it. */
+  readonly unmet?: UnmetObligations;
   /** The step of a composed event that did not match. `action` and `args` then describe that step. */
   readonly part?: EventPart;
   /** The bound on silent steps before each event. Present only if silent actions are declared. */

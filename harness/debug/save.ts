@@ -77,7 +77,7 @@ export interface SystemSettings {
 interface TestOptions {
   /** The options that are paths, relative to the working directory. */
   readonly files: Readonly<Record<string, string>>;
-  readonly values: Readonly<Record<string, string | number | readonly string[]>>;
+  readonly values: Readonly<Record<string, string | number | boolean | readonly string[]>>;
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   type Lines,
   formatListLine,
 } from "./lines.ts";
+import { formatPending } from "./obligationText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 
 /**
@@ -122,15 +123,18 @@ const reasonKey = (reason: DivergenceReason): string => {
 
 /**
  * Formats each cause once, using the shortest trace that has it. Conforming traces appear only in the
- * summary.
+ * summary, except for the first few with pending obligations.
  */
 const formatGroupedTraces = (
   traces: readonly TraceReport[],
   explainCommand: CheckReport["explain"],
 ): readonly string[] => {
   const causes = new Map(groupByCause(traces).map(([shortest, ...duplicates]) => [shortest, duplicates]));
+  const unlisted = new Set(
+    traces.filter(({ verdict, pending }) => verdict === "conforms" && pending).slice(MAX_FILES),
+  );
   return traces
-    .filter((trace) => trace.verdict !== "diverges" || causes.has(trace))
+    .filter((trace) => (trace.verdict === "diverges" ? causes.has(trace) : !unlisted.has(trace)))
     .flatMap((trace) =>
       flattenLines(
         formatTrace(trace, { verbose: false, explain: explainCommand }),
@@ -172,8 +176,10 @@ export const formatTrace = (
 ): readonly string[] => {
   const { file, verdict, events, matched, expected, divergence, waiting: blockedEvents = [] } = trace;
   const heading = `${verdict.padEnd(12)} ${file}: ${matched} of ${pluralize(events, "event")} matched`;
-  if (verdict === "conforms")
-    return verbose ? flattenLines(heading, formatSilentSteps(trace), formatSearch(trace)) : [];
+  const pending = formatPending(trace, verbose);
+  if (verdict === "conforms" && verbose)
+    return flattenLines(heading, pending, formatSilentSteps(trace), formatSearch(trace));
+  if (verdict === "conforms") return flattenLines(pending.length > 0 && heading, pending);
   const command = buildExplainCommand(trace, explainCommand);
   const expectationText = expected?.met
     ? "as expected by the trace header"
@@ -181,6 +187,7 @@ export const formatTrace = (
   return flattenLines(
     heading,
     formatInconclusiveReason(trace),
+    pending,
     divergence &&
       !hasOnlyPropertyViolations(trace) &&
       formatDivergence(file, divergence, { verbose, command }),
@@ -215,6 +222,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
   const count = (verdict: string): number => traces.filter((trace) => trace.verdict === verdict).length;
   const sum = (key: "matched" | "events" | "stuttering" | "unanswered"): number =>
     traces.reduce((total, trace) => total + (trace[key] ?? 0), 0);
+  const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
   const causeCount = groupByCause(traces).length;
   const causeText = causeCount < count("diverges") ? ` for ${pluralize(causeCount, "reason")}` : "";
   const cacheText = `; ${cache.hits} of ${pluralize(cache.hits + cache.misses, "verdict")} from the cache`;
@@ -238,6 +246,8 @@ const formatSummary = (report: CheckReport): readonly string[] => {
     // Report indeterminate operations, because an implementation that hung or crashed may still conform.
     sum("unanswered") > 0 &&
       `indeterminate: ${pluralize(sum("unanswered"), "operation")} had no response and may or may not have taken effect`,
+    pendingCount > 0 &&
+      `pending: ${pluralize(pendingCount, "trace")} ended with a liveness property not yet met`,
     count("inconclusive") > 0 &&
       "inconclusive: see docs/results.md for the possible causes and how to fix them",
   );

@@ -7,6 +7,7 @@ import type {
   BlockedEvent,
   DivergenceReason,
 } from "../check/checkReport.ts";
+import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../collections.ts";
 import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../text.ts";
 import { flattenLines, type Lines, formatSpecLocation } from "./lines.ts";
@@ -42,6 +43,12 @@ export const formatDivergence = (
     incomplete = [],
     frontier,
   } = divergence;
+  if (divergence.unmet !== undefined)
+    return [
+      `  ${file}:${line}: at event ${event}, ${formatEventStep(divergence)}, ${divergence.summary}`,
+      ...formatSilentBound(divergence),
+      ...formatObligations(traceFile, divergence.unmet.obligations, detail.verbose),
+    ];
   return flattenLines(
     event === 0
       ? `  ${traceFile}: the spec has no valid initial state`

@@ -120,8 +120,10 @@ const modelRow = ({ models }: ModelReport): Row => {
 
 const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
   const sum = (key: "matched" | "events"): number => traces.reduce((total, trace) => total + trace[key], 0);
+  const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
   const details = [
     `${pluralize(traces.length, "trace")}, ${sum("matched")} of ${sum("events")} events matched`,
+    ...(pendingCount > 0 ? [`${pendingCount} with pending obligations`] : []),
     ...(coverage ? [`${coverage.actionsTaken} of ${coverage.actionsTotal} actions covered`] : []),
   ];
   return ["trace validation", verdict ?? "not checked", details.join("; ")];

@@ -418,6 +418,10 @@ export interface Declarations {
    * events.
    */
   readonly skew?: number;
+  /** Whether nothing happens after the last event of a run, so that a pending obligation is never met. */
+  readonly complete?: boolean;
+  /** The deadlines of liveness properties, by their names in the cfg. */
+  readonly deadlines?: Readonly<Record<string, Deadline>>;
   /** Whether the files in each directory are the logs of a single run. */
   readonly merge?: boolean;
   /** Converts the records of a log that is not in the trace format. */
@@ -426,6 +430,12 @@ export interface Declarations {
   readonly fromRun?: FromRun;
   /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
   readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
+}
+
+/** How long an obligation may be pending. Exactly one field is set. */
+export interface Deadline {
+  readonly steps?: number;
+  readonly ms?: number;
 }
 
 /** One action in a composite event. */

@@ -185,7 +185,7 @@ const translate = (originalPart: FormulaPart, context: Context): Formula => {
   const part = unfoldPart(originalPart, model);
   const level = levelOf(part, model);
   if (level <= 1) {
-    const text = print(withPolarity(part), part, model);
+    const text = printInPart(withPolarity(part), part, model);
     return text === null ? skip("unsupported", part) : { kind: "predicate", text, isConstant: level === 0 };
   }
   if (isLiveness(part, model)) return skip("liveness", part);
@@ -215,28 +215,40 @@ const translateAlways = (originalPart: FormulaPart, context: Context): Formula =
     return body === TRUE ? TRUE : { kind: "always", symbols, body };
   }
   const stuttering = makeBuiltin("UNCHANGED", [step.subscript], part.expression);
-  const action = print(makeBuiltin("\\lor", [stuttering, step.action], part.expression), part, model);
+  const action = printInPart(makeBuiltin("\\lor", [stuttering, step.action], part.expression), part, model);
   return action === null ? skip("unsupported", part) : { kind: "step", symbols, action };
 };
 
-/**
- * Translates a quantified formula. Bound symbols are named by depth, because a quantifier can be nested in
- * itself through an operator argument.
- */
 const translateQuantifier = (
   { kind, bound }: Readonly<{ kind: "forall" | "exists"; bound: readonly BoundGroup[] }>,
   body: FormulaPart,
   context: Context,
   translateBody: (body: FormulaPart, context: Context) => Formula,
 ): Formula => {
+  const binding = bindSymbols(bound, body, context.symbols.length, context.model);
+  if (binding === null) return context.skip("unsupported", body);
+  const symbols = [...context.symbols, ...binding.symbols];
+  return makeQuantifier(kind, binding.binders, translateBody(binding.body, { ...context, symbols }));
+};
+
+/**
+ * Gives the symbols of a quantifier generated names. They are named by depth, because a quantifier can be nested
+ * in itself through an operator argument. Returns null if a domain cannot be printed.
+ */
+export const bindSymbols = (
+  bound: readonly BoundGroup[],
+  body: FormulaPart,
+  depth: number,
+  model: SpecModel,
+): Readonly<{ binders: string; symbols: readonly string[]; body: FormulaPart }> | null => {
   const uids = bound.flatMap((group) => group.uids);
-  const nameOf = (uid: string): string => `Conf_bound${context.symbols.length + uids.indexOf(uid) + 1}`;
+  const nameOf = (uid: string): string => `Conf_bound${depth + uids.indexOf(uid) + 1}`;
   const groups = bound.map(({ uids: groupUids, tuple, domain }) => {
     const names = groupUids.map(nameOf).join(", ");
-    const set = domain && print(domain, body, context.model);
+    const set = domain && printInPart(domain, body, model);
     return set === null ? null : `${tuple ? `<<${names}>>` : names} \\in ${set}`;
   });
-  if (groups.includes(null)) return context.skip("unsupported", body);
+  if (groups.includes(null)) return null;
   const { expression } = body;
   const { at, level } = expression;
   // A built-in operator without operands is printed as its name.
@@ -245,8 +257,7 @@ const translateQuantifier = (
     value: makeBuiltin(nameOf(uid), [], { ...expression, level: 0 }),
   }));
   const inner = withFrames(body, { kind: "substitution", substitutions, body: expression, at, level });
-  const symbols = [...context.symbols, ...uids.map(nameOf)];
-  return makeQuantifier(kind, groups.join(", "), translateBody(inner, { ...context, symbols }));
+  return { binders: groups.join(", "), symbols: uids.map(nameOf), body: inner };
 };
 
 /** Translates IF, CASE and `<=>`. Returns null for any other operator. */
@@ -280,7 +291,11 @@ const translateConditional = (part: FormulaPart, context: Context): Formula | nu
 };
 
 /** Prints an expression in the scope of a part. Returns null if it cannot be expressed in the root module. */
-const print = (expression: Expression, { frames }: FormulaPart, model: SpecModel): string | null =>
+export const printInPart = (
+  expression: Expression,
+  { frames }: FormulaPart,
+  model: SpecModel,
+): string | null =>
   ifPrintable(() => printExpression(wrapInFrames(expression, frames, model), rootScope(model)), null);
 
 /** Weakens a formula that holds in the first state to one that holds from every later state on. */

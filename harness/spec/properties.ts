@@ -8,6 +8,7 @@ import {
   symbolsUsedBy,
   type Application,
   type BoundGroup,
+  type Definition,
   type Expression,
   type InstanceSubstitution,
   type Let,
@@ -63,18 +64,21 @@ export interface Properties {
  * specification is a conjunction of such parts.
  */
 export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
-  const lookUp = (names: readonly string[]) => names.flatMap((name) => globalDefinition(name, model) ?? []);
-  const invariants = lookUp(cfg.invariants).map((definition) => ({
+  const invariants = lookUp(cfg.invariants, model).map((definition) => ({
     name: definition.name,
     text: printExpression(makeCall(definition), rootScope(model)),
     expression: definition.body,
   }));
-  const formulas = lookUp(cfg.properties).map(
-    ({ name, body }) => [name, withInstancePrefix(body, name)] as const,
-  );
-  const parts = classifyFormulas(formulas, model);
+  const parts = classifyFormulas(propertyFormulas(cfg, model), model);
   return { ...parts, state: [...invariants, ...parts.state] };
 };
+
+const lookUp = (names: readonly string[], model: SpecModel): readonly Definition[] =>
+  names.flatMap((name) => globalDefinition(name, model) ?? []);
+
+/** Returns the name and the formula of each PROPERTY. */
+export const propertyFormulas = (cfg: Cfg, model: SpecModel): readonly (readonly [string, Expression])[] =>
+  lookUp(cfg.properties, model).map(({ name, body }) => [name, withInstancePrefix(body, name)]);
 
 /** Splits named temporal formulas into parts and classifies each part. */
 export const classifyFormulas = (

@@ -6,6 +6,7 @@ import {
   type Declarations,
 } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { obligationsOf } from "../../spec/obligations.ts";
 import { suggestName } from "../../text.ts";
 
 /**
@@ -60,9 +61,27 @@ export const applyDeclarations = (
     problems.push(...steps.flatMap((step) => checkCompositionStep(event, step)));
     compose.set(event, withDefaultArguments(steps, spec));
   }
+  problems.push(...checkDeadlines(declarations, spec).map((problem) => ({ ...problem, ...location })));
   if (problems.length > 0) return failure(...problems);
   return success({ ...spec, declarations: { ...declarations, compose } });
 };
+
+const checkDeadlines = ({ deadlines = {} }: Declarations, spec: LoadedSpec): readonly Problem[] =>
+  Object.entries(deadlines).flatMap(([property, { steps, ms }]) => {
+    const names = [...new Set(obligationsOf(spec).obligations.map(({ name }) => name))];
+    // CFG046: a deadline has no single unit, or names no liveness property of the cfg
+    const problem = (message: string, repair: string): Problem => ({ code: "CFG046", message, repair });
+    if ((steps === undefined) === (ms === undefined))
+      return problem(
+        `the deadline of ${property} needs either steps or ms`,
+        'Write { "steps": 10 } or { "ms": 500 }.',
+      );
+    if (names.includes(property)) return [];
+    return problem(
+      `${property} has a deadline, but it is not a PROPERTY of the cfg with a form such as P ~> Q, <>P or <>[]P`,
+      names.length === 0 ? "See docs/obligations.md for the supported forms." : suggestName(property, names),
+    );
+  });
 
 /** Fills in the default argument mapping, which passes each argument to the parameter of the same name. */
 const withDefaultArguments = (

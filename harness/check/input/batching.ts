@@ -92,8 +92,9 @@ export const createBatcher = (
         queues.requeue({ ...trace, buffered: [...taken, ...remaining] });
         break;
       }
-      const { file, header, order } = trace.source;
-      const segment = { file, header, order, events: taken.flat(), start: trace.start };
+      const { file, header, order, gap } = trace.source;
+      const isComplete = spec.declarations?.complete && gap === undefined;
+      const segment = { file, header, order, isComplete, events: taken.flat(), start: trace.start };
       batch.set(remaining.length > 0 ? { ...segment, hasNextSegment: true } : segment, {
         ...trace,
         buffered: remaining,

@@ -32,10 +32,9 @@ export interface ExpandedStep extends LocatedEvent {
   /** Set if the event logs the state before this step, so that no silent step may come in between. */
   readonly followsStateCheck?: true;
   /**
-   * Set on a pseudo-step that only checks the state logged before an event. Holds that event's action and
-   * arguments.
+   * Set on a pseudo-step that only checks the state logged before an event. Holds that event.
    */
-  readonly checkedEvent?: Pick<TraceEvent, "action" | "args">;
+  readonly checkedEvent?: TraceEvent;
 }
 
 /** The action name of a pseudo-step that checks the state without changing it. */
@@ -95,11 +94,11 @@ const stepsWithStateCheck = (
   { before, ...event }: TraceEvent,
   declarations: Pick<Declarations, "compose">,
 ): readonly ExpandedStep[] => {
-  const { seq, action, args } = event;
+  const { seq } = event;
   const check: ExpandedStep = {
     ...located,
     event: { seq, action: STATE_CHECK, state: before },
-    checkedEvent: { action, args },
+    checkedEvent: { ...event, before },
   };
   const [first, ...rest] = constrainsSpec(event)
     ? expandComposition({ ...located, event }, event, declarations)
@@ -203,4 +202,6 @@ export interface Segment extends Trace {
    * Whether the trace continues after this segment, in which case all of the segment's end states are needed.
    */
   readonly hasNextSegment?: boolean;
+  /** Whether nothing happens after the last segment of the trace. */
+  readonly isComplete?: boolean;
 }

@@ -3,6 +3,7 @@ import type { Cfg } from "../../spec/cfg.ts";
 import { isConjunction, type Definition, type Expression, type SpecModel } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { monitorsOf, uncheckedPartsOf } from "../../spec/monitors.ts";
+import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
 import { propertiesOf, type UncheckedPart } from "../../spec/properties.ts";
 import { isStandardModule } from "../../spec/specModel.ts";
 import { truncateText, joinNames } from "../../text.ts";
@@ -20,7 +21,9 @@ export const collectSpecWarnings = (spec: LoadedSpec): readonly Problem[] => [
   ...warnUnlistedInvariants(spec),
 ];
 
-const warnNoInvariants = ({ cfg, model }: LoadedSpec): readonly Problem[] => {
+const warnNoInvariants = (spec: LoadedSpec): readonly Problem[] => {
+  const { cfg, model } = spec;
+  if (obligationsOf(spec).obligations.some((obligation) => isEnforced(obligation, spec))) return [];
   const { initial, state, step } = propertiesOf(cfg, model);
   if (initial.length + state.length + step.length + monitorsOf(cfg, model).length > 0) return [];
   const message = "the cfg lists no invariants: traces are checked against the next-state relation only";
@@ -145,13 +148,32 @@ const warnUncheckedSections = (spec: LoadedSpec): readonly Problem[] => {
     ...warnIgnored("VIEW", cfg.view === null ? [] : [cfg.view], mayRejectReason),
     ...warnIgnored("POSTCONDITION", cfg.postconditions, wholeModelReason),
     ...warnIgnored("_POSSIBLE", cfg.possible, wholeModelReason),
-    ...warnUncheckedParts(liveness, "it is a liveness condition, which a finite trace cannot violate", spec),
+    ...warnLiveness(liveness, spec),
     ...warnUncheckedParts(
       unsupported,
       "this form of temporal formula is not supported, so a violation would go unnoticed",
       spec,
     ),
   ];
+};
+
+const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): readonly Problem[] => {
+  const { obligations, unsupported } = obligationsOf(spec);
+  const reason = "it is a liveness condition, which a finite trace cannot violate";
+  const repair =
+    "If the run has finished, pass --complete to require it at the end; or set a deadline (docs/obligations.md).";
+  return groupItems(liveness, ({ name }) => name).flatMap((parts) => {
+    const isOwn = ({ name }: { readonly name: string }): boolean => name === parts[0].name;
+    const obligation = obligations.find(isOwn);
+    if (obligation === undefined) return warnUncheckedParts(parts, reason, spec);
+    return isEnforced(obligation, spec)
+      ? warnUncheckedParts(
+          unsupported.filter(isOwn),
+          "this form of liveness condition is not supported",
+          spec,
+        )
+      : warnUncheckedParts(parts, reason, spec).map((warning) => ({ ...warning, repair }));
+  });
 };
 
 const warnUncheckedParts = (

@@ -1,3 +1,4 @@
+import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type {
   ActionCount,
@@ -18,6 +19,7 @@ import {
   planSilentSteps,
 } from "../module/silentSteps.ts";
 import { createUnexplainedDivergence } from "../explain/divergence.ts";
+import { explainUnmetObligations } from "../explain/unmetObligations.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
@@ -123,7 +125,7 @@ export const createTraceAccumulator = (
       { file, missingLinesReason },
       spec,
     );
-    lastSegment = { result, eventResult };
+    lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult };
     matched += eventResult.matched;
     stuttering += result.stuttering;
     search = mergeSearchSummaries(search, result.search);
@@ -149,6 +151,23 @@ export const createTraceAccumulator = (
     };
   };
   return { add, matched: () => matched, outcome };
+};
+
+/** An obligation that could not be checked in one segment remains unchecked for the whole trace. */
+const withEarlierCaveats = (result: SegmentResult, earlier: SegmentResult | undefined): SegmentResult => ({
+  ...result,
+  unverified: earlier?.unverified ?? result.unverified,
+  untracked: [...new Set([...(earlier?.untracked ?? []), ...(result.untracked ?? [])])],
+});
+
+const reportPending = ({
+  input: { order },
+  pending,
+  untracked = [],
+}: SegmentResult): Pick<TraceReport, "pending"> => {
+  if (pending === undefined || pending.length + untracked.length === 0) return {};
+  const hasOtherOrders = order !== undefined && !isTotalOrder(order);
+  return { pending: { obligations: pending, hasOtherOrders, ...(untracked.length > 0 && { untracked }) } };
 };
 
 /** Adds the steps of a segment's matched prefix to the counts per action and to the branch coverage. */
@@ -225,9 +244,13 @@ const buildTraceReport = (
   const { divergence } = eventResult;
   const isAccepted = result.outcome === "accepted";
   const verdict =
-    isAccepted && !gap && !midRunStart ? "conforms" : divergence === null ? "inconclusive" : "diverges";
+    isAccepted && !gap && !midRunStart && !result.unverified
+      ? "conforms"
+      : divergence === null
+        ? "inconclusive"
+        : "diverges";
   const { cause, reason }: Pick<TraceReport, "cause" | "reason"> = isAccepted
-    ? { cause: "gap", reason: describeGaps({ gap, midRunStart }) ?? "" }
+    ? (result.unverified ?? { cause: "gap", reason: describeGaps({ gap, midRunStart }) ?? "" })
     : eventResult.cause === undefined
       ? result
       : eventResult;
@@ -241,6 +264,7 @@ const buildTraceReport = (
     ...(divergence === null
       ? {}
       : { divergence, ...(blockedEvents.length > 0 && { waiting: blockedEvents }) }),
+    ...reportPending(result),
     search: { ...search, decidedBy: DECIDED_BY[verdict] },
     ...(verdict === "inconclusive" ? { cause, reason, ...locateEvaluationError(result) } : {}),
     ...(expect && {
@@ -290,7 +314,9 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
   const { trace, matched, outcome, silent, cycles, hitSilentBound, explanation } = result;
   // The search determines the verdict, so a failed explanation does not change it.
   const divergence =
-    explanation?.divergence ?? (outcome === "rejected" ? createUnexplainedDivergence(result) : null);
+    (result.unmet && explainUnmetObligations(result, result.unmet, spec)) ??
+    explanation?.divergence ??
+    (outcome === "rejected" ? createUnexplainedDivergence(result) : null);
   const plan = planSilentSteps(spec);
   // Only the explanation looks beyond a bound that the user specified.
   const boundReached = plan?.isExplicit === true ? explanation?.boundReached === true : hitSilentBound;

@@ -12,6 +12,7 @@ import {
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
 import { isImpure } from "../module/analysis/variablesRead.ts";
+import { createTimingSerializer, serializeObligations } from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import { searchProperties } from "./searchModule.ts";
@@ -80,6 +81,7 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
           `${PROPERTY_KINDS.indexOf(kind)} ${encodeList(readVariables.map((name) => variables.indexOf(name)))}`,
       ),
     ),
+    encodeLines(serializeObligations(spec)),
     encodeLines([...values].map(([name, text]) => `${name} ${text}`)),
     encodeLines(
       modes.items.map((left) => encodeList(modes.items.map((right) => Number(modesConflict(left, right))))),
@@ -107,6 +109,24 @@ const createAccessSerializer = (
     encodeList([variables.indexOf(access.variable), modeOf(access), ...pairs(access.part, "")]);
 };
 
+/** Returns a function from the distinct events of an event's steps to its footprint. */
+const createFootprintLookup = (
+  tables: BatchTables,
+  spec: LoadedSpec,
+): ((eventIndexes: readonly number[]) => Footprint) => {
+  // Many steps are the same distinct event, and so share a footprint.
+  const footprintsByEventIndex: Footprint[] = [];
+  return (eventIndexes) => {
+    const stepFootprints = eventIndexes.map(
+      (eventIndex) =>
+        (footprintsByEventIndex[eventIndex] ??= footprintsOf(spec)(
+          tables.representativeEvents[eventIndex] ?? { seq: 0 },
+        )),
+    );
+    return (stepFootprints.length === 1 ? stepFootprints[0] : undefined) ?? stepFootprints.flat();
+  };
+};
+
 const serializeRuns = (
   { runs, tables }: SearchRequest,
   spec: LoadedSpec,
@@ -116,17 +136,7 @@ const serializeRuns = (
   const initialValueNumbers = new Map(
     tables.initialValues.map((initialValues, index) => [initialValues, index + 1]),
   );
-  // Many steps are the same distinct event, and so share a footprint.
-  const footprintsByEventIndex: Footprint[] = [];
-  const footprintOf = (eventIndexes: readonly number[]): Footprint => {
-    const stepFootprints = eventIndexes.map(
-      (eventIndex) =>
-        (footprintsByEventIndex[eventIndex] ??= footprintsOf(spec)(
-          tables.representativeEvents[eventIndex] ?? { seq: 0 },
-        )),
-    );
-    return (stepFootprints.length === 1 ? stepFootprints[0] : undefined) ?? stepFootprints.flat();
-  };
+  const footprintOf = createFootprintLookup(tables, spec);
   return runs.map(({ segment, events, mode, isEveryOrder }, runIndex) => {
     const usesReductions = mode === "default";
     const numbers = tables.traces[runIndex] ?? [];
@@ -139,6 +149,7 @@ const serializeRuns = (
     const isReadOnly = (index: number): boolean =>
       footprints?.[index]?.every(({ mode }) => mode === "read") ?? false;
     const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
+    const serializeTiming = createTimingSerializer(segment, spec);
     const serializeEvent = ({ steps, process, predecessors, ...event }: RunEvent, index: number): string => {
       const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))}`;
       const eventFlags = encodeFlags(
@@ -148,7 +159,7 @@ const serializeRuns = (
         isInitialStep(steps[0], spec),
       );
       const footprint = numberOf(footprints?.[index] ?? NO_FOOTPRINT);
-      return `${eventFlags} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}`;
+      return `${eventFlags} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
     };
     return [
       events.reduce(
@@ -156,7 +167,9 @@ const serializeRuns = (
         0,
       ),
       initialValueNumbers.get(tables.initialValues[runIndex] ?? ""),
-      ...[segment.hasNextSegment === true, usesReductions, isEveryOrder].map(Number),
+      ...[segment.hasNextSegment === true, usesReductions, isEveryOrder, segment.isComplete === true].map(
+        Number,
+      ),
       encodeLines(tables.startStates[runIndex] ?? []),
       encodeLines(events.map(serializeEvent)),
       encodeLines(orderings.map(encodeList)),

@@ -13,6 +13,7 @@ import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
 import { eventTable, conjunctionLines, specSteps, stepLines, valueTables } from "../module/stepModule.ts";
 import { variablesRead } from "../module/analysis/variablesRead.ts";
+import { obligationDefinitions } from "./obligationInput.ts";
 import { relevantSilentSteps } from "./relevantSilentSteps.ts";
 
 /** A property of the cfg, or a part of one, in the form in which the search checks it. */
@@ -99,6 +100,7 @@ export const writeSearchModule = async (
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
       ...(plan === undefined ? [] : silentStepLines(plan, steps.forOccurrence)),
       ...searchProperties(spec).flatMap(({ define }, index) => define(`Conf_Property${index}`)),
+      ...obligationDefinitions(spec),
       "ASSUME Conf_RunSearch(Conf_Mark)",
     ],
   });

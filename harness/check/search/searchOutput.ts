@@ -8,6 +8,7 @@ import { groupSteps, type Segment } from "../input/composition.ts";
 import { unknownInitialStateReason } from "../module/initialValues.ts";
 import { parseStep } from "../module/moduleMessages.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
+import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";
 import { searchProperties } from "./searchModule.ts";
 import type { SegmentResult } from "./segmentResult.ts";
@@ -66,9 +67,14 @@ export interface SearchOutput {
   readonly blocked?: readonly BlockedEventOutput[];
   /** The states after a prefix of the path. */
   readonly earlier?: { readonly events: number; readonly states: readonly string[] };
-  /** If every interleaving must match, a candidate next event after the path that is not enabled. */
+  /**
+   * The event after the path at which obligations are unmet or, if every interleaving must match, a candidate
+   * next event that is not enabled.
+   */
   readonly mismatch?: number;
   readonly failure?: EvaluationFailure;
+  /** Present if the cfg has obligations and the events match. */
+  readonly obligations?: ObligationOutput;
 }
 
 interface BlockedEventOutput {
@@ -121,6 +127,11 @@ export const unfinishedOutput = (run: number, progress: SearchProgress | undefin
  * Converts the output of the search to a result. If a resource limit was reached, the caller adds the cause.
  */
 export const toSegmentResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
+  const result = toMatchResult(output, run, spec);
+  return output.obligations === undefined ? result : withObligations(result, output.obligations, spec);
+};
+
+const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
   const { end, order, failure, mismatch } = output;
   assertValidOrder(run.events, order ?? [], end === "witness");
   // Prefer an event that only a property rules out, and then the event that was due earliest.
@@ -145,6 +156,7 @@ export const toSegmentResult = (output: SearchOutput, run: SearchedRun, spec: Lo
   if (failure !== undefined) return withFailure(result, failure, spec);
   if (end === "witness") return withWitness(result, output, spec);
   if (end !== "exhausted") return result;
+  if (output.obligations?.unmet !== undefined) return { ...result, outcome: "rejected" };
   if (mismatch !== undefined) return { ...result, outcome: "rejected", hasMismatchingInterleaving: true };
   const reason = unknownInitialStateReason(result.trace, result.matched, spec);
   if (reason !== undefined) return { ...result, cause: "open-initial-state", reason };

@@ -1,6 +1,13 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
-import type { InconclusiveCause, Divergence, SearchReport, BlockedEvent } from "../checkReport.ts";
+import type {
+  InconclusiveCause,
+  Divergence,
+  SearchReport,
+  BlockedEvent,
+  PendingObligation,
+  UnmetObligations,
+} from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import type { SilentCycle, SilentStep } from "../module/silentSteps.ts";
 import type { State } from "./states.ts";
@@ -55,6 +62,15 @@ export interface SegmentResult {
   readonly branches?: readonly EventBranches[];
   /** The warning (INC071) that lists the unlogged values, if they made the search slow. */
   readonly slowSearchWarning?: Problem;
+
+  /** The obligations that are pending after the last event. */
+  readonly pending?: readonly PendingObligation[];
+  /** The reasons why `pending` may be incomplete. */
+  readonly untracked?: readonly string[];
+  /** Set if the segment is accepted although an obligation that the user enforces could not be checked. */
+  readonly unverified?: { readonly cause: InconclusiveCause; readonly reason: string };
+  /** Set if the segment is rejected only because of its obligations. */
+  readonly unmet?: UnmetObligations;
 
   /** The properties that rule out the first unmatched step. */
   readonly blockingProperties: readonly string[];

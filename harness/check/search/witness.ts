@@ -39,7 +39,8 @@ const stepsOfPath = ({ trace, silent }: Path): readonly Omit<WitnessStep, "state
       steps.push({ silent: { action: step.action, args: step.args } });
     steps.push({ event });
   }
-  return steps;
+  // A complete run may end with the silent steps that meet its obligations.
+  return [...steps, ...silent.slice(silentIndex).map(({ action, args }) => ({ silent: { action, args } }))];
 };
 
 /** Pairs the states printed by the search with the steps that lead to them. */

@@ -199,8 +199,9 @@ export const validateBatch = async (
   for (const result of results) if (result.outcome === "accepted") onAccepted?.(result);
   // If the spec itself cannot be evaluated at that point, another TLC run would fail too.
   const unmatched = results.filter(
-    ({ outcome, evaluationError }) =>
+    ({ outcome, evaluationError, unmet }) =>
       session.reasons !== "conforms" &&
+      unmet === undefined &&
       (outcome === "rejected" || (outcome === "evaluationFailed" && evaluationError?.at === undefined)),
   );
   // Explaining takes about as long as the search, so report the verdict first.

@@ -174,10 +174,10 @@ const validateUncached = async (
 
 /**
  * Returns whether a result is complete enough to cache. An accepted trace needs no explanation, and neither
- * does one without an initial state.
+ * does one without an initial state or with unmet obligations.
  */
-const isCacheable = ({ outcome, matched, explanation }: SegmentResult): boolean =>
-  outcome === "accepted" || matched < 0 || explanation?.isComplete === true;
+const isCacheable = ({ outcome, matched, unmet, explanation }: SegmentResult): boolean =>
+  outcome === "accepted" || matched < 0 || unmet !== undefined || explanation?.isComplete === true;
 
 const YIELD_INTERVAL_MS = 4;
 

@@ -65,6 +65,8 @@ export interface CheckOptions extends Options {
   readonly silent?: readonly string[];
   /** The maximum number of silent steps before each event. Default: 3. */
   readonly maxSilent?: number;
+  /** Whether nothing happens after the last event, so that a pending liveness property is a divergence. */
+  readonly complete?: boolean;
   /** `exhaustive` disables all search reductions. It is slower and gives the same verdicts. */
   readonly search?: "default" | "exhaustive";
   /** Whether to merge the named files into one run. Each directory is a separate run. */

@@ -98,7 +98,7 @@ const describeSystem = (
   { file, name, specFile, cfgFile, driver }: Project,
   options: CommonOptions,
 ): SystemSettings => {
-  const { config, spec, cfg, library, silent, maxSilent } = options;
+  const { config, spec, cfg, library, silent, maxSilent, complete } = options;
   const isConfigured = file !== null && spec === undefined;
   return {
     hasDriver: driver !== null,
@@ -110,6 +110,7 @@ const describeSystem = (
       values: {
         ...(isConfigured && { project: name }),
         ...(library && { library }),
+        ...(complete === true && { complete }),
         ...(silent !== undefined && { silent: silent.split(",") }),
         ...(maxSilent !== undefined && { maxSilent: Number(maxSilent) }),
       },

@@ -167,6 +167,20 @@ export const System = Schema.Struct({
     integerBetween(1, MAX_SILENT_STEPS),
     "The maximum number of silent steps before an event.",
   ),
+  complete: optional(
+    Schema.Boolean,
+    "Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the cfg is still pending at its end (docs/obligations.md).",
+  ),
+  deadlines: optional(
+    Schema.Record(
+      Schema.String,
+      Schema.Struct({
+        steps: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))),
+        ms: Schema.optionalKey(Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))),
+      }).annotate({ "x-expected": '{ "steps": 10 } or { "ms": 500 }' }),
+    ),
+    "Maps the name of a liveness property to the number of `steps` or `ms` for which it may be pending.",
+  ),
   merge: optional(
     Schema.Boolean,
     "Treat the files in each directory as the logs of one run of several processes, and merge them.",

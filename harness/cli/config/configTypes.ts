@@ -114,6 +114,21 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly silent?: readonly ActionOf<Spec>[];
   /** The maximum number of silent steps before an event. */
   readonly maxSilent?: number;
+  /**
+   * Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the
+   * cfg is still pending at its end (docs/obligations.md).
+   */
+  readonly complete?: boolean;
+  /** Maps the name of a liveness property to the number of `steps` or `ms` for which it may be pending. */
+  readonly deadlines?: Readonly<
+    Record<
+      string,
+      {
+        readonly steps?: number;
+        readonly ms?: number;
+      }
+    >
+  >;
   /** Treat the files in each directory as the logs of one run of several processes, and merge them. */
   readonly merge?: boolean;
   /**

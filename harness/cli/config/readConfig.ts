@@ -157,6 +157,8 @@ const sharedSettings = (
     silent = [],
     maxSilent,
     compose = {},
+    complete,
+    deadlines,
     skew,
     merge,
     fromLog,
@@ -181,6 +183,7 @@ const sharedSettings = (
           ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
           : (fromLog as FromLog | undefined),
       compose: new Map(steps),
+      ...{ complete, deadlines },
     },
   };
 };

@@ -514,6 +514,10 @@ const withTraceOptions = (command: Command): Command =>
       "--max-silent <n>",
       "maximum number of silent steps before each event; the verdict assumes this bound (default: 3)",
     )
+    .option(
+      "--complete",
+      "nothing happens after the last event, so a pending liveness property is a divergence",
+    )
     .addOption(searchOption());
 
 const searchOption = (): Option =>

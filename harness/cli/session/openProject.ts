@@ -195,7 +195,7 @@ const nearestFromLog = (spec: string): NonNullable<Declarations["findFromLog"]> 
 
 /** Applies the command-line options, which override the config file or add to it. */
 const withOptions = (project: Project, options: CommonOptions): Result<Project> => {
-  const { cfg, silent, maxSilent } = options;
+  const { cfg, silent, maxSilent, complete } = options;
   const silentLimit = parsePositiveInteger("--max-silent", maxSilent, 1, MAX_SILENT_STEPS);
   if (!silentLimit.ok) return silentLimit;
   const names = silent?.split(",").map((name) => name.trim());
@@ -215,6 +215,7 @@ const withOptions = (project: Project, options: CommonOptions): Result<Project> 
     cfgFile: cfg === undefined ? project.cfgFile : resolveCfgPath(cfg, project),
     declarations: {
       ...project.declarations,
+      ...(complete !== undefined && { complete }),
       ...(names && { silent: names }),
       ...(maxSilent !== undefined && { maxSilent: silentLimit.value }),
     },

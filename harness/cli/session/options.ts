@@ -28,6 +28,8 @@ export interface CommonOptions {
    */
   readonly silent?: string;
   readonly maxSilent?: string;
+  /** Whether nothing happens after the last event, so that a pending liveness property is a divergence. */
+  readonly complete?: boolean;
   /** `exhaustive` disables all search reductions. */
   readonly search?: "default" | "exhaustive";
   readonly json?: boolean;

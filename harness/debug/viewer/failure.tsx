@@ -50,7 +50,7 @@ export const Failure = ({ run, modules }: FailureProps) => {
 };
 
 const Reasons = ({ run: { subject, details } }: { readonly run: PageRun }) => {
-  if (subject?.kind === "trace" && subject.trace.divergence !== undefined)
+  if (subject?.kind === "trace" && subject.trace.divergence !== undefined && !subject.trace.divergence.unmet)
     return <DivergenceDetails trace={subject.trace} divergence={subject.trace.divergence} />;
   if (subject?.kind === "model" && subject.model.violated !== null)
     return <ViolationDetails model={subject.model} violated={subject.model.violated} />;

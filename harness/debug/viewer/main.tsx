@@ -13,6 +13,7 @@ import { HistoryDiagram } from "./historyDiagram.tsx";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, type RunModel } from "./runModel.ts";
 import { diffValues } from "../../spec/value.ts";
+import { formatPending } from "../../report/obligationText.ts";
 import { CompareView } from "./compare.tsx";
 
 const Page = ({ data }: { readonly data: PageData }) => (
@@ -222,7 +223,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
   const showsFailure = failedIndex === null ? entry.verdict !== "conforms" : selected === failedIndex;
   return (
     <>
-      {stopIndex !== null && (
+      {stopIndex !== null && !model.trace?.divergence?.unmet && (
         <HistoryDiagram model={model} failedIndex={stopIndex} selected={selected} linkTo={linkOf} />
       )}
       <div class="split">
@@ -240,6 +241,9 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
             </p>
           )}
           {showsFailure ? <Failure run={run} modules={spec?.part ?? null} /> : null}
+          {entry.verdict === "conforms" && model.trace?.pending && (
+            <pre class="details">{formatPending(model.trace, false).join("\n")}</pre>
+          )}
           <EventView model={model} index={selected} linkTo={linkOf} />
           {explorer?.(selected)}
           <OmissionNotes run={run} />

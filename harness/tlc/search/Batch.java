@@ -41,6 +41,7 @@ public final class Batch {
   /** The distinct events, as values of the generated module. */
   final Value[] kinds;
   int monitors;
+  final List<Obligation> obligations = new ArrayList<>();
   /** The reductions that have pruned anything in the current run. */
   final Set<String> reductions = new TreeSet<>();
 
@@ -51,6 +52,8 @@ public final class Batch {
   private Run run;
   /** Among the searches of the whole run, the one that has matched the most events. */
   private Search furthest;
+  /** A witness that ignores the obligations, while the search looks for one that meets them. */
+  private Result unverified;
 
   public Batch(String mark) throws IOException {
     // TLC stores the directory of the root module as its "user directory".
@@ -71,6 +74,7 @@ public final class Batch {
     for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
     for (Property property : properties)
       if (property.kind == Property.MONITOR) monitors++;
+    for (int i = 0, count = in.number(); i < count; i++) obligations.add(new Obligation(i, in));
     for (int count = in.number(); count > 0; count--) module.define(in.word(), in.value());
     kinds = ((TupleValue) module.constant("Conf_E").toTuple()).elems;
     int[][] modeConflicts = new int[in.number()][];
@@ -96,17 +100,36 @@ public final class Batch {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number(); number < count; number++) {
       if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties);
-      run = Run.read(in, footprints);
+      run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
+      unverified = null;
       reductions.clear();
       watchdog.begin(number);
       try {
-        watchdog.end(decide(evaluator));
+        watchdog.end(decideWithObligations(evaluator));
       } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
-        watchdog.end(Result.cut(furthest, limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
+        Result reached = unverified == null ? Result.cut(furthest) : unverified;
+        watchdog.end(reached.endedBy(limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
         return;
       }
     }
+  }
+
+  /** Obligations make the search more expensive, so they are only enforced if the first witness does not meet them. */
+  private Result decideWithObligations(Evaluator evaluator) {
+    Result result = decide(evaluator);
+    if (obligations.isEmpty() || result.witness == null) return result;
+    Obligations tracked = new Obligations(this, run);
+    boolean areMet = tracked.follow(result.witness, result.witness.best);
+    if (run.continues)
+      for (Search.Node end : result.witness.ends) tracked.follow(result.witness, end);
+    unverified = result.withPending(tracked);
+    // The next segment also needs the other paths to each final state, because they may have fewer obligations.
+    if (areMet && !(run.continues && tracked.areEnforced())) return unverified;
+    run.enforced = tracked;
+    run.everyOrder = false;
+    result = decide(evaluator);
+    return result.witness != null ? result.withPending(tracked) : result.withViolation(tracked);
   }
 
   private Result decide(Evaluator evaluator) {
@@ -122,7 +145,7 @@ public final class Batch {
       return Result.of(first, first);
     }
 
-    if (run.reduces && !hasSilent) {
+    if (run.reduces && !hasSilent && run.enforced == null) {
       Partition partition = new Partition(run, properties.isEmpty() ? evaluator : new Evaluator(this, List.of()));
       if (partition.search()) {
         Search guided = new Search(run, evaluator, new Candidates(run, this, 0, null));

@@ -43,7 +43,7 @@ final class Candidates {
   Event[] at(Node node, Search search) {
     Cut cut = node.cut;
     if (cut.candidates == null) cut.candidates = sort(cut);
-    if (!run.reduces || run.hasOneOrder()) return cut.candidates;
+    if (!run.mayMoveEvents() || run.hasOneOrder() || cut.candidates.length == 0) return cut.candidates;
     // A read-only event changes no state, so if it is enabled now, any witness that has it later can have it now
     // instead. However, moving it joins the silent steps before and after its later position, which might exceed their
     // bound.
@@ -87,7 +87,7 @@ final class Candidates {
   private boolean isReplaced(Event event, List<Event> moves) {
   others:
     for (Event other : moves) {
-      if (!run.reduces || other.shape != event.shape || other.flags != event.flags) continue;
+      if (!run.mayMoveEvents() || other.shape != event.shape || other.flags != event.flags) continue;
       for (Event successor : event.successors)
         if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
@@ -110,7 +110,7 @@ final class Candidates {
     List<Event> moves = new ArrayList<>();
     for (Event event : sorted(invoked, ranks))
       if (!isReplaced(event, moves)) moves.add(event);
-    int now = urgent(Arrays.asList(node.cut.candidates)).id;
+    int now = node.cut.candidates.length == 0 ? run.events.size() : urgent(Arrays.asList(node.cut.candidates)).id;
     ranks = new int[moves.size()];
     for (int i = 0; i < ranks.length; i++) {
       Event event = moves.get(i);
@@ -124,7 +124,7 @@ final class Candidates {
   /** orderings.ts explains the three keys of each event. */
   private Event[] sort(Cut cut) {
     List<Event> events = cut.ready(run);
-    if (run.hasOneOrder()) return events.toArray(new Event[0]);
+    if (run.hasOneOrder() || events.isEmpty()) return events.toArray(new Event[0]);
     Event urgent = urgent(events);
     for (Cut.Link link = cut.observed; link != null; link = link.next) events.add(link.event);
     int[] ranks = new int[events.size()];

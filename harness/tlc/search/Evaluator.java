@@ -35,7 +35,7 @@ public final class Evaluator {
   /** The result of one evaluation. */
   static final class Successors {
     final List<State> states = new ArrayList<>(1);
-    /** For silent steps: the action and arguments that lead to each state. */
+    /** For silent steps: the action and arguments that lead to each state. For given states: their input. */
     List<Value> labels;
     /** With coverage: the branches that lead to each state. */
     List<List<Integer>> branches;
@@ -93,11 +93,12 @@ public final class Evaluator {
   Successors initial(int first, Value[] starts) {
     if (starts.length == 0) return evaluate(null, null, IntValue.gen(first), ~((long) first));
     Successors result = new Successors();
+    result.labels = new ArrayList<>();
     for (Value start : starts) {
       Value[] values = ((TupleValue) start).elems;
       TLCState state = TLCState.Empty.createEmpty();
       for (int i = 0; i < batch.variables.length; i++) state = state.bind(batch.variables[i], values[i]);
-      add(result, null, state, values);
+      if (add(result, null, state, values)) result.labels.add(start);
     }
     return result;
   }

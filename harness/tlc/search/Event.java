@@ -22,6 +22,10 @@ final class Event {
   /** A hint: the index of the first other event that contains a value which this event introduced, or -1. */
   final int firstUse;
 
+  /** For deadlines: whether the event counts as a step, and the bounds of its time. */
+  boolean countsAsStep;
+  double earliest, latest;
+
   /** The process of the event, and its position in that process. Each detached operation has its own process. */
   int process;
   int position;

@@ -35,6 +35,14 @@ final class Input {
     return Integer.parseInt(word());
   }
 
+  /** Reads a floating-point number, which is written in quotes. */
+  double decimal() {
+    skip("\"");
+    int start = at;
+    at = text.indexOf('"', start) + 1;
+    return Double.parseDouble(text.substring(start, at - 1));
+  }
+
   boolean flag() {
     return number() != 0;
   }

@@ -25,6 +25,9 @@ final class Portfolio {
     this.run = run;
     this.evaluator = evaluator;
     visible = new boolean[evaluator.batch.variables.length];
+    for (Obligation obligation : evaluator.batch.obligations)
+      if (run.enforced != null && !obligation.isMemoryless)
+        for (int variable : obligation.variables) visible[variable] = true;
     if (run.reduces && !run.detached.isEmpty()) {
       relaxed = search(0);
       relaxed.repeatsDetached = true;
@@ -88,7 +91,8 @@ final class Portfolio {
     Batch batch = evaluator.batch;
     leader = null;
     // A silent step may conflict with any event.
-    persistentSets = run.reduces && !batch.hasSilent && !run.hasOneOrder() ? new PersistentSets(run, visible) : null;
+    persistentSets =
+        run.mayMoveEvents() && !batch.hasSilent && !run.hasOneOrder() ? new PersistentSets(run, visible) : null;
     List<Search> trials = new ArrayList<>();
     for (int ordering = 0; ordering < Math.max(1, run.orderings.length); ordering++) trials.add(search(ordering));
     if (batch.hasSilent) {

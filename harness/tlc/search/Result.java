@@ -23,6 +23,8 @@ final class Result {
   private static final int MANY_NODES = 3_000;
 
   private final Map<String, Object> fields = new LinkedHashMap<>();
+  /** The search that has found a witness, or null. */
+  Search witness;
 
   /** `decisive` has the result. `shown` searched the whole run, and has the path to report. */
   static Result of(Search decisive, Search shown) {
@@ -39,14 +41,48 @@ final class Result {
     if (mismatch != null) result.fields.put("mismatch", mismatch.event.id);
     else if (!isWitness) result.addFrontier(shown, decisive.run);
     else result.addWitness(shown);
+    if (isWitness && !hasFailed) result.witness = shown;
     return result;
   }
 
-  static Result cut(Search furthest, String limit) {
+  static Result cut(Search furthest) {
     Result result = new Result();
-    result.fields.put("end", limit);
     if (furthest != null) result.addPath(furthest, furthest.best);
     return result;
+  }
+
+  Result endedBy(String limit) {
+    fields.put("end", limit);
+    return this;
+  }
+
+  /** Adds the obligations at the end of a witness. */
+  Result withPending(Obligations obligations) {
+    List<Object> states = new ArrayList<>(), instances = new ArrayList<>();
+    for (Node end : witness.run.continues ? witness.ends : List.<Node>of()) {
+      states.add(end.state);
+      instances.add(end.instances);
+    }
+    fields.put("ends", states);
+    fields.put("obligations",
+        object("pending", obligations.pendingAt(witness.best), "ends", instances, "abandoned", obligations.abandoned));
+    return this;
+  }
+
+  /** Replaces the path of a refutation by the path to the event at which the obligations are unmet. */
+  Result withViolation(Obligations obligations) {
+    if (fields.containsKey("failure")) return this;
+    Obligations.Violation violation = obligations.furthest;
+    Node node = violation.node;
+    while (node.event == null && node.parent != null) node = node.parent;
+    Event event = node.event;
+    while (node.event == event && node.parent != null) node = node.parent;
+    fields.keySet().retainAll(Set.of("end", "isBounded"));
+    addPath(violation.search, node);
+    if (event != null) fields.put("mismatch", event.id);
+    fields.put("obligations",
+        object("pending", violation.instances, "unmet", violation.isLate ? "deadline" : "end", "abandoned", Map.of()));
+    return this;
   }
 
   String toJson(int run, long moves) {
@@ -282,7 +318,7 @@ final class Result {
       String separator = "";
       text.append(isMap ? '{' : '[');
       for (Object item : isMap ? ((Map<?, ?>) value).keySet() : (Collection<?>) value) {
-        append(item, text.append(separator));
+        append(isMap ? item.toString() : item, text.append(separator));
         if (isMap) append(((Map<?, ?>) value).get(item), text.append(':'));
         separator = ",";
       }

@@ -24,6 +24,10 @@ final class Run {
   boolean reduces;
   /** Whether to search for an order that does not match, instead of one that does. */
   boolean everyOrder;
+  /** Whether nothing happens after the last segment of the run. */
+  boolean isComplete;
+  /** The obligations that a witness has to meet. Null while the search ignores them. */
+  Obligations enforced;
   /** Ordering heuristics. Each has three keys for each event. */
   int[][] orderings;
 
@@ -31,12 +35,13 @@ final class Run {
     for (int i = 0; i < processCount; i++) processes.add(new ArrayList<>());
   }
 
-  static Run read(Input in, Footprint[] footprints) {
+  static Run read(Input in, Footprint[] footprints, boolean hasTimes) {
     Run run = new Run(in.number());
     run.first = in.number();
     run.continues = in.flag();
     run.reduces = in.flag();
     run.everyOrder = in.flag();
+    run.isComplete = in.flag();
     run.starts = new Value[in.number()];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
     for (int id = 0, count = in.number(); id < count; id++) {
@@ -46,6 +51,10 @@ final class Run {
       List<Event> predecessors = new ArrayList<>();
       for (int other : in.numbers()) predecessors.add(run.events.get(other));
       run.add(event, process, predecessors);
+      if (!hasTimes) continue;
+      event.countsAsStep = in.flag();
+      event.earliest = in.decimal();
+      event.latest = in.decimal();
     }
     run.orderings = new int[in.number()][];
     for (int i = 0; i < run.orderings.length; i++) run.orderings[i] = in.numbers();
@@ -95,6 +104,11 @@ final class Run {
     for (int i = 0; i < event.clock.length; i++) event.clock[i] = Math.max(event.clock[i], predecessor.clock[i]);
     event.clock[predecessor.process] = predecessor.position + 1;
     predecessor.successors.add(event);
+  }
+
+  /** Whether the reductions that move an event within a witness apply. Such a move can break a deadline. */
+  boolean mayMoveEvents() {
+    return reduces && (enforced == null || !enforced.haveDeadline());
   }
 
   boolean hasOneOrder() {

@@ -41,6 +41,11 @@ final class Search {
     /** The silent steps since the latest step of an event. */
     int silent;
 
+    /** The triggered instances of obligations, sorted. Null if they have not been computed. */
+    List<Obligations.Instance> instances;
+    /** For a root: the given state in which it starts, or null for an initial state of the spec. */
+    Value start;
+
     Node parent;
     /** How the node was reached: by this silent step, or without any effect of an indeterminate `event`. */
     Value label;
@@ -211,6 +216,7 @@ final class Search {
       node.cut = cut;
       node.state = state;
       node.used = NONE;
+      if (run.starts.length > 0) node.start = initial.labels.get(roots.size());
       roots.add(node);
     }
     visitAll(roots);
@@ -268,7 +274,8 @@ final class Search {
     if (node.isInsideEvent()) return (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
     for (Event event : node.cut.ready(run))
       if (!event.is(Event.INITIAL)) return true;
-    return false;
+    // A node without events is only expanded if it has obligations to meet.
+    return node.cut.events == run.required;
   }
 
   private int penalty(Node node) {
@@ -355,7 +362,7 @@ final class Search {
     for (int i = 0; i < states.size(); i++) {
       Node child = silentChild(node, states.get(i));
       child.label = successors.labels.get(i);
-      noteCycle(child);
+      if (child.cut.events < run.required) noteCycle(child);
       children.add(child);
     }
   }
@@ -410,8 +417,9 @@ final class Search {
     for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
   }
 
-  /** Returns whether the node is new and has events left to match. */
+  /** Returns whether the node is new and has events left to match, or obligations to meet. */
   private boolean visit(Node node) {
+    if (!isInTime(node)) return false;
     long key = key(node);
     node.twin = visited.get(key);
     if (isCovered(node, node.twin)) return false;
@@ -429,9 +437,17 @@ final class Search {
       violations.clear();
     }
     if (node.cut.events < run.required) return true;
+    if (run.enforced != null) {
+      if (node.isInsideEvent() || !run.enforced.mayEnd(this, node)) return true;
+      if (status == Status.OPEN && ends.isEmpty()) best = node;
+    }
     if (run.continues || run.everyOrder) ends.add(node);
     else status = Status.WITNESS;
     return false;
+  }
+
+  private boolean isInTime(Node node) {
+    return run.enforced == null || run.enforced.advance(this, node);
   }
 
   private static long key(Node node) {
@@ -448,6 +464,7 @@ final class Search {
       boolean isSameStep =
           node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
       if (!isSameStep || twin.silent > node.silent) continue;
+      if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
       if (twin.used.equals(node.used)) return true;
       if (run.reduces && isSubset(twin.used, node.used)) return candidates.applied(Candidates.SUBSUMPTION);
     }
@@ -471,7 +488,7 @@ final class Search {
       for (State state : note(node, null, allSilent(node))) {
         Node beyond = silentChild(node, state);
         beyond.silent = Integer.MAX_VALUE;
-        if (!isCovered(beyond, visited.get(key(beyond)))) return true;
+        if (isInTime(beyond) && !isCovered(beyond, visited.get(key(beyond)))) return true;
       }
     }
     return false;

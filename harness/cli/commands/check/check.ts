@@ -224,7 +224,11 @@ export const toCheckResult = (
 const formatExplainCommand = (options: CheckOptions): string => {
   const flags = pickFlags(options, "project", "spec", "cfg", "config", "library", "silent", "maxSilent");
   const everyOrder = options.everyOrder === true || undefined;
-  const line = commandLine("explain", { ...flags, "--every-order": everyOrder });
+  const line = commandLine("explain", {
+    ...flags,
+    "--complete": options.complete === true || undefined,
+    "--every-order": everyOrder,
+  });
   return `${line}${options.merge === true ? " --merge" : ""}`;
 };
 

@@ -1,0 +1,26 @@
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { Divergence, UnmetObligations } from "../checkReport.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
+import { modelValuesIn } from "../search/waitingEvent.ts";
+
+/** Returns the divergence of a run whose events match, but which does not meet its obligations. */
+export const explainUnmetObligations = (
+  { trace, matched }: SegmentResult,
+  unmet: UnmetObligations,
+  spec: LoadedSpec,
+): Divergence => {
+  const { line = 1, also, event } = trace.events[matched] ?? {};
+  const { seq = 0, action = null, args = {} } = event ?? {};
+  const names = [...new Set(unmet.obligations.map(({ name }) => name))];
+  const modelValues = modelValuesIn([{ args }], spec);
+  return {
+    ...{ line, also, event: seq, action, args, unmet, frontier: [], frontierStates: 0, enabled: [] },
+    ...(modelValues.length > 0 && { modelValues }),
+    why: names.map((name) => ({ kind: "law", name })),
+    incomplete: (["states", "enabled"] as const).map((what) => ({
+      what,
+      reason: "the event itself matches",
+    })),
+    summary: `${unmet.by === "end" ? "the run ends without meeting" : "the run misses the deadline of"} ${names.join(" and ")}`,
+  };
+};

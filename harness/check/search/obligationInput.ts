@@ -1,0 +1,71 @@
+import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
+import { hasTimestamp, isIndeterminate, rangeOf } from "../../../traces/ordering/times.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { obligationsOf } from "../../spec/obligations.ts";
+import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
+import { variablesRead } from "../module/analysis/variablesRead.ts";
+
+/** Returns the definitions that Obligation.java evaluates. */
+export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>
+  obligationsOf(spec).obligations.flatMap(({ triggered, goal }, index) => [
+    `Conf_Triggered${index} == ${triggered}`,
+    `Conf_Goal${index} == IF (${goal("Conf_given")}) THEN TRUE ELSE FALSE`,
+  ]);
+
+export const serializeObligations = (spec: LoadedSpec): readonly string[] =>
+  obligationsOf(spec).obligations.map(({ deadline = {}, expression, ...obligation }) => {
+    const flags = [
+      obligation.isRecurring,
+      obligation.isPersistent,
+      obligation.isMemoryless,
+      deadline.steps !== undefined,
+    ];
+    const variables = variablesRead(expression, spec).map((variable) =>
+      spec.model.variables.findIndex(({ name }) => name === variable),
+    );
+    return [
+      ...flags.map(Number),
+      `"${deadline.steps ?? deadline.ms ?? Infinity}"`,
+      variables.length,
+      ...variables,
+    ].join(" ");
+  });
+
+/** Returns a function that serializes what deadlines need to know about an event, given its first step. */
+export const createTimingSerializer = (
+  segment: Segment,
+  spec: LoadedSpec,
+): ((step: ExpandedStep) => string) => {
+  if (obligationsOf(spec).obligations.length === 0) return () => "";
+  const skew = clockSkew(segment, spec);
+  return (step) => {
+    const event = step.checkedEvent ?? step.event;
+    const isUntimed = step.hasInferredTime === true || step.optional?.isAlwaysSkipped === true;
+    const { earliest, latest } = rangeOf(isUntimed ? { seq: 0 } : event);
+    const countsAsStep = !isIndeterminate(event) && !isInitialStep(step, spec);
+    return ` ${Number(countsAsStep)} "${earliest}" "${latest + skew}"`;
+  };
+};
+
+/** Without a declared skew, the clocks of different logs may differ by any amount. */
+const clockSkew = ({ events }: Segment, { declarations }: LoadedSpec): number => {
+  const files = new Set(events.flatMap(({ file }) => file ?? []));
+  return declarations?.skew ?? (groupRotatedFiles([...files]).logs.length > 1 ? Infinity : 0);
+};
+
+/** Returns the reason why a deadline in milliseconds cannot be verified, if there is one. */
+export const missingTimesReason = (segment: Segment, spec: LoadedSpec): string | undefined => {
+  const timed = obligationsOf(spec).obligations.find(({ deadline }) => deadline?.ms !== undefined);
+  if (timed === undefined) return undefined;
+  const prefix = `the deadline of ${timed.name} is in milliseconds, but`;
+  const untimed = segment.events.find(
+    (step) =>
+      (step.hasInferredTime === true || !hasTimestamp(step.checkedEvent ?? step.event)) &&
+      !isInitialStep(step, spec),
+  );
+  if (untimed !== undefined)
+    return `${prefix} the event at ${untimed.file ?? segment.file}:${untimed.line} has no time: log "at", or "began" and "ended", or give the deadline in steps`;
+  return clockSkew(segment, spec) === Infinity
+    ? `${prefix} the clocks of the logs cannot be compared: set "skew" in the config file`
+    : undefined;
+};

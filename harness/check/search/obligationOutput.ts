@@ -1,0 +1,101 @@
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
+import { canonicalText, int, seq, string, type TlaValue } from "../../spec/value.ts";
+import { toOneLineMessage } from "../../tlc/outcome.ts";
+import type { PendingObligation } from "../checkReport.ts";
+import { groupSteps } from "../input/composition.ts";
+import { missingTimesReason } from "./obligationInput.ts";
+import type { SegmentResult } from "./segmentResult.ts";
+import { parseSearchValue } from "./states.ts";
+
+/** The output of Obligations.java. An instance is printed as `<<obligation, value, since, due>>`. */
+export interface ObligationOutput {
+  /** The instances that are pending at the end of the path, or that have missed their deadline. */
+  readonly pending: readonly string[];
+  /** Set if the events match, but no behaviour that matches them meets the obligations. */
+  readonly unmet?: "deadline" | "end";
+  /** If the trace continues, the instances in each of its final states. */
+  readonly ends?: readonly (readonly string[])[];
+  /** The reasons why obligations could not be tracked, by their indexes. */
+  readonly abandoned: Readonly<Record<string, string>>;
+}
+
+/** Adds the obligations to the result of a search. */
+export const withObligations = (
+  result: SegmentResult,
+  output: ObligationOutput,
+  spec: LoadedSpec,
+): SegmentResult => {
+  const { obligations } = obligationsOf(spec);
+  const parse = createInstanceParser(result);
+  const pending = output.pending
+    .flatMap((text) => toPendingObligation(parse(text), spec) ?? [])
+    .toSorted(
+      (left, right) =>
+        (left.since?.event ?? 0) - (right.since?.event ?? 0) ||
+        sortKey(left).localeCompare(sortKey(right), "en", { numeric: true }),
+    );
+  if (output.unmet !== undefined) return { ...result, unmet: { by: output.unmet, obligations: pending } };
+  const abandoned = obligations.flatMap((obligation, index) => {
+    const message = output.abandoned[index];
+    if (message === undefined) return [];
+    return { obligation, reason: `${obligation.name} could not be evaluated: ${toOneLineMessage(message)}` };
+  });
+  const finalStates = result.finalStates.map((state, index) => [
+    ...state,
+    seq((output.ends?.[index] ?? []).map((text) => seq(parse(text)))),
+  ]);
+  const tracked = { ...result, finalStates, pending, untracked: abandoned.map(({ reason }) => reason) };
+  if (result.outcome !== "accepted") return tracked;
+  const failure = abandoned.find(({ obligation }) => isEnforced(obligation, spec));
+  if (failure !== undefined)
+    return { ...tracked, untracked: [], unverified: { cause: "evaluation", reason: failure.reason } };
+  const reason = missingTimesReason(result.input, spec);
+  return reason === undefined ? tracked : { ...tracked, unverified: { cause: "missing-times", reason } };
+};
+
+const sortKey = ({ name, args }: PendingObligation): string => [name, ...Object.values(args)].join(" ");
+
+/** Returns a parser that replaces the index of an event by its location, which stays valid in later segments. */
+const createInstanceParser = ({ trace, order }: SegmentResult): ((text: string) => readonly TlaValue[]) => {
+  const steps = new Map(
+    groupSteps(trace.events).map((group, position) => [order[position]?.index, group.steps[0]]),
+  );
+  return (text) => {
+    const parts = elementsOf(parseSearchValue(text));
+    const step = parts[2]?.kind === "int" ? steps.get(parts[2].value) : undefined;
+    if (step === undefined) return parts;
+    const { line, file = "", event, checkedEvent = event, part } = step;
+    return parts.with(
+      2,
+      seq([int(event.seq), int(line), string(file), string(part?.event ?? checkedEvent.action ?? "")]),
+    );
+  };
+};
+
+const elementsOf = (value: TlaValue | null | undefined): readonly TlaValue[] =>
+  value?.kind === "seq" ? value.elements : [];
+
+const toPendingObligation = (
+  [index, instance, since]: readonly TlaValue[],
+  spec: LoadedSpec,
+): PendingObligation | undefined => {
+  const obligation = index?.kind === "int" ? obligationsOf(spec).obligations[index.value] : undefined;
+  if (obligation === undefined) return undefined;
+  const { name, goalSource, parameters, deadline } = obligation;
+  const [event, line, file, action] = elementsOf(since).map((part) =>
+    "value" in part ? String(part.value) : "",
+  );
+  return {
+    name,
+    goal: goalSource,
+    args: Object.fromEntries(
+      elementsOf(instance).map((value, position) => [parameters[position] ?? "", canonicalText(value)]),
+    ),
+    since:
+      event === undefined
+        ? null
+        : { event: Number(event), line: Number(line), ...(file && { file }), action: action || null },
+    ...(deadline && { deadline }),
+  };
+};

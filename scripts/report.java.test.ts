@@ -177,7 +177,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       const { x = NaN, width = 0 } = (await page.locator(selector).boundingBox()) ?? {};
       return x + width / 2;
     };
-    const rightEdge = 2 * (await centerOf(".lanes"));
+    const rightEdge = 2 * (await centerOf(".event-list"));
     for (const selector of [".bar.open span", ".row.selected .number", '.dot[r="7"]']) {
       expect(await centerOf(selector), selector).toBeGreaterThan(0);
       expect(await centerOf(selector), selector).toBeLessThan(rightEdge);
@@ -278,7 +278,7 @@ const expectSelected = async (page: Page, text: string): Promise<void> => {
  * including rendering.
  */
 const measureScrolling = `(async () => {
-  const list = document.querySelector(".lanes");
+  const list = document.querySelector(".event-list");
   const started = performance.now();
   for (let step = 1; step <= 60; step += 1) {
     list.scrollTop = (list.scrollHeight * step) / 61;

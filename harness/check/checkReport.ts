@@ -1,4 +1,4 @@
-import type { ItfValue } from "../../traces/format/itf.ts";
+import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
 import type { TimelineEntry } from "../../traces/logs/logEvent.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/actionContext.ts";
@@ -223,6 +223,8 @@ export interface Divergence extends EventLocation {
   readonly initial?: true;
   /** Set if the state that the event logs before its step differs from the spec's state. */
   readonly before?: true;
+  /** For a history, the operations that cannot be ordered. Absent if they were not found within the time limit. */
+  readonly anomaly?: Anomaly;
   /** Set if the event matches, but a deadline has passed at this event, or the run must not end with it. */
   readonly unmet?: UnmetObligations;
   /** The step of a composed event that did not match. `action` and `args` then describe that step. */
@@ -249,6 +251,37 @@ export interface Divergence extends EventLocation {
   /** Suggested corrections of the trace, most likely first. Absent if none were tried. */
   readonly looksLike?: readonly LikelyCause[];
   readonly summary: string;
+}
+
+/** A small set of operations that shows why a history is not linearizable. */
+export interface Anomaly {
+  /** The conflicting operations, and a few related ones. */
+  readonly operations: readonly AnomalyOperation[];
+  /**
+   * The number of other operations that were taken as recorded. The conflict holds whether or not any of the
+   * remaining operations took effect.
+   */
+  readonly assumed: number;
+  /** The strings in the operations that are model values. */
+  readonly modelValues: readonly string[];
+}
+
+/** An operation of an anomaly. It refers to the others by their `event`. */
+export interface AnomalyOperation extends EventLocation, Pick<Divergence, "also"> {
+  readonly node?: string;
+  readonly before?: Readonly<Record<string, LoggedValue>>;
+  readonly state?: Readonly<Record<string, LoggedValue>>;
+  /** Whether the operation is part of the conflict: without it, the other conflicting operations have a valid order. */
+  readonly conflicts: boolean;
+  /** The operations that ended before this one began. */
+  readonly after: readonly number[];
+  /** The conflicting operations that need the state which this operation produces. */
+  readonly enables: readonly number[];
+  /** Why the operation cannot follow the other conflicting operations, the last of which is `event`. */
+  readonly blockedAfter?: { readonly event: number; readonly why: DivergenceReason };
+  /** The values in the operation's arguments in which the diverging event differs from the spec, in TLA+ syntax. */
+  readonly values?: readonly string[];
+  readonly indeterminate?: true;
 }
 
 /** A property that a run violates, and the location of the first event that violates it. */

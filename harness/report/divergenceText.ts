@@ -7,6 +7,7 @@ import type {
   BlockedEvent,
   DivergenceReason,
 } from "../check/checkReport.ts";
+import { formatAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../collections.ts";
 import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../text.ts";
@@ -50,6 +51,10 @@ export const formatDivergence = (
       ...formatObligations(traceFile, divergence.unmet.obligations, detail.verbose),
     ];
   return flattenLines(
+    divergence.anomaly && [
+      ...formatAnomaly(traceFile, divergence.anomaly, formatReason),
+      "  the longest valid order stops here:",
+    ],
     event === 0
       ? `  ${traceFile}: the spec has no valid initial state`
       : `  ${file}:${line}: event ${event}, ${formatEventPart(divergence)}${formatUnmatchedEvent(divergence)}`,

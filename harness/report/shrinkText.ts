@@ -20,9 +20,10 @@ export const formatShrinkReport = (
       ({ step: phase, events, facts: loggedValueCount }) =>
         `  ${PHASE_LABELS[phase]}: ${formatSize({ events, facts: loggedValueCount })}`,
     ),
-    shrunk !== null && formatShrunkTrace(shrunk, verbose),
+    shrunk !== null && formatTraceSummary("shrunk to", shrunk, verbose),
+    shrunk !== null && report.steps[0]?.step !== "operations" && formatMinimality(shrunk),
     // The other warnings are about vacuous passes, which do not apply here.
-    report.warnings.filter(({ code }) => code.startsWith("TRC")).map(warningLine),
+    report.warnings.filter(({ code }) => code.startsWith("TRC") || code === "INC072").map(warningLine),
     report.interrupted && "stopped early: this is the smallest trace found so far",
     `${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}`,
   );
@@ -33,6 +34,7 @@ const PHASE_LABELS: Readonly<Record<ShrinkReport["steps"][number]["step"], strin
   loops: "removed cycles",
   events: "removed unnecessary events",
   shorter: "switched to a shorter behaviour of the spec",
+  operations: "kept the conflicting operations and those that they depend on",
   facts: "removed unnecessary logged values",
 };
 
@@ -41,8 +43,7 @@ const formatTraceSummary = (name: string, summary: TraceSummary, verbose: boolea
   ...formatDivergence(summary.file, summary.divergence, { verbose }),
 ];
 
-const formatShrunkTrace = (shrunk: ShrunkTraceSummary, verbose: boolean): readonly string[] => [
-  ...formatTraceSummary("shrunk to", shrunk, verbose),
+const formatMinimality = (shrunk: ShrunkTraceSummary): readonly string[] => [
   `  ${[
     shrunk.checkedAgain ? "the saved file diverges for the same reason" : "not validated again",
     shrunk.minimalEvents ? "no single event can be removed" : "not all event removals were tried",

@@ -11,7 +11,13 @@ import { findLikelyCauses } from "./corrections/corrections.ts";
 import { describeTlcFailure, type TlcFailure } from "./corrections/tlcFailure.ts";
 import { toWaitingEvent } from "../search/waitingEvent.ts";
 
-interface ExplainSession extends ProbeSession {
+export interface Explanations {
+  readonly explained: readonly SegmentResult[];
+  /** The number of TLC runs. */
+  readonly runs: number;
+}
+
+export interface ExplainSession extends ProbeSession {
   /**
    * Whether to search for possible causes by trying corrections, which costs an extra TLC run. Defaults to
    * true.
@@ -67,7 +73,7 @@ export const explainTraces = async (
   unmatchedResults: readonly SegmentResult[],
   spec: LoadedSpec,
   session: ExplainSession,
-): Promise<{ readonly explained: readonly SegmentResult[]; readonly runs: number }> => {
+): Promise<Explanations> => {
   const depth = initialDepth(session);
   const groups = unmatchedResults.map((result) => [
     createRequest(result, depth),

@@ -14,7 +14,7 @@ import type { TypeClashes } from "../module/analysis/typeClashes.ts";
 import { toRunEvents } from "./runEvents.ts";
 import { serializeSearchInput } from "./searchInput.ts";
 import { writeSearchModule } from "./searchModule.ts";
-import type { SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
+import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
 
 export interface SearchOptions {
   /** The search mode. `exhaustive` disables all reductions. */
@@ -39,6 +39,8 @@ export interface SearchOptions {
 
 export interface SearchSession extends TlcSession, SearchOptions {
   readonly clashes: TypeClashes;
+  /** If set, there is one request for each segment. */
+  readonly anomalies?: readonly AnomalyRequest[];
 }
 
 /** The result of one TLC run that searched a list of segments in order. */
@@ -76,12 +78,18 @@ export const runSearch = async (
     everyOrder = false,
     firstPassBudget = 2000,
   } = session;
-  const runs = segments.map((segment) => {
+  const runs = segments.map((segment, index) => {
     const isEveryOrder = everyOrder && segment.order !== undefined && !isTotalOrder(segment.order);
     // The final states of a segment include those after its last operation, even if that operation is
     // indeterminate.
     const events = toRunEvents(segment, !isEveryOrder && segment.hasNextSegment !== true);
-    return { segment, events, isEveryOrder, mode: isEveryOrder ? "exhaustive" : mode };
+    return {
+      segment,
+      events,
+      isEveryOrder,
+      mode: isEveryOrder ? "exhaustive" : mode,
+      anomaly: session.anomalies?.[index],
+    };
   });
   const batch = prepareBatch(segments, spec, clashes);
   const { values, branchVariables, ...files } = await writeSearchModule(batch, spec, session);

@@ -45,7 +45,7 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
     expect(pendingIn("met")).toBeUndefined();
     expect(pendingIn("open")).toBe("NotNever 0,Once 0,Answered 2,Dynamic 2,Implied 2,Indirect 2,Kept 2,Recurs 2,Settled 2");
     expect(pendingIn("undone")).toBe("Kept 4");
-    expect(reports.open && formatTrace({ ...reports.open, file: "t" }, { verbose: false })).toContain(
+    expect(reports["open"] && formatTrace({ ...reports["open"], file: "t" }, { verbose: false })).toContain(
       String.raw`    Answered for r = 2: waiting for r \in done since event 2, Ask (t:3)`,
     );
   });
@@ -121,11 +121,11 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
 
   test("an evaluation error changes the verdict only if the obligation is enforced", NIGHTLY, async () => {
     const runs = { run: [log("Ask 1", "Look 1")] };
-    expect((await check(runs, "Infinite", {})).run).toMatchObject({
+    expect((await check(runs, "Infinite", {}))["run"]).toMatchObject({
       verdict: "conforms",
       pending: { untracked: [expect.stringContaining("Infinite could not be evaluated")] },
     });
-    expect((await check(runs, "Infinite", { complete: true }, { segmentEvents: 1 })).run?.cause).toBe("evaluation");
+    expect((await check(runs, "Infinite", { complete: true }, { segmentEvents: 1 }))["run"]?.cause).toBe("evaluation");
   });
 });
 

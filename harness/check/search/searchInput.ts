@@ -137,15 +137,15 @@ const serializeRuns = (
     tables.initialValues.map((initialValues, index) => [initialValues, index + 1]),
   );
   const footprintOf = createFootprintLookup(tables, spec);
-  return runs.map(({ segment, events, mode, isEveryOrder }, runIndex) => {
+  return runs.map(({ segment, events, mode, isEveryOrder, anomaly }, runIndex) => {
     const usesReductions = mode === "default";
     const numbers = tables.traces[runIndex] ?? [];
     const eventIndexes = events.map(({ offset, steps }) =>
       steps.map((_, step) => (numbers[offset + step] ?? 0) - 1),
     );
-    // A single trace is totally ordered, so it needs no footprints.
+    // A single trace is totally ordered, so its verdict needs no footprints.
     const footprints =
-      usesReductions && segment.order !== undefined ? eventIndexes.map(footprintOf) : undefined;
+      usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(footprintOf) : undefined;
     const isReadOnly = (index: number): boolean =>
       footprints?.[index]?.every(({ mode }) => mode === "read") ?? false;
     const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
@@ -173,6 +173,8 @@ const serializeRuns = (
       encodeLines(tables.startStates[runIndex] ?? []),
       encodeLines(events.map(serializeEvent)),
       encodeLines(orderings.map(encodeList)),
+      encodeList(anomaly?.path ?? []),
+      Number(anomaly?.shrinks === true),
     ].join("\n");
   });
 };

@@ -75,6 +75,31 @@ export interface SearchOutput {
   readonly failure?: EvaluationFailure;
   /** Present if the cfg has obligations and the events match. */
   readonly obligations?: ObligationOutput;
+  readonly anomaly?: AnomalyOutput;
+}
+
+/** Asks why a history was refuted, instead of whether it matches. */
+export interface AnomalyRequest {
+  /** The events of the longest linearization, and then the blocked operation. */
+  readonly path: readonly number[];
+  readonly shrinks: boolean;
+}
+
+/** The output of Anomaly.java. */
+export interface AnomalyOutput {
+  /** The conflicting operations, starting with the blocked one. */
+  readonly conflict: readonly number[];
+  readonly assumed: number;
+  /** Maps conflicting operations to the operation that produces the state they need. */
+  readonly enablers: Readonly<Record<number, number>>;
+  /** For conflicting operations, the state after another one, in which they are not enabled. */
+  readonly obstacles: readonly { readonly event: number; readonly after: number; readonly state: string }[];
+  /** The other operations that may write something that the conflicting ones access. */
+  readonly writers: readonly number[];
+  /** If the blocked operation conflicts with no other, the few writers that are concurrent with it. */
+  readonly concurrent: readonly number[];
+  /** The operations of the shrunk history, if requested. */
+  readonly kept?: readonly number[];
 }
 
 interface BlockedEventOutput {
@@ -105,6 +130,7 @@ export interface SearchedRun {
   readonly mode: SearchReport["mode"];
   /** Whether to search for an interleaving that does not match, instead of one that does. */
   readonly isEveryOrder: boolean;
+  readonly anomaly?: AnomalyRequest | undefined;
 }
 
 /** The progress message that the search prints when it starts a run, and periodically afterward. */

@@ -496,7 +496,7 @@ export interface ShrunkTraceSummary extends TraceSummary {
 }
 
 export interface ShrinkStep {
-  readonly step: "suffix" | "nodes" | "loops" | "events" | "shorter" | "facts";
+  readonly step: "suffix" | "nodes" | "loops" | "events" | "shorter" | "facts" | "operations";
   readonly events: number;
   readonly facts: number;
 }

@@ -1,8 +1,8 @@
-import type { Problem } from "../../../traces/problem.ts";
+import { success, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { createCostMeter } from "../result/validationResult.ts";
 import type { RunSession } from "../validate/validateTraces.ts";
-import { readRun } from "../input/traceSource.ts";
+import { readRun, toTraceList } from "../input/traceSource.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import {
   validateInDirectory,
@@ -24,6 +24,7 @@ import {
   type ShrinkReport,
   type ShrunkTraceSummary,
 } from "./phases.ts";
+import { readHistories, shrinkHistory } from "./shrinkHistory.ts";
 
 export interface ShrinkOptions {
   readonly session: RunSession;
@@ -39,17 +40,17 @@ export const shrink = async (
 ): Promise<ShrinkReport> => {
   const total = createCostMeter();
   const session = { ...options.session, total };
-  const readResult = await readRun(file, spec);
-  const report = await validateInDirectory(
-    "original",
-    readResult.ok ? [readResult.value] : [],
-    spec,
-    session,
-  );
-  const divergence = report.traces[0]?.divergence;
-  const original = readResult.ok && divergence !== undefined ? { trace: readResult.value, divergence } : null;
-  const result =
-    original === null ? EMPTY_RESULT : await shrinkDiverging(original, spec, session, options.write);
+  const histories = await readHistories(file, spec);
+  const readResult = histories.length > 0 ? success(histories) : toTraceList(await readRun(file, spec));
+  const traces = readResult.ok ? readResult.value : [];
+  const report = await validateInDirectory("original", traces, spec, session);
+  const { divergence, file: name } = report.traces.find(({ verdict }) => verdict === "diverges") ?? {};
+  const trace = traces.find((candidate) => candidate.file === name);
+  const original = trace && divergence ? { trace, divergence } : null;
+  const shrinkOriginal = histories.length > 0 ? shrinkOperations : shrinkDiverging;
+  let result = EMPTY_RESULT;
+  if (divergence?.unmet) result = notShrunk(file, "removing an event could itself leave an obligation unmet");
+  else if (original !== null) result = await shrinkOriginal(original, spec, session, options.write);
   return {
     command: "shrink",
     verdict: report.verdict,
@@ -59,16 +60,42 @@ export const shrink = async (
     errors: [...(readResult.ok ? [] : readResult.problems), ...report.errors, ...result.errors],
     durationMs: Math.round(performance.now() - total.started),
     interrupted: isAborted(session),
-    warnings: report.warnings,
+    warnings: [...report.warnings, ...(result.warnings ?? [])],
     tlc: { version: report.tlc.version, runs: total.runs },
     spec: report.spec,
     runDir: session.runDir,
   };
 };
 
-type ShrinkResult = Pick<ShrinkReport, "shrunk" | "steps" | "errors">;
+type ShrinkResult = Pick<ShrinkReport, "shrunk" | "steps" | "errors"> &
+  Partial<Pick<ShrinkReport, "warnings">>;
 
 const EMPTY_RESULT: ShrinkResult = { shrunk: null, steps: [], errors: [] };
+
+const notShrunk = (file: string, reason: string): ShrinkResult => ({
+  ...EMPTY_RESULT,
+  // INC072: `shrink` found no smaller trace that is certain to show the same failure
+  warnings: [{ code: "INC072", file, message: `the trace was not shrunk: ${reason}` }],
+});
+
+const shrinkOperations: typeof shrinkDiverging = async (original, spec, session, write) => {
+  const trace = await shrinkHistory(original.trace, spec, session);
+  if (trace === null)
+    return notShrunk(original.trace.file, "the conflicting operations were not found within the limits");
+  const file = await write(trace);
+  if (typeof file !== "string") return { ...EMPTY_RESULT, errors: [file] };
+  const { traces, errors } = await validateInDirectory("proof", [file], spec, session);
+  const divergence = traces[0]?.divergence;
+  if (divergence === undefined)
+    return { ...notShrunk(original.trace.file, `${file} was not confirmed to diverge`), errors };
+  const size = sizeOfTrace({ trace });
+  const claims = { checkedAgain: true, minimalEvents: false, minimalFacts: false, shortestWay: null };
+  return {
+    shrunk: { file, ...size, ...claims, divergence },
+    steps: [{ step: "operations", ...size }],
+    errors,
+  };
+};
 
 const shrinkDiverging = async (
   original: DivergingTrace,

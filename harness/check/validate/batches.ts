@@ -5,6 +5,7 @@ import { pluralize } from "../../text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";
+import { explainAnomalies } from "../explain/anomaly.ts";
 import { explainTraces, type ExplanationDetail } from "../explain/explain.ts";
 import { searchAndConfirm } from "../search/searchAndConfirm.ts";
 import type { SearchOptions } from "../search/runSearch.ts";
@@ -208,7 +209,10 @@ export const validateBatch = async (
   if (session.counter !== undefined && (session.reasons ?? "all") === "all")
     for (const result of unmatched.filter(isUnexpectedMismatch).slice(0, MAX_EARLY_MISMATCH_REPORTS))
       session.progress(`${formatMismatch(result)}; looking for the reason`);
-  const explanations = unmatched.length === 0 ? undefined : await explainTraces(unmatched, spec, session);
+  const explanations =
+    unmatched.length === 0
+      ? undefined
+      : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, session), spec, session);
   const explained = new Map(explanations?.explained.map((result) => [result.input, result]));
   const runs = searchResult.runs + (explanations?.runs ?? 0);
   const withExplanation = (result: SegmentResult): SegmentResult => ({

@@ -43,8 +43,8 @@ export const EventDiagram = (props: EventDiagramProps) => {
   const width = Math.max(1, nodeAssignment.nodes.length) * COLUMN_WIDTH;
   return (
     <div
-      class="lanes"
-      style={{ "--lanes": `${width}px`, "--text": `${MIN_LABEL_WIDTH}px` }}
+      class="event-list"
+      style={{ "--nodes-width": `${width}px`, "--text": `${MIN_LABEL_WIDTH}px` }}
       ref={container}
       role="listbox"
       tabIndex={0}

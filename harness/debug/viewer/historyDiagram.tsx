@@ -1,7 +1,8 @@
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { formatReason } from "../../report/divergenceText.ts";
 import { pluralize, truncateText } from "../../text.ts";
-import { layOutHistory, type OperationBar } from "./historyLayout.ts";
+import { AnomalyHeading, AnomalyTable } from "./anomalyView.tsx";
+import { layOutAnomaly, layOutHistory, type HistoryLayout, type OperationBar } from "./historyLayout.ts";
 import { ValueList } from "./failure.tsx";
 import type { RunModel } from "./runModel.ts";
 
@@ -17,62 +18,97 @@ interface HistoryDiagramProps {
  * Draws a concurrent history, with one row per client and a bar for each operation from its invocation to its
  * response.
  */
-export const HistoryDiagram = ({ model, failedIndex, selected, linkTo }: HistoryDiagramProps) => {
+export const HistoryDiagram = (props: HistoryDiagramProps) => {
+  const { model, failedIndex } = props;
   // An inconclusive history may still have a linearization that the search did not reach.
   const isDiverging = model.trace?.verdict === "diverges";
+  const { anomaly } = model.trace?.divergence ?? {};
+  const [showsAll, setShowsAll] = useState(false);
   const layout = useMemo(
     () => (model.trace ? layOutHistory(model.run.events, failedIndex) : null),
     [model, failedIndex],
   );
-  const container = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => scrollToFailure(container.current), [layout]);
+  const anomalyLayout = useMemo(() => anomaly && layOutAnomaly(model.run.events, anomaly), [model]);
   if (layout === null) return null;
-  const { bars, rows, columns, omittedEarlier, omittedConcurrent } = layout;
-  const failedBar = bars.find(({ kind }) => kind === "failed");
+  const toggle = anomalyLayout && (
+    <button type="button" onClick={() => setShowsAll(!showsAll)}>
+      {showsAll ? "Show only the conflict" : "Show the surrounding operations"}
+    </button>
+  );
+  if (anomaly && anomalyLayout && !showsAll)
+    return (
+      <section class="calls" aria-label="Operations">
+        <AnomalyHeading anomaly={anomaly} />
+        <Bars {...props} layout={anomalyLayout} />
+        <AnomalyTable anomaly={anomaly} />
+        <p class="note">
+          {LEGEND} All other operations are hidden. {toggle}
+        </p>
+      </section>
+    );
   return (
     <section class={isDiverging ? "calls" : "calls undecided"} aria-label="Operations">
       <Explanation model={model} failedIndex={failedIndex} />
-      <div
-        class="clients"
-        ref={container}
-        style={{ gridTemplateColumns: `max-content repeat(${columns}, minmax(max-content, 1fr))` }}
-      >
-        {rows.map((client, row) => (
-          <span key={row} class="client" style={{ gridRow: row + 1 }} title={client}>
-            {client}
-          </span>
-        ))}
-        {failedBar && (
-          <i class="strip" style={{ ...gridColumnStyle(failedBar), gridRow: `1 / ${rows.length + 1}` }} />
-        )}
-        {bars.map((bar) => {
-          const seq = model.events[bar.index]?.seq ?? 0;
-          const text = truncateText(model.textOf(bar.index), MAX_LABEL_LENGTH);
-          return (
-            <a
-              key={bar.index}
-              class={`bar ${bar.kind}${bar.overlaps ? " overlaps" : ""}${bar.isIndeterminate ? " open" : ""}`}
-              style={{ ...gridColumnStyle(bar), gridRow: bar.row + 1 }}
-              href={linkTo(bar.index)}
-              aria-current={bar.index === selected ? "true" : undefined}
-              title={`${truncateText(model.textOf(bar.index))}: ${describeBar(bar, seq, isDiverging)}`}
-            >
-              <span>
-                <b>{{ failed: isDiverging ? "✕" : "?", taken: seq, other: "" }[bar.kind]}</b> {text}
-                {bar.isIndeterminate ? " …" : ""}
-              </span>
-            </a>
-          );
-        })}
-      </div>
+      <Bars {...props} layout={layout} />
       <p class="note">
-        {rows.some((client) => client !== "") ? "Each row is a client. Each" : "Each"} bar is an operation,
-        from its invocation to its response (… marks an indeterminate operation). The horizontal axis shows
-        order, not duration. Numbers show the linearization order, and dashed operations were not linearized.
-        Operations that touch the shaded band are concurrent with {describeFocus(isDiverging)}.
-        {describeOmissions(omittedEarlier, omittedConcurrent)}
+        {layout.rows.some((client) => client !== "") && "Each row is a client. "}
+        {LEGEND} Numbers show the linearization order, and dashed operations were not linearized. Operations
+        that touch the shaded band are concurrent with {describeFocus(isDiverging)}.
+        {describeOmissions(layout.omittedEarlier, layout.omittedConcurrent)} {toggle}
       </p>
     </section>
+  );
+};
+
+const LEGEND =
+  "Each bar is an operation, from its invocation to its response (… marks an indeterminate operation). The horizontal axis shows order, not duration.";
+
+const Bars = ({
+  model,
+  selected,
+  linkTo,
+  layout,
+}: HistoryDiagramProps & { readonly layout: HistoryLayout }) => {
+  const isDiverging = model.trace?.verdict === "diverges";
+  const container = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => scrollToFailure(container.current), [layout]);
+  const { bars, rows, columns } = layout;
+  const [failedBar, ...otherFailedBars] = bars.filter(({ kind }) => kind === "failed");
+  return (
+    <div
+      class="clients"
+      ref={container}
+      style={{ gridTemplateColumns: `max-content repeat(${columns}, minmax(max-content, 1fr))` }}
+    >
+      {rows.map((client, row) => (
+        <span key={row} class="client" style={{ gridRow: row + 1 }} title={client}>
+          {client}
+        </span>
+      ))}
+      {failedBar && otherFailedBars.length === 0 && (
+        <i class="strip" style={{ ...gridColumnStyle(failedBar), gridRow: `1 / ${rows.length + 1}` }} />
+      )}
+      {bars.map((bar) => {
+        const seq = model.events[bar.index]?.seq ?? 0;
+        const text = truncateText(model.textOf(bar.index), MAX_LABEL_LENGTH);
+        return (
+          <a
+            key={bar.index}
+            class={`bar ${bar.kind}${bar.overlaps ? " overlaps" : ""}${bar.isIndeterminate ? " open" : ""}`}
+            style={{ ...gridColumnStyle(bar), gridRow: bar.row + 1 }}
+            href={linkTo(bar.index)}
+            aria-current={bar.index === selected ? "true" : undefined}
+            title={`${truncateText(model.textOf(bar.index))}: ${describeBar(bar, seq, isDiverging)}`}
+          >
+            <span>
+              <b>{{ failed: isDiverging ? "✕" : "?", taken: seq, other: "", related: "" }[bar.kind]}</b>{" "}
+              {text}
+              {bar.isIndeterminate ? " …" : ""}
+            </span>
+          </a>
+        );
+      })}
+    </div>
   );
 };
 
@@ -120,6 +156,7 @@ const describeBar = (
       failed: isDiverging ? "cannot be linearized" : "not linearized yet",
       taken: `linearized at position ${seq}`,
       other: "not linearized",
+      related: "related to the conflict",
     }[kind],
     ...(overlaps ? [`concurrent with ${describeFocus(isDiverging)}`] : []),
     ...(isIndeterminate ? ["indeterminate"] : []),

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { compare, isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
+import type { Anomaly } from "../../check/checkReport.ts";
 
 /** An operation, drawn as a bar from its invocation to its response. */
 export interface OperationBar {
@@ -12,8 +13,8 @@ export interface OperationBar {
   readonly to: number;
   /** Whether the operation is indeterminate, because it has no response. */
   readonly isIndeterminate: boolean;
-  /** `taken` is linearized before the failing operation, and `other` is not linearized. */
-  readonly kind: "taken" | "failed" | "other";
+  /** `taken` is linearized before the failing operation, `other` is not linearized, and `related` explains an anomaly. */
+  readonly kind: "taken" | "failed" | "other" | "related";
   /** Whether the operation is concurrent with the failing operation. */
   readonly overlaps: boolean;
 }
@@ -50,23 +51,64 @@ export const layOutHistory = (events: readonly LocatedEvent[], failedIndex: numb
     ...concurrentSpans.slice(0, MAX_CONCURRENT),
   ];
   if (!visibleSpans.some(({ event }) => isOperation(event))) return null;
-  const endpoints = collectEndpoints(visibleSpans);
   const { rowLabels, rowBySpan } = assignRows(visibleSpans);
   return {
-    bars: visibleSpans.map((span) => ({
-      index: span.index,
+    ...placeBars(visibleSpans, (span) => ({
       row: rowBySpan.get(span) ?? 0,
-      from: endpoints.findIndex((endpoint) => compareEndpoints(endpoint, span.from) === 0),
-      to: endpoints.findIndex((endpoint) => compareEndpoints(endpoint, span.to) === 0),
-      isIndeterminate: isIndeterminate(span.event),
       kind: span === failedSpan ? "failed" : span.index < failedIndex ? "taken" : "other",
       overlaps: span !== failedSpan && spansOverlap(span, failedSpan),
     })),
     rows: rowLabels,
-    columns: endpoints.length - 1,
     omittedEarlier: Math.max(0, linearizedSpans.length - MAX_LINEARIZED),
     omittedConcurrent: Math.max(0, concurrentSpans.length - MAX_CONCURRENT),
   };
+};
+
+/** Lays out only the operations of an anomaly, each in a row that is labelled with its line and its client. */
+export const layOutAnomaly = (
+  events: readonly LocatedEvent[],
+  { operations }: Anomaly,
+): HistoryLayout | null => {
+  const spans = computeSpans(events);
+  const visibleSpans = operations.flatMap(
+    ({ event }) => spans.find((span) => span.event.seq === event) ?? [],
+  );
+  if (visibleSpans.length < operations.length) return null;
+  const clientOf = createClientNamer(visibleSpans);
+  return {
+    ...placeBars(visibleSpans, (_, row) => ({
+      row,
+      kind: operations[row]?.conflicts ? "failed" : "related",
+      overlaps: false,
+    })),
+    rows: visibleSpans.map((span, row) =>
+      [clientOf(span), `line ${operations[row]?.line}`].filter(Boolean).join(", "),
+    ),
+    omittedEarlier: 0,
+    omittedConcurrent: 0,
+  };
+};
+
+const placeBars = (
+  spans: readonly Span[],
+  describe: (span: Span, position: number) => Pick<OperationBar, "row" | "kind" | "overlaps">,
+): Pick<HistoryLayout, "bars" | "columns"> => {
+  const endpoints = collectEndpoints(spans);
+  return {
+    bars: spans.map((span, position) => ({
+      index: span.index,
+      from: endpoints.findIndex((endpoint) => compareEndpoints(endpoint, span.from) === 0),
+      to: endpoints.findIndex((endpoint) => compareEndpoints(endpoint, span.to) === 0),
+      isIndeterminate: isIndeterminate(span.event),
+      ...describe(span, position),
+    })),
+    columns: endpoints.length - 1,
+  };
+};
+
+const createClientNamer = (spans: readonly Span[]): ((span: Span) => string) => {
+  const files = new Set(spans.map(({ file }) => file));
+  return ({ event, file = "" }) => event.node ?? (files.size > 1 ? (file.split(/[\\/]/).at(-1) ?? "") : "");
 };
 
 /**
@@ -123,10 +165,7 @@ const collectEndpoints = (spans: readonly Span[]): readonly Endpoint[] =>
  * possible.
  */
 const assignRows = (spans: readonly Span[]) => {
-  const files = new Set(spans.map(({ file }) => file));
-  const clientOf = ({ event, file = "" }: Span): string =>
-    event.node ?? (files.size > 1 ? (file.split(/[\\/]/).at(-1) ?? "") : "");
-  const clients = [...groupBy(spans, clientOf)];
+  const clients = [...groupBy(spans, createClientNamer(spans))];
   clients.sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }));
   const rowLabels: string[] = [];
   const rowBySpan = new Map<Span, number>();

@@ -60,6 +60,12 @@ const start = async (): Promise<void> => {
   document.title = `${data.verdict ?? "no verdict"}: tla-conformance ${data.command}`;
   const root = document.getElementById("page");
   if (root === null) return;
+  // A report with a single cause of failure opens on that failure.
+  const [failure, ...otherFailures] = data.entries.filter(
+    ({ verdict, duplicateOf }) => verdict !== "conforms" && duplicateOf === null,
+  );
+  if (location.hash === "" && failure?.part != null && otherFailures.length + data.errors.length === 0)
+    replaceRoute(linkTo("run", data.entries.indexOf(failure)));
   root.textContent = "";
   render(<Page data={data} />, root);
 };

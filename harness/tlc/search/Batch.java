@@ -44,8 +44,8 @@ public final class Batch {
   final List<Obligation> obligations = new ArrayList<>();
   /** The reductions that have pruned anything in the current run. */
   final Set<String> reductions = new TreeSet<>();
+  final Watchdog watchdog;
 
-  private final Watchdog watchdog;
   private final Input in;
   private final List<Property> properties = new ArrayList<>();
   private final Footprint[] footprints;
@@ -106,7 +106,7 @@ public final class Batch {
       reductions.clear();
       watchdog.begin(number);
       try {
-        watchdog.end(decideWithObligations(evaluator));
+        watchdog.end(run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator));
       } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
         Result reached = unverified == null ? Result.cut(furthest) : unverified;
         watchdog.end(reached.endedBy(limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
@@ -146,7 +146,7 @@ public final class Batch {
     }
 
     if (run.reduces && !hasSilent && run.enforced == null) {
-      Partition partition = new Partition(run, properties.isEmpty() ? evaluator : new Evaluator(this, List.of()));
+      Partition partition = new Partition(run, evaluator.withoutProperties());
       if (partition.search()) {
         Search guided = new Search(run, evaluator, new Candidates(run, this, 0, null));
         if (partition.refuted != null) {

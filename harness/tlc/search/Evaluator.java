@@ -85,6 +85,10 @@ public final class Evaluator {
     if (labels != null) labels.add(label);
   }
 
+  Evaluator withoutProperties() {
+    return properties.isEmpty() ? this : new Evaluator(batch, List.of());
+  }
+
   int size() {
     return states.size() + cache.size();
   }

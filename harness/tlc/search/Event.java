@@ -51,8 +51,8 @@ final class Event {
   }
 
   /** Returns a copy of the event without its position in a run. */
-  Event copy() {
-    return new Event(id, flags, kinds, stepFlags, shape, footprint, firstUse);
+  Event copy(boolean isOptional) {
+    return new Event(id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, shape, footprint, firstUse);
   }
 
   boolean is(int flag) {

@@ -21,6 +21,7 @@ final class Partition {
   private static final int MOST_FOOTPRINTS = 10_000;
 
   private final Run run;
+  private final Map<Integer, List<Event>> members = new LinkedHashMap<>();
   private final List<Portfolio> parts = new ArrayList<>();
   /** The searches of a partition that has no witness, or null. */
   Portfolio refuted;
@@ -29,7 +30,6 @@ final class Partition {
     this.run = run;
     if (!beginsWithInitialEvents()) return;
     Map<Footprint, Integer> groups = groups();
-    Map<Integer, List<Event>> members = new LinkedHashMap<>();
     List<Event> initial = new ArrayList<>();
     for (Event event : run.events) {
       Integer group = groups.get(event.footprint);
@@ -40,7 +40,15 @@ final class Partition {
       }
     }
     if (members.size() > 1)
-      for (List<Event> part : members.values()) parts.add(new Portfolio(run.project(part), withoutProperties));
+      for (List<Event> part : members.values())
+        parts.add(new Portfolio(run.project(part, Subhistories.idsOf(part)), withoutProperties));
+  }
+
+  /** Returns the events in the partition of an event, or null if it has none or there is no other. */
+  List<Event> partOf(Event event) {
+    for (List<Event> part : members.values())
+      if (members.size() > 1 && part.contains(event)) return part;
+    return null;
   }
 
   /**

@@ -51,6 +51,13 @@ final class Result {
     return result;
   }
 
+  /** `anomaly` is null if none was found. */
+  static Result anomaly(Map<String, Object> anomaly) {
+    Result result = new Result().endedBy("exhausted");
+    if (anomaly != null) result.fields.put("anomaly", anomaly);
+    return result;
+  }
+
   Result endedBy(String limit) {
     fields.put("end", limit);
     return this;
@@ -305,7 +312,7 @@ final class Result {
     return text.toString();
   }
 
-  private static Map<String, Object> object(Object... keysAndValues) {
+  static Map<String, Object> object(Object... keysAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < keysAndValues.length; i += 2) object.put((String) keysAndValues[i], keysAndValues[i + 1]);
     return object;

@@ -1,6 +1,7 @@
 package conformance;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import tlc2.value.impl.Value;
 
@@ -31,6 +32,11 @@ final class Run {
   /** Ordering heuristics. Each has three keys for each event. */
   int[][] orderings;
 
+  /** To explain a refuted history instead: its longest linearization, the next operation, and whether to shrink it. */
+  final List<Event> matched = new ArrayList<>();
+  Event blocked;
+  boolean shrinks;
+
   private Run(int processCount) {
     for (int i = 0; i < processCount; i++) processes.add(new ArrayList<>());
   }
@@ -58,11 +64,17 @@ final class Run {
     }
     run.orderings = new int[in.number()][];
     for (int i = 0; i < run.orderings.length; i++) run.orderings[i] = in.numbers();
+    for (int id : in.numbers()) run.matched.add(run.events.get(id));
+    if (!run.matched.isEmpty()) run.blocked = run.matched.remove(run.matched.size() - 1);
+    run.shrinks = in.flag();
     return run;
   }
 
-  /** Returns the run restricted to some of its events, with the same happens-before relation among them. */
-  Run project(List<Event> part) {
+  /**
+   * Returns the run restricted to some of its events, with the same happens-before relation among them. The events
+   * whose ids are not in `required` become indeterminate.
+   */
+  Run project(List<Event> part, BitSet required) {
     Run run = new Run(processes.size());
     run.first = first;
     run.starts = starts;
@@ -75,7 +87,7 @@ final class Run {
         while (count > 0 && !events.get(process.get(count - 1).id).happensBefore(event)) count--;
         if (count > 0) predecessors.add(process.get(count - 1));
       }
-      run.add(event.copy(), event.process, predecessors);
+      run.add(event.copy(!required.get(event.id)), event.process, predecessors);
     }
     return run;
   }

@@ -200,10 +200,17 @@ final class Search {
   /** The events on the path to the best node. */
   List<Event> order() {
     List<Event> order = new ArrayList<>();
-    for (Node node = best; node != null; node = node.parent)
-      if (node.label == null && node.event != null && !node.isInsideEvent()) order.add(node.event);
-    Collections.reverse(order);
+    for (Node node : eventNodes()) order.add(node.event);
     return order;
+  }
+
+  /** The last node of each event on the path to the best node. */
+  List<Node> eventNodes() {
+    List<Node> path = new ArrayList<>();
+    for (Node node = best; node != null; node = node.parent)
+      if (node.label == null && node.event != null && !node.isInsideEvent()) path.add(node);
+    Collections.reverse(path);
+    return path;
   }
 
   private void start() {

@@ -14,6 +14,11 @@ final class Watchdog extends Thread {
     private static final long serialVersionUID = 1;
   }
 
+  /** Ends one of the searches that explain a verdict. The run continues. */
+  static final class OverBudget extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   private static final int INTERVAL_MILLISECONDS = 250;
 
   private final String mark;
@@ -24,6 +29,8 @@ final class Watchdog extends Thread {
   private volatile int matched;
   private volatile boolean isOutOfTime;
   private volatile boolean isOutOfMemory;
+  private long lastMove = Long.MAX_VALUE;
+  private long budgetEnd;
 
   Watchdog(String mark, long milliseconds) {
     this.mark = mark;
@@ -59,6 +66,16 @@ final class Watchdog extends Thread {
     if (isOutOfTime) throw new OutOfTime();
     if (isOutOfMemory) throw new OutOfMemoryError();
     moves++;
+    if (lastMove < Long.MAX_VALUE && (moves > lastMove || System.nanoTime() - budgetEnd > 0)) throw new OverBudget();
+  }
+
+  void setBudget(long furtherMoves, long milliseconds) {
+    lastMove = moves + furtherMoves;
+    budgetEnd = System.nanoTime() + milliseconds * 1_000_000;
+  }
+
+  void clearBudget() {
+    lastMove = Long.MAX_VALUE;
   }
 
   synchronized void end(Result result) {

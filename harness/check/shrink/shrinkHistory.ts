@@ -1,0 +1,52 @@
+import type { Trace } from "../../../traces/format/trace.ts";
+import { hasOperations } from "../../../traces/ordering/times.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
+import { expandTrace } from "../input/composition.ts";
+import { findRuns, readRuns } from "../input/mergedRuns.ts";
+import { createTypeClashes } from "../module/analysis/typeClashes.ts";
+import { searchBatch } from "../search/searchBatch.ts";
+import type { ShrinkSession } from "./candidates.ts";
+
+/**
+ * Reads the histories in a file or directory. Returns none if it contains anything else, or logs whose times
+ * would not mean the same in a single file.
+ */
+export const readHistories = async (file: string, spec: LoadedSpec): Promise<readonly Trace[]> => {
+  const runs = await findRuns([file]);
+  const { merge, skew } = spec.declarations ?? {};
+  const sharesClock = merge === true && skew === 0;
+  if (!runs.ok || runs.value.some(({ files }) => files.length > 1 && !sharesClock)) return [];
+  const { traces, problems } = await readRuns(runs.value, spec);
+  return problems.length === 0 && traces.every(({ events }) => hasOperations(events)) ? traces : [];
+};
+
+/** Ids and clocks are omitted, because they would refer to operations that have been removed. */
+const KEPT_FIELDS = new Set(["node", "action", "args", "before", "state", "at", "began", "ended"]);
+
+/**
+ * Reduces a history to its conflicting operations and those that they depend on (see Anomaly.java). Returns null
+ * if no conflict was found.
+ */
+export const shrinkHistory = async (
+  history: Trace,
+  spec: LoadedSpec,
+  options: ShrinkSession,
+): Promise<Trace | null> => {
+  const session = { ...options, coverage: undefined, clashes: createTypeClashes(spec.modelValues) };
+  const segment = expandTrace(history, spec.declarations);
+  const { results, runs } = await searchBatch([segment], spec, session);
+  session.total.runs += runs;
+  if (!results.some(isRefutedHistory)) return null;
+  const kept = (await findAnomalies(results, spec, { ...session, shrinks: true })).get(segment)?.kept;
+  session.total.runs += 1;
+  if (kept === undefined) return null;
+  const events = kept
+    .flatMap((index) => history.events[index] ?? [])
+    .map(({ event }, index) => ({
+      line: index + 2,
+      event: { ...Object.fromEntries(Object.entries(event).filter(([name]) => KEPT_FIELDS.has(name))), seq: index + 1 },
+    }));
+  const { expect: _, ...header } = history.header;
+  return { file: history.file, header, events };
+};

@@ -1,0 +1,97 @@
+import { isCompleteValue, type LoggedValue } from "../../traces/format/itf.ts";
+import type { Anomaly, AnomalyOperation, DivergenceReason } from "../check/checkReport.ts";
+import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
+import { canonicalText, fromItf } from "../spec/value.ts";
+import { joinNames, truncateText } from "../text.ts";
+import { flattenLines } from "./lines.ts";
+
+type ReasonFormatter = (reason: DivergenceReason) => string;
+
+/** Formats the operations that show why a history is not linearizable. `traceFile` is the history. */
+export const formatAnomaly = (
+  traceFile: string,
+  anomaly: Anomaly,
+  formatReason: ReasonFormatter,
+): readonly string[] => {
+  const list = (conflicts: boolean): readonly string[] =>
+    anomaly.operations
+      .filter((operation) => operation.conflicts === conflicts)
+      .flatMap((operation) => {
+        const { file = traceFile, line, node } = operation;
+        return flattenLines(
+          `    ${file}:${line}: ${formatOperation(operation, anomaly)}${node === undefined ? "" : ` by ${node}`}`,
+          describeOperation(operation, anomaly, formatReason).map((text) => `      ${text}`),
+        );
+      });
+  const related = list(false);
+  return flattenLines(
+    `  not linearizable: ${summarizeAnomaly(anomaly)}`,
+    list(true),
+    related.length > 0 && "  related operations:",
+    related,
+  );
+};
+
+export const summarizeAnomaly = ({ operations, assumed }: Anomaly, determiner?: string): string => {
+  const { length } = operations.filter(({ conflicts }) => conflicts);
+  if (length > 1)
+    return `${assumed > 0 ? "given the rest of the history, " : ""}no valid order includes ${length === 2 ? "both" : `all ${length}`} of ${determiner ?? "these"} operations`;
+  return `no ${assumed > 0 ? "order" : "order or subset"} of the other operations explains ${determiner ?? "this"} one`;
+};
+
+/** A transaction is only useful with all its reads and writes, so operations may be longer than other values. */
+const MAX_OPERATION_LENGTH = 500;
+
+export const formatOperation = (
+  { action, args, before, state }: AnomalyOperation,
+  anomaly: Anomaly,
+): string => {
+  const modelValues = new Set(anomaly.modelValues);
+  const formatState = (verb: string, values: Readonly<Record<string, LoggedValue>> = {}): readonly string[] =>
+    Object.entries(values).map(([name, value]) => {
+      const text = isCompleteValue(value)
+        ? canonicalText(fromItf(value, modelValues))
+        : JSON.stringify(value);
+      return `${verb} ${name} = ${truncateText(text)}`;
+    });
+  const call =
+    action !== null && truncateText(formatActionCall({ action, args }, modelValues), MAX_OPERATION_LENGTH);
+  return flattenLines(call, formatState("sees", before), formatState("leaves", state)).join(", ");
+};
+
+/** Describes how an operation relates to the other operations of the anomaly. */
+export const describeOperation = (
+  operation: AnomalyOperation,
+  { operations }: Anomaly,
+  formatReason: ReasonFormatter,
+): readonly string[] => {
+  const { event, after, enables, values, indeterminate, conflicts, blockedAfter } = operation;
+  const mention = (matches: (other: AnomalyOperation) => boolean): string =>
+    operations
+      .filter((other) => other !== operation && matches(other))
+      .map(({ file, line }) => (file === operation.file ? `line ${line}` : `${file}:${line}`))
+      .join(" and ");
+  const earlier = operations.filter((other) => after.includes(other.event));
+  const previous = mention(
+    (other) =>
+      conflicts &&
+      earlier.includes(other) &&
+      !earlier.some((between) => between.conflicts && between.after.includes(other.event)),
+  );
+  const concurrent = mention(
+    (other) => other.conflicts && !earlier.includes(other) && !other.after.includes(event),
+  );
+  const enabled = mention((other) => enables.includes(other.event));
+  const relations = flattenLines(
+    enabled !== "" && `produces the state needed by ${enabled}`,
+    values && `has the differing ${values.length === 1 ? "value" : "values"} ${joinNames(values)}`,
+    previous !== "" && `began after ${previous} had ended`,
+    concurrent !== "" && `concurrent with ${concurrent}`,
+    indeterminate && "had no response",
+  );
+  return flattenLines(
+    relations.length > 0 && relations.join("; "),
+    blockedAfter &&
+      `after ${mention((other) => other.event === blockedAfter.event)}, ${formatReason(blockedAfter.why)}`,
+  );
+};

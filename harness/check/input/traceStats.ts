@@ -3,6 +3,7 @@ import { type LoggedValue, isPartialFunction, type ItfValue } from "../../../tra
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import { isOperation } from "../../../traces/ordering/times.ts";
 import { splitActionNames, type Declarations } from "../../spec/actionContext.ts";
 import { STATE_CHECK, withoutRepetitions, expandEvent } from "./composition.ts";
 
@@ -16,6 +17,8 @@ export interface EventStats {
   readonly withoutAction: number;
   readonly withoutArgs: number;
   readonly withoutState: number;
+  /** The number of events that belong to operations. Absent in results that older versions stored. */
+  readonly operations?: number;
   /** The number of events per action name. */
   readonly actions: Readonly<Record<string, number>>;
   /** The values logged for each argument, keyed by `Action.parameter`. */
@@ -40,6 +43,7 @@ export const EMPTY_STATS: EventStats = {
   withoutAction: 0,
   withoutArgs: 0,
   withoutState: 0,
+  operations: 0,
   actions: {},
   args: {},
   variables: {},
@@ -51,7 +55,7 @@ export const EMPTY_STATS: EventStats = {
  */
 export const createStatsCollector = (constants: TraceHeader["constants"] = {}) => {
   const { append, digest } = createBufferedHash(JSON.stringify(constants));
-  const counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0 };
+  const counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0, operations: 0 };
   const actions = new Map<string, number>();
   const args = new Map<string, ValueTracker>();
   const variables = new Map<string, ValueTracker>();
@@ -79,7 +83,10 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   };
   /** Adds a logged event, which may expand to several steps. */
   const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
-    for (const { event } of withoutRepetitions(expandEvent(located, declarations))) add(event);
+    for (const { event } of withoutRepetitions(expandEvent(located, declarations))) {
+      add(event);
+      counts.operations += isOperation(located.event) ? 1 : 0;
+    }
   };
   const stats = (): TraceStats => ({
     traces: 1,
@@ -127,6 +134,7 @@ export const mergeStats = (left: EventStats, right: EventStats): EventStats => (
   withoutAction: left.withoutAction + right.withoutAction,
   withoutArgs: left.withoutArgs + right.withoutArgs,
   withoutState: left.withoutState + right.withoutState,
+  operations: (left.operations ?? 0) + (right.operations ?? 0),
   actions: mergeRecords(
     left.actions,
     right.actions,

@@ -184,3 +184,22 @@ describe("vacuity warnings", () => {
     for (const { repair } of warnings) expect(repair).toMatch(/\.$/);
   });
 });
+
+test.each<readonly [string, Omit<TraceEvent, "seq">, boolean]>([
+  ["an operation with its result", { action: "Get", args: { k: 1, v: 2 }, began: 1, ended: 2 }, false],
+  ["an operation without its result", { action: "Get", args: { k: 1 }, began: 1, ended: 2 }, true],
+  ["an operation that has no result", { action: "Put", args: { k: 1, v: 2 }, began: 1, ended: 2 }, true],
+  ["a step, whose state could be logged", { action: "Get", args: { k: 1, v: 2 } }, true],
+])("VAC006 for %s", (_, event, isReported) => {
+  const collector = createStatsCollector();
+  collector.addLoggedEvent({ line: 2, event: { seq: 1, ...event } }, undefined);
+  const stats = mergeStats(EMPTY_STATS, collector.stats());
+  const occurrences = [
+    { ...occurrence("Get", ["k", "v"]), checkedArguments: [["k", "v"]] },
+    occurrence("Put", ["k", "v"]),
+  ];
+  const warnings = collectVacuityWarnings(inputWith({ stats }), { ...spec, shape: { occurrences } });
+  expect(warnings.map(({ code }) => code).filter((code) => /VAC00[26]/u.test(code))).toEqual(
+    isReported ? ["VAC006"] : [],
+  );
+});

@@ -100,6 +100,8 @@ interface VariableShape {
 
 type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
   readonly args: readonly Pick<ActionArgument, "parameter">[];
+  /** The groups of parameters that the action compares with the state (see checkedArguments.ts). */
+  readonly checkedArguments?: readonly (readonly string[])[];
 };
 
 /**
@@ -191,12 +193,13 @@ const warnMostlyStuttering = ({ conformingTraces }: VacuityInput): readonly Prob
  * Warns about unlogged variables. If no state is logged at all, the warning says so instead of listing every
  * variable.
  */
-const warnUnloggedVariables = ({ stats }: VacuityInput, { model }: SpecShape): readonly Problem[] => {
+const warnUnloggedVariables = ({ stats }: VacuityInput, { model, shape }: SpecShape): readonly Problem[] => {
+  if (stats.withoutState === stats.events && isHistoryWithResults(stats, shape)) return [];
   if (stats.withoutState === stats.events)
     return createWarning(
       "VAC006",
       "no event logs any state, so whatever state the actions produce is accepted",
-      "Log variables after each event, at least those of the node that took the step. If the events are operations whose results are logged as arguments, those results are checked, and you can acknowledge this warning.",
+      "Log variables after each event, at least those of the node that took the step. In a history of operations, you can instead log each result as an argument that the action compares with the state.",
     );
   const unloggedVariables = model.variables
     .filter(({ name, definitions = [] }) =>
@@ -213,6 +216,19 @@ const warnUnloggedVariables = ({ stats }: VacuityInput, { model }: SpecShape): r
     unloggedVariables,
   );
 };
+
+/**
+ * Returns whether most events are operations, and some log arguments that the spec compares with its state.
+ * The clients of a system cannot observe its state in any other way.
+ */
+const isHistoryWithResults = (
+  { events, operations = 0, args }: EventStats,
+  { occurrences }: SpecShape["shape"],
+): boolean =>
+  operations > events / 2 &&
+  occurrences.some(({ name, checkedArguments = [] }) =>
+    checkedArguments.some((group) => group.every((parameter) => args[`${name}.${parameter}`] !== undefined)),
+  );
 
 const warnUnmatchedActions = (input: VacuityInput, spec: SpecShape): readonly Problem[] => {
   const { stats, actionCounts } = input;

@@ -15,6 +15,7 @@ import {
   type FalseCondition,
 } from "../../report/divergenceText.ts";
 import { truncateText } from "../../text.ts";
+import { formatDifferences } from "../../check/explain/differenceText.ts";
 import { fromItf, canonicalText, type LeafDifference } from "../../spec/value.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
@@ -156,8 +157,8 @@ const Reason = ({ reason }: { readonly reason: DivergenceReason }) => {
     case "evaluation":
       return <p>TLC could not evaluate the step: {reason.message}</p>;
     case "state":
-      // The comparison table above already shows state differences.
-      return null;
+      // The comparison table above already shows state differences, but not their elements.
+      return reason.elements ? <p>In the trace, {formatDifferences([reason.elements])}.</p> : null;
   }
 };
 
@@ -166,6 +167,7 @@ const Condition = ({ heading, ...condition }: Partial<FalseCondition> & { readon
   <>
     <h3>{heading}</h3>
     {condition.at && <Excerpt at={condition.at} text={condition.conjunct ?? ""} />}
+    {condition.comparison && <p>{formatDifferences(condition.comparison.differences)}</p>}
     <ValueList values={{ ...condition.args, ...condition.values }} />
   </>
 );
@@ -222,8 +224,10 @@ const EnabledActions = ({ divergence }: { readonly divergence: Divergence }) => 
       text: `${formatActionCall(step, modelValueSet)} would violate ${step.violates.join(" and ")}`,
     })),
   ];
-  if (initial || divergence.before) return null;
-  if (steps.length === 0) return <p>No other action was enabled.</p>;
+  if (initial || divergence.before || divergence.event === 0) return null;
+  const omission = divergence.incomplete?.find(({ what: part }) => part === "enabled");
+  const note = omission && <p class="note">Could not determine all enabled actions: {omission.reason}</p>;
+  if (steps.length === 0) return note ?? <p>No other action was enabled.</p>;
   return (
     <>
       <h3>Enabled actions</h3>
@@ -232,6 +236,7 @@ const EnabledActions = ({ divergence }: { readonly divergence: Divergence }) => 
           <ActionInstances key={name} name={name} texts={instances.map(({ text }) => text)} />
         ))}
       </ul>
+      {note}
     </>
   );
 };

@@ -1,3 +1,6 @@
+import { parseAtom } from "./ednAtoms.ts";
+import { ednMap, ednSet, ednTagged, unreadableValue, type EdnElement } from "./ednValues.ts";
+
 /** A parsed EDN value and the index just past it. */
 export interface ParsedEdn {
   readonly value: unknown;
@@ -7,7 +10,6 @@ export interface ParsedEdn {
 /**
  * Parses one value at an index, in EDN or as Clojure prints it. Returns undefined if the value is incomplete.
  * Vectors and lists become arrays, and maps become objects. Keywords, symbols and characters become strings.
- * A map's tag is ignored.
  */
 export const parseEdn = (text: string, from: number, depth = 0): ParsedEdn | undefined => {
   if (depth > MAX_DEPTH) return undefined;
@@ -15,12 +17,17 @@ export const parseEdn = (text: string, from: number, depth = 0): ParsedEdn | und
   const token = tokenAt(TOKEN, text, start);
   if (token === undefined) return undefined;
   const end = start + token.length;
-  if (/^(?:#?\{|[[(])$/.test(token)) return parseCollection(text, end, token, depth);
+  if (OPENING.test(token)) return parseCollection(text, start, token, depth);
+  if (token.startsWith("^")) {
+    // Metadata is not part of the value that follows it.
+    const metadata = parseEdn(text, start + 1, depth + 1);
+    return metadata && parseEdn(text, metadata.end, depth + 1);
+  }
   if (!/^#[a-zA-Z:]/.test(token)) return { value: parseAtom(token), end };
   const tagged = parseEdn(text, end, depth + 1);
-  if (tagged === undefined || text.charAt(tagged.end - 1) === "}") return tagged;
-  const { value: val } = tagged;
-  return { ...tagged, value: token === "#inst" ? new Date(String(val)) : { tag: token.slice(1), val } };
+  if (tagged === undefined) return undefined;
+  const element = { value: tagged.value, text: text.slice(end, tagged.end).trimStart() };
+  return { value: ednTagged(token.slice(1), element), end: tagged.end };
 };
 
 /**
@@ -57,7 +64,10 @@ const SPACE = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
 
 /** Matches a string. A string may span lines, but a truncated one must not swallow the records after it. */
 const STRING = /#?"[^"\\\n]*(?:(?:\\.|\n(?![ \t]*(?:#[\w.]+)?\{:))[^"\\\n]*)*"/;
-const TOKEN = new RegExp(`${STRING.source}|#?\\{|[[(]|\\\\\\S\\w*|(?!#")[^\\s,;"{}[\\]()]+`, "y");
+/** Matches the start of a collection, including that of a map with a namespace, `#:name{`. */
+const BRACKET = /#?\{|[[(]|#:[^\s,;"{}[\]()]+\s*\{/;
+const OPENING = new RegExp(`^(?:${BRACKET.source})$`);
+const TOKEN = new RegExp(`${STRING.source}|${BRACKET.source}|\\\\\\S\\w*|(?!#")[^\\s,;"{}[\\]()]+`, "y");
 
 const tokenAt = (pattern: RegExp, text: string, index: number): string | undefined => {
   pattern.lastIndex = index;
@@ -75,56 +85,39 @@ const skipWhitespace = (text: string, from: number, depth: number): number => {
 
 const parseCollection = (
   text: string,
-  from: number,
+  start: number,
   opening: string,
   depth: number,
 ): ParsedEdn | undefined => {
   const closing = opening === "[" ? "]" : opening === "(" ? ")" : "}";
-  const values: unknown[] = [];
+  const isMap = closing === "}" && opening !== "#{";
+  const elements: EdnElement[] = [];
   const keys = new Set<string>();
-  let index = skipWhitespace(text, from, depth);
+  let index = skipWhitespace(text, start + opening.length, depth);
   while (text.charAt(index) !== closing) {
     const parsed = parseEdn(text, index, depth + 1);
     if (parsed === undefined) return undefined;
-    const key = opening === "{" && values.length % 2 === 0 ? text.slice(index, parsed.end) : undefined;
-    // A duplicate key means that a truncated record has run into the next one.
-    if (key !== undefined && keys.has(key)) return undefined;
-    if (key !== undefined) keys.add(key);
-    values.push(typeof parsed.value === "object" ? (key ?? parsed.value) : parsed.value);
+    const element = { value: parsed.value, text: text.slice(index, parsed.end) };
+    if (isMap && elements.length % 2 === 0) {
+      // A duplicate key in an entry means that a truncated record has run into the next one.
+      if (keys.has(element.text) && ENTRY_KEYS.some((key) => keys.has(key))) return undefined;
+      keys.add(element.text);
+    }
+    elements.push(element);
     index = skipWhitespace(text, parsed.end, depth);
   }
-  if (opening !== "{") return { value: opening === "#{" ? new Set(values) : values, end: index + 1 };
-  if (values.length % 2 !== 0) return undefined;
-  const fields = [...keys].map(
-    (_, pairIndex) => [String(values[2 * pairIndex]), values[2 * pairIndex + 1]] as const,
-  );
-  return { value: Object.fromEntries(fields), end: index + 1 };
+  const end = index + 1;
+  const source = text.slice(start, end);
+  if (elements.at(-1)?.text === "..." && !keys.has(":process"))
+    return {
+      value: unreadableValue(source, "Clojure printed only its first elements (*print-length*)"),
+      end,
+    };
+  if (opening === "#{") return { value: ednSet(elements, source), end };
+  if (!isMap) return { value: elements.map(({ value }) => value), end };
+  if (elements.length % 2 !== 0) return undefined;
+  const namespace = opening === "{" ? undefined : opening.slice(2, -1).trimEnd();
+  return { value: ednMap(elements, source, namespace), end };
 };
 
-const LITERALS = new Map<string, unknown>([
-  ...Object.entries({ nil: null, true: true, false: false }),
-  ...Object.entries({ "##NaN": NaN, "##Inf": Infinity, "##-Inf": -Infinity }),
-  ...Object.entries({ "\\space": " ", "\\newline": "\n", "\\return": "\r", "\\tab": "\t" }),
-]);
-
-const parseAtom = (token: string): unknown => {
-  if (token.startsWith(":")) return token.slice(1);
-  if (LITERALS.has(token)) return LITERALS.get(token);
-  if (token.startsWith('"')) return unescapeString(token.slice(1, -1));
-  if (token.startsWith('#"')) return token.slice(2, -1);
-  if (token.startsWith("\\")) return token.length === 2 ? token.slice(1) : unescapeString(token);
-  if (/^[-+]?\d+N?$/.test(token)) {
-    const digits = token.replace("N", "");
-    return Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
-  }
-  return /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/.test(token) ? Number.parseFloat(token) : token;
-};
-
-const ESCAPES: Readonly<Record<string, string>> = { t: "\t", r: "\r", n: "\n", b: "\b", f: "\f" };
-
-const unescapeString = (text: string): string =>
-  text.replace(/\\(u[\da-fA-F]{4}|.)/g, (_, escape: string) =>
-    escape.length > 1
-      ? String.fromCharCode(Number.parseInt(escape.slice(1), 16))
-      : (ESCAPES[escape] ?? escape),
-  );
+const ENTRY_KEYS = [":process", ":type", ":f", ":index", ":time"];

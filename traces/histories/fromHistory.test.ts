@@ -41,7 +41,7 @@ const readRunsFromLines = (lines: readonly string[], fromLog?: FromLog) =>
   readRunsFromFile(writeHistory(lines), fromLog);
 
 const EDN_LINES = [
-  "{:process 0, :type :invoke, :f :write, :value 3, :time 5, :index 0}",
+  "{:process 0, :type :invoke, :f :write, :value 3, :index 0}",
   "{:process 1, :type :invoke, :f :read, :value nil}",
   "{:process :nemesis, :type :info, :f :start, :value {:from #{:n1}}}",
   "{:process 1, :type :ok, :f :read, :value nil}",
@@ -100,6 +100,12 @@ describe("fromHistory", () => {
         ...TEXT_LINES.map((line) => `2026-12-22 10:00:00,000 INFO [jepsen worker] jepsen.util: ${line}`),
         "{:valid? false,\n :op\n {:process 1,\n  :type :ok,\n  :f :read,\n  :value 3}}",
       ],
+      "Jepsen's log as JSON": [
+        "Running test",
+        ...TEXT_LINES.map((line) => `${line}\ttwo\nlines`),
+        "{:type :ok :f :read :value 1}",
+      ].map((message) => JSON.stringify({ level: "INFO", message })),
+      "unreadable values that no handler uses": withField('[{1 1, "1" 2} {0 1, 0 2} 1e-999]'),
       "JSON Lines": JSON_LINES,
       "JSON on one line": [JSON.stringify(OBJECTS)],
       "indented JSON": [
@@ -116,6 +122,48 @@ describe("fromHistory", () => {
     });
     expect(await readRunsFromLines(["0\t:invoke\t:write\t9007199254740993"], withStringValues)).toMatchObject(
       [{ events: [{ args: { v: "9007199254740993" } }] }],
+    );
+  });
+
+  it("passes on the client's number, a map's keys, and nil for a missing result", async () => {
+    const fromLog = fromHistory({
+      read: ({ process, processNumber, input, output }) => ({
+        action: "Read",
+        args: { process, processNumber, input, isNil: output === null },
+      }),
+    });
+    const lines = ["{:process 3 :type :invoke :f :read :value {0 1}}", "{:process 3 :type :ok :f :read}"];
+    expect(await readRunsFromLines(lines, fromLog)).toMatchObject([
+      { events: [{ args: { process: "3", processNumber: 3, input: { "#map": [[0, 1]] }, isNil: true } }] },
+    ]);
+  });
+
+  it.each([0n, 1_800_000_000_000n])(
+    "takes milliseconds from :time + %s, and the order from the lines",
+    async (start) => {
+      const lines = [2n, 5n, 5n, 3n, undefined, 9n].map((time, index) => {
+        const field = time === undefined ? "" : `:time ${(start + time) * 1_000_000n}`;
+        return `{:process 0 :type ${index % 2 === 0 ? ":invoke" : ":ok"} :f :write :value 1 ${field}}`;
+      });
+      const [run] = await readRunsFromLines(lines);
+      const times = run?.events.flatMap(({ began = NaN, ended = NaN }) => [began, ended]) ?? [];
+      expect(times.map((time) => Math.round(100 * (time - Number(start))))).toEqual([
+        200, 500, 500, 500, 500, 900,
+      ]);
+      expect(times).toEqual([...new Set(times)].toSorted((left, right) => left - right));
+    },
+  );
+
+  it.each<readonly [() => unknown, RegExp]>([
+    [() => Promise.reject(new Error("late")), /cannot be asynchronous$/],
+    [() => true, /of type Boolean/],
+    [() => "Read", /of type String/],
+    [() => new Map([["action", "Read"]]), /of type Map/],
+    [() => ({ action: "Read", ended: 7 }), /history determines them$/],
+  ])("refuses the result of %s", async (read, message) => {
+    const fromLog = fromHistory({ read: read as never });
+    await expect(readRunsFromLines(["0 :invoke :read nil", "0 :ok :read 1"], fromLog)).rejects.toThrow(
+      message,
     );
   });
 

@@ -1,3 +1,6 @@
+import { excerpt } from "../format/jsonValue.ts";
+import { restoreEdnValues } from "./ednValues.ts";
+import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry } from "./historyEntries.ts";
 import type { FromLog, LogEvent, LogPlace } from "../logs/logEvent.ts";
 import { onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
@@ -6,6 +9,8 @@ import { onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
 export interface HistoryCall {
   /** The client, which is Jepsen's `:process`. */
   readonly process: string;
+  /** `:process` as a number, or undefined if it is a name. */
+  readonly processNumber?: number | undefined;
   /** The `:value` of the invocation. Keywords become strings, and nil becomes null. */
   readonly input: unknown;
   /** The `:value` of the response, or undefined if the operation is indeterminate. */
@@ -50,51 +55,102 @@ export const fromHistory = (handlers: Handlers, failureHandlers: Handlers = {}):
   };
 };
 
-interface IndexedEntry extends HistoryEntry {
+interface TimedEntry extends HistoryEntry {
   readonly line: number;
-  /**
-   * The entry's position in the history. The line number cannot serve, because a whole history may be on one
-   * line.
-   */
-  readonly index: number;
+  readonly time: number;
 }
+
+const NANOSECOND = 1e-6;
+
+/**
+ * Creates a function that returns the time of each entry in turn: its `:time` in milliseconds, or its position
+ * if the first entry has no `:time`. The order of the entries is the real-time order, so a `:time` that does not
+ * increase is moved to just after its predecessor.
+ */
+const createClock = (): ((entry: HistoryEntry) => number) => {
+  let isTimed: boolean | undefined;
+  let latest = 0;
+  return ({ time }) => {
+    isTimed ??= time !== undefined;
+    const step = Math.max(NANOSECOND, latest * Number.EPSILON);
+    latest = isTimed ? Math.max(time ?? 0, latest + step) : latest + 1;
+    return latest;
+  };
+};
+
+/** Checks the result of the handler for `f`. Its fields are checked later, like those of every event. */
+const toEvent = (returned: unknown, f: string): LogEvent => {
+  const refusal = (reason: string): Error => historyError(`the handler for ${printable(f)} ${reason}`);
+  if (Array.isArray(returned))
+    throw refusal(
+      "must return one event, not an array: give the spec an action for the whole operation, or declare a composition",
+    );
+  if (returned instanceof Promise) {
+    returned.catch(() => undefined);
+    throw refusal("returned a promise, not an event: it cannot be asynchronous");
+  }
+  const type = Object.prototype.toString.call(returned).slice("[object ".length, -1);
+  if (type !== "Object")
+    throw refusal(`returned a value of type ${type}, not an event such as { action: "Read" }`);
+  const event = restoreEdnValues({ ...(returned as LogEvent) }) as LogEvent;
+  if ((event.began ?? event.ended ?? undefined) !== undefined)
+    throw refusal("must not return began or ended, because the history determines them");
+  return event;
+};
+
+const printable = (name: string): string => (/^[!-~]{1,60}$/.test(name) ? name : excerpt(name));
 
 const LOST: LogEvent = { lost: true };
 
 const createHistoryReader = (handlers: Handlers, failureHandlers: Handlers) => {
   const parseEntries = createEntryParser();
-  const pending = new Map<string, IndexedEntry>();
-  let count = 0;
+  const pending = new Map<string, TimedEntry>();
+  const timeOf = createClock();
   /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
   let isIntact = true;
   const hasHandler = (f: string): boolean => Object.hasOwn(handlers, f) || Object.hasOwn(failureHandlers, f);
-  const toEvents = (invocation: IndexedEntry, response?: IndexedEntry): readonly LogEvent[] => {
-    const { process, f, value: input, index: began } = invocation;
-    if (!hasHandler(f)) throw new Error(`fromHistory has no handler for the operation ${f}`);
+  const toEvents = (invocation: TimedEntry, response?: TimedEntry): readonly LogEvent[] => {
+    const { process, f, value: input, time: began } = invocation;
+    if (!hasHandler(f))
+      throw historyError(
+        `fromHistory has no handler for the operation ${printable(f)}. Add one to the config file; a handler that returns nothing ignores its operations`,
+      );
     const isDeterminate = response !== undefined && response.type !== "info";
     const handler = response?.type === "fail" ? failureHandlers[f] : handlers[f];
     const output = isDeterminate ? response.value : undefined;
-    const event = handler?.({ process, input, output, asked: input, answer: output, error: response?.error });
-    if (Array.isArray(event))
-      throw new Error(
-        `the handler for ${f} must return one event, not an array: give the spec an action for the whole operation, or declare a composition`,
-      );
-    return event ? [{ node: process, ...event, began, ...(isDeterminate && { ended: response.index }) }] : [];
+    const processNumber =
+      /^-?\d+$/.test(process) && Number.isSafeInteger(Number(process)) ? Number(process) : undefined;
+    const event = handler?.({
+      process,
+      processNumber,
+      input,
+      output,
+      asked: input,
+      answer: output,
+      error: response?.error,
+    });
+    return event
+      ? [{ node: process, ...toEvent(event, f), began, ...(isDeterminate && { ended: response.time }) }]
+      : [];
   };
   const add = (entry: HistoryEntry, line: number): readonly LogEvent[] => {
     const { process, type, f } = entry;
     const invocation = pending.get(process);
     // Nemesis entries are not client operations.
     if (invocation === undefined && (type === "info" || (process === "nemesis" && !hasHandler(f)))) return [];
-    const indexedEntry: IndexedEntry = { ...entry, line, index: (count += 1) };
-    if (type === "invoke") pending.set(process, indexedEntry);
+    const timedEntry: TimedEntry = { ...entry, line, time: timeOf(entry) };
+    if (type === "invoke") pending.set(process, timedEntry);
     else pending.delete(process);
     if (type === "invoke" && invocation === undefined) return [];
-    if (type !== "invoke" && invocation?.f === f) return toEvents(invocation, indexedEntry);
+    if (type !== "invoke" && invocation?.f === f) return toEvents(invocation, timedEntry);
     if (!isIntact) return [...(invocation ? toEvents(invocation) : []), LOST];
     if (type === "invoke")
-      throw new Error(`process ${process} invokes ${f} while its previous operation is still pending`);
-    throw new Error(`process ${process} has a response for ${f} without an invocation`);
+      throw historyError(
+        `process ${printable(process)} invokes ${printable(f)} while its previous operation is still pending`,
+      );
+    throw historyError(
+      `process ${printable(process)} has a response for ${printable(f)} without an invocation`,
+    );
   };
   const read = (record: unknown, line: number): readonly LogEvent[] =>
     parseEntries(record).flatMap((parsed) => {

@@ -1,5 +1,6 @@
 import { parseEdn, parseEdnLine, isEdnMapAt } from "./edn.ts";
 import { excerpt, isObject } from "../format/jsonValue.ts";
+import { historyError } from "./historyError.ts";
 
 /** An entry of a history: the invocation or the response of an operation. */
 export interface HistoryEntry {
@@ -8,6 +9,8 @@ export interface HistoryEntry {
   readonly f: string;
   readonly value: unknown;
   readonly error: unknown;
+  /** The entry's `:time`, converted from nanoseconds to milliseconds. */
+  readonly time: number | undefined;
 }
 
 /**
@@ -38,12 +41,20 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
     hasTruncatedMap = true;
     return format === "maps" || (format === "text" && /^\{.*:process\b/.test(text)) ? ["lost"] : [];
   };
+  /** Parses a JSON record. With `--logging-json`, Jepsen's log has each entry as the text of a `message`. */
+  const parseJsonRecord = (record: unknown): readonly ParseResult[] => {
+    const entries = parseMaps([record]);
+    const message = format !== "maps" && isObject(record) ? record["message"] : undefined;
+    const entry =
+      typeof message === "string" && ENTRY_START.test(message) ? parseTextEntry(message) : undefined;
+    return entry === undefined ? entries : [entry];
+  };
   return (record) => {
-    if (typeof record !== "string") return parseMaps([record]);
+    if (typeof record !== "string") return parseJsonRecord(record);
     if (isEdnMapAt(record, 0)) {
       if (format === "text" && /^\s/.test(record)) return [];
       const { values, end } = parseEdnLine(record, 0);
-      return [...parseMaps(values), ...(end === undefined ? handleTruncated(record) : [])];
+      return [...parseMaps(values.map(withNilResult)), ...(end === undefined ? handleTruncated(record) : [])];
     }
     if (/^\s*;/.test(record)) return [];
     const textEntry = parseTextEntry(record);
@@ -56,6 +67,10 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
   };
 };
 
+/** In Clojure, a missing `:value` is nil. An undefined result would let the spec choose any value. */
+const withNilResult = (map: unknown): unknown =>
+  isObject(map) && !("value" in map) && map["type"] === "ok" ? { ...map, value: null } : map;
+
 /** Patterns for fragments of a truncated map: a field, the closing brace, or the tag. */
 const MAP_FIELD = /(?:^|[\s,{]):(?:process|type|f|value)\s/;
 const MAP_FRAGMENT = /^[^{]*\}[\s\])]*$|^[\s[(]*#[a-z][\w.]*$/;
@@ -64,7 +79,8 @@ const MAP_FRAGMENT = /^[^{]*\}[\s\])]*$|^[\s[(]*#[a-z][\w.]*$/;
  * Matches `0  :invoke  :read  nil`, as in history.txt, or after a prefix in Jepsen's log. An error may
  * follow.
  */
-const TEXT_ENTRY = /(?:^|\s)(?!:type\s):?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
+const TEXT_ENTRY = /(?:^|\s)(?!:type\s):?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/s;
+const ENTRY_START = /^\s*:?[\w-]+\s+:(?:invoke|ok|fail|info)\b/;
 const TRUNCATED_TEXT_ENTRY = /(?:^|\s)\d+\s+:(?:invoke|ok|fail|info)\b|(?:^\d+\s+|\s\d+\t):\w*$/;
 
 const parseTextEntry = (text: string): HistoryEntry | "lost" | undefined => {
@@ -85,17 +101,33 @@ const parseTextEntry = (text: string): HistoryEntry | "lost" | undefined => {
 /** Converts a record to an entry. Records that are not history entries are ignored. */
 const toEntry = (record: unknown): readonly HistoryEntry[] => {
   if (!isObject(record)) return [];
-  const { process, type, f, value, error } = record;
+  const { process, type, f, value, error, time } = record;
   const hasType = type === "invoke" || type === "ok" || type === "fail" || type === "info";
   if (isName(process) && isName(f) && hasType)
-    return [{ process: String(process), type, f: String(f), value, error: error ?? undefined }];
+    return [
+      {
+        process: String(process),
+        type,
+        f: String(f),
+        value,
+        error: error ?? undefined,
+        time: toMilliseconds(time),
+      },
+    ];
   if (type === "info" || [isName(process), isName(f), hasType].filter(Boolean).length < 2) return [];
-  throw new Error(
+  throw historyError(
     hasType
       ? `this operation has no ${isName(f) ? "process" : "f"}`
       : `the type of an operation must be invoke, ok, fail or info, not ${excerpt(type ?? null)}`,
   );
 };
 
-const isName = (value: unknown): value is string | number =>
-  typeof value === "string" || typeof value === "number";
+const isName = (value: unknown): value is string | number | bigint =>
+  typeof value === "string" || isNumber(value);
+
+const isNumber = (value: unknown): value is number | bigint =>
+  typeof value === "number" || typeof value === "bigint";
+
+/** A negative time means that the time is unknown. */
+const toMilliseconds = (nanoseconds: unknown): number | undefined =>
+  isNumber(nanoseconds) && nanoseconds >= 0 && nanoseconds < 2 ** 64 ? Number(nanoseconds) / 1e6 : undefined;

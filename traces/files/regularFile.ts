@@ -164,3 +164,14 @@ async function* readChunks(handle: number, size: number): AsyncGenerator<Buffer>
     yield buffer.subarray(0, bytesRead);
   }
 }
+
+/**
+ * Returns the first characters of a file, decompressed if necessary, or undefined if the file cannot be read.
+ */
+export const readTextPrefix = async (file: string): Promise<string | undefined> => {
+  const result = await readRegularFile(file, async (text) => {
+    for await (const chunk of text) return chunk.toString("utf8", 0, 64 * 1024);
+    return "";
+  });
+  return result.ok ? result.value.value : undefined;
+};

@@ -1,12 +1,14 @@
 import { createHash } from "node:crypto";
-import { constants } from "node:fs";
+import { constants, realpathSync } from "node:fs";
 import { open, stat, readdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
+import { groupBy } from "../groupBy.ts";
 import { traceProblem } from "../format/codes.ts";
 import { decodeEvents, type DecodedEvents, type EventOptions } from "../format/decode.ts";
 import { isBlank, splitLines, normalizeChunks } from "./textEncoding.ts";
 import { success, type Problem, type Result, failure } from "../problem.ts";
 import { fileStamp, isGzip, readRegularFile, systemProblem, requireUnchanged } from "./regularFile.ts";
+import { selectJepsenHistories } from "./jepsenStore.ts";
 import { parseLogParts, uncompressedName } from "./rotatedLogs.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { isTraceEvent } from "../format/validateLine.ts";
@@ -169,20 +171,36 @@ const readBlock = async (file: string, position: number, stamp: string): Promise
 
 /**
  * Expands paths to trace files, in order and without duplicates. A file is used whatever its name. A
- * directory expands to the sorted `*.ndjson` files below it, or to its logs if it has none. Problems: TRC001,
- * TRC002, TRC005.
+ * directory expands to the sorted `*.ndjson` files below it, or to its logs if it has none. The directory of a
+ * Jepsen test has one log, its history. Problems: TRC001, TRC002, TRC005.
  */
 export const findTraces = async (paths: readonly string[]): Promise<Result<readonly string[]>> => {
   if (paths.length === 0) return failure(traceProblem("TRC005", {}, "expected a path, found none"));
   const problems: Problem[] = [];
-  // Key by absolute path, because two names may refer to the same file.
-  const files = new Map<string, string>();
+  const files: string[] = [];
   for (const path of paths) {
     const traces = await expandPath(path);
     if (!traces.ok) problems.push(...traces.problems);
-    else for (const file of traces.value) if (!files.has(resolve(file))) files.set(resolve(file), file);
+    else for (const file of traces.value) files.push(file);
   }
-  return problems.length > 0 ? failure(...problems) : success([...files.values()]);
+  return problems.length > 0 ? failure(...problems) : success(withoutAliases(files));
+};
+
+/** Keeps the first path of each file. Its directory may have several names, such as Jepsen's `store/latest`. */
+const withoutAliases = (files: readonly string[]): readonly string[] => {
+  const directories = new Set(files.map((file) => dirname(file)));
+  const realPaths = new Map([...directories].map((directory) => [directory, realDirectory(directory)]));
+  const aliases = groupBy(files, (file) => join(realPaths.get(dirname(file)) ?? "", basename(file)));
+  return [...aliases.values()].flatMap((paths) => paths.slice(0, 1));
+};
+
+const realDirectory = (directory: string): string => {
+  try {
+    return realpathSync(directory);
+  } catch {
+    // The reader reports why the file is inaccessible.
+    return resolve(directory);
+  }
 };
 
 const expandPath = async (path: string): Promise<Result<readonly string[]>> => {
@@ -190,8 +208,9 @@ const expandPath = async (path: string): Promise<Result<readonly string[]>> => {
     if (!(await stat(path)).isDirectory()) return success([path]);
     const files = await listFiles(path);
     const traces = files.filter((file) => file.endsWith(".ndjson"));
-    const inputs = traces.length > 0 ? traces : await selectLogs(files);
-    if (inputs.length > 0) return success(inputs);
+    if (traces.length > 0) return success(traces);
+    const logs = await selectJepsenHistories(files, await selectLogs(files));
+    if (!logs.ok || logs.value.length > 0) return logs;
     return failure(
       traceProblem("TRC005", { file: path }, "expected *.ndjson or *.log files in the directory, found none"),
     );

@@ -7,7 +7,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { isTraceStart, findUnterminatedLine } from "../../../traces/logs/readLog.ts";
 import { parseLogParts, groupRotatedFiles, uncompressedName } from "../../../traces/files/rotatedLogs.ts";
 import type { CheckReport } from "../checkReport.ts";
-import { readTextPrefix } from "./traceSource.ts";
+import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { tryOrNull } from "../../files.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
-import { isItfFile, isItfStart, convertItf, readItf, type ItfSpec } from "./fromItf.ts";
+import { isItfFile, isItfStart, convertItf, parseItfText, readItf, type ItfSpec } from "./fromItf.ts";
 
 const directory = mkdtempSync(path.join(os.tmpdir(), "itf-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -119,6 +120,11 @@ describe("the ITF format of Apalache and Quint", () => {
 
   it.each([
     [{}, "a list of states, found nothing"],
+    [[{}, {}], "a list of 2 values"],
+    [{ states: [{ purse: [null] }] }, "state 0, purse: null is not a value"],
+    [{ states: [{ purse: 1.5 }] }, "state 0, purse: 1.5 is not a value"],
+    [{ states: [{ purse: { "#unserializable": "Int" } }] }, 'could not serialize "Int"'],
+    [{ states: [{ People: 1 }, { People: 2 }] }, "state 1: the constant People changes from 1 to 2"],
     [{ states: [] }, "a list of states, found []"],
     [{ states: [1] }, "state 0: expected an object, found 1"],
     [{ states: [{ "#map": [1] }] }, "the name of a variable, found 1"],
@@ -139,6 +145,53 @@ describe("the ITF format of Apalache and Quint", () => {
     expect(isItfFile("runs/a.itf.json")).toBe(true);
     expect(isItfStart('{\n "#meta": { "format": "ITF" }')).toBe(true);
     expect(isItfStart('{"level":30,"msg":"the format is ITF"}')).toBe(false);
+  });
+});
+
+describe("an ITF value", () => {
+  const spec: ItfSpec = {
+    ...SPEC,
+    modelValues: new Map([["ModelValue_c1", "c1"]]),
+    functionVariants: { mayBeVariant: () => true, mayBeRecord: () => true },
+  };
+  const convert = (purse: unknown, type?: string): unknown =>
+    convertItf([{ "#meta": { varTypes: { purse: type } }, states: [{ purse }] }], spec).events[0]?.state?.[
+      "purse"
+    ];
+  const variant = (value: unknown) => ({ "#map": [["Some", value]] });
+
+  it.each<readonly [string, unknown, unknown]>([
+    ["Seq(Str)", ["ModelValue_c1", "ModelValue_c9"], ["c1", "ModelValue_c9"]],
+    ["Set(None(UNIT) | Some(Str))", { "#set": [some("ModelValue_c1")] }, { "#set": [variant("c1")] }],
+    ["{ tag: Str, value: Some(Int) }", some(some(1)), some(variant(1))],
+    ["Some([tag: Str, value: Int])", some(some(1)), variant(some(1))],
+    [
+      "<<{ tag: Str, value: Int }, Some(Int)>>",
+      { "#tup": [some(1), some(1)] },
+      { "#tup": [some(1), variant(1)] },
+    ],
+    [
+      "(Some(Int) -> Seq(Some(Int)))",
+      { "#map": [[some(1), [some(2)]]] },
+      { "#map": [[variant(1), [variant(2)]]] },
+    ],
+  ])("is converted according to the type %s", (type, value, expected) => {
+    expect(convert(value, type)).toEqual(expected);
+  });
+
+  it("is refused if it is ambiguous", () => {
+    expect(() => convert(some(1))).toThrow("both a variant and a record");
+    expect(() => parseItfText('{"a":1,"a":2}')).toThrow('the field "a" twice');
+  });
+
+  it("keeps every 64-bit integer", () => {
+    fc.assert(
+      fc.property(fc.bigInt({ min: 2n ** 32n, max: 2n ** 64n }), (integer) => {
+        const [positive, negative] = [{ "#bigint": `${integer}` }, { "#bigint": `-${integer}` }];
+        const text = `[${integer}, -${integer}, "${integer}", ${JSON.stringify(positive)}]`;
+        expect(convert(parseItfText(text))).toEqual([positive, negative, `${integer}`, positive]);
+      }),
+    );
   });
 });
 

@@ -1,4 +1,8 @@
-import { excerpt, isObject, findJsonError } from "../format/jsonValue.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { ItfValue } from "../format/itf.ts";
+import { canonicalText, excerpt, isObject, findJsonError, scanJson } from "../format/jsonValue.ts";
+import { parseItfType, type ItfType } from "./itfTypes.ts";
+import { convertItfValue, type ItfConventions } from "./itfValues.ts";
 import type { LogEvent } from "./logEvent.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { buildTraces, type LogEntry } from "./logRuns.ts";
@@ -8,7 +12,7 @@ import type { Trace } from "../format/trace.ts";
 /**
  * The names in the spec that the ITF reader needs, because other tools write more than the spec's variables.
  */
-export interface ItfSpec {
+export interface ItfSpec extends ItfConventions {
   readonly name: string;
   readonly variables: ReadonlySet<string>;
   readonly constants: ReadonlySet<string>;
@@ -37,15 +41,15 @@ export const isItfFile = (file: string): boolean => file.endsWith(".itf.json");
  * given.
  */
 export const isItfStart = (text: string): boolean =>
-  /^\s*\{/.test(text) && /"format"\s*:\s*"ITF"|015adr-trace/.test(text.slice(0, 2000));
+  /^\s*(?:\[\s*)?\{/.test(text) && /"format"\s*:\s*"ITF"|015adr-trace/.test(text.slice(0, 2000));
 
-/** Reads an ITF file as a trace. Each state becomes an event, and the constants come from the first state. */
+/** Reads an ITF file as a trace. Each state becomes an event. */
 export const readItf = async (file: string, spec: ItfSpec): Promise<Result<Trace>> => {
   const text = await readLogText(file);
   if (!text.ok) return text;
   let run: ItfRun;
   try {
-    run = convertItf(JSON.parse(text.value), spec);
+    run = convertItf(parseItfText(text.value), spec);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return failure(invalidItfProblem(file, findJsonError(text.value)?.message ?? reason));
@@ -61,6 +65,23 @@ export const readItf = async (file: string, spec: ItfSpec): Promise<Result<Trace
     return failure(invalidItfProblem(file, "expected states with variables of the spec, found none"));
   return success(run.unused.length === 0 ? trace : { ...trace, unused: run.unused });
 };
+
+const MAX_DEPTH = 500;
+
+/** Parses JSON without rounding an integer or dropping a duplicate key. */
+export const parseItfText = (text: string): unknown => {
+  const document: unknown = JSON.parse(text);
+  const { depth, duplicateKeys } = scanJson(text);
+  if (depth > MAX_DEPTH) throw new Error(`the values are nested more than ${MAX_DEPTH} levels deep`);
+  const duplicate = duplicateKeys.find((key) => key !== "#meta");
+  if (duplicate !== undefined) throw new Error(`an object has the field ${excerpt(duplicate)} twice`);
+  const exactText = text.replace(STRING_OR_NUMBER, (token) =>
+    /^-?\d{16,}$/.test(token) ? `{"#bigint":"${token}"}` : token,
+  );
+  return exactText === text ? document : JSON.parse(exactText);
+};
+
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 const invalidItfProblem = (file: string, message: string): Problem => ({
   code: "TRC026",
@@ -81,15 +102,22 @@ interface ItfRun {
 
 /** Converts an ITF document to events, and extracts the constants that its tool used. */
 export const convertItf = (document: unknown, spec: ItfSpec): ItfRun => {
-  const { states, loop } = isObject(document) ? document : {};
+  // `quint verify` writes its trace inside a list.
+  const traces = Array.isArray(document) ? asArray(document) : [document];
+  if (traces.length !== 1)
+    throw new Error(
+      `expected one trace, but the file is a list of ${traces.length} values: save each trace in its own file`,
+    );
+  const { states, loop, "#meta": meta } = asFields(traces[0]);
+  const varTypes = Object.entries(asFields(asFields(meta)["varTypes"]));
+  const types = new Map(varTypes.map(([name, type]) => [name, parseItfType(type)]));
   if (!Array.isArray(states) || states.length === 0)
     throw new Error(`states: expected a list of states, found ${excerpt(states)}`);
-  const parsedStates = states.map((state, index) => readState(state, index, spec));
-  const [first] = parsedStates;
+  const parsedStates = states.map((state, index) => readState(state, index, spec, types));
   const loopState =
     loop === undefined || loop === null ? undefined : parsedStates[parseLoopIndex(loop, states.length)];
   return {
-    constants: first?.constants ?? {},
+    constants: collectConstants(parsedStates.map(({ constants }) => constants)),
     unused: [...new Set(parsedStates.flatMap((state) => state.unused))],
     events: [
       ...parsedStates.map(({ event }) => event),
@@ -99,6 +127,23 @@ export const convertItf = (document: unknown, spec: ItfSpec): ItfRun => {
   };
 };
 
+const collectConstants = (states: readonly Fields[]): Fields => {
+  const constants = new Map<string, unknown>();
+  for (const [index, state] of states.entries())
+    for (const [name, value] of Object.entries(state)) {
+      const first = constants.get(name) ?? value;
+      if (
+        !isDeepStrictEqual(first, value) &&
+        canonicalText(first as ItfValue) !== canonicalText(value as ItfValue)
+      )
+        throw new Error(
+          `state ${index}: the constant ${name} changes from ${excerpt(first)} to ${excerpt(value)}`,
+        );
+      constants.set(name, first);
+    }
+  return Object.fromEntries(constants);
+};
+
 const parseLoopIndex = (loop: unknown, stateCount: number): number => {
   const position = isObject(loop) ? Number(loop["#bigint"]) : loop;
   if (typeof position === "number" && Number.isInteger(position) && position >= 0 && position < stateCount)
@@ -106,8 +151,20 @@ const parseLoopIndex = (loop: unknown, stateCount: number): number => {
   throw new Error(`loop: expected a state index from 0 to ${stateCount - 1}, found ${excerpt(loop)}`);
 };
 
-const readState = (state: unknown, index: number, spec: ItfSpec) => {
-  const fields = new Map(fieldsOf(state, index));
+const readState = (
+  state: unknown,
+  index: number,
+  spec: ItfSpec,
+  types: ReadonlyMap<string, ItfType | undefined>,
+) => {
+  const convert = (name: string, value: unknown, type?: ItfType): unknown => {
+    try {
+      return convertItfValue(value, type, spec);
+    } catch (error) {
+      throw new Error(`state ${index}, ${name}: ${(error as Error).message}`, { cause: error });
+    }
+  };
+  const fields = fieldsOf(state, index);
   const [constants, variables] = [new Map<string, unknown>(), new Map<string, unknown>()];
   for (const [name, value] of fields) {
     const specName = resolveVariable(name, spec);
@@ -115,9 +172,9 @@ const readState = (state: unknown, index: number, spec: ItfSpec) => {
     const values = spec.constants.has(specName) ? constants : variables;
     if (values.has(specName))
       throw new Error(`state ${index} has several variables that map to ${specName} in the spec`);
-    values.set(specName, value);
+    values.set(specName, convert(specName, value, types.get(name)));
   }
-  const { unused, ...step } = extractStep(fields, spec);
+  const { unused, ...step } = extractStep(new Map(fields), spec, convert);
   const event: LogEvent = {
     ...(index === 0 ? { action: "Init" } : step),
     state: Object.fromEntries(variables),
@@ -139,6 +196,8 @@ const fieldsOf = (state: unknown, index: number): readonly (readonly [string, un
   });
   return [...Object.entries(fields), ...pairs];
 };
+
+const asFields = (value: unknown): Fields => (isObject(value) ? value : {});
 
 const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
@@ -197,7 +256,11 @@ const firstDefined = (fields: ReadonlyMap<string, unknown>, names: readonly stri
  * Extracts the action and its arguments from a state. An unknown action is kept, so that the name check
  * reports it. Quint's generic name for a step is ignored.
  */
-const extractStep = (fields: ReadonlyMap<string, unknown>, spec: ItfSpec) => {
+const extractStep = (
+  fields: ReadonlyMap<string, unknown>,
+  spec: ItfSpec,
+  convert: (name: string, value: unknown) => unknown,
+) => {
   const actionTaken = firstDefined(fields, ACTION_FIELDS);
   const picks = extractPicks(firstDefined(fields, PICK_FIELDS));
   const name = typeof actionTaken === "string" ? actionTaken : "";
@@ -209,7 +272,9 @@ const extractStep = (fields: ReadonlyMap<string, unknown>, spec: ItfSpec) => {
     names.find((candidate) => candidate.toLowerCase() === baseName.toLowerCase());
   const bindings = bindPicks(actions.get(action ?? "") ?? [], [...picks.keys()], spec);
   const used = new Set(bindings.map(([, pick]) => pick));
-  const args = Object.fromEntries(bindings.map(([parameter, pick]) => [parameter, picks.get(pick)]));
+  const args = Object.fromEntries(
+    bindings.map(([parameter, pick]) => [parameter, convert(parameter, picks.get(pick))]),
+  );
   const unusedSymbols = spec.unusedSymbols?.get(action ?? "") ?? [];
   const unused = [...picks.keys()].filter(
     (candidate) => !used.has(candidate) && resolveName(candidate, unusedSymbols, spec) === undefined,
@@ -226,9 +291,10 @@ const extractStep = (fields: ReadonlyMap<string, unknown>, spec: ItfSpec) => {
 /** Returns the nondeterministic choices that were made in a step. */
 const extractPicks = (picks: unknown): ReadonlyMap<string, unknown> =>
   new Map(
-    Object.entries(isObject(picks) ? picks : {}).flatMap(([name, pick]) =>
-      isObject(pick) && pick["tag"] === "Some" ? [[name, pick["value"]] as const] : [],
-    ),
+    Object.entries(asFields(picks)).flatMap(([name, pick]) => {
+      const { tag, value } = asFields(pick);
+      return tag === "None" || pick === null ? [] : [[name, tag === "Some" ? value : pick] as const];
+    }),
   );
 
 /**

@@ -309,21 +309,25 @@ export const applyOverrides = (model: SpecModel, { constants }: Cfg): SpecModel 
       });
   // If the cfg specifies both a value and an operator, TLC uses the operator.
   for (const constant of constants.filter(({ kind }) => kind === "operator")) {
-    const replacement = globalDefinition(constant.text, model) ?? constantAsDefinition(constant.text, model);
+    const defined = globalDefinition(constant.text, model);
+    const replacement = defined ?? symbolAsDefinition(constant.text, model);
     if (replacement === undefined) continue;
     // The replacement for a declared constant may be a state function or even an action.
     const declaration =
       constant.module === null && model.constants.find(({ name }) => name === constant.name);
+    // A standard operator such as Nat has no body, and is recognized only by its own name.
+    const isStandard =
+      replacement.body.kind === "opaque" && constants.every(({ name }) => name !== constant.text);
     if (declaration && declaration.uid !== replacement.uid)
       constantOverrides.set(declaration.uid, {
         ...replacement,
         uid: declaration.uid,
         name: declaration.name,
+        ...(isStandard && { body: forwardingCall(replacement, replacement) }),
       });
-    const isDeclared = model.constants.some(({ uid }) => uid === replacement.uid);
     for (const definition of findOverriddenDefinitions(constant, model)) {
       if (definition.parameters.length !== replacement.parameters.length) continue;
-      const body = isDeclared ? replacement.body : forwardingCall(replacement, definition);
+      const body = defined === undefined ? replacement.body : forwardingCall(replacement, definition);
       overrides.set(definition.uid, { ...definition, level: replacement.level, body });
     }
   }
@@ -335,14 +339,22 @@ export const applyOverrides = (model: SpecModel, { constants }: Cfg): SpecModel 
 };
 
 /**
- * Converts a declared constant without parameters into a definition, because TLC treats it as an ordinary
- * operator (`None <- [Inner]NoneValue`).
+ * Converts STRING or a declared constant without parameters into a definition, because TLC treats them as
+ * ordinary operators (`None <- [Inner]NoneValue`).
  */
-const constantAsDefinition = (constantName: string, { constants }: SpecModel): Definition | undefined => {
-  const declaration = constants.find(({ name, arity }) => name === constantName && arity === 0);
+const symbolAsDefinition = (symbol: string, { constants, rootModule }: SpecModel): Definition | undefined => {
+  const kind = symbol === "STRING" ? "builtin" : "declared";
+  const declaration =
+    kind === "builtin"
+      ? {
+          uid: symbol,
+          name: symbol,
+          at: { module: rootModule, line: 1, column: 1, endLine: 1, endColumn: 1 },
+        }
+      : constants.find(({ name, arity }) => name === symbol && arity === 0);
   if (declaration === undefined) return undefined;
   const { uid, name, at } = declaration;
-  const body = makeApplication({ kind: "declared", uid, name }, { at, level: 0 });
+  const body = makeApplication({ kind, uid, name }, { at, level: 0 });
   return { uid, name, level: 0, at, parameters: [], body, recursive: false };
 };
 

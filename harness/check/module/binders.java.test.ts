@@ -79,17 +79,20 @@ const SETS = [
 const FILES = {
   "Samples.tla": String.raw`---- MODULE Samples ----
 EXTENDS Integers, Sequences
-CONSTANT FromHeader
+CONSTANTS FromHeader, Count, Name, Lists(_)
 VARIABLES none, timers, now
 Part == INSTANCE SamplesPart WITH due <- none
 IsNow(u) == u = now
 Overridden == Nat
 Nothing == {u \in 0..3600 : u < 0}
 Everything == Nat
+Label == {"a"}
 Init == none = {} /\ timers = {5000} /\ now \in {u \in Nat : u * 2 = 140000}
 ${SETS.map((_, index) => `Step${index} == UNCHANGED <<none, timers, now>>`).join("\n")}
 Take(t) == UNCHANGED <<none, timers, now>>
+Put(r) == UNCHANGED <<none, timers, now>>
 Next ==
+  \/ \E r \in [counts : Lists(Count), name : Name, label : Label] : Put(r)
 ${SETS.map(({ set }, index) => `  \\/ \\E t \\in (${set}) : Step${index}`).join("\n")}
   \/ \E t \in Part!Replaced : Take(t)
 ====`,
@@ -100,7 +103,8 @@ Due == {u \in 0..3600 : u \in due}
 Replaced == 0..3600
 ====`,
   "Samples.cfg": `INIT Init NEXT Next
-CONSTANTS FromHeader <- Everything Overridden <- Nothing Replaced <- [SamplesPart]Nothing`,
+CONSTANTS FromHeader <- Everything Overridden <- Nothing Replaced <- [SamplesPart]Nothing
+  Count <- Nat Name <- STRING Label <- STRING Lists <- Seq`,
 };
 
 const trace = (name: string, now: number, ...events: TestTrace["events"]): TestTrace => ({
@@ -122,11 +126,19 @@ describe.skipIf(!toolchain.ok)("an action under an existential quantifier over a
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const traces = [
         ...SETS.map(({ set }, index) => trace(set, 70000, { action: `Step${index}` })),
+        ...[4711, -1].map((count) =>
+          trace(`count ${count}`, 70000, {
+            action: "Put",
+            args: { r: { counts: [count], name: "x", label: "y" } },
+          }),
+        ),
         trace("initial value outside its set", 3),
         trace("argument outside an overridden set", 70000, { action: "Take", args: { t: 1 } }),
       ];
       const { reportFor } = await validateWithSpec(traces, spec.value, { directory, session });
       expect(SETS.map(({ set }) => ({ set, verdict: reportFor(set).verdict }))).toEqual(SETS);
+      expect(reportFor("count 4711")).toMatchObject({ verdict: "conforms" });
+      expect(reportFor("count -1")).toMatchObject({ verdict: "diverges", matched: 1 });
       expect(reportFor("initial value outside its set")).toMatchObject({ verdict: "diverges", matched: 0 });
       expect(reportFor("argument outside an overridden set")).toMatchObject({
         verdict: "diverges",

@@ -4,6 +4,7 @@ import { allOf, failure, success, type Problem, type Result } from "../../traces
 import { memoizeByIdentity } from "../collections.ts";
 import { RESERVED_PREFIX } from "./moduleText.ts";
 import { embeddedParts } from "./embedded.ts";
+import { moduleDirectories, outdatedCopyProblem, toolboxOriginals } from "./toolbox.ts";
 import { errorCode } from "../files.ts";
 import { findCodeEncodingError, encodingProblem, readTlaSource } from "./readInput.ts";
 import { moduleCode } from "../tlc/comments.ts";
@@ -51,12 +52,19 @@ export const readModules = async (
   if (!rootText.ok) return rootText;
   const userLibraries = allOf(await Promise.all(libraries.map(openLibrary)));
   if (!userLibraries.ok) return userLibraries;
-  const directory = path.dirname(specFile);
+  const directories = moduleDirectories(specFile);
   const conventionalLibraries = await Promise.all(
-    LIBRARY_DIRECTORIES.map((name) => openDirectory(path.join(directory, name))),
+    directories.flatMap((directory) =>
+      LIBRARY_DIRECTORIES.map((name) => openDirectory(path.join(directory, name))),
+    ),
   );
-  const findInSpecDirectory = await openDirectory(directory);
-  const sources = [...userLibraries.value, ...conventionalLibraries, openEmbedded(specFile, rootText.value)];
+  const specDirectories = await Promise.all(directories.map(openDirectory));
+  const sources = [
+    ...userLibraries.value,
+    ...conventionalLibraries,
+    openEmbedded(specFile, rootText.value),
+    findStub,
+  ];
   const fileName = path.basename(specFile, ".tla");
   const root = HEADER.exec(rootText.value)?.[1] ?? fileName;
   const byName = new Map<string, SpecModule>([
@@ -69,7 +77,7 @@ export const readModules = async (
     for (const name of extractWords(bytes)) {
       if (reached.has(name) || name.startsWith(RESERVED_PREFIX)) continue;
       const userModule =
-        (await findInSpecDirectory(name)) ??
+        (await findModule(specDirectories, name)) ??
         (BUILT_IN_MODULES.has(name) ? undefined : await findModule(sources, name));
       if (userModule !== undefined) byName.set(name, userModule);
       const module = userModule ?? (await findModule(tlcLibraries, name));
@@ -80,10 +88,33 @@ export const readModules = async (
     return encodingError === undefined ? [] : [encodingProblem(file, SPEC_FILE, encodingError)];
   });
   if (encodingProblems.length > 0) return failure(...encodingProblems);
-  const warnings = root === fileName ? [] : [nameMismatchProblem(specFile, root)];
+  const warnings = [
+    ...(root === fileName ? [] : [nameMismatchProblem(specFile, root)]),
+    ...(await outdatedCopyProblems(specFile, byName)),
+  ];
   const classPath: string[] = [];
   for (const library of libraries) if (await mayHaveClasses(library)) classPath.push(path.resolve(library));
   return success({ root, byName, warnings, classPath });
+};
+
+/** Compares the modules in the directory of a Toolbox model with their originals. */
+const outdatedCopyProblems = async (
+  specFile: string,
+  byName: SpecModules["byName"],
+): Promise<readonly Problem[]> => {
+  const originals = toolboxOriginals(specFile);
+  if (originals === undefined) return [];
+  const textOf = ({ bytes }: SpecModule): string => bytes.toString().replaceAll("\r\n", "\n");
+  const problems: Problem[] = [];
+  for (const [name, { file }] of byName) {
+    // MC is generated, so a module of that name among the originals is unrelated.
+    if (name === "MC") continue;
+    const copy = await readModule(path.join(path.dirname(specFile), `${name}.tla`));
+    const original = await readModule(path.join(originals, `${name}.tla`));
+    if (copy !== undefined && original !== undefined && textOf(copy) !== textOf(original))
+      problems.push(outdatedCopyProblem(copy.file, original.file, file !== original.file));
+  }
+  return problems;
 };
 
 /** A directory with more entries than this is assumed to contain classes. */
@@ -118,8 +149,11 @@ const findModule = async (sources: readonly Library[], name: string): Promise<Sp
     const module = await source(name);
     if (module !== undefined) return module;
   }
-  return name === "TLAPS" ? { file: "TLAPS.tla", bytes: Buffer.from(TLAPS_STUB) } : undefined;
+  return undefined;
 };
+
+const findStub: Library = (name) =>
+  Promise.resolve(name === "TLAPS" ? { file: "TLAPS.tla", bytes: Buffer.from(TLAPS_STUB) } : undefined);
 
 /**
  * Creates a new directory for copies of modules. An existing directory might belong to the user or contain

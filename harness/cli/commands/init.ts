@@ -10,6 +10,7 @@ import { suiteSources } from "../../replay/emit/writeSuite.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphWarnings } from "../../replay/graph/graphProblems.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { isToolboxModel } from "../../spec/toolbox.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
 import { parseLibraries, openSpec } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
@@ -65,12 +66,11 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   if (warnings.length === 0) await removeRunDir(session);
   const nextSteps =
     scaffold.program === undefined ? (scaffold.nextSteps ?? []) : formatNextSteps(project, scaffold.program);
-  return toInitResult({ written, kept }, warnings, [
-    "",
-    "Next:",
-    ...(isToolDeclared() ? [] : INSTALL_STEPS),
-    ...nextSteps,
-  ]);
+  return toInitResult(
+    { written, kept },
+    [...spec.modules.warnings, ...warnings],
+    ["", "Next:", ...(isToolDeclared() ? [] : INSTALL_STEPS), ...nextSteps],
+  );
 });
 
 /**
@@ -189,7 +189,8 @@ interface SpecPaths {
 const chooseSpec = ({ spec, cfg }: CommonOptions): SpecPaths => {
   if (spec !== undefined) return { specFile: spec, cfgFile: cfg ?? defaultCfgPath(spec) };
   const specs = findSpecs();
-  const specsWithCfg = specs.filter((file) => existsSync(defaultCfgPath(file)));
+  const models = specs.filter((file) => existsSync(defaultCfgPath(file)));
+  const specsWithCfg = models.every(isToolboxModel) ? models : models.filter((file) => !isToolboxModel(file));
   if (specsWithCfg.length > 1) {
     const advice = "Choose one: tla-conformance init --spec FILE --cfg FILE.";
     throw usageError("USE040", `found several specs: ${specsWithCfg.join(", ")}`, advice);
@@ -218,8 +219,9 @@ const IGNORED_GLOBS = ["node_modules", "dist", "build", "runs", "states"].map(
   (directory) => `**/${directory}/**`,
 );
 
-/** Finds the .tla files in the project, up to a few directories deep. */
+/** Finds the .tla files in the project, up to a few directories deep, without the Toolbox's copies. */
 const findSpecs = (): readonly string[] =>
   globSync("**/*.tla", { deep: MAX_SEARCH_DEPTH, ignore: IGNORED_GLOBS, followSymbolicLinks: false })
+    .filter((file) => !file.includes(".toolbox/") || isToolboxModel(file))
     .toSorted()
     .slice(0, MAX_SPECS);

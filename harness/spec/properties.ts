@@ -1,3 +1,4 @@
+import { isInfiniteSet } from "./infiniteSets.ts";
 import type { SourceRange } from "../tlc/messages.ts";
 import type { Cfg } from "./cfg.ts";
 import {
@@ -17,7 +18,7 @@ import {
 } from "./expression.ts";
 import { printExpression } from "./printExpression.ts";
 import { ifPrintable, rootScope } from "./scope.ts";
-import { globalDefinition, isStandardModule } from "./specModel.ts";
+import { globalDefinition } from "./specModel.ts";
 
 /**
  * A condition that the cfg requires, with its name in the cfg and its text for a module that extends the
@@ -303,16 +304,10 @@ export const isEnumerable = (
 ): boolean =>
   bound.every(
     ({ domain }) =>
-      domain !== null && levelOf({ expression: domain, frames }, model) === 0 && !isInfinite(domain, model),
+      domain !== null &&
+      levelOf({ expression: domain, frames }, model) === 0 &&
+      !isInfiniteSet(domain, model),
   );
-
-const isInfinite = (set: Expression, model: SpecModel): boolean => {
-  if (set.kind !== "apply" || !["STRING", "Nat", "Int", "Real", "Seq"].includes(set.operator.name))
-    return false;
-  const body = model.definitions.get(set.operator.uid)?.body;
-  // The cfg may have overridden the set with a finite one.
-  return set.operator.kind === "builtin" || (body?.kind === "opaque" && isStandardModule(body.at.module));
-};
 
 type Connective = "and" | "or" | "always" | "eventually" | "forall" | "exists";
 

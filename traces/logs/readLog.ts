@@ -163,7 +163,7 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
     const { file, line } = position;
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
     const events = result instanceof Promise ? await result : result;
-    if (typeof events === "string") return failure(recordProblem({ file, line }, events));
+    if (typeof events === "string") return failure(recordProblem({ file, line }, events, log.earlierRecords));
     const error = events.map(checkEventFields).find((fieldError) => fieldError !== undefined);
     if (error !== undefined) return failure({ code: "CFG073", file, line, ...error });
     candidates.push(...candidatesIn(record, events, log.forms));
@@ -209,7 +209,10 @@ const withCarriedOverEntries = (
 /** Returns the operations that have no response at the end of the log. */
 const pendingOperationsIn = ({ file, earlierRecords }: LogState): Result<readonly CandidateEntry[]> => {
   const pending = callUserFunction(takePendingOperations, earlierRecords);
-  if (!pending.ok) return failure(recordProblem({ file }, `an operation has no response: ${pending.reason}`));
+  if (!pending.ok)
+    return failure(
+      recordProblem({ file }, `an operation has no response: ${pending.reason}`, earlierRecords),
+    );
   for (const { line, event } of pending.value) {
     const error = checkEventFields(event);
     if (error !== undefined) return failure({ code: "CFG073", file, line, ...error });
@@ -222,12 +225,17 @@ const pendingOperationsIn = ({ file, earlierRecords }: LogState): Result<readonl
   );
 };
 
-const recordProblem = (location: Pick<Problem, "file" | "line">, reason: string): Problem => ({
+const recordProblem = (
+  location: Pick<Problem, "file" | "line">,
+  reason: string,
+  earlierRecords: readonly unknown[],
+): Problem => ({
   code: "CFG073",
   ...location,
   message: `cannot convert a record to an event: ${reason}`,
-  repair:
-    "For a record that is not a step, return nothing from a fromLog function, or print null from a fromLog program.",
+  repair: tracksPendingOperations(earlierRecords)
+    ? undefined
+    : "For a record that is not a step, return nothing from a fromLog function, or print null from a fromLog program.",
 });
 
 /**

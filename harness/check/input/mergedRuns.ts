@@ -4,6 +4,7 @@ import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { readRotatedLog } from "../../../traces/logs/readRotatedLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
+import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
 import { mergeTraces, type MergeOptions } from "../../../traces/ordering/merge.ts";
@@ -25,7 +26,7 @@ import { NO_DECLARATIONS, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { initialNames } from "./checkNames.ts";
 import { areLogs } from "./logFiles.ts";
-import { toTraceList, readTextPrefix, readAsLog, type RunFiles } from "./traceSource.ts";
+import { toTraceList, readAsLog, type RunFiles } from "./traceSource.ts";
 import { composedArguments, isInitialStep } from "./composition.ts";
 
 /**

@@ -20,6 +20,7 @@ import type { RunTraces } from "../../../traces/logs/fromRun.ts";
 import { fileSize } from "../../files.ts";
 import { unfoldNext } from "../../spec/actions.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts";
+import { itfConventions } from "../../spec/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import { checkEventNames, checkHeaderNames, checkTraceNames } from "./checkNames.ts";
@@ -33,7 +34,7 @@ import {
   type ItfSpec,
 } from "../../../traces/logs/fromItf.ts";
 import { isTraceStart, readLog } from "../../../traces/logs/readLog.ts";
-import { readRegularFile } from "../../../traces/files/regularFile.ts";
+import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {
@@ -220,7 +221,7 @@ const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
   };
 };
 
-type Spec = Pick<LoadedSpec, "declarations" | "model" | "shape">;
+type Spec = Pick<LoadedSpec, "declarations" | "model" | "modelValues" | "shape">;
 
 /** Reads a trace, or a log with a single run that `fromLog` converts. */
 export const readRun = async (file: string, spec: Spec): Promise<Result<Trace>> => {
@@ -286,18 +287,7 @@ export const withItfChoices = async (files: readonly string[], spec: LoadedSpec)
 export const toTraceList = (run: Result<Trace>): Result<readonly Trace[]> =>
   run.ok ? success([run.value]) : run;
 
-/**
- * Returns the first characters of a file, decompressed if necessary, or undefined if the file cannot be read.
- */
-export const readTextPrefix = async (file: string): Promise<string | undefined> => {
-  const result = await readRegularFile(file, async (text) => {
-    for await (const chunk of text) return chunk.toString("utf8", 0, 64 * 1024);
-    return "";
-  });
-  return result.ok ? result.value.value : undefined;
-};
-
-const toItfSpec = ({ model, shape }: Spec): ItfSpec => {
+const toItfSpec = ({ model, modelValues, shape }: Spec): ItfSpec => {
   const actions = new Map<string, readonly ItfParameter[]>();
   const unusedSymbols = new Map<string, readonly string[]>();
   for (const { name, args, binders, before, after, call } of shape.occurrences) {
@@ -335,5 +325,6 @@ const toItfSpec = ({ model, shape }: Spec): ItfSpec => {
     constants: new Set(model.constants.map(({ name }) => name)),
     actions,
     unusedSymbols,
+    ...itfConventions({ model, modelValues }),
   };
 };

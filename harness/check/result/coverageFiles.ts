@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat, open, rm } from "node:fs/promises";
 import path from "node:path";
+import { ownModuleFile } from "../../spec/toolbox.ts";
 import * as Schema from "@effect/schema/Schema";
 import { setTimeout as wait } from "node:timers/promises";
 import { createHash } from "node:crypto";
@@ -363,7 +364,7 @@ export const computeSpecVersion = async ({
   const names = model.modules.filter((name) => !isStandardModule(name)).toSorted();
   const modules: { name: string; file: string; sha256: string }[] = [];
   for (const name of names) {
-    const file = path.join(path.dirname(specFile), `${name}.tla`);
+    const file = ownModuleFile(specFile, name);
     const sha256 = await tryHashFile(file);
     if (sha256 !== null) modules.push({ name, file, sha256 });
   }

@@ -1,5 +1,6 @@
 import { lstat, readdir, rm, rmdir } from "node:fs/promises";
 import path from "node:path";
+import { moduleDirectories } from "../../spec/toolbox.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { readFileStart, makeDirectory, replaceFiles } from "../../files.ts";
@@ -133,13 +134,13 @@ const plainTlcArguments = (
   module: string,
   { spec, project, toolchain }: WitnessTarget,
 ): readonly string[] => {
-  const moduleDirectories = spec.model.modules.flatMap((name) => {
+  const usedDirectories = spec.model.modules.flatMap((name) => {
     const file = spec.modules.byName.get(name)?.file;
     return file === undefined || file.includes(".jar!/") ? [] : path.dirname(file);
   });
   const libraries = project.libraries.filter((library) => !library.endsWith(".jar"));
   const directories = new Set(
-    [path.dirname(spec.specFile), ...libraries, ...moduleDirectories].map(shortPath),
+    [...moduleDirectories(spec.specFile), ...libraries, ...usedDirectories].map(shortPath),
   );
   return [
     ...["-XX:+UseParallelGC", "-Xss32m", "-Dfile.encoding=UTF-8", noStatisticsOption()],

@@ -3,6 +3,7 @@ import path from "node:path";
 import { LOG_EXTENSION } from "../../../traces/files/traceFile.ts";
 import { tryOrNull, isInside } from "../../files.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
+import { moduleDirectories } from "../../spec/toolbox.ts";
 import { catchProblems } from "../session/command.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import { isFile, findReferencedFiles, pythonModuleFiles, SCANNED_SOURCE } from "./referencedFiles.ts";
@@ -103,7 +104,7 @@ const projectSources = ({ specFile, cfgFile, libraries, models, driver }: Projec
   const isProgram = typeof driver === "object" && driver !== null;
   const programs = isProgram ? driver.command.map((arg) => path.resolve(driver.directory, arg)) : [];
   return [
-    ...[path.dirname(specFile), cfgFile, ...libraries, ...models.map((model) => model.cfgFile)],
+    ...[...moduleDirectories(specFile), cfgFile, ...libraries, ...models.map((model) => model.cfgFile)],
     ...programs.filter(isFile),
   ];
 };

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { ownModuleFile } from "../../spec/toolbox.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import {
   falseAssumptionProblem,
@@ -87,7 +88,7 @@ const isDiskFull = (message: string): boolean =>
 const errorLocation = ({ specFile, model }: LoadedSpec, { at: range }: EvaluationError): Partial<Problem> => {
   if (range === undefined) return {};
   const isRoot = range.module === model.rootModule;
-  const file = isRoot ? specFile : path.join(path.dirname(specFile), `${range.module}.tla`);
+  const file = isRoot ? specFile : ownModuleFile(specFile, range.module);
   return { file, line: range.line, column: range.column };
 };
 

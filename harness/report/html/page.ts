@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import path from "node:path";
+import { ownModuleFile } from "../../spec/toolbox.ts";
 import type { PageData, PageEntry, PageRun, PageSpec, PageTimelineEntry } from "./pageData.ts";
 import type { CheckReport, SpecFiles } from "../../check/checkReport.ts";
 import { memoize } from "../../collections.ts";
@@ -315,7 +316,7 @@ const readModules = (specFile: string, read: ReportSources["textOf"]): ReadonlyM
   // The map grows during iteration.
   for (const [, text] of texts)
     for (const name of text === null ? [] : findImportedModules(text)) {
-      const file = path.join(path.dirname(specFile), `${name}.tla`);
+      const file = ownModuleFile(specFile, name);
       if (!texts.has(file) && texts.size < MAX_MODULES) texts.set(file, read(file));
     }
   return new Map([...texts].flatMap(([file, text]) => (text === null ? [] : [[file, text]])));

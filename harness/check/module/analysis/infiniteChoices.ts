@@ -1,4 +1,3 @@
-import type { Cfg } from "../../../spec/cfg.ts";
 import { collectReachable, type Expression, type SpecModel } from "../../../spec/expression.ts";
 
 /** Infinite sets. TLC can test membership in them but cannot enumerate them. */
@@ -6,7 +5,6 @@ const INFINITE_SETS: ReadonlySet<string> = new Set(["STRING", "Nat", "Int", "Rea
 
 interface SpecParts {
   readonly model: SpecModel;
-  readonly cfg: Pick<Cfg, "constants">;
   readonly behaviour: { readonly next: Expression };
 }
 
@@ -15,25 +13,14 @@ interface SpecParts {
  * `name' \in STRING`. TLC can take such a step only if the value has already been assigned. Only Next is
  * analyzed, so invariants such as TypeOK do not count.
  */
-export const findInfiniteChoices = ({
-  model,
-  cfg,
-  behaviour,
-}: SpecParts): ((variable: string) => boolean) => {
-  // The cfg may override constants with definitions.
-  const overrides = cfg.constants.flatMap(({ name, text }) => {
-    const uid = model.constants.find((constant) => constant.name === name)?.uid;
-    const definition = model.exported.get(text);
-    return uid === undefined || definition === undefined ? [] : [[uid, definition] as const];
-  });
-  const effectiveModel = { ...model, definitions: new Map([...model.definitions, ...overrides]) };
+export const findInfiniteChoices = ({ model, behaviour }: SpecParts): ((variable: string) => boolean) => {
   /** The variables that are chosen from an infinite set. Null represents a variable whose name is unknown. */
   const variables = new Set<string | null>();
-  for (const expression of collectReachable([behaviour.next], effectiveModel).expressions) {
+  for (const expression of collectReachable([behaviour.next], model).expressions) {
     if (expression.kind !== "apply" || expression.operator.name !== "\\in") continue;
     const [target, set] = expression.operands;
     if (target?.kind !== "apply" || target.operator.name !== "'" || set === undefined) continue;
-    if (!collectReachable([set], effectiveModel).expressions.some(isInfiniteSet)) continue;
+    if (!collectReachable([set], model).expressions.some(isInfiniteSet)) continue;
     const [variable] = target.operands;
     const isNamed = variable?.kind === "apply" && variable.operator.kind === "declared";
     variables.add(isNamed ? variable.operator.name : null);

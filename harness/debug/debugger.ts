@@ -42,6 +42,7 @@ import {
   type StateValues,
 } from "./state.ts";
 import { buildTraceGraph, type Transition } from "./traceGraph.ts";
+import { mapWithoutStandIns } from "../check/input/values/mapValues.ts";
 
 interface TraceWithReport {
   readonly trace: Trace;
@@ -271,8 +272,9 @@ const parseDraftTrace = async (
   ];
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
   const trace = await decodeTrace(file, text);
-  const nameProblems = trace.ok ? checkTraceNames(trace.value, spec) : [];
-  return nameProblems.length > 0 ? failure(...nameProblems) : trace;
+  if (!trace.ok) return trace;
+  const nameProblems = checkTraceNames(trace.value, spec);
+  return nameProblems.length > 0 ? failure(...nameProblems) : mapWithoutStandIns(trace.value, spec, "debug");
 };
 
 /**

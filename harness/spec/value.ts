@@ -7,7 +7,8 @@ import { isTag } from "../../traces/format/jsonSchemaValidator.ts";
  * function whose domain contains only strings is a record, and a set has no duplicates.
  */
 export type TlaValue =
-  | { readonly kind: "int"; readonly value: number }
+  /** `digits` is set if `value` is rounded. Such an integer appears in reports, but never reaches TLC. */
+  | { readonly kind: "int"; readonly value: number; readonly digits?: string }
   | { readonly kind: "bool"; readonly value: boolean }
   | { readonly kind: "string"; readonly value: string }
   /**
@@ -21,6 +22,12 @@ export type TlaValue =
   | { readonly kind: "function"; readonly entries: readonly (readonly [TlaValue, TlaValue])[] };
 
 export const int = (value: number): TlaValue => ({ kind: "int", value });
+export const intFromDigits = (digits: string): TlaValue => {
+  const value = Number(digits);
+  return Number.isSafeInteger(value) || String(value) === digits
+    ? int(value)
+    : { kind: "int", value, digits };
+};
 export const bool = (value: boolean): TlaValue => ({ kind: "bool", value });
 export const string = (value: string): TlaValue => ({ kind: "string", value });
 export const model = (name: string): TlaValue => ({ kind: "model", name });
@@ -120,7 +127,7 @@ export const printValue = (value: TlaValue, style: ValueStyle): string => {
   const print = (inner: TlaValue): string => printValue(inner, style);
   switch (value.kind) {
     case "int":
-      return value.value < 0 ? style.negative(value.value) : String(value.value);
+      return value.digits ?? (value.value < 0 ? style.negative(value.value) : String(value.value));
     case "bool":
       return value.value ? "TRUE" : "FALSE";
     case "string":
@@ -184,7 +191,7 @@ export const sameValue = (left: TlaValue, right: TlaValue): boolean => {
   if (left === right) return true;
   switch (left.kind) {
     case "int":
-      return right.kind === "int" && left.value === right.value;
+      return right.kind === "int" && left.value === right.value && left.digits === right.digits;
     case "bool":
       return right.kind === "bool" && left.value === right.value;
     case "string":
@@ -401,7 +408,7 @@ export type ModelValues = ReadonlySet<string> & {
 
 /**
  * Converts an ITF value to a TLA+ value. A string in `modelValues` becomes that model value. The decoder has
- * already rejected malformed `#` objects and integers beyond 32 bits.
+ * already rejected malformed `#` objects.
  */
 export const fromItf = (value: ItfValue, modelValues: ModelValues): TlaValue => {
   const convert = (inner: ItfValue): TlaValue => fromItf(inner, modelValues);
@@ -409,7 +416,7 @@ export const fromItf = (value: ItfValue, modelValues: ModelValues): TlaValue => 
   if (typeof value === "boolean") return bool(value);
   if (typeof value === "string") return stringOrModelValue(value, modelValues);
   if (isList(value)) return seq(value.map(convert));
-  if (isBigInt(value)) return int(Number(value["#bigint"]));
+  if (isBigInt(value)) return intFromDigits(value["#bigint"]);
   if (isTuple(value)) return seq(value["#tup"].map(convert));
   if (isSet(value)) return set(value["#set"].map(convert));
   if (isMap(value)) return fn(value["#map"].map(([key, image]) => [convert(key), convert(image)]));
@@ -432,6 +439,7 @@ export const objectValue = (
 export const toItf = (value: TlaValue): ItfValue => {
   switch (value.kind) {
     case "int":
+      return value.digits === undefined ? value.value : { "#bigint": value.digits };
     case "bool":
     case "string":
       return value.value;

@@ -1,5 +1,5 @@
 import { findClosingQuote } from "../tlc/userPrints.ts";
-import { bool, fn, int, model, record, seq, set, string, type TlaValue } from "./value.ts";
+import { bool, fn, int, intFromDigits, model, record, seq, set, string, type TlaValue } from "./value.ts";
 
 /**
  * Parses a TLA+ value in the form in which TLC prints it. Throws a `ValueSyntaxError` with the offset for any
@@ -80,7 +80,7 @@ const parseAtom = (cursor: Cursor): TlaValue => {
   }
   const word = parseWord(cursor);
   if (word === "SUBSET") return subsetsOf(elementsOf(parseOperand(cursor), cursor), cursor);
-  if (/^-?\d+$/.test(word)) return int(Number(word));
+  if (/^-?\d+$/.test(word)) return intFromDigits(word);
   return word === "TRUE" || word === "FALSE" ? bool(word === "TRUE") : model(word);
 };
 

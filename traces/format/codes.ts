@@ -128,14 +128,28 @@ export const TRACE_CODES = {
     "an event's `node` is not among the header's `nodes`",
     "Add the node to the header's nodes, or correct its spelling.",
   ),
+  TRC037: code(
+    "response before invocation",
+    "an operation's `ended` is earlier than its `began`",
+    "If the operation got no response, omit `ended`. Otherwise take both times from one monotonic clock.",
+  ),
+  TRC038: code(
+    "rounded number",
+    "a value or time has more digits than a floating-point number holds, and the verdict could depend on them",
+    "Pass the number as a string, or from fromLog as a bigint.",
+  ),
 
   // TLA+ values
   TRC030: code(
     "integer out of range",
     "outside the signed 32-bit range of TLC's integers",
-    "Log a smaller number, e.g. relative to the start of the run.",
+    "Map the value with `values` in the config file (docs/values.md).",
   ),
-  TRC031: code("not an integer", "TLC supports only integers", "Log an integer, or omit the value."),
+  TRC031: code(
+    "not an integer",
+    "TLC supports only integers",
+    "Log an integer, or map the value with `values` in the config file (docs/values.md).",
+  ),
   TRC032: code(
     "malformed value",
     "a malformed #bigint, #tup, #set, #map, #at or change, or an unknown key that starts with #",
@@ -164,6 +178,23 @@ export const TRACE_CODES = {
     "change over several steps",
     "an event composed of several steps logs a change, and it is ambiguous which state the change is relative to",
     "Log the value after the event, or parts of it (#at).",
+  ),
+
+  // Values that the config file maps or returns
+  TRC046: code(
+    "value cannot be mapped",
+    "a logged value does not fit its entry in `values` in the config file",
+    "Choose another mapping or unit (docs/values.md), or convert the value in fromLog.",
+  ),
+  TRC047: code(
+    "values rounded to their unit",
+    "a warning: an offset in `values` rounded values down, so the verdict applies to the rounded values",
+    "Use a smaller unit in the spec and in `values`, or acknowledge this warning.",
+  ),
+  TRC048: code(
+    "not a TLA+ value",
+    "fromLog or fromRun returned a value that TLA+ does not have, such as null, NaN or a promise",
+    'Convert the value, as in `value ?? "Nil"`, or return undefined to leave it unconstrained.',
   ),
 
   // Ordering within a file and across the files of a run

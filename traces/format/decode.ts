@@ -21,6 +21,8 @@ import {
   type LineError,
 } from "./validateLine.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
+import { createIntervalCheck, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
+import { restoreDigits } from "./exactLine.ts";
 
 export interface DecodeOptions {
   /** Default: 2,000,000. */
@@ -36,7 +38,7 @@ const MAX_DEPTH = 64;
 
 /**
  * Decodes a trace from a string or a UTF-8 stream. `file` is only used to name the trace in problems. Problems have the
- * codes TRC010 to TRC036 and TRC050 to TRC055. Stream errors are thrown.
+ * codes TRC010 to TRC038 and TRC050 to TRC055. Stream errors are thrown.
  */
 export const decodeTrace = async (
   file: string,
@@ -48,11 +50,22 @@ export const decodeTrace = async (
 };
 
 /** Like `decodeTrace`, for lines produced by `JSON.stringify`, which are complete and have no duplicate keys. */
-export const decodeTrustedLines = (file: string, lines: Iterable<string>): Result<Trace> => {
+export const decodeTrustedLines = (
+  file: string,
+  lines: Iterable<string>,
+  exactTimesAt?: (line: number) => ExactTimes | undefined,
+): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
   const reader = new TraceReader(createProblemList(file), handlers);
   let number = 0;
-  for (const text of lines) if (!reader.read({ number: (number += 1) }, parseTrustedLine(text))) break;
+  for (const text of lines) {
+    number += 1;
+    const parsed = parseTrustedLine(text);
+    const line = parsed.ok
+      ? { ...parsed, value: withExactTimes(parsed.value as object, exactTimesAt?.(number)) }
+      : parsed;
+    if (!reader.read({ number }, line)) break;
+  }
   return toTrace(reader.end());
 };
 
@@ -140,7 +153,9 @@ class TraceReader {
     this.#problems = problems;
     this.#options = options;
     this.#sequence = createSequenceCheck(problems);
-    this.#checks = [createNodeCheck, createMessageCheck, createClockCheck].map((create) => create(problems));
+    this.#checks = [createNodeCheck, createMessageCheck, createClockCheck, createIntervalCheck].map(
+      (create) => create(problems),
+    );
   }
 
   /** Returns false if the rest of the file cannot be interpreted. */
@@ -290,16 +305,23 @@ const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   const { depth, duplicateKeys } = scanJson(text);
   if (depth > MAX_DEPTH)
     return invalidLine("TRC015", `expected at most ${MAX_DEPTH} levels of nesting, found ${depth}`);
-  if (duplicateKeys.length === 0) return { ok: true, value };
+  if (duplicateKeys.length === 0) return exactLine(value, text);
   const key = excerpt(duplicateKeys[0]);
   return invalidLine("TRC027", `expected unique keys, found ${key} twice in one object`);
 };
 
 /** A short line cannot exceed a limit: each level of nesting takes two characters. */
 const parseTrustedLine = (text: string): JsonLine => {
-  if (text.length <= 2 * MAX_DEPTH) return { ok: true, value: JSON.parse(text) };
+  if (text.length <= 2 * MAX_DEPTH) return exactLine(JSON.parse(text), text);
   const bytes = Buffer.from(text);
   return parseLine({ bytes, terminated: true, tooLong: bytes.length > MAX_LINE_BYTES });
+};
+
+const exactLine = (parsed: unknown, text: string): JsonLine => {
+  const { value, tooPrecise } = restoreDigits(parsed, text);
+  return tooPrecise === undefined
+    ? { ok: true, value }
+    : invalidLine("TRC038", `expected a fraction of at most 15 digits, found ${tooPrecise.slice(0, 60)}`);
 };
 
 const invalidLine = (code: TraceCodeName, text: string): JsonLine => ({ ok: false, code, text });

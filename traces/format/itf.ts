@@ -10,6 +10,16 @@ export const MAX_INTEGER: number = 2 ** 31 - 1;
 export const isInt32 = (value: number): boolean =>
   Number.isInteger(value) && value >= MIN_INTEGER && value <= MAX_INTEGER;
 
+/**
+ * Returns whether a number is an integer that prints with all its digits. Beyond 2^53, most numbers do not, and are
+ * the result of rounding.
+ */
+export const isExactInteger = (value: number): boolean =>
+  Number.isSafeInteger(value) || (Number.isInteger(value) && String(value) === String(BigInt(value)));
+
+/** The maximum length of a `#bigint`, which is enough for 512 bits. */
+export const MAX_DIGITS = 160;
+
 /** Matches the content of a `#bigint`: a decimal integer without leading zeros. */
 export const DECIMAL: RegExp = /^(0|-?[1-9][0-9]*)$/u;
 

@@ -165,7 +165,7 @@ export const scanJson = (text: string): JsonScan => {
 };
 
 /** Returns the index of the quote that closes the string at `start`, or -1 if the string does not end. */
-const endOfString = (text: string, start: number): number => {
+export const endOfString = (text: string, start: number): number => {
   let end = text.indexOf('"', start + 1);
   while (isEscaped(text, end)) end = text.indexOf('"', end + 1);
   return end;
@@ -200,8 +200,12 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
 /** Formats a value for an error message, as JSON truncated to 60 characters. */
 export const excerpt = (value: unknown): string => {
   if (value === undefined) return "nothing";
-  if (typeof value === "number") return String(value);
-  const text = jsonText(value);
+  if (typeof value === "number" || typeof value === "bigint") return String(value);
+  if (typeof value === "function" || typeof value === "symbol") return `a ${typeof value}`;
+  const json = JSON.stringify(value, (_key, part: unknown) =>
+    typeof part === "bigint" ? String(part) : part,
+  );
+  const text = json.replace(UNSAFE, escapeCharacter);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 };
 
@@ -213,7 +217,7 @@ export const excerpt = (value: unknown): string => {
 export const canonicalText = (value: ItfValue): string => {
   if (typeof value !== "object") return JSON.stringify(value);
   if (isList(value)) return functionText(value.map((item, index) => [index + 1, item]));
-  if (isBigInt(value)) return JSON.stringify(Number(value["#bigint"]));
+  if (isBigInt(value)) return value["#bigint"];
   if (isTuple(value)) return canonicalText(value["#tup"]);
   if (isSet(value)) return `{${[...new Set(value["#set"].map(canonicalText))].sort().join(",")}}`;
   if (isMap(value)) return functionText(value["#map"]);

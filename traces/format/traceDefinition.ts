@@ -1,9 +1,8 @@
 import * as Schema from "@effect/schema/Schema";
 import {
   DECIMAL,
-  isInt32,
+  MAX_DIGITS,
   MAX_INTEGER,
-  MIN_INTEGER,
   TRACE_FORMAT,
   TRACE_VERSION,
   type ItfValue,
@@ -43,15 +42,10 @@ const entriesOf = (value: Schema.Codec<ItfValue>) =>
 const nonEmpty = Schema.isMinLength(1);
 const Elements = Schema.Array(ValueRef).check(nonEmpty);
 
-/** JSON Schema cannot express the range, so it only limits the length. */
-const Digits = Schema.String.check(
-  Schema.isPattern(DECIMAL),
-  Schema.isMaxLength(String(MIN_INTEGER).length),
-  Schema.makeFilter((digits) => isInt32(Number(digits)), { expected: "a 32-bit integer" }),
-);
+const Digits = Schema.String.check(Schema.isPattern(DECIMAL), Schema.isMaxLength(MAX_DIGITS));
 
 export const Value: Schema.Codec<ItfValue> = Schema.Union([
-  int32From(MIN_INTEGER),
+  Schema.Finite,
   Schema.String,
   Schema.Boolean,
   Schema.Array(ValueRef),

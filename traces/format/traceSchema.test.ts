@@ -58,8 +58,6 @@ describe("the published JSON Schema", () => {
     '{"seq":1,"action":"A","args":{"x":{"#added":[1]}}}',
     '{"seq":1,"state":{"x":{"#set":[{"#at":[[1,2]]}]}}}',
     '{"seq":1,"state":{"x":null}}',
-    '{"seq":1,"state":{"x":0.5}}',
-    '{"seq":1,"state":{"x":2147483648}}',
     '{"seq":1,"state":{"x":{"#set":1}}}',
     '{"seq":1,"state":{"x":{"#map":[[1]]}}}',
     '{"seq":1,"state":{"x":{"#at":[]}}}',

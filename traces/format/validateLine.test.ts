@@ -64,14 +64,7 @@ test.each([
   ],
   [{ seq: 1, args: {} }, ["TRC034 args: expected an action, found none"]],
   [{ seq: 1, state: {} }, ["TRC029 expected an action or the state of a variable, found neither"]],
-  [
-    eventWith([null, 0.5, 2 ** 31]),
-    [
-      "TRC028 state.x[0]: expected a TLA+ value, found null",
-      "TRC031 state.x[1]: expected an integer, found 0.5",
-      "TRC030 state.x[2]: expected a 32-bit integer, found 2147483648",
-    ],
-  ],
+  [eventWith([null, 0.5, 2 ** 31]), ["TRC028 state.x[0]: expected a TLA+ value, found null"]],
   [
     eventWith({ "a b": { "#odd": 1 } }),
     ['TRC032 state.x["a b"]: expected #bigint, #tup, #set, #map or keys without #, found "#odd"'],

@@ -1,5 +1,5 @@
 import type { TraceCodeName } from "./codes.ts";
-import { CHANGE_KEYS, DECIMAL, isInt32, constrainsSpec, type ItfValue } from "./itf.ts";
+import { CHANGE_KEYS, DECIMAL, isInt32, MAX_DIGITS, constrainsSpec, type ItfValue } from "./itf.ts";
 import { excerpt, hasDuplicateKey, isObject } from "./jsonValue.ts";
 import {
   compileRule,
@@ -21,7 +21,8 @@ import type { TraceEvent, TraceGap, TraceHeader } from "./traceTypes.ts";
 import jsonSchema from "../trace.schema.json" with { type: "json" };
 
 // Validates single lines against trace.schema.json. TLA+ values have a specialized validator, which dispatches on the ITF
-// tag and also checks what JSON Schema cannot express: distinct function keys, and the 32-bit range of `#bigint`.
+// tag and also checks what JSON Schema cannot express: distinct function keys. Whether TLC can represent a number
+// depends on the config file, and is checked in harness/check/input/values.
 
 export const isTraceEvent = (value: unknown): value is TraceEvent =>
   validateEvent(value).length === 0 && hasContent(value);
@@ -94,7 +95,7 @@ const valueValidator = (name: string): Validator => {
   if (cached !== undefined) return cached;
   const validate: Validator = (value) => {
     if (typeof value === "string" || typeof value === "boolean") return VALID;
-    if (typeof value === "number") return isInt32(value) ? VALID : invalidNumber(value);
+    if (typeof value === "number") return Number.isFinite(value) ? VALID : outOfRange(value);
     if (Array.isArray(value)) return validateItems(value, validateItem);
     if (!isObject(value)) return violation("a TLA+ value", value);
     const keys = Object.keys(value);
@@ -118,10 +119,8 @@ const valueValidator = (name: string): Validator => {
 
 const referencedValidator = ({ $ref = "" }: Rule = {}): Validator => valueValidator(referenceName($ref));
 
-const invalidNumber = (value: number): readonly Violation[] =>
-  Number.isFinite(value) && !Number.isInteger(value) ? violation("an integer", value) : outOfRange(value);
-
-const outOfRange = (found: unknown): readonly Violation[] => violation("a 32-bit integer", found, "TRC030");
+const outOfRange = (found: unknown): readonly Violation[] =>
+  violation(`a number of at most ${MAX_DIGITS} digits`, found, "TRC030");
 
 const malformed = (expected: string, found: unknown): readonly Violation[] =>
   violation(expected, found, "TRC032");
@@ -187,7 +186,7 @@ const payloadValidator = ({ type, items = {}, minItems = 0 }: Rule): Validator =
 const validateDigits: Validator = (value) => {
   if (typeof value !== "string" || !DECIMAL.test(value))
     return malformed("decimal digits in a string", value);
-  return isInt32(Number(value)) ? VALID : outOfRange(value);
+  return value.length <= MAX_DIGITS ? VALID : outOfRange(value);
 };
 
 const validateSize: Validator = (value) =>

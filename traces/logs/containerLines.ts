@@ -1,5 +1,6 @@
 import { isObject } from "../format/jsonValue.ts";
 import { findTruncatedObject, type LogRecord } from "./logRecords.ts";
+import { stringifyExactJson } from "../format/exactJson.ts";
 
 /** The incomplete line of each stream. */
 export type PartialLines = Map<string, PartialLine>;
@@ -58,7 +59,7 @@ const isTruncated = (text: string): boolean => findTruncatedObject(text) !== und
 
 const toRecord = ({ record, text, withText }: PartialLine): LogRecord => {
   const value = withText(text);
-  return { ...record, value, text: typeof value === "string" ? value : JSON.stringify(value) };
+  return { ...record, value, text: typeof value === "string" ? value : stringifyExactJson(value) };
 };
 
 /**

@@ -1,7 +1,7 @@
-import { checkEventFields, withoutNulls } from "./fromLog.ts";
+import { withoutNulls } from "./fromLog.ts";
 import { groupBy } from "../groupBy.ts";
 import { withDeferredResults, runExclusively } from "./deferredResults.ts";
-import type { FromLog, FromRun, LogLine, RunEvent, TimelineEntry } from "./logEvent.ts";
+import type { FromLog, FromRun, LogLine, TimelineEntry } from "./logEvent.ts";
 import { parseLogRecords } from "./logRecords.ts";
 import {
   collectConstants,
@@ -17,6 +17,9 @@ import { readLogText } from "./readLog.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import { joinContainerLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
+import { longNumerals } from "../format/exactJson.ts";
+import { checkEvent, describeValue, hasFields } from "./eventFields.ts";
+import { parseRunResult, type RunResult } from "./runResult.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
 export interface RunConverters {
@@ -40,19 +43,18 @@ export const readRunLogs = async (
   { spec, fromLog, fromRun }: RunConverters,
 ): Promise<Result<RunTraces>> => {
   const logs: Result<readonly LogLine[]>[] = [];
+  const texts: RecordTexts = new Map();
   // Read the logs one at a time, because each may take 256 MiB.
   for (const log of groupRotatedFiles(files.toSorted()).logs)
-    logs.push(await runExclusively(() => extractRecords(log, fromLog)));
+    logs.push(await runExclusively(() => extractRecords(log, fromLog, texts)));
   const records = allOf(logs);
   if (!records.ok) return records;
   const [file = ""] = files;
   const result = callUserFunction(fromRun, records.value.flat());
   if (!result.ok) return failure(converterProblem("fromRun", result.reason, { file }));
-  const {
-    events,
-    story,
-    timeline = story,
-  } = "events" in result.value ? result.value : { events: result.value };
+  const run = parseRunResult(result.value);
+  if (typeof run === "string") return failure(converterProblem("fromRun", run, { file }));
+  const { events, timeline } = run;
   // A timeline without events means that `fromRun` recognized the logs but found nothing to validate.
   if (events.length === 0 && timeline !== undefined) return success({ traces: [] });
   if (events.length === 0)
@@ -62,28 +64,43 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const traces = buildNodeTraces(events, spec);
+  const traces = buildNodeTraces(run, { spec, firstFile: file, texts });
   return traces.ok ? success({ traces: traces.value, story: timeline }) : traces;
 };
+
+/** The text of the records that contain long numbers, by `file:line`. */
+type RecordTexts = Map<string, string>;
 
 /** Returns the records that `fromLog` extracts from a log, file by file. */
 const extractRecords = async (
   log: readonly string[],
   fromLog: FromLog,
+  texts: RecordTexts,
 ): Promise<Result<readonly LogLine[]>> => {
   const records: LogLine[] = [];
   const earlierRecords: unknown[] = [];
   for (const file of log) {
     const text = await readLogText(file);
     if (!text.ok) return text;
-    for (const { line, value } of joinContainerLines(parseLogRecords(text.value))) {
+    for (const { line, value, text: recordText } of joinContainerLines(parseLogRecords(text.value))) {
       const position = { file: log.at(-1) ?? file, line, earlier: earlierRecords, isLast: false };
       const outcome = withDeferredResults(fromLog, (convert) => callUserFunction(convert, value, position));
       const result = outcome instanceof Promise ? await outcome : outcome;
       if (typeof result === "string") return failure(converterProblem("fromLog", result, { file, line }));
       if (!result.ok) return failure(converterProblem("fromLog", result.reason, { file, line }));
-      for (const part of [result.value].flat() as readonly unknown[])
-        if (typeof part === "object" && part !== null) records.push({ ...part, file, line });
+      const parts = ([result.value].flat() as readonly unknown[]).filter(
+        (part) => typeof part === "object" && part !== null,
+      );
+      const invalidPart = parts.find((part) => !hasFields(part) && !Array.isArray(part));
+      if (invalidPart !== undefined)
+        return failure(
+          converterProblem("fromLog", `it returned ${describeValue(invalidPart)}, not a plain object`, {
+            file,
+            line,
+          }),
+        );
+      for (const part of parts) records.push({ ...part, file, line });
+      if (parts.length > 0 && longNumerals(recordText).length > 0) texts.set(`${file}:${line}`, recordText);
       if (fromLog.length > 1) earlierRecords.push(value);
     }
   }
@@ -104,23 +121,39 @@ const converterProblem = (
 });
 
 /** Builds one trace per node. The run's constants are collected from all its events. */
-const buildNodeTraces = (events: readonly RunEvent[], spec: string): Result<readonly Trace[]> => {
+const buildNodeTraces = (
+  { events, constants: runConstants }: RunResult,
+  {
+    spec,
+    firstFile,
+    texts,
+  }: { readonly spec: string; readonly firstFile: string; readonly texts: RecordTexts },
+): Result<readonly Trace[]> => {
   const entries: LogEntry[] = [];
   for (const [index, { file, line: logLine, also, ...event }] of events.map(withoutNulls).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
-    const fieldError = checkEventFields(event);
-    if (fieldError !== undefined) return failure({ code: "CFG073", file, line, ...fieldError });
+    const checked = checkEvent(event, {
+      callback: "fromRun",
+      file,
+      line,
+      text: texts.get(`${file}:${line}`),
+    });
+    if (!checked.ok) return checked;
     const gapFields: Partial<LogEntry> = event.lost === true ? { gapReason: REPORTED_LOST } : {};
-    entries.push({ location: { file, line, also }, event, ...gapFields });
+    entries.push({ location: { file, line, also }, event: checked.value, ...gapFields });
   }
   const problems: Problem[] = [];
   const hasRuns = events.some(({ run }) => run !== undefined);
-  const constants = hasRuns ? {} : collectConstants(entries, createConflictReporter("", problems));
+  const declared: LogEntry = { location: { file: firstFile, line: 1 }, event: { constants: runConstants } };
+  const constants = collectConstants(
+    [declared, ...(hasRuns ? [] : entries)],
+    createConflictReporter("", problems),
+  );
   if (problems.length > 0) return failure(...problems);
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
-  for (const [node, nodeEntries] of groupBy(entries, ({ event }) => event?.node)) {
+  for (const [node, nodeEntries] of groupBy(entries, ({ event }) => event?.node?.toString())) {
     const nodeTraces = buildTraces(nodeEntries, {
       file: node ?? nodeEntries[0].location.file ?? "",
       spec,

@@ -4,7 +4,7 @@ import type { ActionOf, SpecTypes } from "../recorder/specTypes.ts";
  * An event extracted from a record of an existing log. As in `recordTrace`, values are native JavaScript
  * values or use the trace encoding.
  */
-export interface LogEvent<Spec extends SpecTypes = SpecTypes> {
+export interface LogEvent<Spec extends SpecTypes = SpecTypes, Time = number> {
   /**
    * An action of the spec, or `A | B` if the log does not show which of them happened. A record without an
    * action counts only if it has a state and no arguments.
@@ -24,18 +24,18 @@ export interface LogEvent<Spec extends SpecTypes = SpecTypes> {
   /** A vector clock. Requires `node`. */
   readonly clock?: Readonly<Record<string, number>>;
   /** The time of the event, in milliseconds. */
-  readonly at?: number;
+  readonly at?: Time;
   /**
    * The invocation and response times of an operation, as seen by the caller. The step happens between them.
    */
-  readonly began?: number | undefined;
-  readonly ended?: number | undefined;
+  readonly began?: Time | undefined;
+  readonly ended?: Time | undefined;
   /** The record's own id. */
-  readonly id?: string | number;
+  readonly id?: Id;
   /** The ids of events that happen before this one, which may be in other logs of the run. */
-  readonly after?: readonly (string | number)[];
+  readonly after?: readonly Id[];
   /** The id of a record that must be in the log. If it is missing, the log has a gap here. */
-  readonly needs?: string | number | undefined;
+  readonly needs?: Id | undefined;
   /**
    * True if the log reports that records were lost here. False if this record is truncated but is known not
    * to be a step.
@@ -47,12 +47,20 @@ export interface LogEvent<Spec extends SpecTypes = SpecTypes> {
    */
   readonly order?: SortKeyPart | readonly SortKeyPart[] | undefined;
   /** Records with the same `step` are combined into one event, at the position of the first record. */
-  readonly step?: string | number | undefined;
+  readonly step?: Id | undefined;
   /** The name of the run that starts here, if the log contains several runs. */
-  readonly run?: string | number | undefined;
+  readonly run?: Id | undefined;
   /** The constants of the run. */
   readonly constants?: Readonly<Record<string, unknown>>;
 }
+
+type Id = string | number | bigint;
+
+/** An event as the config file may return it. A time that is a string holds the digits of a number. */
+export type ReturnedEvent<Spec extends SpecTypes = SpecTypes> = LogEvent<
+  Spec,
+  number | bigint | string | Date
+>;
 
 type SortKeyPart = number | bigint;
 
@@ -75,7 +83,7 @@ export interface LogLine {
 }
 
 /** An event returned by `fromRun`, with the location that it was derived from. */
-export type RunEvent<Spec extends SpecTypes = SpecTypes> = LogEvent<Spec> & LogLine & RelatedLines;
+export type RunEvent<Spec extends SpecTypes = SpecTypes> = ReturnedEvent<Spec> & LogLine & RelatedLines;
 
 export interface RelatedLines {
   /** Other lines of the same file that belong to this step. Reports list them too. */
@@ -93,12 +101,14 @@ export interface TimelineEntry {
 
 /**
  * Converts the records from all logs of a run into events. It receives the objects that `fromLog` returned,
- * file by file, each with its `file` and `line`. It may also return a timeline of the run, as `story`.
+ * file by file, each with its `file` and `line`. It may also return the constants and a timeline of the run.
  */
 export type FromRun<Spec extends SpecTypes = SpecTypes> = (records: readonly LogLine[]) =>
   | readonly RunEvent<Spec>[]
   | {
       readonly events: readonly RunEvent<Spec>[];
+      /** The constants of the run. */
+      readonly constants?: LogEvent["constants"];
       readonly timeline?: readonly TimelineEntry[];
       /** An alias of `timeline`. */
       readonly story?: readonly TimelineEntry[];
@@ -108,4 +118,4 @@ export type FromRun<Spec extends SpecTypes = SpecTypes> = (records: readonly Log
 export type FromLog<Spec extends SpecTypes = SpecTypes> = (
   record: unknown,
   place: LogPlace,
-) => LogEvent<Spec> | readonly LogEvent<Spec>[] | null | undefined | false;
+) => ReturnedEvent<Spec> | readonly ReturnedEvent<Spec>[] | null | undefined | false;

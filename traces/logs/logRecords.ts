@@ -1,5 +1,6 @@
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
 import { endOfValue, isObject } from "../format/jsonValue.ts";
+import { parseExactJson } from "../format/exactJson.ts";
 
 /** One record of a log. */
 export interface LogRecord {
@@ -120,7 +121,7 @@ const parseRecordsAt = (text: string, index: number, line: number, content: stri
     const json = text.slice(start, end);
     records.push({
       line: line + countNewlines(text.slice(index, start)),
-      value: JSON.parse(json),
+      value: parseExactJson(json),
       text: json,
     });
     const next = endOfMatch(OBJECT_END, text, end);
@@ -155,7 +156,7 @@ const tryParseJson = (text: string): { readonly value: unknown } | undefined => 
   // A failed JSON.parse costs far more than checking both ends first.
   if (!VALUE_START.test(text) || !VALUE_END.test(text)) return undefined;
   try {
-    return { value: JSON.parse(text) as unknown };
+    return { value: parseExactJson(text) };
   } catch {
     const sanitized = text.replace(NON_FINITE, replaceNonFinite);
     return sanitized === text ? undefined : tryParseJson(sanitized);

@@ -2,13 +2,15 @@ import { inspect } from "node:util";
 import { movePendingBeforeGap } from "../histories/operationsAtGap.ts";
 import { decodeTrustedLines } from "../format/decode.ts";
 import { isStep, sortKeyOf, type SortKey } from "./fromLog.ts";
-import { TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "../format/itf.ts";
+import { isExactInteger, TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "../format/itf.ts";
 import { canonicalText, excerpt } from "../format/jsonValue.ts";
 import type { RelatedLines, LogEvent } from "./logEvent.ts";
 import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
 import { eventLine, fieldsToItf, gapLine, valueToItf } from "../recorder/recordLine.ts";
-import { usesVectorClocks } from "../ordering/times.ts";
+import { compare as compareNumbers, usesVectorClocks } from "../ordering/times.ts";
 import type { Trace } from "../format/trace.ts";
+import { traceProblem } from "../format/codes.ts";
+import { exactTimesOf, TIME_FIELDS, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
 
 /** An event in a log, or the reason why an event is missing at that location. */
 export interface LogEntry {
@@ -60,18 +62,16 @@ const buildTrace = (
     ({ event, gapReason }) => event === undefined || gapReason !== undefined || isStep(event),
   );
   if (logged.length === 0) return success([]);
-  const header = {
-    format: TRACE_FORMAT,
-    version: TRACE_VERSION,
-    spec,
-    constants: Object.keys(constants).length > 0 ? fieldsToItf(constants) : undefined,
+  const steps = logged.some(isGap) ? movePendingBeforeGap(logged, isGap) : logged;
+  const valueProblems: Problem[] = [];
+  const onInvalidValue = (message: string, entry = entries.find(({ event }) => event?.constants)): void => {
+    const location = { file: entry?.location.file ?? file, line: entry?.location.line };
+    valueProblems.push(traceProblem("TRC048", location, message));
   };
-  const decodedInLogOrder = decodeTrustedLines(file, linesOf(header, logged));
-  const steps =
-    decodedInLogOrder.ok && decodedInLogOrder.value.gap === undefined
-      ? logged
-      : movePendingBeforeGap(logged, isGap);
-  const decoded = steps === logged ? decodedInLogOrder : decodeTrustedLines(file, linesOf(header, steps));
+  const decoded = decodeTrustedLines(file, linesOf({ spec, constants }, steps, onInvalidValue), (line) =>
+    exactTimesOf(steps[line - 2]?.event ?? {}),
+  );
+  if (valueProblems.length > 0) return failure(...valueProblems);
   const locationOf = (line: number): EntryLocation => steps[line - 2]?.location ?? { line: 1 };
   if (!decoded.ok)
     return failure(
@@ -100,35 +100,54 @@ const buildTrace = (
   ]);
 };
 
-const isGap = ({ event, gapReason }: LogEntry): boolean =>
-  gapReason !== undefined || "gap" in JSON.parse(serializeEvent(event ?? {}, 1));
+const isGap = ({ gapReason }: LogEntry): boolean => gapReason !== undefined;
 
-/** Yields the lines of the trace file. The first step is on line 2. */
-function* linesOf(header: object, steps: readonly LogEntry[]): Generator<string> {
-  yield JSON.stringify(header);
-  for (const [index, { event = {}, gapReason }] of steps.entries())
-    yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+/**
+ * Yields the lines of the trace file, up to the first value that TLA+ cannot represent. The first step is on line 2.
+ */
+function* linesOf(
+  { spec, constants }: { readonly spec: string; readonly constants: Fields },
+  steps: readonly LogEntry[],
+  onInvalidValue: (message: string, entry?: LogEntry) => void,
+): Generator<string> {
+  let current: LogEntry | undefined;
+  try {
+    const values = Object.keys(constants).length > 0 ? fieldsToItf(constants) : undefined;
+    yield JSON.stringify({ format: TRACE_FORMAT, version: TRACE_VERSION, spec, constants: values });
+    for (const [index, entry] of steps.entries()) {
+      current = entry;
+      const { event = {}, gapReason } = entry;
+      yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+    }
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    onInvalidValue(
+      error instanceof RangeError ? "a value contains itself, or is too large" : message,
+      current,
+    );
+  }
 }
 
-/** Serializes an event. An event with a value that TLA+ cannot represent becomes a gap. */
+/** Serializes an event. Throws for a value that TLA+ cannot represent. */
 const serializeEvent = (step: LogEvent, seq: number): string => {
-  try {
-    const { node, action, args, state, received, sent, at: time, began, ended, clock, after, before } = step;
-    // The id is often a number that serves only to detect missing records.
-    const id = step.id === undefined ? undefined : String(step.id);
-    const line = eventLine({ seq, node, action, args, state, received, sent, at: time, id, began, ended });
-    // `eventLine` omits these fields, because the recorder never writes them.
-    if (clock === undefined && before === undefined && after === undefined) return line;
-    const extraFields = JSON.stringify({
-      clock,
-      before: before && fieldsToItf(before),
-      after: after?.map(String),
-    });
-    return extraFields === "{}" ? line : `${line.slice(0, -1)},${extraFields.slice(1)}`;
-  } catch (error) {
-    return gapLine(seq, error instanceof Error ? error.message : String(error));
-  }
+  const { action, args, state, at: time, began, ended, clock, after, before } = step;
+  // The id is often a number that serves only to detect missing records.
+  const id = step.id === undefined ? undefined : String(step.id);
+  const [node, received, sent] = [toName(step.node), toName(step.received), step.sent?.map(toName)];
+  const line = eventLine({ seq, node, action, args, state, received, sent, at: time, id, began, ended });
+  // `eventLine` omits these fields, because the recorder never writes them.
+  if (clock === undefined && before === undefined && after === undefined) return line;
+  const extraFields = JSON.stringify({
+    clock,
+    before: before && fieldsToItf(before),
+    after: after?.map(String),
+  });
+  return extraFields === "{}" ? line : `${line.slice(0, -1)},${extraFields.slice(1)}`;
 };
+
+/** Logs often identify nodes and messages by integers. */
+const toName = <Name>(name: Name): Name | string =>
+  typeof name === "bigint" || (typeof name === "number" && isExactInteger(name)) ? String(name) : name;
 
 /** One run in a log. It has a name if the log contains several runs. */
 interface LogRun {
@@ -264,10 +283,10 @@ const entrySortKey = (event: LogEvent, hasVectorClocks: boolean): SortKey =>
     : sortKeyOf(event);
 
 const compareKeys = (left: SortKey, right: SortKey): number => {
-  const index = left.findIndex((part, position) => part !== right[position]);
+  const index = left.findIndex((part, position) => compareNumbers(part, right[position] ?? Infinity) !== 0);
   const [leftPart, rightPart] = [left[index], right[index]];
   if (leftPart === undefined || rightPart === undefined) return left.length - right.length;
-  return leftPart < rightPart ? -1 : leftPart > rightPart ? 1 : 0;
+  return compareNumbers(leftPart, rightPart);
 };
 
 /**
@@ -304,7 +323,7 @@ const insertGapsForMissingRecords = (
 };
 
 /** Returns whether an id is a number or a string of digits. */
-const isNumericId = (id: string | number | undefined): boolean => /^\d{1,15}$/.test(String(id));
+const isNumericId = (id: LogEvent["id"]): boolean => /^\d{1,15}$/.test(String(id));
 
 /**
  * Returns whether each node numbers its own records, which is assumed if `needs` more often refers to the
@@ -326,7 +345,7 @@ const isNumberedPerNode = (entries: readonly LogEntry[]): boolean => {
 /** Combines the records with the same `step` into one event, at the position of the first record. */
 const joinSteps = (entries: readonly LogEntry[], reportConflict: ConflictReporter): readonly LogEntry[] => {
   const events: LogEntry[] = [];
-  const indexes = new Map<string | number, number>();
+  const indexes = new Map<LogEvent["step"], number>();
   for (const entry of entries) {
     const step = entry.event?.step;
     const index = step === undefined ? -1 : (indexes.get(step) ?? -1);
@@ -340,7 +359,7 @@ const joinSteps = (entries: readonly LogEntry[], reportConflict: ConflictReporte
     const also = isSameFile ? [...(first.location.also ?? []), entry.location.line] : first.location.also;
     events[index] = {
       location: { ...first.location, also },
-      event: combineRecords(first, entry, reportConflict),
+      event: withExactTimes(combineRecords(first, entry, reportConflict), combineExactTimes(first, entry)),
     };
   }
   return events;
@@ -383,7 +402,7 @@ const combineRecords = (
     };
   };
   const combineIds = (key: "sent" | "after") =>
-    first[key] && last[key] && { [key]: [...new Set<string | number>([...first[key], ...last[key]])] };
+    first[key] && last[key] && { [key]: [...new Set<LogEvent["id"]>([...first[key], ...last[key]])] };
   // The later record may pick one of the first record's alternative actions.
   const picksAlternative = first.action?.split("|").some((name) => name.trim() === last.action);
   const definedFields = (event: object) =>
@@ -405,6 +424,15 @@ const combineRecords = (
     },
   };
 };
+
+const combineExactTimes = (
+  { event: first = {} }: LogEntry,
+  { event: last = {} }: LogEntry,
+): ExactTimes | undefined =>
+  (exactTimesOf(first) ?? exactTimesOf(last)) &&
+  Object.fromEntries(
+    TIME_FIELDS.map((field) => [field, exactTimesOf(first[field] === undefined ? last : first)?.[field]]),
+  );
 
 const MUST_AGREE = ["node", "received", "began", "ended"] as const;
 

@@ -69,8 +69,6 @@ describe("readLog", () => {
         gap: { line: 2, skipped: 2, reason: expect.stringContaining("needs record 2") as unknown },
       },
     });
-    const withNullValue = await readFirstRun('{"n":1,"did":"A"}\n{"n":2,"did":"B","held":null}\n', fromLine);
-    expect(withNullValue).toMatchObject({ value: { events: [{ line: 1 }], gap: { line: 2 } } });
   });
 
   it("rejects a log without events, and reports a fromLog that throws or returns an invalid event", async () => {
@@ -245,12 +243,6 @@ describe("readLog", () => {
     ],
     ["an order that is a string", '{"action":"A","order":"12"}', /order is "12"/, /BigInt/],
     ["a duplicate field", '{"action":"A","action":"B"}', /"action" twice/, /./],
-    [
-      "a number that loses precision",
-      '{"action":"A","id":9007199254740993}',
-      /the number 9007199254740993 loses precision/,
-      /./,
-    ],
   ])("rejects %s", async (...[, text, message, repair]) => {
     const passThrough: FromLog = (record) => ({ ...(record as object) });
     expect(await readFirstRun(text, passThrough)).toMatchObject({

@@ -1,6 +1,6 @@
 import { traceProblem } from "../format/codes.ts";
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
-import { convertRecord, checkEventFields, hasOnlyUndefinedValues, isStep, withoutNulls } from "./fromLog.ts";
+import { convertRecord, isStep, withoutNulls } from "./fromLog.ts";
 import { isObject } from "../format/jsonValue.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import {
@@ -13,12 +13,13 @@ import {
 import { REPORTED_LOST, buildTraces, type LogEntry } from "./logRuns.ts";
 import { takePendingOperations, tracksPendingOperations } from "../histories/pendingOperations.ts";
 import { withDeferredResults, runExclusively } from "./deferredResults.ts";
-import { failure, success, type Problem, type Result } from "../problem.ts";
+import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { findEncodingError } from "../files/textEncoding.ts";
 import { joinContainerLines, type PartialLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
+import { checkEvent, hasOnlyUndefinedValues } from "./eventFields.ts";
 
 /** Returns whether a text starts with a trace header. */
 export const isTraceStart = (text: string): boolean => /^\s*\{[^\n]*"format"\s*:\s*"tla-trace"/.test(text);
@@ -164,9 +165,11 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
     const events = result instanceof Promise ? await result : result;
     if (typeof events === "string") return failure(recordProblem({ file, line }, events));
-    const error = events.map(checkEventFields).find((fieldError) => fieldError !== undefined);
-    if (error !== undefined) return failure({ code: "CFG073", file, line, ...error });
-    candidates.push(...candidatesIn(record, events, log.forms));
+    const checked = allOf(
+      events.map((event) => checkEvent(event, { callback: "fromLog", file, line, text: record.text })),
+    );
+    if (!checked.ok) return checked;
+    candidates.push(...candidatesIn(record, checked.value, log.forms));
   }
   return success(candidates);
 };
@@ -210,16 +213,13 @@ const withCarriedOverEntries = (
 const pendingOperationsIn = ({ file, earlierRecords }: LogState): Result<readonly CandidateEntry[]> => {
   const pending = callUserFunction(takePendingOperations, earlierRecords);
   if (!pending.ok) return failure(recordProblem({ file }, `an operation has no response: ${pending.reason}`));
+  const entries: CandidateEntry[] = [];
   for (const { line, event } of pending.value) {
-    const error = checkEventFields(event);
-    if (error !== undefined) return failure({ code: "CFG073", file, line, ...error });
+    const checked = checkEvent(withoutNulls(event), { callback: "fromLog", file, line });
+    if (!checked.ok) return checked;
+    entries.push({ location: { line }, event: checked.value });
   }
-  return success(
-    pending.value.map(({ line, event }): CandidateEntry => ({
-      location: { line },
-      event: withoutNulls(event),
-    })),
-  );
+  return success(entries);
 };
 
 const recordProblem = (location: Pick<Problem, "file" | "line">, reason: string): Problem => ({

@@ -10,6 +10,7 @@ import { processIndexes, programOrderPredecessors, addTimestampOrder } from "./r
 import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
 import { compare, hasOperations, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
+import { separateTimes } from "./exactTimes.ts";
 
 /**
  * Merges the files of one run, usually one per node and incarnation, into one trace.
@@ -25,7 +26,7 @@ import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.
  * renumbered and keep their file and line. The header is that of the first file, without `expect`.
  *
  * If `silent` lists the unlogged actions, a reference to an event that is in no file becomes a gap. Otherwise
- * it is rejected. Problems: TRC054, TRC055, TRC060 to TRC064, TRC066. Throws if `traces` is empty.
+ * it is rejected. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066. Throws if `traces` is empty.
  */
 export const mergeTraces = (
   traces: readonly Trace[],
@@ -33,7 +34,9 @@ export const mergeTraces = (
   silent?: readonly string[],
   { parametersOf, setsInitialState = isInitialEvent }: MergeOptions = {},
 ): Result<Trace> => {
-  const sorted = traces
+  const separated = separateTimes(traces);
+  if (!separated.ok) return separated;
+  const sorted = separated.value
     .map((trace) => joinOperations(trace, parametersOf))
     .toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;

@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
+import { isExactInteger, isInt32, MAX_DIGITS } from "../format/itf.ts";
 
 // Serializes the lines that the recorder writes.
 
@@ -110,15 +111,16 @@ export const valueToItf = (value: unknown): unknown => {
     case "boolean":
       return value;
     case "number":
-      return isInt32(value) ? value : UNREPRESENTABLE;
+      return Math.abs(value) <= Number.MAX_SAFE_INTEGER || isExactInteger(value) ? value : UNREPRESENTABLE;
     case "bigint":
-      return isInt32(Number(value)) ? Number(value) : UNREPRESENTABLE;
+      if (Number.isSafeInteger(Number(value))) return Number(value);
+      return String(value).length > MAX_DIGITS ? UNREPRESENTABLE : { "#bigint": String(value) };
     case "object":
       if (value === null) return UNREPRESENTABLE;
       if (Array.isArray(value)) return listToItf(value);
       if (value instanceof Set) return wrapList("#set", listToItf([...(value as Set<unknown>)]));
       if (value instanceof Map) return wrapList("#map", listToItf([...(value as Map<unknown, unknown>)]));
-      return recordToItf(value);
+      return hidesContent(value) ? UNREPRESENTABLE : recordToItf(value);
     case "undefined":
     case "function":
     case "symbol":
@@ -126,7 +128,18 @@ export const valueToItf = (value: unknown): unknown => {
   }
 };
 
-const isInt32 = (value: number): boolean => Number.isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31;
+/** Returns whether JSON would write an object as `{}` or null although it has content, as it does a promise. */
+const hidesContent = (value: object): boolean => {
+  if (Object.getPrototypeOf(value) === Object.prototype) return false;
+  if (value instanceof Date) return Number.isNaN(value.getTime());
+  return (
+    Object.keys(value).length === 0 &&
+    !("toJSON" in value) &&
+    !/^(?:Object|String|Number|Boolean|\w+Array)$/.test(classOf(value))
+  );
+};
+
+const classOf = (value: object): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
 
 const wrapList = (tag: string, list: unknown): unknown =>
   list === UNREPRESENTABLE ? UNREPRESENTABLE : { [tag]: list };
@@ -165,8 +178,10 @@ const describeUnrepresentable = (value: unknown, path: string): string => {
   }
   if (value === null || value === undefined)
     return `${path} is ${String(value)}: use a model value instead, such as "Nil"`;
-  if (typeof value !== "number" && typeof value !== "bigint")
-    return `${path} is a ${typeof value}, which TLA+ cannot represent`;
-  const isInteger = typeof value === "bigint" || Number.isInteger(value);
-  return `${path} is ${value}: ${isInteger ? "TLC integers are limited to 32 bits" : "TLA+ has integers only"}`;
+  if (typeof value === "bigint")
+    return `${path} has more than ${MAX_DIGITS} digits, which TLA+ cannot represent`;
+  if (typeof value === "number")
+    return `${path} is ${value}${Number.isFinite(value) ? ", a rounded number: use a bigint" : ", which TLA+ cannot represent"}`;
+  const type = typeof value === "object" ? `an object (${classOf(value)})` : `a ${typeof value}`;
+  return `${path} is ${type}, which TLA+ cannot represent`;
 };

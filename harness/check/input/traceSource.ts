@@ -34,6 +34,9 @@ import {
 } from "../../../traces/logs/fromItf.ts";
 import { isTraceStart, readLog } from "../../../traces/logs/readLog.ts";
 import { readRegularFile } from "../../../traces/files/regularFile.ts";
+import { eventFitsTlc, fitsTlc } from "./values/loggedAtoms.ts";
+import { checkNumbers } from "./values/mappingProblems.ts";
+import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {
@@ -54,6 +57,8 @@ export interface TraceSource {
   readonly digest?: string;
   /** Statistics on what the events log. */
   readonly stats: TraceStats;
+  /** The outcome of applying `values` in the config file. Absent for a file that is streamed. */
+  readonly mapping?: Omit<MappedTrace, "trace">;
   readonly read: () => EventCursor;
 }
 
@@ -113,11 +118,12 @@ export const openFileSource = async (
   }
   const overlaps = createOverlapTest();
   const nameProblems: Problem[] = [];
-  const seen = { readOnly: false, overlap: false, operations: false };
+  const seen = { readOnly: false, overlap: false, operations: false, largeNumber: false };
   const inspectEvent = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     seen.readOnly ||= isReadOnlyOperation(located.event);
     seen.operations ||= isOperation(located.event);
+    seen.largeNumber ||= !eventFitsTlc(located.event);
     seen.overlap ||= overlaps(located);
     if (nameProblems.length < MAX_PROBLEMS) nameProblems.push(...checkEventNames({ file }, located, spec));
   };
@@ -127,16 +133,30 @@ export const openFileSource = async (
   const { header, gap, events, digest } = scanned.value;
   if (gap !== undefined && events === 0) {
     const trace = await readTrace(file);
-    if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined) {
-      const source = toTraceSource(trace.value, spec);
-      return source.ok ? success({ ...source.value, digest }) : source;
-    }
+    if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined)
+      return toFileSource(trace, digest, spec);
   }
   const problems = [...checkHeaderNames({ file, header }, spec), ...nameProblems];
   if (problems.length > 0) return failure(...problems);
   const isSequential =
     !seen.overlap && !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
-  return success(isSequential ? scanned.value : { files: [file] });
+  if (!isSequential) return success({ files: [file] });
+  const needsMapping =
+    spec.declarations?.values !== undefined || seen.largeNumber || !fitsTlc(header.constants);
+  // A mapping depends on all values of the run, so the events cannot be streamed.
+  return needsMapping ? toFileSource(await readTrace(file), digest, spec) : scanned;
+};
+
+/** Prepares a file that was read into memory. Its verdict is not cached if that would lose a warning. */
+const toFileSource = (
+  trace: Result<Trace>,
+  digest: string | undefined,
+  spec: LoadedSpec,
+): Result<TraceSource> => {
+  const source = trace.ok ? toTraceSource(trace.value, spec) : trace;
+  return source.ok && source.value.mapping?.warnings.length === 0
+    ? success({ ...source.value, digest })
+    : source;
 };
 
 /**
@@ -167,9 +187,13 @@ const forEachEvent = async (
 };
 
 /** Prepares a trace in memory for validation. */
-export const toTraceSource = (fullTrace: Trace, spec: LoadedSpec): Result<TraceSource> => {
+export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<TraceSource> => {
+  const mapped = mapValues(loggedTrace, spec);
+  if (!mapped.ok) return mapped;
+  const { trace: fullTrace, ...mapping } = mapped.value;
   const { trace, midRunStart } = startAtCompleteState(fullTrace, spec) ?? { trace: fullTrace };
-  const problems = checkTraceNames(trace, spec);
+  const nameProblems = checkTraceNames(trace, spec);
+  const problems = nameProblems.length > 0 ? nameProblems : checkNumbers(fullTrace, spec);
   if (problems.length > 0) return failure(...problems);
   const { file, header, events, gap, unused } = trace;
   // After a mid-run start, events are validated in line order.
@@ -186,6 +210,7 @@ export const toTraceSource = (fullTrace: Trace, spec: LoadedSpec): Result<TraceS
     midRunStart,
     order,
     stats,
+    mapping,
     read: () => listCursor(events),
   });
 };

@@ -17,6 +17,7 @@ import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.t
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
 import type { Verdict } from "../../verdict.ts";
+import { mapWithoutStandIns } from "../input/values/mapValues.ts";
 
 export interface MutateOptions extends MutantOptions {
   readonly session: RunSession;
@@ -38,7 +39,9 @@ export const mutate = async (
   const readResults: Result<Trace>[] = [];
   for (const file of files)
     readResults.push(typeof file === "string" ? await readRun(file, spec) : success(file));
-  const { values: traces, problems } = partitionResults(readResults);
+  const { values: traces, problems } = partitionResults(
+    readResults.map((read) => (read.ok ? mapWithoutStandIns(read.value, spec, "mutate") : read)),
+  );
   const runDir = path.join(session.runDir, "originals");
   const originalsReport = buildCheckReport(
     await validateTraces(traces, spec, { ...session, runDir, includeLikelyCauses: false }),

@@ -22,6 +22,7 @@ import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
 import { countCompleteEvents } from "../input/composition.ts";
+import { isRejectedValue } from "../../../traces/recorder/rejectedValue.ts";
 
 /**
  * The result of validating one trace, including its contribution to the totals. It does not depend on the
@@ -251,6 +252,8 @@ const buildTraceReport = (
 
 /** Describes the gaps in a log whose other events all match. */
 const describeGaps = ({ gap, midRunStart }: Pick<TraceSource, "gap" | "midRunStart">): string | null => {
+  if (midRunStart === undefined && gap !== undefined && isRejectedValue(gap.reason))
+    return `the recorder could not write a value at ${formatGapLocation(gap)}, and all events before it match: ${gap.reason}`;
   if (midRunStart === undefined)
     return gap
       ? `the log has a gap at ${formatGapLocation(gap)}, and all events before the gap match: ${gap.reason}`

@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
-import type { Problem } from "../../../traces/problem.ts";
+import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { fileSize, makeDirectory } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -135,7 +135,10 @@ const validateUncached = async (
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   const { signal } = session;
   const inputBySource = new Map<TraceSource, TraceInput>();
-  const onVerdict = (source: TraceSource, outcome: TraceOutcome, lastSegment: SegmentResult): void => {
+  const mappingWarnings: Problem[] = [];
+  const onVerdict = (source: TraceSource, mappedOutcome: TraceOutcome, lastSegment: SegmentResult): void => {
+    const outcome = source.mapping?.restore?.(mappedOutcome) ?? mappedOutcome;
+    mappingWarnings.push(...(source.mapping?.warnings ?? []));
     if (isCacheable(lastSegment) && source.digest !== undefined) verdicts?.save(source.digest, outcome);
     const trace = inputBySource.get(source);
     if (trace !== undefined) recordOutcome(trace, outcome);
@@ -169,7 +172,12 @@ const validateUncached = async (
   }
   const stream = { sources: readAll(), bytes, onVerdict };
   const { problems, warnings } = await validateBatches(stream, spec, session);
-  return { ...skipped, orders, warnings, errors: [...skipped.errors, ...problems] };
+  return {
+    ...skipped,
+    orders,
+    warnings: [...warnings, ...mappingWarnings],
+    errors: [...distinctProblems(skipped.errors), ...problems],
+  };
 };
 
 /**

@@ -110,6 +110,10 @@ const AcknowledgedWarning = Schema.Struct({
   description: "A warning that has been reviewed and accepted.",
 });
 
+const ValueMapping = Schema.String.check(
+  Schema.isPattern(/^(?:id|order|offset(?:\/(?:0\.0{0,20})?[1-9]\d{0,20}(?:e-?\d{1,2})?)?)$/u),
+).annotate({ "x-expected": '"id", "order", "offset", or an offset with a unit, such as "offset/1e6"' });
+
 const ProjectName = Schema.String.check(Schema.isPattern(/^[\w-]+(?:\/[\w-]+)?$/u)).annotate({
   "x-expected": "letters, digits, - and _, as in shop or shop/orders",
 });
@@ -137,6 +141,10 @@ export const System = Schema.Struct({
   fromRun: optional(
     functionOf("RunFunction<Spec>"),
     "For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run, and returns the run's events and a timeline for readers who do not know the spec.",
+  ),
+  values: optional(
+    Schema.Record(Schema.String, ValueMapping),
+    'Maps logged values that TLC cannot represent, such as 64-bit ids and timestamps: `{ "Take.t": "offset" }`. A key names arguments, variables or constants (docs/values.md).',
   ),
   driver: optional(
     Schema.Union([

@@ -85,6 +85,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    */
   readonly fromRun?: RunFunction<Spec>;
   /**
+   * Maps logged values that TLC cannot represent, such as 64-bit ids and timestamps: `{ "Take.t": "offset" }`. A
+   * key names arguments, variables or constants (docs/values.md).
+   */
+  readonly values?: Readonly<Record<string, string>>;
+  /**
    * The driver for model-based testing: the path of a module, or a program in any language
    * (docs/model-based-testing.md).
    */

@@ -44,6 +44,15 @@ it("converts each record to events with an external program", async () => {
   ]);
 });
 
+it("keeps the digits of 64-bit integers in both directions", async () => {
+  const log = path.join(root, "ids.log");
+  writeFileSync(log, '{"action":"Use","args":{"id":18446744073709551615}}\n');
+  const echo = writeProgram("echo.cjs", 'console.log(text.slice(text.indexOf("{", 1), -1));');
+  expect(await readWithProgram(log, echo)).toMatchObject({
+    value: [{ events: [{ event: { args: { id: { "#bigint": "18446744073709551615" } } } }] }],
+  });
+});
+
 it("reports the log line at which the program fails, and the cause", async () => {
   const failingSource =
     'if (line === 2) { console.error("no client"); process.exit(3); } console.log("null");';

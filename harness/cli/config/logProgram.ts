@@ -5,6 +5,7 @@ import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { DEFAULT_TIMEOUT, START_TIMEOUT_MS, startThread } from "../../replay/driverFile/thread.ts";
 import { onShutdown } from "../../tlc/shutdown.ts";
 import type { ParserMessage } from "./logHost.ts";
+import { parseExactJson, stringifyExactJson, toBigIntOrNumber } from "../../../traces/format/exactJson.ts";
 
 /**
  * Implements `fromLog` with an external parser in any language. The parser receives each record as one line
@@ -55,7 +56,7 @@ const startProgram = (program: SpawnOptions): FromLog => {
     const { file, line, isLast } = location;
     rejectExtraOutput(0);
     if (endReason !== undefined) fail(endReason);
-    port.postMessage(JSON.stringify({ file, line, ...(isLast && { isLast }), record }));
+    port.postMessage(stringifyExactJson({ file, line, ...(isLast && { isLast }), record }));
     const handleResponse = (response: ParserMessage): ReturnType<FromLog> => {
       if ("end" in response) return fail(response.end);
       timeoutMs = DEFAULT_TIMEOUT;
@@ -120,9 +121,15 @@ const PROTOCOL_HINT =
 /** How long to wait for an extra line at the end of a log. */
 const EXTRA_OUTPUT_WAIT_MS = 20;
 
+/** A fraction with too many digits becomes a string, which times and `values` read as a number. */
+const readNumeral = (numeral: string): bigint | string => {
+  const number = toBigIntOrNumber(numeral);
+  return typeof number === "bigint" ? number : numeral;
+};
+
 const parseResponse = (line: string): LogEvent | readonly LogEvent[] | null => {
   try {
-    return JSON.parse(line) as LogEvent | readonly LogEvent[] | null;
+    return parseExactJson(line, readNumeral) as LogEvent | readonly LogEvent[] | null;
   } catch {
     throw new ProgramError(`it must respond with JSON, but wrote: ${line.slice(0, 200)}`);
   }

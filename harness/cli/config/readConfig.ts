@@ -21,6 +21,7 @@ import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
+import { withExactNumbers } from "../../../traces/logs/exactCallbacks.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
@@ -161,6 +162,7 @@ const sharedSettings = (
     merge,
     fromLog,
     fromRun,
+    values,
   }: PartialSystem,
 ): ConfigFile["shared"] => {
   const steps = Object.entries(compose).map(
@@ -174,12 +176,13 @@ const sharedSettings = (
     libraries: libraries.map((name) => path.resolve(path.dirname(file), name)),
     acknowledge,
     declarations: {
-      ...{ silent, maxSilent, skew, merge, fromRun },
+      ...{ silent, maxSilent, skew, merge, values },
+      fromRun: fromRun && withExactNumbers(fromRun),
       // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
       fromLog:
         typeof fromLog === "object"
           ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
-          : (fromLog as FromLog | undefined),
+          : fromLog && withExactNumbers(fromLog as FromLog),
       compose: new Map(steps),
     },
   };

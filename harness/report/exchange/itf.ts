@@ -37,7 +37,7 @@ export const formatItf = ({ header, events, modelValues, loop }: Behaviour): str
 
 /** Wraps integers in `#bigint`. ITF has no plain numbers, although our traces do. */
 const withBigIntegers = (value: ItfValue): ItfValue => {
-  if (typeof value === "number") return { "#bigint": String(value) };
+  if (typeof value === "number" && Number.isInteger(value)) return { "#bigint": String(value) };
   if (typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map(withBigIntegers);
   return mapToItf(value as Readonly<Record<string, ItfValue>>, withBigIntegers);

@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { traceProblem } from "../../../../traces/format/codes.ts";
 import type { FromLog, LogEvent } from "../../../../traces/logs/logEvent.ts";
-import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { createLogReader, isTraceStart } from "../../../../traces/logs/readLog.ts";
 import { isOperation } from "../../../../traces/ordering/times.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
@@ -13,6 +13,7 @@ import { withoutInterrupts } from "../../../tlc/shutdown.ts";
 import type { ValidationResult } from "../../result/validationResult.ts";
 import { createLiveLogs, type NewLines } from "./liveLogs.ts";
 import { createLiveRun } from "./liveRun.ts";
+import { mapWithoutStandIns } from "../../input/values/mapValues.ts";
 
 /** The interval at which the logs are polled, in milliseconds. */
 const POLL_INTERVAL_MS = 500;
@@ -86,7 +87,10 @@ const createLiveEvents = (findLogs: () => Promise<readonly string[]>, spec: Load
     for (const lines of newLines) {
       const read = readers.get(lines.log) ?? createLineReader(lines, spec);
       readers.set(lines.log, read);
-      const events = await read(lines);
+      const logged = await read(lines);
+      const events = logged.ok
+        ? allOf(logged.value.map((trace) => mapWithoutStandIns(trace, spec, "--follow")))
+        : logged;
       if (events.ok) latestBatch.push(...events.value);
       else problems.push(...events.problems);
     }

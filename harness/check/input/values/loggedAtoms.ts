@@ -1,0 +1,116 @@
+import { isInt32, type ItfRecord, type ItfValue } from "../../../../traces/format/itf.ts";
+import { isBigInt, isList } from "../../../../traces/format/jsonValue.ts";
+import type { Trace } from "../../../../traces/format/trace.ts";
+import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
+import type { MappingPlan } from "./mappingPlan.ts";
+import type { ValueClass } from "./valueClass.ts";
+
+/** A logged number or string. */
+export type Atom = number | string | { readonly "#bigint": string };
+
+export const isAtom = (value: ItfValue): value is Atom =>
+  typeof value === "object" ? isBigInt(value) : typeof value !== "boolean";
+
+export const atomText = (atom: Atom): string => (typeof atom === "object" ? atom["#bigint"] : String(atom));
+
+/** Returns whether all numbers in a value are 32-bit integers. */
+export const fitsTlc = (value: ItfValue | undefined): boolean => {
+  if (typeof value !== "object") return typeof value !== "number" || isInt32(value);
+  if (isList(value)) return value.every(fitsTlc);
+  return isBigInt(value) ? isInt32(Number(value["#bigint"])) : Object.values<ItfValue>(value).every(fitsTlc);
+};
+
+export const eventFitsTlc = ({ args, state, before }: TraceEvent): boolean =>
+  fitsTlc(args) && fitsTlc(state) && fitsTlc(before);
+
+/** Where a value is logged. */
+export interface Site {
+  readonly file: string;
+  readonly line: number;
+  /** The name of the place, in the syntax of `values`. */
+  readonly place: string;
+  /** Undefined for a part that neither the spec nor `values` refers to. */
+  readonly valueClass: ValueClass | undefined;
+}
+
+export interface AtomVisitor {
+  readonly replace: (atom: Atom, site: Site) => Atom;
+  /** Called with each value that has parts, after their atoms have been replaced. */
+  readonly onComposite?: (value: ItfValue, site: Site) => void;
+}
+
+/** Returns a trace in which each atom in the constants, arguments and states is replaced, including keys. */
+export const replaceAtoms = (trace: Trace, plan: MappingPlan, visitor: AtomVisitor): Trace => {
+  const replaceFields = (fields: ItfRecord, file: string, line: number, action?: string): ItfRecord =>
+    Object.fromEntries(
+      Object.entries(fields).map(([name, value]) => {
+        const valueClass = action === undefined ? plan.classOfName(name) : plan.classOfArgument(action, name);
+        const place = action === undefined || action.includes("|") ? name : `${action}.${name}`;
+        return [name, replaceIn(value, { file, line, place, valueClass }, visitor)];
+      }),
+    );
+  const replaceEvents = (events: Trace["events"]): Trace["events"] =>
+    events.map((located) => {
+      const { file = trace.file, line, event } = located;
+      const values = {
+        ...(event.args && { args: replaceFields(event.args, file, line, event.action) }),
+        ...(event.before && { before: replaceFields(event.before, file, line) }),
+        ...(event.state && { state: replaceFields(event.state, file, line) }),
+      };
+      return { ...located, event: { ...event, ...values } };
+    });
+  const { header, events, afterLeadingGap } = trace;
+  return {
+    ...trace,
+    header: {
+      ...header,
+      ...(header.constants && { constants: replaceFields(header.constants, trace.file, 1) }),
+    },
+    events: replaceEvents(events),
+    ...(afterLeadingGap && {
+      afterLeadingGap: { ...afterLeadingGap, events: replaceEvents(afterLeadingGap.events) },
+    }),
+  };
+};
+
+type Pair = readonly [ItfValue, ItfValue];
+
+const replaceIn = (value: ItfValue, site: Site, visitor: AtomVisitor): ItfValue => {
+  if (typeof value === "boolean") return value;
+  if (isAtom(value)) return visitor.replace(value, site);
+  const replaced = replaceParts(value, site, visitor);
+  visitor.onComposite?.(replaced, site);
+  return replaced;
+};
+
+const replaceParts = (value: ItfValue & object, site: Site, visitor: AtomVisitor): ItfValue => {
+  const { fields, item, key: keyClass } = site.valueClass?.facts ?? {};
+  const part = (inner: ItfValue, step: string, valueClass: ValueClass | undefined): ItfValue =>
+    replaceIn(inner, { ...site, place: site.place + step, valueClass }, visitor);
+  const image = (key: ItfValue, inner: ItfValue): ItfValue => {
+    if (item !== undefined || !isAtom(key)) return part(inner, "[]", item);
+    if (typeof key === "string")
+      return part(inner, /^[\w-]+$/.test(key) ? `.${key}` : "[]", fields?.get(key));
+    const component = fields?.get(Number(atomText(key)));
+    return part(inner, component ? `[${atomText(key)}]` : "[]", component);
+  };
+  const pair = ([key, inner]: Pair): Pair => [part(key, "[key]", keyClass), image(key, inner)];
+  const components = (items: readonly ItfValue[]): ItfValue =>
+    items.map((inner, index) => image(index + 1, inner));
+  const payload = (tag: string, content: ItfValue): ItfValue => {
+    if (typeof content !== "object" || !isList(content)) return content;
+    if (tag === "#tup") return components(content);
+    if (["#map", "#at", "#changed"].includes(tag)) return (content as readonly Pair[]).map(pair);
+    const isBag = keyClass !== undefined && (tag === "#added" || tag === "#removed");
+    return content.map((inner) => (isBag ? part(inner, "[key]", keyClass) : part(inner, "[]", item)));
+  };
+  if (isList(value)) return components(value);
+  const entries = Object.entries<ItfValue>(value);
+  if (entries.some(([name]) => name.startsWith("#")))
+    return Object.fromEntries(entries.map(([tag, content]) => [tag, payload(tag, content)]));
+  // JSON writes the keys of a map as strings, which a mapping may turn into numbers.
+  const pairs = entries.map(pair);
+  return pairs.every(([key]) => typeof key === "string")
+    ? (Object.fromEntries(pairs) as ItfRecord)
+    : { "#map": pairs };
+};

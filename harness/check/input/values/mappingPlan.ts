@@ -1,0 +1,187 @@
+import type { Trace } from "../../../../traces/format/trace.ts";
+import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { memoize, memoizeByIdentity } from "../../../collections.ts";
+import { NO_DECLARATIONS, occurrencesOf, type ActionOccurrence } from "../../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { suggestName } from "../../../text.ts";
+import type { Sum } from "./operatorRules.ts";
+import { anyOf, type ValueClass } from "./valueClass.ts";
+import { ValueFlow } from "./valueFlow.ts";
+
+/** An entry of `values` in the config file, such as `"Take.t": "offset/1e6"`. */
+export interface Mapping {
+  readonly place: string;
+  readonly rule: string;
+}
+
+export const describeMapping = ({ place, rule }: Mapping): string => `${JSON.stringify(place)}: "${rule}"`;
+
+/** The classes of the values that a trace logs, and their mappings. */
+export interface MappingPlan {
+  readonly classOfName: (name: string) => ValueClass | undefined;
+  readonly classOfArgument: (action: string, name: string) => ValueClass | undefined;
+  /** The mappings by the root of their class. */
+  readonly mappings: ReadonlyMap<ValueClass, Mapping>;
+  readonly sums: readonly Sum[];
+}
+
+/** Resolves `values` for the names that a trace uses. Problems: CFG064. */
+export const planMappings = (
+  { header, events, afterLeadingGap }: Trace,
+  spec: LoadedSpec,
+): Result<MappingPlan> => {
+  const [names, actions] = [new Set<string>(), new Set<string>()];
+  for (const { event } of [...events, ...(afterLeadingGap?.events ?? [])]) {
+    for (const name of Object.keys({ ...event.state, ...event.before })) names.add(name);
+    if (event.action?.includes("|") === true) actions.add(event.action);
+  }
+  // A model value such as Nil is never mapped, and must not join the classes in which it occurs.
+  const constants = Object.entries(header.constants ?? {}).flatMap(([name, value]) =>
+    typeof value === "string" && spec.modelValues.has(value) ? [] : [name],
+  );
+  return plannerFor(spec)({ constants, names: [...names].sort(), actions: [...actions].sort() });
+};
+
+type LoggedNames = Readonly<Record<"constants" | "names" | "actions", readonly string[]>>;
+
+const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
+  memoize((logged: LoggedNames) => createPlan(logged, spec)),
+);
+
+const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> => {
+  const parameters = spec.shape.occurrences.flatMap((occurrence) => parameterUids(occurrence, spec));
+  const flow = new ValueFlow(spec, logged.constants, new Set(parameters.map(([, uid]) => uid)));
+  for (const name of logged.names) flow.named(name);
+  const args = classifyArguments(logged.actions, flow, spec);
+  const entries: (readonly [ValueClass, Mapping])[] = [];
+  for (const [places, rule] of Object.entries(spec.declarations?.values ?? {})) {
+    const classes: ValueClass[] = [];
+    for (const place of places.split(",").map((text) => text.trim())) {
+      const resolved = resolvePlace(place, args, flow);
+      if (resolved.length === 0) return failure(unknownPlaceProblem(place, args, spec));
+      classes.push(...resolved);
+    }
+    entries.push([anyOf(...classes), { place: places, rule }]);
+  }
+  spreadOffsets(
+    entries.flatMap(([value, { rule }]) => (rule.startsWith("offset") ? [value] : [])),
+    flow.sums,
+  );
+  const opaque = new Map(flow.opaque.map(([value, at]) => [value.root, at]));
+  for (const [value, at] of opaque)
+    for (const part of value.use("other", at).parts) opaque.set(part.root, at);
+  const mappings = new Map<ValueClass, Mapping>();
+  for (const [{ root }, mapping] of entries) {
+    const other = mappings.get(root) ?? mapping;
+    mappings.set(root, other);
+    if (other.rule === mapping.rule) continue;
+    const message = `values has ${describeMapping(other)} and ${describeMapping(mapping)}, but the spec compares or assigns these values to each other`;
+    return failure({ code: "CFG064", message, repair: "Keep one entry: it applies to both places." });
+  }
+  return success({
+    ...{ mappings, sums: flow.sums, classOfName: flow.named },
+    classOfArgument: (action, name) => args.get(`${action}.${name}`),
+  });
+};
+
+/** Pairs each parameter of an action with the symbols of that name in its definition, or else around it. */
+const parameterUids = (
+  { args, definition, binders }: ActionOccurrence,
+  { model }: LoadedSpec,
+): readonly (readonly [name: string, uid: string])[] =>
+  args.flatMap(({ parameter }) => {
+    const declared = definition.parameters.find(({ name }) => name === parameter);
+    const uids = declared
+      ? [declared.uid]
+      : binders
+          .flatMap(({ group }) => group.uids)
+          .filter((uid) => model.parameters.get(uid)?.name === parameter);
+    return uids.map((uid) => [parameter, uid] as const);
+  });
+
+/** The class of each argument, by `Action.parameter`. */
+type Arguments = ReadonlyMap<string, ValueClass>;
+
+/** Classifies the arguments of actions, of composed events, and of alternatives such as `A | B`. */
+const classifyArguments = (alternatives: readonly string[], flow: ValueFlow, spec: LoadedSpec): Arguments => {
+  const { compose } = spec.declarations ?? NO_DECLARATIONS;
+  const classes = new Map<string, ValueClass>();
+  for (const event of new Set([
+    ...spec.shape.occurrences.map(({ name }) => name),
+    ...compose.keys(),
+    ...alternatives,
+  ]))
+    for (const { action, args } of compose.get(event) ?? [{ action: event }])
+      for (const [parameter, uid] of occurrencesOf(action, spec.shape).flatMap((step) =>
+        parameterUids(step, spec),
+      )) {
+        const name = args === undefined ? parameter : args[parameter];
+        if (name === undefined) continue;
+        const place = `${event}.${name}`;
+        classes.set(place, (classes.get(place) ?? anyOf()).join(flow.symbol(uid)));
+      }
+  return classes;
+};
+
+const PLACE = /^([^.[\]]+)((?:\.[^.[\]]+|\[(?:key|\d*)\])*)$/;
+
+/** Returns the classes that a place such as `id`, `Put.entry.rev` or `leases[key]` names. */
+const resolvePlace = (place: string, args: Arguments, flow: ValueFlow): readonly ValueClass[] => {
+  const [, name = "", path = ""] = PLACE.exec(place) ?? [];
+  const steps: readonly string[] = path.match(/\.[^.[]+|\[\w*\]/g) ?? [];
+  const argument = args.get(`${name}${steps[0] ?? ""}`);
+  if (argument !== undefined) return [steps.slice(1).reduce(descend, argument)];
+  if ([...args.keys()].some((key) => key.startsWith(`${name}.`))) return [];
+  const roots = [
+    flow.named(name),
+    ...[...args].map(([key, value]) => (key.endsWith(`.${name}`) ? value : undefined)),
+  ];
+  return roots.filter((root) => root !== undefined).map((root) => steps.reduce(descend, root));
+};
+
+const descend = (value: ValueClass, step: string): ValueClass => {
+  if (step === "[]") return value.item();
+  if (step === "[key]") return value.key();
+  return value.field(step.startsWith(".") ? step.slice(1) : Number(step.slice(1, -1)));
+};
+
+const unknownPlaceProblem = (place: string, args: Arguments, { model }: LoadedSpec): Problem => ({
+  // CFG064: `values` in the config file names something that the spec does not have, or maps one value in two ways
+  code: "CFG064",
+  message: `values in the config file names ${JSON.stringify(place)}, which is not an argument, variable or constant of ${model.rootModule}`,
+  repair: suggestName(place, [
+    ...args.keys(),
+    ...[...model.variables, ...model.constants].map(({ name }) => name),
+  ]),
+});
+
+/**
+ * Extends the classes of offsets through sums. Shifting all points by one amount changes no verdict as long as the
+ * spec only adds distances to points, and subtracts distances or points from them. Any other sum is marked.
+ */
+const spreadOffsets = (points: readonly ValueClass[], sums: readonly Sum[]): void => {
+  const isPoint = ({ root }: ValueClass): boolean => points.some((point) => point.root === root);
+  const pairOf = ({
+    isSubtraction,
+    left,
+    right,
+    result,
+  }: Sum): readonly [ValueClass, ValueClass] | undefined => {
+    if (isPoint(right)) return [right, isSubtraction ? left : result];
+    if (isPoint(left)) return [left, result];
+    return isPoint(result) ? [result, left.constant === undefined ? left : right] : undefined;
+  };
+  // `point - x` is a point only if x is not one, and either operand of `x + y` may be the point, so such sums
+  // are decided last. A wrong guess marks the sum below, or leaves a large value unmapped, and both are reported.
+  const isUncertain = ({ isSubtraction, left, right }: Sum): boolean =>
+    (isSubtraction || !isPoint(left)) && right.constant === undefined && !isPoint(right);
+  for (;;) {
+    const pair = [...sums.filter((sum) => !isUncertain(sum)), ...sums.filter(isUncertain)]
+      .map(pairOf)
+      .find((candidate) => candidate !== undefined && candidate[0].root !== candidate[1].root);
+    if (pair === undefined) break;
+    pair[0].join(pair[1]);
+  }
+  for (const { left, right, result, at } of sums)
+    if ([left, right, result].every(isPoint)) anyOf(left, right, result).use("other", at);
+};

@@ -1,0 +1,107 @@
+import { traceProblem } from "../../../../traces/format/codes.ts";
+import type { Trace } from "../../../../traces/format/trace.ts";
+import type { Problem } from "../../../../traces/problem.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { fileOfModule } from "../../../spec/modules.ts";
+import { atomText, eventFitsTlc, fitsTlc, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
+import { describeMapping, planMappings, type Mapping } from "./mappingPlan.ts";
+import type { Sum } from "./operatorRules.ts";
+import type { Translation } from "./translations.ts";
+import type { ValueClass } from "./valueClass.ts";
+
+const MAX_PROBLEMS = 10;
+
+/**
+ * Reports the numbers that TLC cannot represent (TRC030, TRC031), once per class, with the line to add to the config
+ * file.
+ */
+export const checkNumbers = (trace: Trace, spec: LoadedSpec): readonly Problem[] => {
+  const events = [...trace.events, ...(trace.afterLeadingGap?.events ?? [])];
+  if (fitsTlc(trace.header.constants) && events.every(({ event }) => eventFitsTlc(event))) return [];
+  const plan = planMappings(trace, spec);
+  if (!plan.ok) return plan.problems;
+  const firsts = new Map<unknown, Site & { readonly text: string }>();
+  const replace = (atom: Atom, site: Site): Atom => {
+    const key = site.valueClass?.root ?? site.place;
+    if (!fitsTlc(atom) && !firsts.has(key) && firsts.size < MAX_PROBLEMS)
+      firsts.set(key, { ...site, text: atomText(atom) });
+    return atom;
+  };
+  replaceAtoms(trace, plan.value, { replace });
+  const entries = [...firsts.values()]
+    .map(({ place, valueClass }) => describeMapping({ place, rule: suggestRule(valueClass) }))
+    .join(", ");
+  const repair =
+    spec.declarations?.values === undefined
+      ? `Add this line to the config file (see docs/values.md): "values": { ${entries} }`
+      : `Add this to values in the config file (see docs/values.md): ${entries}`;
+  return [...firsts.values()].map(({ file, line, place, text }) => ({
+    ...(Number.isInteger(Number(text))
+      ? traceProblem("TRC030", { file, line }, `${place}: expected a 32-bit integer, found ${text}`)
+      : traceProblem("TRC031", { file, line }, `${place}: expected an integer, found ${text}`)),
+    repair,
+  }));
+};
+
+/** Returns the weakest mapping that preserves what the spec does with a class. */
+const suggestRule = (valueClass: ValueClass | undefined): string => {
+  const uses = valueClass?.facts.uses;
+  return uses?.has("distance") || uses?.has("computed") ? "offset" : uses?.has("order") ? "order" : "id";
+};
+
+interface MappedClass {
+  readonly valueClass: ValueClass;
+  readonly mapping: Mapping;
+  readonly translation: Translation;
+  readonly sums: readonly Sum[];
+  /** The largest magnitude that is logged in each other class. */
+  readonly largest: ReadonlyMap<ValueClass, number>;
+}
+
+/** Returns a problem if the spec could tell the replacements of a class from its logged values. */
+export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem | undefined => {
+  const { valueClass, mapping, translation } = mapped;
+  const prefix = `${describeMapping(mapping)} in values could change the verdict`;
+  for (const use of translation.unsafeUses) {
+    const at = valueClass.facts.uses.get(use);
+    if (at === undefined) continue;
+    return {
+      // CFG065: the spec uses a mapped value in a way that its mapping does not preserve, such as arithmetic on ranks
+      code: "CFG065",
+      file: fileOfModule(spec.modules, at.module),
+      line: at.line,
+      message: `${prefix}: it does not preserve ${spec.source(at).replaceAll(/\s+/g, " ").slice(0, 100)}`,
+      repair:
+        use === "other"
+          ? "Compute this in the program or in fromLog, and log the result as a separate value."
+          : `Use ${describeMapping({ ...mapping, rule: suggestRule(valueClass) })}.`,
+    };
+  }
+  const literal = relatedNumbers(mapped).find((number) => translation.isSafeLiteral?.(number) === false);
+  if (literal === undefined) return undefined;
+  return {
+    code: "CFG065",
+    file: spec.specFile,
+    message: `${prefix}: it does not preserve how the values relate to the number ${literal}`,
+    repair:
+      'Use an offset with a suitable unit, such as "offset/1e6" or "offset/0.001". For "no limit", use Nat or a model value.',
+  };
+};
+
+/**
+ * Returns the spec's numbers in a class. If the class has values that are not shifted, such as an initial 0, the
+ * distances are included, because a large distance could reach from such a value to a stand-in.
+ */
+const relatedNumbers = ({ valueClass, translation, sums, largest }: MappedClass): readonly number[] => {
+  const numbersOf = ({ facts }: ValueClass): number[] =>
+    [...facts.literals].filter((literal) => typeof literal === "number");
+  const isKept = (value: number | string): boolean => translation.isSafeLiteral?.(Number(value)) === true;
+  if (numbersOf(valueClass).length === 0 && ![...translation.replacements.values()].some(isKept)) return [];
+  const related = sums
+    .map(({ left, right, result }) => [left.root, right.root, result.root])
+    .filter((roots) => roots.includes(valueClass));
+  return [...new Set([valueClass, ...related.flat()])].flatMap((root) => [
+    ...numbersOf(root),
+    largest.get(root) ?? 0,
+  ]);
+};

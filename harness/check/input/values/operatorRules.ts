@@ -1,0 +1,103 @@
+import type { SourceRange } from "../../../tlc/messages.ts";
+import { anyOf, collectionOf, imageOf, tupleOf, ValueClass } from "./valueClass.ts";
+
+/** An addition or subtraction. Which operand shares a class with the result depends on what is mapped. */
+export interface Sum {
+  readonly isSubtraction: boolean;
+  readonly left: ValueClass;
+  readonly right: ValueClass;
+  readonly result: ValueClass;
+  readonly at: SourceRange;
+}
+
+interface Call {
+  readonly operands: readonly ValueClass[];
+  readonly first: ValueClass;
+  readonly second: ValueClass;
+  readonly at: SourceRange;
+  readonly sums: Sum[];
+}
+
+/** Records what an operator does with its operands, and returns the class of its result. */
+type Rule = (call: Call) => ValueClass;
+
+const predicate =
+  (effect?: (call: Call) => unknown): Rule =>
+  (call) => {
+    effect?.(call);
+    return new ValueClass();
+  };
+
+const computed = (at: SourceRange): ValueClass => new ValueClass().use("computed", at);
+const asSequence = (sequence: ValueClass, at: SourceRange): ValueClass =>
+  collectionOf(new ValueClass(), computed(at).use("other", at)).join(sequence.use("other", at));
+const asBag = (bag: ValueClass, at: SourceRange): ValueClass =>
+  collectionOf(computed(at).use("other", at), new ValueClass()).join(bag);
+
+const arithmetic =
+  (evaluate: (left: number, right: number) => number, sum?: Pick<Sum, "isSubtraction">): Rule =>
+  ({ operands, first: left, second: right, at, sums }) => {
+    if (operands.every(({ constant }) => typeof constant === "number"))
+      return new ValueClass(evaluate(Number(left.constant), Number(right.constant)));
+    const result = computed(at);
+    for (const operand of [...operands, result]) operand.use(sum ? "distance" : "other", at);
+    if (sum) sums.push({ ...sum, left, right, result, at });
+    return result;
+  };
+
+const RULES: Readonly<Record<string, Rule>> = {
+  "TRUE FALSE BOOLEAN \\land \\lor \\lnot => \\equiv $ConjList $DisjList UNCHANGED ENABLED \\cdot":
+    predicate(),
+  "[] <> ~> -+-> $SquareAct $AngleAct $WF $SF IsFiniteSet Assert PrintT EmptyBag": predicate(),
+  "= /= \\subseteq": predicate(({ first, second }) => first.join(second)),
+  "\\in \\notin": predicate(({ first, second }) => first.join(second.item())),
+  "< > \\leq \\geq": predicate(({ first, second, at }) => first.join(second).use("order", at)),
+  "' $Nop TLCEval \\union \\intersect \\ @@": ({ operands }) => anyOf(...operands),
+  "$IfThenElse Print": ({ operands }) => anyOf(...operands.slice(1)),
+  "Nat Int": ({ at }) => collectionOf(new ValueClass().use("number", at)),
+  STRING: ({ at }) => collectionOf(new ValueClass().use("string", at)),
+  "..": ({ operands, at }) => {
+    const element = anyOf(...operands).use("number", at);
+    const isFixed = operands.every(({ constant }) => constant !== undefined);
+    return collectionOf(isFixed ? element : element.use("distance", at));
+  },
+  "+": arithmetic((left, right) => left + right, { isSubtraction: false }),
+  "-": arithmetic((left, right) => left - right, { isSubtraction: true }),
+  "-.": arithmetic((operand) => -operand),
+  "*": arithmetic((left, right) => left * right),
+  "^": arithmetic((left, right) => left ** right),
+  "\\div": arithmetic((left, right) => Math.floor(left / right)),
+  "%": arithmetic((left, right) => left - right * Math.floor(left / right)),
+  "$SetEnumerate SUBSET": ({ operands }) => collectionOf(anyOf(...operands)),
+  "UNION RandomElement": ({ first }) => first.item(),
+  "DOMAIN BagToSet": ({ first }) => collectionOf(first.key()),
+  Cardinality: ({ at }) => computed(at),
+  $Tuple: ({ operands }) => tupleOf(operands),
+  $CartesianProd: ({ operands }) => collectionOf(tupleOf(operands.map((set) => set.item()))),
+  "$FcnApply $RcdSelect": ({ first, second }) => imageOf(first, second),
+  $SetOfFcns: ({ first, second }) => collectionOf(collectionOf(second.item(), first.item())),
+  ":>": ({ first, second }) => collectionOf(second, first),
+  Seq: ({ first, at }) => collectionOf(asSequence(collectionOf(first.item()), at)),
+  Len: ({ first, at }) => {
+    first.use("other", at);
+    return computed(at);
+  },
+  Head: ({ first }) => first.field(1),
+  "Tail \\o": ({ operands, at }) => asSequence(anyOf(...operands), at),
+  Append: ({ first, second, at }) => asSequence(collectionOf(second).join(first), at),
+  SubSeq: ({ first, operands, at }) => {
+    for (const bound of operands.slice(1)) bound.use("other", at);
+    return asSequence(first, at);
+  },
+  SetToBag: ({ first, at }) => asBag(collectionOf(new ValueClass(), first.item()), at),
+  "\\oplus \\ominus": ({ operands, at }) => asBag(anyOf(...operands), at),
+  "IsABag \\sqsubseteq": predicate(({ operands, at }) => asBag(anyOf(...operands), at)),
+  BagIn: predicate(({ first, second }) => first.join(second.key())),
+  CopiesIn: ({ first, second, at }) => imageOf(asBag(second, at), first),
+  BagCardinality: ({ first, at }) => asBag(first, at).item(),
+};
+
+/** The rules for the built-in and standard operators that bind no symbols, by SANY's name. */
+export const OPERATOR_RULES: ReadonlyMap<string, Rule> = new Map(
+  Object.entries(RULES).flatMap(([names, rule]) => names.split(" ").map((name) => [name, rule] as const)),
+);

@@ -1,0 +1,122 @@
+import type { SourceRange } from "../../../tlc/messages.ts";
+
+/**
+ * Something that the spec does with a value, other than testing it for equality:
+ * - `order`: compares it, as in `a < b`.
+ * - `distance`: adds to it, subtracts from it, or counts up to it.
+ * - `other`: anything else, such as `a % 2` or `ToString(a)`.
+ * - `computed`: produces it from other values, as in `Len(s)`.
+ * - `number`, `string`: takes it from a set such as `Nat` or `STRING`.
+ */
+export type Use = "order" | "distance" | "other" | "computed" | "number" | "string";
+
+interface Facts {
+  /** The first location of each kind of use. */
+  readonly uses: Map<Use, SourceRange>;
+  /** The numbers and strings that the spec or the cfg puts in the class. */
+  readonly literals: Set<number | string>;
+  /** The fields of a record, and the components of a tuple by position. */
+  readonly fields: Map<string | number, ValueClass>;
+  /** The elements of a set or sequence, or the values of a function. If present, it includes all `fields`. */
+  item?: ValueClass;
+  /** The keys of a function. */
+  key?: ValueClass;
+}
+
+/**
+ * The expressions of a spec whose values can meet, because the spec compares them or assigns one to the other. This
+ * is a type variable, with unification by union-find. Values of different classes never meet.
+ */
+export class ValueClass {
+  #parent: ValueClass | undefined;
+  readonly #facts: Facts = { uses: new Map(), literals: new Set(), fields: new Map() };
+  /** The value of this particular expression, if it is a known number or string. Unification does not share it. */
+  readonly constant: number | string | undefined;
+
+  constructor(constant?: number | string) {
+    this.constant = constant;
+    if (constant !== undefined) this.#facts.literals.add(constant);
+  }
+
+  /** The representative, which is identical for all members of the class. */
+  get root(): ValueClass {
+    while (this.#parent !== undefined && this.#parent.#parent !== undefined)
+      this.#parent = this.#parent.#parent;
+    return this.#parent ?? this;
+  }
+
+  get facts(): Facts {
+    return this.root.#facts;
+  }
+
+  get parts(): readonly ValueClass[] {
+    const { fields, item, key } = this.facts;
+    return [...fields.values(), item, key].filter((part) => part !== undefined);
+  }
+
+  use(use: Use, at: SourceRange): this {
+    if (!this.facts.uses.has(use)) this.facts.uses.set(use, at);
+    return this;
+  }
+
+  field(name: string | number): ValueClass {
+    const { fields, item, key } = this.facts;
+    const field = fields.get(name) ?? item ?? new ValueClass();
+    fields.set(name, field);
+    key?.facts.literals.add(name);
+    return field;
+  }
+
+  item(): ValueClass {
+    const { facts } = this;
+    return facts.item ?? (facts.item = new ValueClass()).join(...facts.fields.values());
+  }
+
+  key(): ValueClass {
+    const { facts } = this;
+    facts.key ??= new ValueClass();
+    for (const name of facts.fields.keys()) facts.key.facts.literals.add(name);
+    return facts.key;
+  }
+
+  join(...others: readonly ValueClass[]): this {
+    for (const other of others) {
+      if (other.root === this.root) continue;
+      const { uses, literals, fields, item, key } = other.facts;
+      other.root.#parent = this.root;
+      for (const [use, at] of uses) this.use(use, at);
+      for (const literal of literals) this.facts.literals.add(literal);
+      for (const [name, field] of fields) this.field(name).join(field);
+      if (item !== undefined) this.item().join(item);
+      if (key !== undefined) this.key().join(key);
+    }
+    return this;
+  }
+}
+
+/** Returns the class of a value that is any of the given ones. */
+export const anyOf = (...classes: readonly ValueClass[]): ValueClass => new ValueClass().join(...classes);
+
+/** Returns the class of a set, or of a function if `key` is given. */
+export const collectionOf = (item: ValueClass, key?: ValueClass): ValueClass => {
+  const collection = new ValueClass();
+  collection.item().join(item);
+  if (key !== undefined) collection.key().join(key);
+  return collection;
+};
+
+export const recordOf = (fields: readonly (readonly [string | number, ValueClass])[]): ValueClass => {
+  const record = new ValueClass();
+  for (const [name, field] of fields) record.field(name).join(field);
+  return record;
+};
+
+export const tupleOf = (components: readonly ValueClass[]): ValueClass =>
+  recordOf(components.map((component, index) => [index + 1, component]));
+
+/** Returns the class of `container[key]`. */
+export const imageOf = (container: ValueClass, key: ValueClass): ValueClass => {
+  if (key.constant !== undefined) return container.field(key.constant);
+  container.key().join(key);
+  return container.item();
+};

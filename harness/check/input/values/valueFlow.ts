@@ -1,0 +1,271 @@
+import { memoize } from "../../../collections.ts";
+import {
+  fieldsOf,
+  isDisjunction,
+  subexpressionsOf,
+  type Application,
+  type Definition,
+  type Expression,
+  type OperatorRef,
+} from "../../../spec/expression.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { globalDefinition } from "../../../spec/specModel.ts";
+import { childValues, type TlaValue } from "../../../spec/value.ts";
+import { tryParseTlaValue } from "../../../spec/valueParser.ts";
+import type { SourceRange } from "../../../tlc/messages.ts";
+import { OPERATOR_RULES, type Sum } from "./operatorRules.ts";
+import { anyOf, collectionOf, imageOf, recordOf, tupleOf, ValueClass } from "./valueClass.ts";
+
+/** An operand: a value if it is called without operands, and otherwise an operator. */
+type Operand = (operands?: readonly Operand[]) => ValueClass;
+/** The meaning of each bound symbol, by UID. */
+type Scope = (uid: string) => Operand | undefined;
+
+const extend = (scope: Scope, entries: Iterable<readonly [string, Operand]>): Scope => {
+  const symbols = new Map(entries);
+  return (uid) => symbols.get(uid) ?? scope(uid);
+};
+
+const ROOT: Scope = () => undefined;
+const fresh = (): ValueClass => new ValueClass();
+
+/** Definitions are expanded at each call, so that a helper does not join the classes of its callers. */
+const MAX_CALLS = 100_000;
+
+/**
+ * Infers which values of a spec can meet, and what the spec does with them, in the formulas that trace validation
+ * evaluates. The result errs on the safe side: it may join classes needlessly, and an operator without a rule counts
+ * as doing anything with its operands.
+ */
+export class ValueFlow {
+  readonly sums: Sum[] = [];
+  /** The values that the spec uses in an unknown way, including all their parts. */
+  readonly opaque: (readonly [ValueClass, SourceRange])[] = [];
+  /** Returns the class of a variable, a constant or an action's parameter, by UID. */
+  readonly symbol: (uid: string) => ValueClass = memoize(fresh, String);
+  readonly #spec: LoadedSpec;
+  readonly #loggedConstants: readonly string[];
+  readonly #parameters: ReadonlySet<string>;
+  #calls = 0;
+
+  /** `loggedConstants` are set by the trace instead of the cfg. `parameters` are the UIDs of those of the actions. */
+  constructor(spec: LoadedSpec, loggedConstants: readonly string[], parameters: ReadonlySet<string>) {
+    this.#spec = spec;
+    this.#loggedConstants = loggedConstants;
+    this.#parameters = parameters;
+    const { behaviour, cfg } = spec;
+    for (const formula of [...behaviour.initConjuncts, behaviour.next]) this.#infer(formula, ROOT);
+    for (const name of [...cfg.invariants, ...cfg.properties]) this.named(name);
+  }
+
+  /** Returns the class of a variable, a constant or a definition without parameters. */
+  readonly named: (name: string) => ValueClass | undefined = memoize((name: string) => {
+    const { model } = this.#spec;
+    const symbol =
+      [...model.variables, ...model.constants].find((candidate) => candidate.name === name) ??
+      globalDefinition(name, model);
+    return (
+      symbol &&
+      this.#call(
+        { kind: "kind" in symbol ? "declared" : "defined", uid: symbol.uid, name },
+        [],
+        ROOT,
+        symbol.at,
+      )
+    );
+  }, String);
+
+  #infer(expression: Expression, scope: Scope): ValueClass {
+    switch (expression.kind) {
+      case "number":
+        return new ValueClass(Number(expression.text));
+      case "string":
+        return new ValueClass(expression.text);
+      case "at":
+        return scope("@")?.() ?? fresh();
+      case "let": {
+        const values = expression.definitions
+          .flatMap((uid) => this.#spec.model.definitions.get(uid) ?? [])
+          .filter(({ parameters }) => parameters.length === 0);
+        const inner: Scope = extend(
+          scope,
+          values.map((value) => [
+            value.uid,
+            memoize(
+              () => this.#expand(value, [], inner),
+              () => "",
+            ),
+          ]),
+        );
+        return this.#infer(expression.body, inner);
+      }
+      case "substitution": {
+        const symbols = expression.substitutions.map(
+          ({ uid, value }) => [uid, this.#operand(value, scope)] as const,
+        );
+        return this.#infer(expression.body, extend(scope, symbols));
+      }
+      case "apply":
+        return expression.bound.length > 0
+          ? this.#quantify(expression, scope)
+          : this.#apply(expression, scope);
+      case "operator":
+      case "opaque":
+        return this.#unknown([], expression.at);
+    }
+  }
+
+  #operand(expression: Expression, scope: Scope): Operand {
+    return (operands = []) =>
+      expression.kind === "operator"
+        ? this.#call(expression.operator, operands, scope, expression.at)
+        : this.#infer(expression, scope);
+  }
+
+  #apply({ operator, operands, at }: Application, scope: Scope): ValueClass {
+    const infer = (part?: Expression, inner = scope): ValueClass =>
+      part ? this.#infer(part, inner) : fresh();
+    const [first, second] = operands;
+    if (operator.name === "$RcdConstructor")
+      return recordOf(fieldsOf(operands).map(([name, value]) => [name, infer(value)]));
+    if (operator.name === "$SetOfRcds")
+      return collectionOf(recordOf(fieldsOf(operands).map(([name, set]) => [name, infer(set).item()])));
+    if (operator.name === "$Case")
+      return anyOf(
+        ...operands.flatMap((arm) =>
+          subexpressionsOf(arm)
+            .map((part) => infer(part))
+            .slice(1),
+        ),
+      );
+    if (operator.name === "$Except") {
+      const container = infer(first);
+      for (const [path, value] of operands.slice(1).map(subexpressionsOf)) {
+        const target = (path ? subexpressionsOf(path) : [])
+          .map((key) => infer(key))
+          .reduce(imageOf, container);
+        target.join(infer(value, extend(scope, [["@", () => target]])));
+      }
+      return container;
+    }
+    // Membership in an interval only compares, whereas the interval's size depends on the distance of its bounds.
+    if (/^\\(?:not)?in$/.test(operator.name) && second?.kind === "apply" && second.operator.name === "..") {
+      anyOf(infer(first), ...second.operands.map((bound) => infer(bound))).use("order", at);
+      return fresh();
+    }
+    return this.#call(
+      operator,
+      operands.map((operand) => this.#operand(operand, scope)),
+      scope,
+      at,
+    );
+  }
+
+  #quantify(expression: Application, scope: Scope): ValueClass {
+    const {
+      operator: { name },
+      operands: [body],
+      bound,
+    } = expression;
+    if (
+      name === "$BoundedExists" &&
+      body?.kind === "apply" &&
+      (body.operator.name === name || isDisjunction(body))
+    ) {
+      // In `\E n \in Nat : A(n) \/ B(n)`, the arguments of A and B never meet.
+      for (const part of body.operands)
+        this.#quantify({ ...expression, bound: [...bound, ...body.bound], operands: [part] }, scope);
+      return fresh();
+    }
+    const symbols = new Map<string, Operand>();
+    const groups = bound.flatMap((group) =>
+      group.tuple ? [group] : group.uids.map((uid) => ({ ...group, uids: [uid] })),
+    );
+    const elements = groups.map(({ uids, tuple, domain }) => {
+      const element = domain === null ? fresh() : this.#infer(domain, extend(scope, symbols)).item();
+      for (const [index, uid] of uids.entries())
+        symbols.set(uid, this.#bind(uid, tuple ? element.field(index + 1) : element));
+      return element;
+    });
+    const result = body ? this.#infer(body, extend(scope, symbols)) : fresh();
+    // A recursive function binds its own name first.
+    const itself = name === "$RecursiveFcnSpec" && bound[0]?.domain === null ? elements.splice(0, 1) : [];
+    const element = elements.length > 1 ? tupleOf(elements) : anyOf(...elements);
+    if (name.includes("Fcn")) return collectionOf(result, element).join(...itself);
+    if (name.endsWith("Choose")) return element;
+    if (name === "$SubsetOf") return collectionOf(element);
+    return name === "$SetOfAll" ? collectionOf(result) : fresh();
+  }
+
+  #bind(uid: string, value: ValueClass): Operand {
+    // The copy has no `constant`, because a recursive call may pass another value.
+    const bound = (this.#parameters.has(uid) ? this.symbol(uid) : fresh()).join(value);
+    return () => bound;
+  }
+
+  #call(
+    { uid, name, kind }: OperatorRef,
+    operands: readonly Operand[],
+    scope: Scope,
+    at: SourceRange,
+  ): ValueClass {
+    const bound = scope(uid);
+    if (bound !== undefined) return bound(operands);
+    if (kind === "declared" && this.#loggedConstants.includes(name)) return this.symbol(uid);
+    const { model, cfg } = this.#spec;
+    const definition = model.definitions.get(uid);
+    const assigned = cfg.constants.find((constant) => constant.name === name && constant.kind === "value");
+    if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque"))
+      return classOfValue(tryParseTlaValue(assigned.text));
+    if (definition === undefined && kind !== "builtin") return this.symbol(uid);
+    if (definition !== undefined && definition.body.kind !== "opaque")
+      return this.#expand(definition, operands, scope);
+    return this.#callStandard(name.replace(/^(?:\w+!)+/, ""), operands, at);
+  }
+
+  #callStandard(name: string, operands: readonly Operand[], at: SourceRange): ValueClass {
+    if (name === "SelectSeq" || name === "SortSeq") {
+      const sequence = this.#callStandard("Tail", operands.slice(0, 1), at);
+      operands[1]?.([() => sequence.item(), () => sequence.item()]);
+      return sequence;
+    }
+    const rule = OPERATOR_RULES.get(name);
+    if (rule === undefined) return this.#unknown(operands, at);
+    const values = operands.map((operand) => operand());
+    const [first = fresh(), second = fresh()] = values;
+    return rule({ operands: values, first, second, at, sums: this.sums });
+  }
+
+  #expand({ uid, parameters, body, at }: Definition, operands: readonly Operand[], scope: Scope): ValueClass {
+    if ((this.#calls += 1) > MAX_CALLS) {
+      const variables = this.#calls === MAX_CALLS + 1 ? this.#spec.model.variables : [];
+      return this.#unknown(
+        [...operands, ...variables.map((variable) => () => this.symbol(variable.uid))],
+        at,
+      );
+    }
+    const symbols = parameters.map((parameter, index) => {
+      const operand = operands[index] ?? (() => this.#unknown([], at));
+      return [parameter.uid, parameter.arity > 0 ? operand : this.#bind(parameter.uid, operand())] as const;
+    });
+    const result = fresh();
+    const recurse: Operand = (inner = []) => {
+      for (const [index, [, symbol]] of symbols.entries())
+        if (parameters[index]?.arity === 0) symbol().join(inner[index]?.() ?? fresh());
+      return result;
+    };
+    return this.#infer(body, extend(scope, [...symbols, [uid, recurse]])).join(result);
+  }
+
+  #unknown(operands: readonly Operand[], at: SourceRange): ValueClass {
+    const result = fresh();
+    for (const value of [result, ...operands.map((operand) => operand())]) this.opaque.push([value, at]);
+    return result;
+  }
+}
+
+/** Returns the class of a value in the cfg, which has only atoms and sets. */
+const classOfValue = (value: TlaValue | null): ValueClass => {
+  if (value?.kind === "int" || value?.kind === "string") return new ValueClass(value.value);
+  return value?.kind === "set" ? collectionOf(anyOf(...childValues(value).map(classOfValue))) : fresh();
+};

@@ -1,0 +1,97 @@
+import { compareDecimals, formatDecimal, parseDecimal } from "./decimal.ts";
+import { isExactInteger } from "./itf.ts";
+import { endOfString } from "./jsonValue.ts";
+
+// The global functions are replaced while a function of the config file runs (exactCallbacks.ts).
+const { parse, stringify } = JSON;
+
+/** Returns the value that stands for a numeral which a JavaScript number cannot hold. */
+export type NumeralReader = (numeral: string) => unknown;
+
+/**
+ * Like `JSON.parse`, but an integer that a number cannot hold with all its digits becomes a bigint. By default, a
+ * fraction with too many digits is still rounded: `roundedNumerals` finds those. Throws on invalid JSON.
+ */
+export const parseExactJson = (text: string, readNumeral: NumeralReader = toBigIntOrNumber): unknown => {
+  const value: unknown = parse(text);
+  if (roundedNumerals(text).length === 0) return value;
+  const token = /"|-?\d[\d.eE+-]*/g;
+  let [quoted, copiedTo] = ["", 0];
+  for (let match = token.exec(text); match !== null; match = token.exec(text)) {
+    if (match[0] === '"') token.lastIndex = endOfString(text, match.index) + 1;
+    else if (isRounded(match[0])) {
+      quoted += `${text.slice(copiedTo, match.index)}"${match[0]}"`;
+      copiedTo = token.lastIndex;
+    }
+  }
+  return copiedTo === 0 ? value : replaceRounded(value, parse(quoted + text.slice(copiedTo)), readNumeral);
+};
+
+type Container = Record<string, unknown>;
+
+/** Replaces the numbers that are strings in `quoted`. It is iterative, so deep nesting cannot overflow the stack. */
+const replaceRounded = (value: unknown, quoted: unknown, readNumeral: NumeralReader): unknown => {
+  const root = { value };
+  const pairs: (readonly [Container, Container])[] = [[root, { value: quoted }]];
+  for (const [target, source] of pairs)
+    for (const [key, part] of Object.entries(source)) {
+      if (typeof part === "string" && typeof target[key] === "number") target[key] = readNumeral(part);
+      else if (typeof part === "object" && part !== null)
+        pairs.push([target[key] as Container, part as Container]);
+    }
+  return root.value;
+};
+
+export const toBigIntOrNumber = (numeral: string): bigint | number => {
+  const exact = parseDecimal(numeral);
+  const isInteger = exact !== undefined && exact.exponent >= 0 && Number.isFinite(Number(numeral));
+  return isInteger ? BigInt(formatDecimal(exact)) : Number(numeral);
+};
+
+/** Returns the numerals in any text, also inside strings, that are long enough to be at risk of rounding. */
+export const longNumerals = (text: string): readonly string[] =>
+  LONG.test(text) ? (text.match(NUMERAL) ?? []).filter((numeral) => LONG.test(numeral)) : [];
+
+const LONG = /\d[\d.]{15}|\d[eE]-[3-9]\d\d(?![\w-])/;
+/** The lookahead keeps parts of a UUID, such as `4e-412f`, from being read as an exponent. */
+export const NUMERAL: RegExp = /(?:(?<!\w)-)?\d+(?:\.\d+)?(?:[eE][+-]?\d{1,3}(?![\w-]))?/g;
+
+export const roundedNumerals = (text: string): readonly string[] => longNumerals(text).filter(isRounded);
+
+/** A floating-point number that a program printed, in the shortest form or with more digits, is not rounded. */
+const isRounded = (numeral: string): boolean => {
+  const number = Number(numeral);
+  if (/^-?\d+$/.test(numeral))
+    return !Number.isSafeInteger(number) && !(isExactInteger(number) && String(number) === numeral);
+  if (String(number) === numeral) return false;
+  const exact = parseDecimal(numeral);
+  if (exact === undefined) return true;
+  const precision = Math.min(100, String(exact.digits).replace("-", "").length);
+  const printed = parseDecimal(exact.exponent < 0 ? number.toPrecision(precision) : String(number));
+  return printed === undefined || compareDecimals(exact, printed) !== 0;
+};
+
+/** Holds a numeral that `stringifyExactJson` writes as it is. */
+export class RawNumeral {
+  readonly text: string;
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+type Replacer = (this: unknown, key: string, value: unknown) => unknown;
+
+/** Like `JSON.stringify`, but writes a bigint as a JSON number. */
+export const stringifyExactJson = (value: unknown, replacer?: Replacer, space?: string | number): string => {
+  let mark: string | undefined;
+  function markNumerals(this: unknown, key: string, original: unknown): unknown {
+    const part = replacer === undefined ? original : replacer.call(this, key, original);
+    if (typeof part !== "bigint" && !(part instanceof RawNumeral)) return part;
+    // The mark is random, so that no string in the value starts with it.
+    return `${(mark ??= crypto.randomUUID())}${typeof part === "bigint" ? part : part.text}`;
+  }
+  const text = stringify(value, markNumerals, space);
+  if (mark === undefined) return text;
+  const [start = "", ...rest] = text.split(`"${mark}`);
+  return start + rest.map((part) => part.replace('"', "")).join("");
+};

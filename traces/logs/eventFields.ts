@@ -1,0 +1,198 @@
+import { inspect } from "node:util";
+import { compareDecimals, decimal, formatDecimal, parseDecimal } from "../format/decimal.ts";
+import { longNumerals, NUMERAL, roundedNumerals } from "../format/exactJson.ts";
+import { isExactInteger } from "../format/itf.ts";
+import { excerpt } from "../format/jsonValue.ts";
+import { TIME_FIELDS, withExactTimes, type ExactTimes, type TimeField } from "../ordering/exactTimes.ts";
+import { failure, nearestName, success, type Problem, type Result } from "../problem.ts";
+import type { LogEvent, ReturnedEvent } from "./logEvent.ts";
+
+export interface EventOrigin extends Pick<Problem, "file" | "line"> {
+  readonly callback: "fromLog" | "fromRun";
+  /** The text of the record that the event was made from, which has the digits of its numbers. */
+  readonly text?: string | undefined;
+}
+
+/**
+ * Checks every field of an event that a function of the config file returned. A misspelled or mistyped field would
+ * constrain nothing, and the trace would pass. Problems: CFG073.
+ */
+export const checkEvent = (event: ReturnedEvent, origin: EventOrigin): Result<LogEvent> => {
+  const { callback, text = "", file, line } = origin;
+  const error = findFieldError(event) ?? findRoundedNumber(event, text);
+  if (error === undefined) return success(withExactOrder(withNumericTimes(event, text), text));
+  return failure({ code: "CFG073", file, line, ...error, message: `${callback} returned ${error.message}` });
+};
+
+type FieldError = Pick<Problem, "message" | "repair">;
+type FieldRule = readonly [isValid: (value: unknown) => boolean, expected: string];
+
+/** Returns whether a value keeps its content in its fields, unlike an array, a Map or a promise. */
+export const hasFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  Object.prototype.toString.call(value) === "[object Object]";
+
+export const describeValue = (value: unknown): string =>
+  typeof value === "string"
+    ? excerpt(value)
+    : inspect(value, { depth: 1, breakLength: Infinity }).slice(0, 80);
+
+const isNumber = (value: unknown): boolean => typeof value === "bigint" || Number.isFinite(value);
+
+/** Ids are compared by their text, which must therefore identify them. */
+const isId = (value: unknown): boolean =>
+  typeof value === "number"
+    ? Math.abs(value) <= Number.MAX_SAFE_INTEGER || isExactInteger(value)
+    : typeof value !== "function" && !/^\[object \w+\]$/.test(String(value));
+
+const isTime = (value: unknown): boolean =>
+  isNumber(value instanceof Date ? value.getTime() : value) ||
+  (typeof value === "string" && parseDecimal(value) !== undefined);
+
+const ID: FieldRule = [isId, "a string, a bigint, or a number that is not rounded"];
+const VALUES: FieldRule = [hasFields, "an object that maps names to values"];
+const TIME: FieldRule = [isTime, "a number, a bigint or a Date, and omit a time that is unknown"];
+const isText = (value: unknown): boolean => typeof value !== "function" && typeof value !== "symbol";
+/** The decoder checks the type, but never sees what JSON omits. */
+const TEXT: FieldRule = [isText, "a string"];
+
+const RULES: Readonly<Record<keyof ReturnedEvent, FieldRule>> = {
+  action: TEXT,
+  args: VALUES,
+  state: VALUES,
+  node: TEXT,
+  sent: [Array.isArray, "an array of message ids"],
+  received: TEXT,
+  clock: [
+    (clock) => hasFields(clock) && Object.values(clock).every((count) => typeof count !== "bigint"),
+    "an object that maps each node to a number of events, below 2^31",
+  ],
+  at: TIME,
+  id: ID,
+  needs: ID,
+  lost: [(lost) => lost === true || !lost, "true or false"],
+  order: [
+    (order) => [order].flat().every(isNumber),
+    "a number, a bigint, or an array of them, for example BigInt(span.endTimeUnixNano)",
+  ],
+  before: VALUES,
+  began: TIME,
+  ended: TIME,
+  after: [(ids) => Array.isArray(ids) && ids.every(isId), "an array of ids"],
+  step: ID,
+  run: ID,
+  constants: VALUES,
+};
+
+/** The fields that have an effect even if the record is not a step. */
+const STRUCTURE_FIELDS: ReadonlySet<string> = new Set(["order", "lost", "run", "step", "constants"]);
+
+const findFieldError = (event: ReturnedEvent): FieldError | undefined => {
+  const { action, args, state, before, step } = event;
+  const mayBeStep = (action ?? step ?? (args === undefined ? (state ?? before) : undefined)) !== undefined;
+  for (const [name, value] of Object.entries(event) as readonly (readonly [string, unknown])[]) {
+    if (!Object.hasOwn(RULES, name)) {
+      const names = Object.keys(RULES);
+      return {
+        message: `an event with an unknown field ${excerpt(name)}`,
+        repair: `Did you mean ${nearestName(name, names) ?? ""}? The fields are ${names.join(", ")}.`,
+      };
+    }
+    const rule = RULES[name as keyof ReturnedEvent];
+    const [isValid, expected] = rule;
+    if (value === undefined || isValid(value) || !(mayBeStep || STRUCTURE_FIELDS.has(name))) continue;
+    // `condition && { ... }` and an empty array hold no values that could be lost.
+    if (rule === VALUES && (!value || (Array.isArray(value) && value.length === 0))) continue;
+    // A line of text has no fields, so a function for JSON records computes NaN from it.
+    if (Number.isNaN(value) && !STRUCTURE_FIELDS.has(name) && hasOnlyUndefinedValues(event)) continue;
+    return { message: `an event whose ${name} is ${describeValue(value)}`, repair: `Return ${expected}.` };
+  }
+  return undefined;
+};
+
+/** Returns whether an event has fields in its arguments or state, and all of them are undefined. */
+export const hasOnlyUndefinedValues = ({ args = {}, state = {}, before = {} }: ReturnedEvent): boolean => {
+  const values = [args, state, before].flatMap((fields) => Object.values(fields));
+  return values.length > 0 && values.every((value) => value === undefined);
+};
+
+/** Finds a number of the record that the event contains in its rounded form, as after `Number(id)`. */
+const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | undefined => {
+  const numerals = roundedNumerals(text);
+  if (numerals.length === 0) return undefined;
+  const fields = { ...event, at: undefined, began: undefined, ended: undefined, order: undefined };
+  const used = new Set(
+    inspect(fields, { depth: null, maxArrayLength: null, maxStringLength: null }).match(NUMERAL),
+  );
+  const logged = new Set(text.match(NUMERAL));
+  const rounded = numerals.find((numeral) => {
+    const number = Number(numeral);
+    const forms = [String(number), ...(Number.isInteger(number) ? [String(BigInt(number))] : [])];
+    return !used.has(numeral) && forms.some((form) => used.has(form) && !logged.has(form));
+  });
+  if (rounded === undefined) return undefined;
+  return {
+    message: `an event in which the number ${rounded.slice(0, 80)} loses precision`,
+    repair:
+      "Pass a large integer as a bigint or a string, and convert only times, as in Number(ts) / 1e6. Log a fraction of this length as a string.",
+  };
+};
+
+const withNumericTimes = (event: ReturnedEvent, text: string): LogEvent => {
+  const times: Partial<Record<TimeField, number>> = {};
+  const exact: ExactTimes = {};
+  for (const field of TIME_FIELDS) {
+    const time = event[field];
+    if (time === undefined || !isTime(time)) continue;
+    times[field] = Number(time);
+    if (time instanceof Date) continue;
+    const numeral = typeof time === "number" ? recoverTime(time, field, event, text) : String(time);
+    if (numeral !== undefined && numeral !== String(times[field])) exact[field] = numeral;
+  }
+  return withExactTimes({ ...event, ...times } as LogEvent, exact);
+};
+
+/** The powers of ten between seconds, milliseconds, microseconds and nanoseconds. */
+const UNIT_EXPONENTS = [0, -3, -6, -9, 3];
+
+/**
+ * Returns the digits of a time that is a long number of the record, possibly in another unit. Returns null if the
+ * time is rounded and its digits are unknown, and undefined if nothing suggests that it is rounded.
+ */
+const recoverTime = (
+  time: number,
+  field: TimeField,
+  event: ReturnedEvent,
+  text: string,
+): string | null | undefined => {
+  const numerals = longNumerals(text);
+  const candidates = numerals.flatMap((numeral) => {
+    const number = Number(numeral);
+    const shift = UNIT_EXPONENTS.find(
+      (exponent) => time === number / 10 ** -exponent || time === number * Number(`1e${exponent}`),
+    );
+    const exact = shift === undefined ? undefined : parseDecimal(numeral);
+    return exact === undefined ? [] : [decimal(exact.digits, exact.exponent + (shift ?? 0))];
+  });
+  // If several numbers are rounded to this time, the operation gets the widest interval.
+  const chosen = candidates.sort(compareDecimals).at(field === "ended" ? -1 : 0);
+  if (chosen === undefined)
+    return Math.abs(time) > Number.MAX_SAFE_INTEGER &&
+      !(isExactInteger(time) && roundedNumerals(text).length === 0)
+      ? null
+      : undefined;
+  // One number does not determine both ends of an operation.
+  const isShared = field !== "at" && event.began === event.ended && candidates.length === 1;
+  return isShared && formatDecimal(chosen) !== String(time) ? null : formatDecimal(chosen);
+};
+
+/** Replaces the rounded integers in a sort key with the record's own. */
+const withExactOrder = (event: LogEvent, text: string): LogEvent => {
+  const integers =
+    event.order === undefined ? [] : longNumerals(text).filter((numeral) => /^-?\d+$/.test(numeral));
+  if (integers.length === 0) return event;
+  const order = [event.order ?? []].flat().map((part) => {
+    const [numeral, ...others] = new Set(integers.filter((candidate) => Number(candidate) === part));
+    return numeral === undefined || others.length > 0 ? part : BigInt(numeral);
+  });
+  return { ...event, order };
+};

@@ -8,6 +8,8 @@ import { joinOperations } from "../traces/histories/operations.ts";
 import { decodeTrace } from "../traces/format/decode.ts";
 import { packageFile } from "../harness/files.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./languageSetups.ts";
+import fc from "fast-check";
+import { integers64, loggedIntegers } from "../traces/fixtures/integers.ts";
 
 // Tests that the recorders of all languages handle files in the same way. The cases are in
 // languages/recordings.json.
@@ -71,6 +73,16 @@ describe.each(TESTED_LANGUAGES)("the recorder for $name", (language) => {
     const maxBytes = Number({ ...limits, ...runs.at(-1) }["MAX_BYTES"] ?? Infinity);
     for (const name of Object.keys(files))
       expect(lstatSync(path.join(directory, name)).size).toBeLessThanOrEqual(maxBytes);
+  });
+
+  test.skipIf(program.isMissing)("random 64-bit integers keep all their digits", async () => {
+    expect(program.problem).toBe("");
+    const numbers = fc.sample(integers64, 30).flat();
+    const file = path.join(mkdtempSync(path.join(root, "case-")), "run.ndjson");
+    const env = { ...process.env, TLA_TRACE: file, STEPS: "0", SIZE: "1", NUMBERS: numbers.join(" ") };
+    spawnSync("bash", ["-c", program.run], { env });
+    const trace = await decodeTrace(file, readFileSync(file, "utf8"));
+    expect(trace.ok ? loggedIntegers(trace.value) : trace.problems).toEqual(numbers);
   });
 });
 

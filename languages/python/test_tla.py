@@ -177,13 +177,13 @@ def test_a_step_that_cannot_be_recorded_is_a_gap(tmp_path, caplog):
     trace = tla.Trace("Spec", tmp_path / "run.ndjson")
     trace.step("Put", {"item": None})
     trace.step("Put", state=lambda: {}["x"])
-    trace.step("Put", {"item": 2**31})
+    trace.step("Put", {"item": 0.5})
     trace.step("Take")
     events = read(tmp_path / "run.ndjson")[1:]
     assert [event["seq"] for event in events] == [1, 2, 3, 4]
     assert "item: TLA+ has no None" in events[0]["gap"]
     assert "KeyError" in events[1]["gap"]
-    assert "32-bit" in events[2]["gap"]
+    assert "TLA+" in events[2]["gap"]
     assert events[3] == {"seq": 4, "action": "Take"}
     assert len(caplog.records) == 1
 

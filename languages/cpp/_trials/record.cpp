@@ -1,6 +1,7 @@
 // Records a trace configured by environment variables, between two stdout lines.
 #include <cstdlib>
 #include <iostream>
+#include <sstream>
 #include <string>
 
 #include "tla.hpp"
@@ -14,6 +15,12 @@ int main() {
     tla::Trace trace("Lock", std::getenv("TLA_TRACE"), options);
     const std::string client(std::stoul(std::getenv("SIZE")), 'c');
     for (int steps = std::stoi(std::getenv("STEPS")); steps > 0; --steps) trace.step("Acquire", {{"c", client}});
+    const char* numbers = std::getenv("NUMBERS");
+    std::istringstream words(numbers == nullptr ? "" : numbers);
+    for (std::string word; words >> word;) {
+      if (word[0] == '-') trace.step("Acquire", {{"c", std::stoll(word)}});
+      else trace.step("Acquire", {{"c", std::stoull(word)}});
+    }
     if (std::getenv("CALLS") != nullptr) {
       tla::Call first = trace.begin("Acquire", {{"c", "a"}});
       trace.begin().end("Acquire", {{"c", "b"}});

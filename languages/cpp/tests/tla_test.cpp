@@ -165,7 +165,7 @@ TEST(Values, InvalidValuesAreRejected) {
   const auto encoding_error = [](const Value& value) { return error_of([&] { json(value); }); };
   EXPECT_EQ(encoding_error({{"a", std::vector<const char*>{"x", null}}}),
             "a[2]: a null pointer is not a string: use a model value such as \"Nil\"");
-  EXPECT_EQ(encoding_error(std::numeric_limits<std::uint64_t>::max()), "18446744073709551615 is too large: TLC integers are 32-bit");
+  EXPECT_EQ(json(std::numeric_limits<std::uint64_t>::max()), R"({"#bigint":"18446744073709551615"})");
   EXPECT_EQ(encoding_error({{"a", {{"b", "\xed\xa0\x80"}}}}), "a.b: the string is not valid UTF-8");
   EXPECT_EQ(encoding_error({{"#a", 1}}), "the name #a cannot begin with #");
   Value deep;
@@ -258,11 +258,11 @@ TEST_F(Record, WritesGapsForInvalidSteps) {
   {
     tla::Trace trace("Queue", file);
     testing::internal::CaptureStderr();
-    trace.step("Put", {{"item", std::int64_t{1} << 40}});
+    trace.step("Put", {{"item", "\xff"}});
     trace.step("Put", {{"item", []() -> int { throw std::runtime_error("lost"); }}});
     trace.step("Put");
   }
-  EXPECT_EQ(lines()[1], R"({"seq":1,"gap":"Put: item: 1099511627776 is too large: TLC integers are 32-bit"})");
+  EXPECT_EQ(lines()[1], R"({"seq":1,"gap":"Put: item: the string is not valid UTF-8"})");
   EXPECT_EQ(lines()[2], R"({"seq":2,"gap":"Put: lost"})");
   EXPECT_EQ(lines()[3], R"({"seq":3,"action":"Put"})");
   EXPECT_NE(testing::internal::GetCapturedStderr().find("an event is missing from the trace: Put: lost"),

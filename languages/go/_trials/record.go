@@ -28,6 +28,14 @@ func main() {
 	for range number("STEPS") {
 		trace.Step("Acquire", tla.Values{"c": strings.Repeat("c", number("SIZE"))}, nil)
 	}
+	for _, word := range strings.Fields(os.Getenv("NUMBERS")) {
+		if signed, err := strconv.ParseInt(word, 10, 64); err == nil {
+			trace.Step("Acquire", tla.Values{"c": signed}, nil)
+		} else {
+			unsigned, _ := strconv.ParseUint(word, 10, 64)
+			trace.Step("Acquire", tla.Values{"c": unsigned}, nil)
+		}
+	}
 	if number("CALLS") > 0 {
 		client := func(name string) tla.Values { return tla.Values{"c": name} }
 		first := trace.Begin("Acquire", client("a"))

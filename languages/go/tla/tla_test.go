@@ -124,8 +124,6 @@ func TestInvalidValues(t *testing.T) {
 		{[]any{1, Values{"a": 0.5}}, "state.x[2].a: 0.5 is not an integer"},
 		{map[int]any{7: math.NaN()}, "state.x[7]: NaN is not"},
 		{math.Inf(1), "state.x: +Inf is not"},
-		{1 << 31, "state.x: 2147483648 is too large"},
-		{new(big.Int).Lsh(big.NewInt(1), 70), "state.x: 1180591620717411303424 is too large"},
 		{Values{"#x": 1}, `state.x: the name #x begins with #`},
 		{Function{{1, 1}, {int8(1), 2}}, "state.x: duplicate key in function"},
 		{make(chan int), "state.x: a chan int is not"},

@@ -1,3 +1,4 @@
+import java.math.BigInteger;
 import java.util.Map;
 import tla.Tla;
 
@@ -18,6 +19,12 @@ class Main {
             .to(System.getenv("TLA_TRACE"));
     for (int step = 0; step < number("STEPS", 1); step++) {
       trace.step("Acquire", Map.of("c", "c".repeat(number("SIZE", 1))));
+    }
+    if (System.getenv("NUMBERS") != null) {
+      for (String word : System.getenv("NUMBERS").split(" ")) {
+        BigInteger value = new BigInteger(word);
+        trace.step("Acquire", Map.of("c", value.bitLength() < 64 ? Long.valueOf(word) : value));
+      }
     }
     if (System.getenv("CALLS") != null) {
       Tla.Call first = trace.begin("Acquire", Map.of("c", "a"));

@@ -11,6 +11,7 @@ const trace = recordTrace({
   ...(KEEP && { keep: Number(KEEP) }),
 });
 for (let step = 0; step < Number(STEPS); step += 1) trace.step("Acquire", { c: "c".repeat(Number(SIZE)) });
+for (const word of process.env.NUMBERS?.split(" ") ?? []) trace.step("Acquire", { c: BigInt(word) });
 if (process.env.CALLS) {
   const first = trace.begin("Acquire", { c: "a" });
   trace.begin().end("Acquire", { c: "b" });

@@ -11,6 +11,8 @@ print("before", flush=True)
 trace = tla.Trace("Lock", os.environ["TLA_TRACE"], **options)
 for _ in range(int(os.environ["STEPS"])):
     trace.step("Acquire", {"c": "c" * int(os.environ["SIZE"])})
+for word in os.environ.get("NUMBERS", "").split():
+    trace.step("Acquire", {"c": int(word)})
 if "CALLS" in os.environ:
     first = trace.begin("Acquire", {"c": "a"})
     trace.begin().end("Acquire", {"c": "b"})

@@ -22,6 +22,12 @@ fn main() {
     for _ in 0..number("STEPS").unwrap_or(1) {
         trace.step("Acquire", &[("c", &client)], &[]);
     }
+    for word in env::var("NUMBERS").unwrap_or_default().split_whitespace() {
+        match word.parse::<i64>() {
+            Ok(signed) => trace.step("Acquire", &[("c", &signed)], &[]),
+            Err(_) => trace.step("Acquire", &[("c", &word.parse::<u64>().unwrap())], &[]),
+        };
+    }
     if number("CALLS").is_some() {
         let first = trace.begin("Acquire", &[("c", &"a")]);
         trace.begin("", &[]).end_as("Acquire", &[("c", &"b")], &[]);

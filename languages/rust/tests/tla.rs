@@ -207,7 +207,7 @@ fn writes_gaps_for_invalid_steps() {
     assert_eq!(
         steps(&file),
         [
-            r#"{"seq":1,"gap":"Big: state.x[0] is 1099511627776, but TLC integers are 32-bit"}"#,
+            r#"{"seq":1,"action":"Big","state":{"x":[1099511627776]}}"#,
             r#"{"seq":2,"gap":"Named: state.x has a field #y: # is not allowed"}"#,
             r#"{"seq":3,"gap":"Panics: no value"}"#,
             steps(&file)[3].as_str(),
@@ -365,15 +365,15 @@ fn records_operations() {
 fn writes_gaps_for_invalid_operations() {
     let file = test_dir("call-gaps").join("run.ndjson");
     let trace = Trace::new(options(&file));
-    let large = 1_u64 << 40;
-    trace.begin("Put", &[("x", &large)]).end();
-    trace.begin("Take", &[]).end_as("", &[], &[("x", &large)]);
+    let wrong = record(&[("#y", &1)]);
+    trace.begin("Put", &[("x", &wrong)]).end();
+    trace.begin("Take", &[]).end_as("", &[], &[("x", &wrong)]);
     assert_eq!(
         strip_times(steps(&file)),
         [
-            r#"{"seq":1,"gap":"Put: args.x is 1099511627776, but TLC integers are 32-bit"}"#,
+            r#"{"seq":1,"gap":"Put: args.x has a field #y: # is not allowed"}"#,
             r#"{"seq":2,"action":"Take","id":"call 2",began"#,
-            r#"{"seq":3,"gap":"Take: state.x is 1099511627776, but TLC integers are 32-bit"}"#,
+            r#"{"seq":3,"gap":"Take: state.x has a field #y: # is not allowed"}"#,
         ]
     );
 }

@@ -109,14 +109,14 @@ class TraceTest {
           throw new IllegalStateException("no state");
         };
     try (Tla.Trace trace = Tla.trace("Queue").to(file.toString())) {
-      trace.step("Put", Map.of("item", 1L << 31));
+      trace.step("Put", Map.of("item", 0.5));
       trace.step("Take", Map.of(), broken);
       trace.step(null, null);
       trace.step("Take", Map.of());
     }
     List<String> lines = lines();
     assertEquals(
-        "{\"seq\":1,\"gap\":\"Put: item is 2147483648: TLC integers are 32-bit\"}", lines.get(1));
+        "{\"seq\":1,\"gap\":\"Put: item is 0.5: TLA+ has integers only\"}", lines.get(1));
     assertEquals(
         "{\"seq\":2,\"gap\":\"Take: java.lang.IllegalStateException: no state\"}", lines.get(2));
     assertTrue(lines.get(3).startsWith("{\"seq\":3,\"gap\":"));
@@ -165,7 +165,7 @@ class TraceTest {
     trace.begin().hadNoEffect();
     trace.begin().end("Look", Map.of());
     trace.begin("Take", Map.of()).hadNoEffect();
-    put = trace.begin("Put", Map.of("item", 1L << 31));
+    put = trace.begin("Put", Map.of("item", 0.5));
     put.hadNoEffect();
     trace.begin("Take", Map.of()).end("Take", Map.of(), () -> fail("no state"));
     put = trace.begin("Take", Map.of());
@@ -181,7 +181,7 @@ class TraceTest {
             begin + "\"Look\",\"args\":{},\"began\":time,\"ended\":time}",
             begin + "\"Take\",\"args\":{},\"began\":time,\"id\":\"call 4\"}",
             "\"node\":\"n1\",\"began\":time,\"id\":\"call 4\",\"ended\":time}",
-            "\"gap\":\"Put: item is 2147483648: TLC integers are 32-bit\"}",
+            "\"gap\":\"Put: item is 0.5: TLA+ has integers only\"}",
             begin + "\"Take\",\"args\":{},\"began\":time,\"id\":\"call 7\"}",
             "\"gap\":\"Take: org.opentest4j.AssertionFailedError: no state\"}",
             begin + "\"Take\",\"args\":{},\"began\":time,\"id\":\"call 9\"}"),

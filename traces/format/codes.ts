@@ -196,6 +196,11 @@ export const TRACE_CODES = {
     "fromLog or fromRun returned a value that TLA+ does not have, such as null, NaN or a promise",
     'Convert the value, as in `value ?? "Nil"`, or return undefined to leave it unconstrained.',
   ),
+  TRC049: code(
+    "computed distance",
+    "a warning: the spec computes a distance for an offset in `values` that also has a value near 0, such as an initial value",
+    "If the distance stays below 500,000,000 units and is never measured from that value, acknowledge this warning. Otherwise use a model value in place of 0.",
+  ),
 
   // Ordering within a file and across the files of a run
   TRC050: code("duplicate seq", "an earlier event has the same `seq`", "Number the events 1, 2, 3, ..."),

@@ -61,9 +61,9 @@ export const decodeTrustedLines = (
   for (const text of lines) {
     number += 1;
     const parsed = parseTrustedLine(text);
-    const line = parsed.ok
-      ? { ...parsed, value: withExactTimes(parsed.value as object, exactTimesAt?.(number)) }
-      : parsed;
+    const times = exactTimesAt?.(number);
+    const line =
+      parsed.ok && times ? { ...parsed, value: withExactTimes(parsed.value as object, times) } : parsed;
     if (!reader.read({ number }, line)) break;
   }
   return toTrace(reader.end());
@@ -312,7 +312,7 @@ const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
 
 /** A short line cannot exceed a limit: each level of nesting takes two characters. */
 const parseTrustedLine = (text: string): JsonLine => {
-  if (text.length <= 2 * MAX_DEPTH) return exactLine(JSON.parse(text), text);
+  if (text.length <= 2 * MAX_DEPTH) return { ok: true, value: JSON.parse(text) };
   const bytes = Buffer.from(text);
   return parseLine({ bytes, terminated: true, tooLong: bytes.length > MAX_LINE_BYTES });
 };

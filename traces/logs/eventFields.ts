@@ -3,7 +3,13 @@ import { compareDecimals, decimal, formatDecimal, parseDecimal } from "../format
 import { longNumerals, NUMERAL, roundedNumerals } from "../format/exactJson.ts";
 import { isExactInteger } from "../format/itf.ts";
 import { excerpt } from "../format/jsonValue.ts";
-import { TIME_FIELDS, withExactTimes, type ExactTimes, type TimeField } from "../ordering/exactTimes.ts";
+import {
+  isTimeField,
+  TIME_FIELDS,
+  withExactTimes,
+  type ExactTimes,
+  type TimeField,
+} from "../ordering/exactTimes.ts";
 import { failure, nearestName, success, type Problem, type Result } from "../problem.ts";
 import type { LogEvent, ReturnedEvent } from "./logEvent.ts";
 
@@ -119,10 +125,7 @@ export const hasOnlyUndefinedValues = ({ args = {}, state = {}, before = {} }: R
 const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | undefined => {
   const numerals = roundedNumerals(text);
   if (numerals.length === 0) return undefined;
-  const fields = { ...event, at: undefined, began: undefined, ended: undefined, order: undefined };
-  const used = new Set(
-    inspect(fields, { depth: null, maxArrayLength: null, maxStringLength: null }).match(NUMERAL),
-  );
+  const used = numeralsIn(Object.entries(event).filter(([name]) => !isTimeField(name) && name !== "order"));
   const logged = new Set(text.match(NUMERAL));
   const rounded = numerals.find((numeral) => {
     const number = Number(numeral);
@@ -137,7 +140,25 @@ const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | und
   };
 };
 
+const numeralsIn = (value: unknown): ReadonlySet<string> => {
+  const parts = new Set([value]);
+  let text = "";
+  for (const part of parts) {
+    if (typeof part !== "object" || part === null) text += ` ${String(part)}`;
+    else
+      for (const inner of Array.isArray(part) || part instanceof Set || part instanceof Map
+        ? part
+        : Object.entries(part))
+        parts.add(inner);
+  }
+  return new Set(text.match(NUMERAL));
+};
+
 const withNumericTimes = (event: ReturnedEvent, text: string): LogEvent => {
+  const isPlain = (time: unknown = 0): boolean =>
+    typeof time === "number" && Math.abs(time) <= Number.MAX_SAFE_INTEGER;
+  if (TIME_FIELDS.every((field) => isPlain(event[field])) && longNumerals(text).length === 0)
+    return event as LogEvent;
   const times: Partial<Record<TimeField, number>> = {};
   const exact: ExactTimes = {};
   for (const field of TIME_FIELDS) {

@@ -13,7 +13,7 @@ import {
 import { REPORTED_LOST, buildTraces, type LogEntry } from "./logRuns.ts";
 import { takePendingOperations, tracksPendingOperations } from "../histories/pendingOperations.ts";
 import { withDeferredResults, runExclusively } from "./deferredResults.ts";
-import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
+import { failure, success, type Problem, type Result } from "../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { findEncodingError } from "../files/textEncoding.ts";
@@ -165,11 +165,13 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
     const events = result instanceof Promise ? await result : result;
     if (typeof events === "string") return failure(recordProblem({ file, line }, events));
-    const checked = allOf(
-      events.map((event) => checkEvent(event, { callback: "fromLog", file, line, text: record.text })),
-    );
-    if (!checked.ok) return checked;
-    candidates.push(...candidatesIn(record, checked.value, log.forms));
+    const checkedEvents: LogEvent[] = [];
+    for (const event of events) {
+      const checked = checkEvent(event, { callback: "fromLog", file, line, text: record.text });
+      if (!checked.ok) return checked;
+      checkedEvents.push(checked.value);
+    }
+    candidates.push(...candidatesIn(record, checkedEvents, log.forms));
   }
   return success(candidates);
 };

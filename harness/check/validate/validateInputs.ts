@@ -175,7 +175,7 @@ const validateUncached = async (
   return {
     ...skipped,
     orders,
-    warnings: [...warnings, ...mappingWarnings],
+    warnings: [...warnings, ...distinctProblems(mappingWarnings)],
     errors: [...distinctProblems(skipped.errors), ...problems],
   };
 };

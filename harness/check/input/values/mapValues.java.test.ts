@@ -131,6 +131,7 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     [/^TRC046 .*larger unit/, { t: "offset" }, calls("Take.t", BIG, 2n * BIG)],
     [/^TRC046 .*one length/, { token: "order" }, calls("Fence.token", "r9", "r10")],
     [/^TRC046 .*log\[\]/, { log: "order" }, [{ state: { log: [{ rev: BIG }] } }]],
+    [/^TRC049 .*ttl \* 1000/, { now: "offset" }, calls("Renew.since", 0, BIG)],
     [/^TRC047 .*rounded down/, { t: "offset/1e6" }, calls("Take.t", BIG)],
   ])("reports %s", async (expected, values, events) => {
     const source = toTraceSource(await traceOf(events), specWith(values));

@@ -6,7 +6,7 @@ import { failure, success, type Problem, type Result } from "../../../../traces/
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { atomText, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping, type MappingPlan } from "./mappingPlan.ts";
-import { checkNumbers, findUnsoundUse } from "./mappingProblems.ts";
+import { checkNumbers, computedDistanceWarnings, findUnsoundUse } from "./mappingProblems.ts";
 import { createRestorer, type Restorer } from "./restoreValues.ts";
 import { createStandIns, STAND_IN } from "./standIns.ts";
 import { translate, type Sample, type Translation } from "./translations.ts";
@@ -44,9 +44,11 @@ export const mapValues = (trace: Trace, spec: LoadedSpec): Result<MappedTrace> =
     );
     if ("reason" in translation)
       return failure(sampleProblem("TRC046", translation.sample, mapping, translation.reason));
-    const problem = findUnsoundUse({ valueClass, mapping, translation, sums: plan.sums, largest }, spec);
+    const mappedClass = { valueClass, mapping, translation, sums: plan.sums, largest };
+    const problem = findUnsoundUse(mappedClass, spec);
     if (problem !== undefined) return failure(problem);
     translations.set(valueClass, translation);
+    warnings.push(...computedDistanceWarnings(mappedClass, spec));
     if (translation.rounded) warnings.push(sampleProblem("TRC047", translation.rounded, mapping, ROUNDED));
   }
   const problems: Problem[] = [];

@@ -8,6 +8,7 @@ import { describeMapping, planMappings, type Mapping } from "./mappingPlan.ts";
 import type { Sum } from "./operatorRules.ts";
 import type { Translation } from "./translations.ts";
 import type { ValueClass } from "./valueClass.ts";
+import type { SourceRange } from "../../../tlc/messages.ts";
 
 const MAX_PROBLEMS = 10;
 
@@ -70,14 +71,16 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
       code: "CFG065",
       file: fileOfModule(spec.modules, at.module),
       line: at.line,
-      message: `${prefix}: it does not preserve ${spec.source(at).replaceAll(/\s+/g, " ").slice(0, 100)}`,
+      message: `${prefix}: it does not preserve ${sourceOf(at, spec)}`,
       repair:
         use === "other"
           ? "Compute this in the program or in fromLog, and log the result as a separate value."
           : `Use ${describeMapping({ ...mapping, rule: suggestRule(valueClass) })}.`,
     };
   }
-  const literal = relatedNumbers(mapped).find((number) => translation.isSafeLiteral?.(number) === false);
+  const literal = relatedClasses(mapped)
+    .flatMap((root) => [...numbersOf(root), mapped.largest.get(root) ?? 0])
+    .find((number) => translation.isSafeLiteral?.(number) === false);
   if (literal === undefined) return undefined;
   return {
     code: "CFG065",
@@ -88,20 +91,37 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
   };
 };
 
+/** Warns about a distance whose size is unknown before TLC runs, so that `findUnsoundUse` cannot check it. */
+export const computedDistanceWarnings = (mapped: MappedClass, spec: LoadedSpec): readonly Problem[] => {
+  const distances = mapped.translation.isSafeLiteral
+    ? relatedClasses(mapped).filter((root) => root !== mapped.valueClass)
+    : [];
+  const [at] = distances.flatMap((root) => {
+    const isSum = mapped.sums.some(
+      ({ left, result }) => result.root === root && left.root !== mapped.valueClass,
+    );
+    return root.facts.uses.get("other") ?? (isSum ? root.facts.uses.get("computed") : undefined) ?? [];
+  });
+  if (at === undefined) return [];
+  const message = `${describeMapping(mapped.mapping)} in values shortens the distance from 0, which could change the verdict if it matters for ${sourceOf(at, spec)}`;
+  return [traceProblem("TRC049", { file: fileOfModule(spec.modules, at.module), line: at.line }, message)];
+};
+
+const sourceOf = (at: SourceRange, spec: LoadedSpec): string =>
+  spec.source(at).replaceAll(/\s+/g, " ").slice(0, 100);
+
+const numbersOf = ({ facts }: ValueClass): readonly number[] =>
+  [...facts.literals].filter((literal) => typeof literal === "number");
+
 /**
- * Returns the spec's numbers in a class. If the class has values that are not shifted, such as an initial 0, the
- * distances are included, because a large distance could reach from such a value to a stand-in.
+ * Returns a class and the classes of its distances, if it has values that are not replaced, such as an initial 0. A
+ * large distance could reach from such a value to a stand-in.
  */
-const relatedNumbers = ({ valueClass, translation, sums, largest }: MappedClass): readonly number[] => {
-  const numbersOf = ({ facts }: ValueClass): number[] =>
-    [...facts.literals].filter((literal) => typeof literal === "number");
+const relatedClasses = ({ valueClass, translation, sums }: MappedClass): readonly ValueClass[] => {
   const isKept = (value: number | string): boolean => translation.isSafeLiteral?.(Number(value)) === true;
   if (numbersOf(valueClass).length === 0 && ![...translation.replacements.values()].some(isKept)) return [];
   const related = sums
     .map(({ left, right, result }) => [left.root, right.root, result.root])
     .filter((roots) => roots.includes(valueClass));
-  return [...new Set([valueClass, ...related.flat()])].flatMap((root) => [
-    ...numbersOf(root),
-    largest.get(root) ?? 0,
-  ]);
+  return [...new Set([valueClass, ...related.flat()])];
 };

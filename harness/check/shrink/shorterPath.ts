@@ -18,6 +18,7 @@ import type { DivergingTrace, Candidate } from "./candidates.ts";
 import { constantDefinitions } from "../module/batch.ts";
 import { bindersWithoutLargeDomains } from "../module/binders.ts";
 import { stepProperties } from "../module/traceSpec.ts";
+import { mapWithoutStandIns } from "../input/values/mapValues.ts";
 
 /** The timeout for the search. A longer search would cost more than it could save. */
 const SEARCH_TIMEOUT_SECONDS = 30;
@@ -33,6 +34,8 @@ export const findShorterPath = async (
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<Candidate | "none" | "unknown"> => {
+  // The frontier has the logged values, which TLC may be unable to represent.
+  if (!mapWithoutStandIns(trace, spec, "shrink").ok) return "unknown";
   const lastEvent = trace.events.at(-1)?.event;
   const targets = divergence.frontier.flatMap((state) => parseState(Object.entries(state), spec) ?? []);
   if (lastEvent === undefined || targets.length === 0 || trace.events.length < 2) return "none";

@@ -74,7 +74,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     });
   });
 
-  test.skipIf(!toolchain.ok)("shows a real history in the order of its longest linearization", async () => {
+  test.skipIf(!toolchain.ok)("opens on the conflict of a real history", async () => {
     const register = path.join("docs", "example", "register");
     const args = [
       path.join(register, "wrong.edn"),
@@ -87,12 +87,16 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       { cwd: packageRoot() },
     );
     expect(result.status).toBe(1);
-    const { page, problems } = await openReport(browser, file("register.html"), "#/run/0");
+    const { page, problems } = await openReport(browser, file("register.html"));
     const diagram = page.getByRole("region", { name: "Operations" });
+    await diagram.waitFor();
+    expect(await diagram.locator(".bar.failed").count()).toBe(2);
+    expect(await diagram.locator(".client").first().innerText()).toMatch(/^\d+, line \d+$/);
+    await updateScreenshot(page, "calls.png");
+    await diagram.getByRole("button", { name: "Show the surrounding operations" }).click();
     const overlapping = diagram.locator(".overlaps");
     expect(await overlapping.allTextContents()).toEqual(["7 Write(v = 3) …"]);
     expect(await diagram.locator(".before").innerText()).toMatch(/value\s*= 3/);
-    await updateScreenshot(page, "calls.png");
     expect(problems).toEqual([]);
   });
 

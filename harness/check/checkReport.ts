@@ -1,7 +1,7 @@
 import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
 import type { TimelineEntry } from "../../traces/logs/logEvent.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { Deadline } from "../spec/actionContext.ts";
+import type { Deadline } from "../spec/deadline.ts";
 import type { Verdict } from "../verdict.ts";
 import type { EvaluationError } from "../spec/evaluationError.ts";
 import type { CoverageReport } from "./result/coverageReport.ts";
@@ -159,7 +159,7 @@ export interface SearchReport {
    * not.
    */
   readonly reductions: readonly (
-    "partial-order" | "partitioning" | "read-only" | "relaxation" | "subsumption" | "symmetry"
+    "counting" | "partial-order" | "partitioning" | "read-only" | "relaxation" | "subsumption" | "symmetry"
   )[];
   /** The number of times the search tried an event, or the silent steps, in some state. */
   readonly moves: number;
@@ -277,7 +277,7 @@ export interface AnomalyOperation extends EventLocation, Pick<Divergence, "also"
   readonly after: readonly number[];
   /** The conflicting operations that need the state which this operation produces. */
   readonly enables: readonly number[];
-  /** Why the operation cannot follow the other conflicting operations, the last of which is `event`. */
+  /** Why the operation cannot follow `event`, which is normally the last of the other conflicting operations. */
   readonly blockedAfter?: { readonly event: number; readonly why: DivergenceReason };
   /** The values in the operation's arguments in which the diverging event differs from the spec, in TLA+ syntax. */
   readonly values?: readonly string[];

@@ -1,9 +1,9 @@
 import { isCompleteValue, type LoggedValue } from "../../traces/format/itf.ts";
-import type { Anomaly, AnomalyOperation, DivergenceReason } from "../check/checkReport.ts";
+import type { Anomaly, AnomalyOperation, Divergence, DivergenceReason } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import { canonicalText, fromItf } from "../spec/value.ts";
 import { joinNames, truncateText } from "../text.ts";
-import { flattenLines } from "./lines.ts";
+import { flattenLines, joinWithAnd } from "./lines.ts";
 
 type ReasonFormatter = (reason: DivergenceReason) => string;
 
@@ -30,6 +30,15 @@ export const formatAnomaly = (
     related.length > 0 && "  related operations:",
     related,
   );
+};
+
+/**
+ * Returns whether the diverging event conflicts with other operations. The remaining details of the divergence
+ * describe just one order, and would then distract from the conflict.
+ */
+export const isExplainedByAnomaly = (divergence: Divergence | undefined): boolean => {
+  const conflict = divergence?.anomaly?.operations.filter(({ conflicts }) => conflicts) ?? [];
+  return conflict.length > 1 && conflict.some(({ event }) => event === divergence?.event);
 };
 
 export const summarizeAnomaly = ({ operations, assumed }: Anomaly, determiner?: string): string => {
@@ -67,10 +76,11 @@ export const describeOperation = (
 ): readonly string[] => {
   const { event, after, enables, values, indeterminate, conflicts, blockedAfter } = operation;
   const mention = (matches: (other: AnomalyOperation) => boolean): string =>
-    operations
-      .filter((other) => other !== operation && matches(other))
-      .map(({ file, line }) => (file === operation.file ? `line ${line}` : `${file}:${line}`))
-      .join(" and ");
+    joinWithAnd(
+      operations
+        .filter((other) => other !== operation && matches(other))
+        .map(({ file, line }) => (file === operation.file ? `line ${line}` : `${file}:${line}`)),
+    );
   const earlier = operations.filter((other) => after.includes(other.event));
   const previous = mention(
     (other) =>
@@ -82,9 +92,13 @@ export const describeOperation = (
     (other) => other.conflicts && !earlier.includes(other) && !other.after.includes(event),
   );
   const enabled = mention((other) => enables.includes(other.event));
+  const disabled = mention((other) => !conflicts && other.blockedAfter?.event === event);
   const relations = flattenLines(
     enabled !== "" && `produces the state needed by ${enabled}`,
-    values && `has the differing ${values.length === 1 ? "value" : "values"} ${joinNames(values)}`,
+    disabled !== "" && `replaces the state needed by ${disabled}`,
+    values &&
+      enabled + disabled === "" &&
+      `has the differing ${values.length === 1 ? "value" : "values"} ${joinNames(values)}`,
     previous !== "" && `began after ${previous} had ended`,
     concurrent !== "" && `concurrent with ${concurrent}`,
     indeterminate && "had no response",

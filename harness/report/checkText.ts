@@ -22,6 +22,7 @@ import {
   type Lines,
   formatListLine,
 } from "./lines.ts";
+import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatPending } from "./obligationText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 
@@ -191,18 +192,13 @@ export const formatTrace = (
     divergence &&
       !hasOnlyPropertyViolations(trace) &&
       formatDivergence(file, divergence, { verbose, command }),
-    (verbose || !isExplainedByAnomaly(trace)) && formatBlockedEvents(file, blockedEvents),
+    (verbose || !isExplainedByAnomaly(divergence)) && formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
     verbose && formatSilentSteps(trace),
     verbose && formatSearch(trace),
     expected && `  ${expectationText}: ${expected.mistake}`,
   );
 };
-
-/** The other blocked operations are usually consequences of a conflict that includes the diverging event. */
-const isExplainedByAnomaly = ({ divergence }: TraceReport): boolean =>
-  divergence?.anomaly?.operations.some(({ event, conflicts }) => conflicts && event === divergence.event) ===
-  true;
 
 /**
  * Describes how the search decided the verdict. Results from earlier versions, which the `merge` command may

@@ -7,11 +7,11 @@ import type {
   BlockedEvent,
   DivergenceReason,
 } from "../check/checkReport.ts";
-import { formatAnomaly } from "./anomalyText.ts";
+import { formatAnomaly, isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../collections.ts";
 import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../text.ts";
-import { flattenLines, type Lines, formatSpecLocation } from "./lines.ts";
+import { flattenLines, joinWithAnd, type Lines, formatSpecLocation } from "./lines.ts";
 import { formatElements } from "../check/explain/differenceText.ts";
 import { formatFalseCondition } from "./conditionText.ts";
 import { formatEncodingHints } from "./encodingHints.ts";
@@ -50,7 +50,7 @@ export const formatDivergence = (
       ...formatSilentBound(divergence),
       ...formatObligations(traceFile, divergence.unmet.obligations, detail.verbose),
     ];
-  return flattenLines(
+  const heading = flattenLines(
     divergence.anomaly && [
       ...formatAnomaly(traceFile, divergence.anomaly, formatReason),
       "  the longest valid order stops here:",
@@ -59,6 +59,11 @@ export const formatDivergence = (
       ? `  ${traceFile}: the spec has no valid initial state`
       : `  ${file}:${line}: event ${event}, ${formatEventPart(divergence)}${formatUnmatchedEvent(divergence)}`,
     otherLines && `  also logged at ${otherLines.map((otherLine) => `${file}:${otherLine}`).join(", ")}`,
+  );
+  if (!detail.verbose && isExplainedByAnomaly(divergence))
+    return [...heading, ...formatReasons({ ...divergence, looksLike: [] }, detail)];
+  return flattenLines(
+    heading,
     formatReasons(divergence, detail),
     event !== 0 && !initial && !before && formatEnabledActions(divergence),
     formatIncompleteParts(incomplete),
@@ -235,10 +240,6 @@ const INCOMPLETE_LABELS: Readonly<Record<IncompletePart["what"], string>> = {
   successors: "the closest step",
   enabled: "all enabled actions",
 };
-
-/** Joins items as `a, b and c`. */
-const joinWithAnd = (parts: readonly string[]): string =>
-  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1) ?? ""}`;
 
 const formatFrontierSize = ({ frontierStates: count, incomplete = [] }: Divergence): Lines => {
   const isPartial = incomplete.some(({ what: part }) => part === "states");

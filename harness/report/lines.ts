@@ -23,3 +23,7 @@ export const formatBindings = (values: Readonly<Record<string, string>>): readon
 
 export const formatSpecLocation = ({ module, line, column }: BranchLocation): string =>
   `${module}.tla:${line}:${column}`;
+
+/** Joins items as `a, b and c`. */
+export const joinWithAnd = (parts: readonly string[]): string =>
+  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1) ?? ""}`;

@@ -1,3 +1,4 @@
+import type { Deadline } from "./deadline.ts";
 import {
   bindArguments,
   subexpressionsOf,
@@ -432,12 +433,6 @@ export interface Declarations {
   readonly fromRun?: FromRun;
   /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
   readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
-}
-
-/** How long an obligation may be pending. Exactly one field is set. */
-export interface Deadline {
-  readonly steps?: number;
-  readonly ms?: number;
 }
 
 /** One action in a composite event. */

@@ -5,7 +5,7 @@
  * trace satisfies the formula if and only if no instance is pending at the end of the trace.
  */
 import { memoizeByIdentity } from "../collections.ts";
-import type { Deadline } from "./actionContext.ts";
+import type { Deadline } from "./deadline.ts";
 import {
   isConjunction,
   symbolsUsedBy,
@@ -22,6 +22,7 @@ import {
   propertyFormulas,
   unfoldPart,
   withPolarity,
+  wrapInFrames,
   type FormulaPart,
   type UncheckedPart,
 } from "./properties.ts";
@@ -31,6 +32,7 @@ export interface Obligation {
   readonly name: string;
   /** The whole property, for static analysis. */
   readonly expression: Expression;
+  readonly goalExpression: Expression;
   /** The source text of the goal. */
   readonly goalSource: string;
   /** The names of the quantified symbols. An instance is a tuple of their values. */
@@ -203,7 +205,10 @@ const collectQuantified = (
   return collect(binding.body, {
     ...context,
     symbols: [...context.symbols, ...symbols],
-    parameters: [...context.parameters, ...uids.map((boundUid) => model.parameters.get(boundUid)?.name ?? "")],
+    parameters: [
+      ...context.parameters,
+      ...uids.map((boundUid) => model.parameters.get(boundUid)?.name ?? ""),
+    ],
     isConditional:
       context.isConditional ||
       bound.some(({ domain }) => domain !== null && levelOf({ ...body, expression: domain }, model) > 0),
@@ -234,6 +239,7 @@ const collectGoal = (
   return [
     {
       ...{ name, expression, parameters, isMemoryless },
+      goalExpression: wrapInFrames(withPolarity(part), part.frames, spec.model),
       goalSource: part.isPositive ? source : `~(${source})`,
       triggered: context.enclose(`{<<${symbols.join(", ")}>>}`),
       goal: (instance) => `${bindings(instance)}(${text})`,

@@ -67,6 +67,8 @@ export interface LocatedEvent extends RelatedLines {
   readonly rank?: number;
   /** Set if `at` was inferred, in which case it orders the event only within its own log. */
   readonly hasInferredTime?: true;
+  /** Set if `began` and `ended` are positions in the log, so that only their order has a meaning. */
+  readonly isUntimed?: true;
   /** Describes an unlogged event that may have preceded this one. If set, a mismatch here is inconclusive. */
   readonly missingPredecessor?: string;
   /** For an indeterminate operation, whether it takes effect in the linearization that the search found. */

@@ -3,7 +3,7 @@ import { restoreEdnValues } from "./ednValues.ts";
 import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry } from "./historyEntries.ts";
 import type { FromLog, LogEvent, LogPlace } from "../logs/logEvent.ts";
-import { onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
+import { markAsUntimed, onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
 
 /** An operation of a Jepsen history: a client's invocation and its response. */
 export interface HistoryCall {
@@ -47,7 +47,7 @@ export const fromHistory = (handlers: Handlers, failureHandlers: Handlers = {}):
   return (record: unknown, { earlier: earlierRecords, line }: LogPlace): readonly LogEvent[] => {
     let history = logs.get(earlierRecords);
     if (history === undefined) {
-      history = createHistoryReader(handlers, failureHandlers);
+      history = createHistoryReader(handlers, failureHandlers, createClock(earlierRecords));
       logs.set(earlierRecords, history);
       onEndOfLog(earlierRecords, history.takePending);
     }
@@ -67,11 +67,12 @@ const NANOSECOND = 1e-6;
  * if the first entry has no `:time`. The order of the entries is the real-time order, so a `:time` that does not
  * increase is moved to just after its predecessor.
  */
-const createClock = (): ((entry: HistoryEntry) => number) => {
+const createClock = (earlierRecords: readonly unknown[]): ((entry: HistoryEntry) => number) => {
   let isTimed: boolean | undefined;
   let latest = 0;
   return ({ time }) => {
     isTimed ??= time !== undefined;
+    if (!isTimed) markAsUntimed(earlierRecords);
     const step = Math.max(NANOSECOND, latest * Number.EPSILON);
     latest = isTimed ? Math.max(time ?? 0, latest + step) : latest + 1;
     return latest;
@@ -100,12 +101,18 @@ const toEvent = (returned: unknown, f: string): LogEvent => {
 
 const printable = (name: string): string => (/^[!-~]{1,60}$/.test(name) ? name : excerpt(name));
 
+const toProcessNumber = (process: string): number | undefined =>
+  /^-?\d+$/.test(process) && Number.isSafeInteger(Number(process)) ? Number(process) : undefined;
+
 const LOST: LogEvent = { lost: true };
 
-const createHistoryReader = (handlers: Handlers, failureHandlers: Handlers) => {
+const createHistoryReader = (
+  handlers: Handlers,
+  failureHandlers: Handlers,
+  timeOf: ReturnType<typeof createClock>,
+) => {
   const parseEntries = createEntryParser();
   const pending = new Map<string, TimedEntry>();
-  const timeOf = createClock();
   /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
   let isIntact = true;
   const hasHandler = (f: string): boolean => Object.hasOwn(handlers, f) || Object.hasOwn(failureHandlers, f);
@@ -118,15 +125,10 @@ const createHistoryReader = (handlers: Handlers, failureHandlers: Handlers) => {
     const isDeterminate = response !== undefined && response.type !== "info";
     const handler = response?.type === "fail" ? failureHandlers[f] : handlers[f];
     const output = isDeterminate ? response.value : undefined;
-    const processNumber =
-      /^-?\d+$/.test(process) && Number.isSafeInteger(Number(process)) ? Number(process) : undefined;
     const event = handler?.({
       process,
-      processNumber,
-      input,
-      output,
-      asked: input,
-      answer: output,
+      processNumber: toProcessNumber(process),
+      ...{ input, output, asked: input, answer: output },
       error: response?.error,
     });
     return event

@@ -33,3 +33,11 @@ export const tracksPendingOperations = (earlierRecords: readonly unknown[]): boo
  */
 export const takePendingOperations = (earlierRecords: readonly unknown[]): readonly PendingOperation[] =>
   callbacksOf(earlierRecords).flatMap((callback) => callback());
+
+const UNTIMED = Symbol.for("tla-conformance.untimed");
+
+/** Records that the times of a log's operations are only their positions. */
+export const markAsUntimed = (earlierRecords: readonly unknown[]): void =>
+  void Object.defineProperty(earlierRecords, UNTIMED, { value: true });
+
+export const isUntimed = (earlierRecords: readonly unknown[]): boolean => UNTIMED in earlierRecords;

@@ -35,6 +35,7 @@ interface LogContext {
   /** Whether the log is still growing. */
   readonly isGrowing?: boolean;
   readonly logsInvocations?: boolean;
+  readonly isUntimed?: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -56,7 +57,7 @@ export const buildTraces = (
 /** Returns the trace of a run, or an empty array if none of its records is a step. */
 const buildTrace = (
   { name, constants, entries }: LogRun,
-  { file, spec, logsInvocations }: LogContext & { readonly spec: string },
+  { file, spec, logsInvocations, isUntimed }: LogContext & { readonly spec: string },
 ): Result<readonly Trace[]> => {
   const logged = entries.filter(
     ({ event, gapReason }) => event === undefined || gapReason !== undefined || isStep(event),
@@ -81,7 +82,12 @@ const buildTrace = (
     );
   const fileField = name === undefined ? {} : { file };
   const relocate = ({ events, gap }: Pick<Trace, "events" | "gap">): Pick<Trace, "events" | "gap"> => ({
-    events: events.map(({ line, event }) => ({ ...fileField, ...locationOf(line), event })),
+    events: events.map(({ line, event }) => ({
+      ...fileField,
+      ...locationOf(line),
+      ...(isUntimed && { isUntimed }),
+      event,
+    })),
     ...(gap && {
       gap: { ...fileField, ...gap, ...locationOf(gap.line), ...(logsInvocations && { logsInvocations }) },
     }),

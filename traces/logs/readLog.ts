@@ -11,7 +11,7 @@ import {
   type LogRecord,
 } from "./logRecords.ts";
 import { REPORTED_LOST, buildTraces, type LogEntry } from "./logRuns.ts";
-import { takePendingOperations, tracksPendingOperations } from "../histories/pendingOperations.ts";
+import { isUntimed, takePendingOperations, tracksPendingOperations } from "../histories/pendingOperations.ts";
 import { withDeferredResults, runExclusively } from "./deferredResults.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
@@ -193,6 +193,7 @@ const convertText = async (text: string, log: LogState): Promise<Result<readonly
     entries.some(({ event }) => event && isStep(event))
     ? buildTraces(withCarriedOverEntries(entries, log), {
         ...log,
+        isUntimed: isUntimed(log.earlierRecords),
         logsInvocations: tracksPendingOperations(log.earlierRecords),
       })
     : failure(traceProblem("TRC018", { file: log.file, ...firstLoss.location }, firstLoss.gapReason));

@@ -10,9 +10,12 @@ const EXPLAIN: Options = { reasons: "all", includeLikelyCauses: false };
 
 /** Lists the lines of the conflicting operations, and those of the related operations in parentheses. */
 const linesOf = (report: TraceReport | undefined) =>
-  report?.divergence?.anomaly?.operations.map(({ line, conflicts }) => (conflicts ? line : `(${line})`)).join(" ");
+  report?.divergence?.anomaly?.operations
+    .map(({ line, conflicts }) => (conflicts ? line : `(${line})`))
+    .join(" ");
 
-const repeat = (count: number, text: (index: number) => string) => Array.from({ length: count }, (_, index) => text(index));
+const repeat = (count: number, text: (index: number) => string) =>
+  Array.from({ length: count }, (_, index) => text(index));
 
 const isValid = (order: readonly Operation[]) => {
   const registers = new Map<string | undefined, number>();
@@ -56,27 +59,47 @@ describe.skipIf(!toolchain.ok)("the anomaly of a history", () => {
   });
 
   test("names the operations that together violate an invariant", NIGHTLY, async () => {
-    const { run } = await checkRuns({ run: [sequential(1, "SetX 1", "Put 1", "SetY 1")] }, { ...EXPLAIN, cfg: "INVARIANT Exclusive" });
+    const { run } = await checkRuns(
+      { run: [sequential(1, "SetX 1", "Put 1", "SetY 1")] },
+      { ...EXPLAIN, cfg: "INVARIANT Exclusive" },
+    );
     expect(linesOf(run)).toBe("2 4");
   });
 
-  test("points to the writer of a lost element if there are too many subsets to prove a conflict", NIGHTLY, async () => {
-    const { run } = await checkRuns({ run: [sequential(1, ...repeat(100, (index) => `Put ${index + 1}`), "Take 2")] }, EXPLAIN);
-    expect(linesOf(run)).toBe("(2) (3) 102");
-    expect(run?.divergence?.anomaly?.assumed).toBeGreaterThan(0);
-  });
+  test(
+    "points to the writer of a lost element if there are too many subsets to prove a conflict",
+    NIGHTLY,
+    async () => {
+      const { run } = await checkRuns(
+        { run: [sequential(1, ...repeat(100, (index) => `Put ${index + 1}`), "Take 2")] },
+        EXPLAIN,
+      );
+      expect(linesOf(run)).toBe("(2) (3) 102");
+      expect(run?.divergence?.anomaly?.assumed).toBeGreaterThan(0);
+    },
+  );
 
   test("is a minimal conflict according to the enumeration of all orders and subsets", NIGHTLY, async () => {
     const texts = ["SetX 1", "SetX 2", "SetX 0", "IncX", "GetX 0", "GetX 1", "GetX 2", "SetY 1", "GetY 0"];
     const histories = randomHistories(texts, 600).filter((history) => !linearizations(history).some(isValid));
-    const runs = histories.map((history, index) => [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const);
+    const runs = histories.map(
+      (history, index) =>
+        [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const,
+    );
     const reports = await checkRuns(Object.fromEntries(runs), EXPLAIN);
     const sizes = histories.map((history, index) => {
       const { operations = [] } = reports[index]?.divergence?.anomaly ?? {};
       const conflict = operations.flatMap(({ line, conflicts }) => (conflicts && history[line - 2]) || []);
       const canOrder = (dropped?: Operation) =>
-        linearizations(history, history.filter((other) => other === dropped || !conflict.includes(other))).some(isValid);
-      expect({ history, isConflict: !canOrder(), isMinimal: conflict.every(canOrder) }).toEqual({ history, isConflict: true, isMinimal: true });
+        linearizations(
+          history,
+          history.filter((other) => other === dropped || !conflict.includes(other)),
+        ).some(isValid);
+      expect({ history, isConflict: !canOrder(), isMinimal: conflict.every(canOrder) }).toEqual({
+        history,
+        isConflict: true,
+        isMinimal: true,
+      });
       return conflict.length;
     });
     expect(sizes.filter((size) => size > 1).length).toBeGreaterThan(30);

@@ -117,8 +117,16 @@ const obstacleProbes = (
 /** The maximum number of operations that are listed in addition to the conflicting ones. */
 const MAX_RELATED = 5;
 
-const listOperations = ({ conflict, enablers, concurrent }: AnomalyOutput, sources: Iterable<number>): readonly number[] => {
-  const indexes = new Set([...conflict, ...conflict.flatMap((index) => enablers[index] ?? []), ...sources, ...concurrent]);
+const listOperations = (
+  { conflict, enablers, obstacles, concurrent }: AnomalyOutput,
+  sources: Iterable<number>,
+): readonly number[] => {
+  const indexes = new Set([
+    ...conflict,
+    ...conflict.flatMap((index) => enablers[index] ?? []),
+    ...sources,
+    ...concurrent,
+  ]);
   return [...indexes].slice(0, conflict.length + MAX_RELATED).toSorted((left, right) => left - right);
 };
 

@@ -31,9 +31,12 @@ export const findValueSources = (
 const differingValues = (reason: DivergenceReason | undefined): readonly string[] => {
   if (reason?.kind !== "state" && reason?.kind !== "guard") return [];
   if (reason.kind === "guard" && reason.comparison === undefined) return Object.values(reason.values);
-  const differences = reason.kind === "state" ? [reason.elements ?? reason] : (reason.comparison?.differences ?? []);
+  const differences =
+    reason.kind === "state" ? [reason.elements ?? reason] : (reason.comparison?.differences ?? []);
   return differences.flatMap((difference) =>
-    "missing" in difference ? [...difference.missing, ...difference.extra, ...(difference.moved ?? [])] : [difference.expected, difference.logged],
+    "missing" in difference
+      ? [...difference.missing, ...difference.extra, ...(difference.moved ?? [])]
+      : [difference.expected, difference.logged],
   );
 };
 

@@ -3,6 +3,7 @@ import { hasTimestamp, isIndeterminate, rangeOf } from "../../../traces/ordering
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
+import { isRefutedByCounting } from "../module/analysis/sequenceLength.ts";
 import { variablesRead } from "../module/analysis/variablesRead.ts";
 
 /** Returns the definitions that Obligation.java evaluates. */
@@ -31,6 +32,15 @@ export const serializeObligations = (spec: LoadedSpec): readonly string[] =>
     ].join(" ");
   });
 
+/** Returns the indexes of the obligations whose goal is false at the end of every order of a complete run. */
+export const findUnreachableGoals = (
+  { isComplete, order, events }: Segment,
+  spec: LoadedSpec,
+): readonly number[] =>
+  obligationsOf(spec).obligations.flatMap(({ isMemoryless, goalExpression }, index) =>
+    isComplete && order && isMemoryless && isRefutedByCounting(goalExpression, events, spec) ? index : [],
+  );
+
 /** Returns a function that serializes what deadlines need to know about an event, given its first step. */
 export const createTimingSerializer = (
   segment: Segment,
@@ -40,12 +50,15 @@ export const createTimingSerializer = (
   const skew = clockSkew(segment, spec);
   return (step) => {
     const event = step.checkedEvent ?? step.event;
-    const isUntimed = step.hasInferredTime === true || step.optional?.isAlwaysSkipped === true;
+    const isUntimed = !hasRealTime(step) || step.optional?.isAlwaysSkipped === true;
     const { earliest, latest } = rangeOf(isUntimed ? { seq: 0 } : event);
     const countsAsStep = !isIndeterminate(event) && !isInitialStep(step, spec);
     return ` ${Number(countsAsStep)} "${earliest}" "${latest + skew}"`;
   };
 };
+
+const hasRealTime = ({ hasInferredTime, isUntimed, event, checkedEvent = event }: ExpandedStep): boolean =>
+  !hasInferredTime && !isUntimed && hasTimestamp(checkedEvent);
 
 /** Without a declared skew, the clocks of different logs may differ by any amount. */
 const clockSkew = ({ events }: Segment, { declarations }: LoadedSpec): number => {
@@ -58,13 +71,9 @@ export const missingTimesReason = (segment: Segment, spec: LoadedSpec): string |
   const timed = obligationsOf(spec).obligations.find(({ deadline }) => deadline?.ms !== undefined);
   if (timed === undefined) return undefined;
   const prefix = `the deadline of ${timed.name} is in milliseconds, but`;
-  const untimed = segment.events.find(
-    (step) =>
-      (step.hasInferredTime === true || !hasTimestamp(step.checkedEvent ?? step.event)) &&
-      !isInitialStep(step, spec),
-  );
+  const untimed = segment.events.find((step) => !hasRealTime(step) && !isInitialStep(step, spec));
   if (untimed !== undefined)
-    return `${prefix} the event at ${untimed.file ?? segment.file}:${untimed.line} has no time: log "at", or "began" and "ended", or give the deadline in steps`;
+    return `${prefix} the event at ${untimed.file ?? segment.file}:${untimed.line} has no time: log "at", or "began" and "ended" (:time in a Jepsen history), or give the deadline in steps`;
   return clockSkew(segment, spec) === Infinity
     ? `${prefix} the clocks of the logs cannot be compared: set "skew" in the config file`
     : undefined;

@@ -1,7 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/checkText.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
-import { checkRuns, event, log, operation, SEARCHES, wrongVerdicts, type Options, type Runs } from "../fixtures/runs.ts";
+import {
+  checkRuns,
+  event,
+  log,
+  operation,
+  SEARCHES,
+  wrongVerdicts,
+  type Options,
+  type Runs,
+} from "../fixtures/runs.ts";
 import { toolchain } from "../fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
@@ -36,14 +45,25 @@ const at = (text: string, time: number) => event(text, { at: time });
 describe.skipIf(!toolchain.ok)("obligations", () => {
   test("without a declaration, a trace conforms and reports what is pending since which event", async () => {
     const reports = await check(
-      { met: [log("Ask 1", "Answer 1")], open: [log("Look 1", "Ask 2", "Look 1")], undone: [log("Ask 1", "Answer 1", "Drop 1", "Forget 1")] },
+      {
+        met: [log("Ask 1", "Answer 1")],
+        open: [log("Look 1", "Ask 2", "Look 1")],
+        undone: [log("Ask 1", "Answer 1", "Drop 1", "Forget 1")],
+      },
       "Answered Implied Dynamic Indirect Kept Once NotNever Settled Recurs Initially",
       {},
     );
-    const pendingIn = (name: string) => reports[name]?.pending?.obligations.map((entry) => `${entry.name} ${entry.since?.event ?? 0}`).join();
-    expect(Object.values(reports).map(({ verdict }) => verdict)).toEqual(["conforms", "conforms", "conforms"]);
+    const pendingIn = (name: string) =>
+      reports[name]?.pending?.obligations.map((entry) => `${entry.name} ${entry.since?.event ?? 0}`).join();
+    expect(Object.values(reports).map(({ verdict }) => verdict)).toEqual([
+      "conforms",
+      "conforms",
+      "conforms",
+    ]);
     expect(pendingIn("met")).toBeUndefined();
-    expect(pendingIn("open")).toBe("NotNever 0,Once 0,Answered 2,Dynamic 2,Implied 2,Indirect 2,Kept 2,Recurs 2,Settled 2");
+    expect(pendingIn("open")).toBe(
+      "NotNever 0,Once 0,Answered 2,Dynamic 2,Implied 2,Indirect 2,Kept 2,Recurs 2,Settled 2",
+    );
     expect(pendingIn("undone")).toBe("Kept 4");
     expect(reports["open"] && formatTrace({ ...reports["open"], file: "t" }, { verbose: false })).toContain(
       String.raw`    Answered for r = 2: waiting for r \in done since event 2, Ask (t:3)`,
@@ -57,7 +77,9 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
         "conforms: the first log comes last": [log("Answer 1"), log("Ask 1", "Forget 1")],
         "conforms: the second log comes last": [log("Ask 1", "Forget 1"), log("Answer 1")],
         "diverges: in every order": [log("Ask 1"), log("Answer 1", "Forget 1")],
-        "conforms: an indeterminate operation takes effect last": [log(operation("Ask 1", 1, 2), operation("Answer 1", 3))],
+        "conforms: an indeterminate operation takes effect last": [
+          log(operation("Ask 1", 1, 2), operation("Answer 1", 3)),
+        ],
         "gap: the end is missing": [log("Ask 1", { gap: "lost" })],
       },
       "Answered",
@@ -80,7 +102,10 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
     );
     expect(wrongVerdicts(reports)).toEqual([]);
     expect(witnesses).toEqual([{ action: "Answer", args: { v: 1 } }]);
-    const useless = await check({ "diverges: no use": [log("Ask 1")] }, "Answered", { complete: true, silent: ["Drop"] });
+    const useless = await check({ "diverges: no use": [log("Ask 1")] }, "Answered", {
+      complete: true,
+      silent: ["Drop"],
+    });
     expect(wrongVerdicts(useless)).toEqual([]);
   });
 
@@ -100,7 +125,10 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
       event: 5,
       unmet: { by: "deadline", obligations: [{ since: { event: 2, action: "Ask" } }] },
     });
-    expect(reports["conforms: the trace ends first"]?.pending?.obligations).toMatchObject([{ name: "Once", since: null }, { since: { event: 1 } }]);
+    expect(reports["conforms: the trace ends first"]?.pending?.obligations).toMatchObject([
+      { name: "Once", since: null },
+      { since: { event: 1 } },
+    ]);
   });
 
   test("a deadline in milliseconds needs comparable times", NIGHTLY, async () => {
@@ -110,7 +138,9 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
     const runs = {
       "conforms: just in time": [apart(500).flat()],
       "diverges: just too late": [apart(500.5).flat()],
-      "diverges: a later state check shows that time has passed": [log(at("Ask 1", 0), { before: { done: { "#set": [] } }, at: 501 })],
+      "diverges: a later state check shows that time has passed": [
+        log(at("Ask 1", 0), { before: { done: { "#set": [] } }, at: 501 }),
+      ],
       "missing-times: no timestamps": [log("Ask 1", "Answer 1")],
       "missing-times: no skew": apart(900),
     };
@@ -125,7 +155,9 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
       verdict: "conforms",
       pending: { untracked: [expect.stringContaining("Infinite could not be evaluated")] },
     });
-    expect((await check(runs, "Infinite", { complete: true }, { segmentEvents: 1 }))["run"]?.cause).toBe("evaluation");
+    expect((await check(runs, "Infinite", { complete: true }, { segmentEvents: 1 }))["run"]?.cause).toBe(
+      "evaluation",
+    );
   });
 });
 
@@ -143,38 +175,135 @@ const statesOf = (order: readonly Operation[]) => {
 };
 
 /** Returns whether every wait, from a state that asks to the next one that is done, satisfies a condition. */
-const everyWait = (order: readonly Operation[], holds: (wait: readonly Operation[], isMet: boolean) => boolean) =>
+const everyWait = (
+  order: readonly Operation[],
+  holds: (wait: readonly Operation[], isMet: boolean) => boolean,
+) =>
   statesOf(order)?.every(({ asked }, from, states) => {
     const to = states.findIndex(({ done }, index) => done && index >= from);
     return !asked || holds(order.slice(from, to < 0 ? undefined : to + 1), to >= 0);
   }) ?? false;
 
-const ORACLES: readonly (readonly [string, Options["declarations"], (order: readonly Operation[]) => boolean])[] = [
+const ORACLES: readonly (readonly [
+  string,
+  Options["declarations"],
+  (order: readonly Operation[]) => boolean,
+])[] = [
   ["Answered", { complete: true }, (order) => everyWait(order, (_, isMet) => isMet)],
-  ["Settled", { complete: true }, (order) => statesOf(order)?.slice(-1).every(({ asked, done }) => done || !asked) ?? false],
-  ["Kept", { complete: true }, (order) => statesOf(order)?.every(({ asked }, _, states) => !asked || states.at(-1)?.done) ?? false],
+  [
+    "Settled",
+    { complete: true },
+    (order) =>
+      statesOf(order)
+        ?.slice(-1)
+        .every(({ asked, done }) => done || !asked) ?? false,
+  ],
+  [
+    "Kept",
+    { complete: true },
+    (order) => statesOf(order)?.every(({ asked }, _, states) => !asked || states.at(-1)?.done) ?? false,
+  ],
   [
     "Answered",
     { deadlines: { Answered: { steps: 2 } } },
-    (order) => everyWait(order, (wait, isMet) => wait.slice(1, isMet ? -1 : undefined).filter(({ ended }) => ended !== undefined).length < 2),
+    (order) =>
+      everyWait(
+        order,
+        (wait, isMet) =>
+          wait.slice(1, isMet ? -1 : undefined).filter(({ ended }) => ended !== undefined).length < 2,
+      ),
   ],
   [
     "Answered",
     { deadlines: { Answered: { ms: 3 } } },
-    (order) => everyWait(order, (wait) => wait.every(({ ended = Infinity }) => wait.every(({ began }) => began <= ended + 3))),
+    (order) =>
+      everyWait(order, (wait) =>
+        wait.every(({ ended = Infinity }) => wait.every(({ began }) => began <= ended + 3)),
+      ),
   ],
 ];
 
 describe.skipIf(!toolchain.ok).each(SEARCHES)("obligations in random histories, %s", (_, options) => {
-  test.each(ORACLES)("%s with %j agrees with the enumeration of all orders", NIGHTLY, async (property, declarations, holds) => {
-    const histories = randomHistories(["Ask 1", "Ask 1", "Drop 1", "Answer 1", "Forget 1", "Look 1", "Answer 2"], 400);
-    const verdicts = histories.map((history) => (linearizations(history).some(holds) ? "conforms" : "diverges"));
-    const runs = Object.fromEntries(
-      histories.map((history, index) => [`${verdicts[index]}: ${JSON.stringify(history)}`, [history.map(({ text, began, ended }) => operation(text, began, ended))]]),
-    );
-    const reports = await check(runs, property, declarations, options);
-    expect(wrongVerdicts(reports)).toEqual([]);
-    expect(Object.values(reports).filter(({ divergence }) => divergence?.unmet).length).toBeGreaterThan(20);
-    expect(verdicts).toContain("conforms");
-  });
+  test.each(ORACLES)(
+    "%s with %j agrees with the enumeration of all orders",
+    NIGHTLY,
+    async (property, declarations, holds) => {
+      const histories = randomHistories(
+        ["Ask 1", "Ask 1", "Drop 1", "Answer 1", "Forget 1", "Look 1", "Answer 2"],
+        400,
+      );
+      const verdicts = histories.map((history) =>
+        linearizations(history).some(holds) ? "conforms" : "diverges",
+      );
+      const runs = Object.fromEntries(
+        histories.map((history, index) => [
+          `${verdicts[index]}: ${JSON.stringify(history)}`,
+          [history.map(({ text, began, ended }) => operation(text, began, ended))],
+        ]),
+      );
+      const reports = await check(runs, property, declarations, options);
+      expect(wrongVerdicts(reports)).toEqual([]);
+      expect(Object.values(reports).filter(({ divergence }) => divergence?.unmet).length).toBeGreaterThan(20);
+      expect(verdicts).toContain("conforms");
+    },
+  );
+});
+
+const queueModule = String.raw`EXTENDS Naturals, Sequences
+VARIABLE q
+Init == q = <<>>
+Put(v) == q' = Append(q, v)
+Push(v) == q' = <<v>> \o q
+Take == q # <<>> /\ q' = Tail(q)
+Poll == IF q = <<>> THEN UNCHANGED q ELSE q' = Tail(q)
+Offer(v) == Put(v) \/ UNCHANGED q
+Remove(v) == q' = SelectSeq(q, LAMBDA item : item # v)
+Next == Take \/ Poll \/ \E v \in 1..99 : Put(v) \/ Push(v) \/ Offer(v) \/ Remove(v)
+Drained == <>[](q = <<>>)
+Counted == []<>(Len(q) = 0)`;
+
+describe.skipIf(!toolchain.ok)("a queue that must end empty", NIGHTLY, () => {
+  test.each(["Drained", "Counted"])(
+    "%s is refuted without trying all orders of a backlog",
+    async (property) => {
+      const puts = Array.from({ length: 40 }, (_, index) =>
+        operation(`${index % 2 ? "Put" : "Push"} ${index + 1}`, 1, 2),
+      );
+      const history = log(
+        puts,
+        puts.slice(1).map(() => operation("Take", 3, 4)),
+      );
+      const { run } = await check({ run: [history] }, property, { complete: true }, { module: queueModule });
+      expect(run?.divergence?.unmet?.by).toBe("end");
+      expect(run?.search?.reductions).toContain("counting");
+    },
+  );
+
+  test.each([[[]], [["Take"]]])(
+    "has the verdicts of the exhaustive search with the silent actions %j",
+    async (silent) => {
+      const histories = randomHistories(
+        ["Put 1", "Put 2", "Push 1", "Take", "Poll", "Offer 1", "Remove 1"],
+        400,
+      );
+      const runs = Object.fromEntries(
+        histories.map((history, index) => [
+          index,
+          [history.map(({ text, began, ended }) => operation(text, began, ended))],
+        ]),
+      );
+      const verdictsOf = async (search: Options["search"]) =>
+        Object.values(
+          await check(
+            runs,
+            "Drained",
+            { complete: true, silent, maxSilent: 1 },
+            { module: queueModule, search },
+          ),
+        ).map(({ verdict }) => verdict);
+      const verdicts = await verdictsOf("default");
+      expect(verdicts).toEqual(await verdictsOf("exhaustive"));
+      expect(new Set(verdicts)).toEqual(new Set(["conforms", "diverges"]));
+    },
+  );
 });

@@ -12,7 +12,7 @@ import {
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
 import { isImpure } from "../module/analysis/variablesRead.ts";
-import { createTimingSerializer, serializeObligations } from "./obligationInput.ts";
+import { createTimingSerializer, findUnreachableGoals, serializeObligations } from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import { searchProperties } from "./searchModule.ts";
@@ -170,6 +170,7 @@ const serializeRuns = (
       ...[segment.hasNextSegment === true, usesReductions, isEveryOrder, segment.isComplete === true].map(
         Number,
       ),
+      encodeList(usesReductions ? findUnreachableGoals(segment, spec) : []),
       encodeLines(tables.startStates[runIndex] ?? []),
       encodeLines(events.map(serializeEvent)),
       encodeLines(orderings.map(encodeList)),

@@ -4,6 +4,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../input/composition.ts";
 import { findRuns, readRuns } from "../input/mergedRuns.ts";
+import { mapValues } from "../input/values/mapValues.ts";
 import { createTypeClashes } from "../module/analysis/typeClashes.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
@@ -25,7 +26,7 @@ export const readHistories = async (file: string, spec: LoadedSpec): Promise<rea
 const KEPT_FIELDS = new Set(["node", "action", "args", "before", "state", "at", "began", "ended"]);
 
 /**
- * Reduces a history to its conflicting operations and those that they depend on (see Anomaly.java). Returns null
+ * Reduces a history to its conflicting operations and those that they depend on (see Shrinker.java). Returns null
  * if no conflict was found.
  */
 export const shrinkHistory = async (
@@ -34,7 +35,9 @@ export const shrinkHistory = async (
   options: ShrinkSession,
 ): Promise<Trace | null> => {
   const session = { ...options, coverage: undefined, clashes: createTypeClashes(spec.modelValues) };
-  const segment = expandTrace(history, spec.declarations);
+  const mapped = mapValues(history, spec);
+  if (!mapped.ok) return null;
+  const segment = expandTrace(mapped.value.trace, spec.declarations);
   const { results, runs } = await searchBatch([segment], spec, session);
   session.total.runs += runs;
   if (!results.some(isRefutedHistory)) return null;
@@ -45,7 +48,10 @@ export const shrinkHistory = async (
     .flatMap((index) => history.events[index] ?? [])
     .map(({ event }, index) => ({
       line: index + 2,
-      event: { ...Object.fromEntries(Object.entries(event).filter(([name]) => KEPT_FIELDS.has(name))), seq: index + 1 },
+      event: {
+        ...Object.fromEntries(Object.entries(event).filter(([name]) => KEPT_FIELDS.has(name))),
+        seq: index + 1,
+      },
     }));
   const { expect: _, ...header } = history.header;
   return { file: history.file, header, events };

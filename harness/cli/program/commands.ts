@@ -174,7 +174,8 @@ Examples:
 
 Shrinking removes everything after the divergence, then nodes, cycles, events and logged values.
 It also searches the spec for a shorter prefix. Ctrl-C keeps the best result so far.
-The result is meant for reading: your implementation may not be able to take these exact steps.`;
+The result is meant for reading: your implementation may not be able to take these exact steps.
+A history is reduced to its conflicting operations and those that they depend on.`;
 
 const DEBUG_EXAMPLES = `
 Examples:

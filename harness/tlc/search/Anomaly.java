@@ -1,20 +1,20 @@
 package conformance;
 
 import conformance.Search.Node;
-import conformance.Search.Status;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes why a history is not linearizable, and shrinks it. searchOutput.ts documents the fields. */
+/** Describes why a history is not linearizable. searchOutput.ts documents the fields. */
 final class Anomaly {
-  private static final long SHRINK_MILLISECONDS = 30_000;
   private static final int MOST_CONCURRENT = 3;
 
   private final Conflict conflict;
   private final Subhistories histories;
+  /** Maps operations to the operation that produces the state they need. */
+  private final Map<Integer, Integer> enablers = new LinkedHashMap<>();
+  private final List<Object> obstacles = new ArrayList<>();
 
   private Anomaly(Conflict conflict) {
     this.conflict = conflict;
@@ -43,32 +43,52 @@ final class Anomaly {
       if (operations.size() == 1 && !event.happensBefore(conflict.blocked)) concurrent.add(event);
     }
     if (concurrent.size() > MOST_CONCURRENT) concurrent.clear();
+    findEnablers();
+    findObstacles();
+    if (operations.size() == 1) findLastChance();
     Map<String, Object> fields = Result.object("conflict", ids(operations), "assumed", conflict.assumed().size(),
-        "enablers", enablers(), "obstacles", obstacles(), "writers", ids(interfering), "concurrent", ids(concurrent));
-    if (histories.run.shrinks) fields.put("kept", ids(shrink(concurrent)));
+        "enablers", enablers, "obstacles", obstacles, "writers", ids(interfering), "concurrent", ids(concurrent));
+    if (histories.run.shrinks) fields.put("kept", ids(new Shrinker(conflict, concurrent).shrink()));
     return fields;
   }
 
-  /** Maps conflicting operations to the operation that enables them in a linearization of the others. */
-  private Map<Integer, Integer> enablers() {
-    Map<Integer, Integer> enablers = new LinkedHashMap<>();
+  private void findEnablers() {
     for (List<Node> path : conflict.witnesses.values())
       for (int position = 0; position < path.size(); position++) {
-        Node node = path.get(position);
-        if (node.isSkipped || !conflict.witnesses.containsKey(histories.eventOf(node))) continue;
-        int first = position;
-        while (first > 0 && isEnabledAfter(path.get(first - 1), node.event)) first--;
-        Node root = path.get(0);
-        while (root.parent != null) root = root.parent;
-        if (first < position && (first > 0 || !isEnabledAfter(root, node.event)))
-          enablers.putIfAbsent(node.event.id, path.get(first).event.id);
+        Event event = histories.eventOf(path.get(position));
+        if (!path.get(position).isSkipped && conflict.witnesses.containsKey(event)) findEnabler(event, path, position);
       }
-    return enablers;
+  }
+
+  /** Finds the operation on a path since which an event has been enabled up to a position. */
+  private void findEnabler(Event event, List<Node> path, int position) {
+    int first = position;
+    while (first > 0 && isEnabledAfter(path.get(first - 1), event)) first--;
+    if (first < position && (first > 0 || !isEnabledAfter(rootOf(path), event)))
+      enablers.putIfAbsent(event.id, path.get(first).event.id);
+  }
+
+  /**
+   * Finds the last point on the path at which the blocked operation was enabled. This shows the write that made a read
+   * stale, even if it is too long ago to prove the conflict.
+   */
+  private void findLastChance() {
+    List<Node> path = conflict.witnesses.get(conflict.blocked);
+    for (int position = path.size() - 1; position >= 0; position--) {
+      if (!isEnabledAfter(position == 0 ? rootOf(path) : path.get(position - 1), conflict.blocked)) continue;
+      if (addObstacle(conflict.blocked, path.get(position))) findEnabler(conflict.blocked, path, position);
+      return;
+    }
+  }
+
+  private static Node rootOf(List<Node> path) {
+    Node root = path.get(0);
+    while (root.parent != null) root = root.parent;
+    return root;
   }
 
   /** Finds, for each conflicting operation that could come after the others, a state that rules this out. */
-  private List<Object> obstacles() {
-    List<Object> obstacles = new ArrayList<>();
+  private void findObstacles() {
     for (Map.Entry<Event, List<Node>> entry : conflict.witnesses.entrySet()) {
       Event event = entry.getKey();
       Node last = null;
@@ -79,56 +99,17 @@ final class Anomaly {
         mayBeLast &= !event.happensBefore(other);
         last = node;
       }
-      if (last != null && mayBeLast && !isEnabledAfter(last, event))
-        obstacles.add(Result.object("event", event.id, "after", last.event.id, "state", last.state));
+      if (last != null && mayBeLast) addObstacle(event, last);
     }
-    return obstacles;
+  }
+
+  private boolean addObstacle(Event event, Node node) {
+    return !isEnabledAfter(node, event)
+        && obstacles.add(Result.object("event", event.id, "after", node.event.id, "state", node.state));
   }
 
   private boolean isEnabledAfter(Node node, Event event) {
     return !histories.evaluator.step(node.state, Evaluator.TAKE, event.kinds[0]).states.isEmpty();
-  }
-
-  /**
-   * Deletes operations while the conflict remains, and each of its operations keeps the linearization that shows it to
-   * be necessary. A single operation has no such evidence, so it keeps all writers unless none of them matters.
-   */
-  private List<Event> shrink(List<Event> concurrent) {
-    BitSet pinned = Subhistories.idsOf(concurrent), kept = (BitSet) conflict.required.clone();
-    boolean keepsWriters = conflict.witnesses.size() == 1 && !conflict.assumed().isEmpty();
-    for (Event event : histories.eventsOf(conflict.present))
-      if (conflict.witnesses.containsKey(event) || event.is(Event.INITIAL)
-          || (keepsWriters && !event.is(Event.READ_ONLY) && !conflict.blocked.happensBefore(event)))
-        pinned.set(event.id);
-    kept.or(pinned);
-    for (List<Node> path : conflict.witnesses.values())
-      for (Node node : path)
-        if (!node.isSkipped) kept.set(node.event.id);
-    long deadline = System.nanoTime() + SHRINK_MILLISECONDS * 1_000_000;
-    for (int size = kept.cardinality(); size > 0; size /= 2) {
-      BitSet free = (BitSet) kept.clone();
-      free.andNot(pinned);
-      List<Event> candidates = histories.eventsOf(free);
-      for (int end = candidates.size(); end > 0 && System.nanoTime() - deadline < 0; end -= size) {
-        BitSet smaller = (BitSet) kept.clone();
-        smaller.andNot(Subhistories.idsOf(candidates.subList(Math.max(0, end - size), end)));
-        if (hasSameConflict(smaller)) kept = smaller;
-      }
-    }
-    return histories.eventsOf(kept);
-  }
-
-  private boolean hasSameConflict(BitSet kept) {
-    histories.evaluator.batch.watchdog.setBudget(Long.MAX_VALUE / 2, SHRINK_MILLISECONDS / 4);
-    for (List<Node> path : conflict.witnesses.values()) {
-      List<Event> order = new ArrayList<>();
-      for (Node node : path)
-        if (!node.isSkipped && kept.get(node.event.id)) order.add(histories.eventOf(node));
-      if (histories.follow(order).status != Status.WITNESS) return false;
-    }
-    BitSet required = (BitSet) kept.clone();
-    required.and(conflict.required);
-    return histories.search(kept, required, List.of()).status == Status.EXHAUSTED;
   }
 
   private static List<Integer> ids(List<Event> events) {

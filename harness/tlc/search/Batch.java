@@ -126,6 +126,7 @@ public final class Batch {
     unverified = result.withPending(tracked);
     // The next segment also needs the other paths to each final state, because they may have fewer obligations.
     if (areMet && !(run.continues && tracked.areEnforced())) return unverified;
+    if (tracked.cannotBeMet(result.witness)) return result.endedBy("exhausted").withViolation(tracked);
     run.enforced = tracked;
     run.everyOrder = false;
     result = decide(evaluator);

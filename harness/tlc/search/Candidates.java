@@ -13,6 +13,7 @@ import java.util.List;
 final class Candidates {
   static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
   static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
+  static final String COUNTING = "counting";
 
   private final Run run;
   private final Batch batch;

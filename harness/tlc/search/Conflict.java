@@ -34,6 +34,8 @@ final class Conflict {
   /** The linearization that ends before the blocked operation, and the part of it that searches take as given. */
   private final List<Node> path;
   private List<Node> prefix;
+  /** A factor for the budgets. */
+  private final int effort;
   private int undecided;
   private long deadline;
 
@@ -42,6 +44,7 @@ final class Conflict {
     this.present = present;
     this.path = path;
     blocked = histories.run.blocked;
+    effort = histories.run.shrinks ? 10 : 1;
     watchdog = histories.evaluator.batch.watchdog;
   }
 
@@ -66,7 +69,7 @@ final class Conflict {
     witnesses.clear();
     witnesses.put(blocked, path);
     undecided = 0;
-    deadline = System.nanoTime() + MILLISECONDS * 1_000_000;
+    deadline = System.nanoTime() + effort * MILLISECONDS * 1_000_000;
     // After the first conflicting operation, one more window has to pass without a new one.
     for (int size = 4, known = 1; mayContinue(); size *= 2) {
       int from = Math.max(0, path.size() - size);
@@ -122,7 +125,7 @@ final class Conflict {
     if (operations.isEmpty() || !mayContinue()) return;
     BitSet ids = Subhistories.idsOf(operations);
     required.andNot(ids);
-    watchdog.setBudget(MOVES_PER_SEARCH, MILLISECONDS_PER_SEARCH);
+    watchdog.setBudget(effort * MOVES_PER_SEARCH, effort * MILLISECONDS_PER_SEARCH);
     Outcome outcome = histories.search(present, required, prefix);
     if (outcome.status == Status.EXHAUSTED) return;
     required.or(ids);

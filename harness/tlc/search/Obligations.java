@@ -135,6 +135,15 @@ final class Obligations {
     return !run.isComplete || run.continues || isAllowed(search, node, pendingAt(node), false);
   }
 
+  /** Returns whether an instance that is pending at the end of this witness is pending at the end of every other. */
+  boolean cannotBeMet(Search search) {
+    List<Instance> unmet = new ArrayList<>();
+    for (Instance instance : pendingAt(search.best))
+      for (int number : run.unreachableGoals)
+        if (instance.obligation.number == number) unmet.add(instance);
+    return !isAllowed(search, search.best, unmet, false) && search.candidates.applied(Candidates.COUNTING);
+  }
+
   List<Instance> pendingAt(Node node) {
     List<Instance> pending = new ArrayList<>();
     for (Instance instance : node.instances)

@@ -27,6 +27,8 @@ final class Run {
   boolean everyOrder;
   /** Whether nothing happens after the last segment of the run. */
   boolean isComplete;
+  /** The obligations whose goal is false in the last state of every witness, by number. */
+  int[] unreachableGoals;
   /** The obligations that a witness has to meet. Null while the search ignores them. */
   Obligations enforced;
   /** Ordering heuristics. Each has three keys for each event. */
@@ -48,6 +50,7 @@ final class Run {
     run.reduces = in.flag();
     run.everyOrder = in.flag();
     run.isComplete = in.flag();
+    run.unreachableGoals = in.numbers();
     run.starts = new Value[in.number()];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
     for (int id = 0, count = in.number(); id < count; id++) {

@@ -6,7 +6,7 @@ import { quote } from "../../../spec/value.ts";
 import { atomText } from "./loggedAtoms.ts";
 import { STAND_IN, type StandIns } from "./standIns.ts";
 
-/** Copies plain JSON, such as a report, and puts the logged values in place of stand-ins: in texts and under `args`. */
+/** Copies plain JSON, such as a report, and puts the logged values in place of stand-ins: in texts and in logged fields. */
 export type Restorer = <Report>(report: Report) => Report;
 
 export const createRestorer = (original: Trace, mapped: Trace, { originalOf }: StandIns): Restorer => {
@@ -30,7 +30,9 @@ export const createRestorer = (original: Trace, mapped: Trace, { originalOf }: S
     if (Array.isArray(part)) return part.map((item) => restore(item, isValue));
     if (!isObject(part)) return part;
     const restoreField = (name: string, field: unknown): unknown =>
-      name === "args" ? (loggedArguments(part) ?? restore(field, true)) : restore(field, isValue);
+      name === "args"
+        ? (loggedArguments(part) ?? restore(field, true))
+        : restore(field, isValue || name === "before" || name === "state");
     return Object.fromEntries(
       Object.entries(part).map(([name, field]) => [restoreText(name), restoreField(name, field)]),
     );

@@ -78,6 +78,8 @@ const areDifferent = (left: AbstractValue, right: AbstractValue): boolean => {
   return [...left].some(([name, part]) => areDifferent(part, right.get(name) ?? null));
 };
 
+export const canAnalyzeSteps = (spec: LoadedSpec): boolean => !isImpure(spec) && !hasAmbiguousInstance(spec);
+
 const PLACEHOLDER = "Conf_placeholder";
 
 /**
@@ -87,7 +89,7 @@ const PLACEHOLDER = "Conf_placeholder";
 export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Footprint) => {
   const variables = spec.model.variables.map(({ name }) => name);
   const writesAll: Footprint = variables.map((variable) => ({ variable, part: null, mode: "write" }));
-  if (isImpure(spec) || hasAmbiguousInstance(spec)) return () => writesAll;
+  if (!canAnalyzeSteps(spec)) return () => writesAll;
   const context = createContext(spec);
   const actionFootprint = memoize(({ action, args = {} }: Pick<TraceEvent, "action" | "args">): Footprint => {
     if (action === STATE_CHECK) return [];

@@ -157,7 +157,7 @@ const visitConjunct = (conjunct: Term, collector: AccessCollector): AssignedVari
 };
 
 /** Matches a conjunct of the form `x' = value`. */
-const asAssignment = (conjunct: Term): { variable: string; value: Term } | undefined => {
+export const asAssignment = (conjunct: Term): { variable: string; value: Term } | undefined => {
   const [left, value] = operandsOf(conjunct, "=");
   const [primedOperand] = left === undefined ? [] : operandsOf(resolveTerm(left), "'");
   const variable = primedOperand && variableOf(primedOperand);

@@ -38,6 +38,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
 
     test("links from the overview to the false condition in the spec", async () => {
       const { page, problems } = await openReport(browser, file("real.html"));
+      await page.getByRole("link", { name: "Overview" }).click();
       await page.getByRole("link", { name: "BecomeLeader is not enabled" }).click();
       await page.locator("mark").waitFor();
       expect(await page.locator("mark").textContent()).toBe("Cardinality(supporters[i]) >= Quorum(i)");
@@ -216,6 +217,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     };
     writeFileSync(file("evil.html"), await syntheticReport([result]));
     const { page, problems } = await openReport(browser, file("evil.html"));
+    await page.getByRole("link", { name: "Overview" }).click();
     await page.getByRole("link", { name: "is not enabled" }).click();
     await page.locator(".failure").waitFor();
     expect(await page.getByRole("region", { name: "Operations" }).innerText()).toContain("<img src=");

@@ -84,7 +84,7 @@ export const describeOperation = (
   const earlier = operations.filter((other) => after.includes(other.event));
   const previous = mention(
     (other) =>
-      conflicts &&
+      (conflicts || other.conflicts) &&
       earlier.includes(other) &&
       !earlier.some((between) => between.conflicts && between.after.includes(other.event)),
   );
@@ -106,6 +106,6 @@ export const describeOperation = (
   return flattenLines(
     relations.length > 0 && relations.join("; "),
     blockedAfter &&
-      `after ${mention((other) => other.event === blockedAfter.event)}, ${formatReason(blockedAfter.why)}`,
+      `if it comes after ${mention((other) => other.event === blockedAfter.event)}, ${formatReason(blockedAfter.why)}`,
   );
 };

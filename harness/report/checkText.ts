@@ -100,7 +100,11 @@ export const groupByCause = (traces: readonly TraceReport[]): readonly [TraceRep
 const causeKey = ({ file, divergence, expected }: TraceReport): string =>
   expected !== undefined || divergence === undefined || divergence.why.length === 0
     ? file
-    : JSON.stringify([divergence.action, [...new Set(divergence.why.map(reasonKey))].sort()]);
+    : JSON.stringify([
+        divergence.action,
+        isExplainedByAnomaly(divergence),
+        [...new Set(divergence.why.map(reasonKey))].sort(),
+      ]);
 
 /**
  * Returns a key for a reason that ignores its values, and identifies only the false condition or the

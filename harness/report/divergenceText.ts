@@ -58,10 +58,15 @@ export const formatDivergence = (
     event === 0
       ? `  ${traceFile}: the spec has no valid initial state`
       : `  ${file}:${line}: event ${event}, ${formatEventPart(divergence)}${formatUnmatchedEvent(divergence)}`,
-    otherLines && `  also logged at ${otherLines.map((otherLine) => `${file}:${otherLine}`).join(", ")}`,
+    otherLines &&
+      `  the event also includes ${otherLines.map((otherLine) => `${file}:${otherLine}`).join(", ")}`,
   );
   if (!detail.verbose && isExplainedByAnomaly(divergence))
-    return [...heading, ...formatReasons({ ...divergence, looksLike: [] }, detail)];
+    return flattenLines(
+      heading,
+      addsToAnomaly(divergence) && formatReasons({ ...divergence, looksLike: [] }, detail),
+      typeof detail.command === "string" && `  some details are omitted; to see all, run: ${detail.command}`,
+    );
   return flattenLines(
     heading,
     formatReasons(divergence, detail),
@@ -71,6 +76,12 @@ export const formatDivergence = (
     detail.verbose && frontier.flatMap(formatState),
   );
 };
+
+/** The anomaly may lack a reason for the diverging event, or explain only one of many lost elements. */
+const addsToAnomaly = ({ anomaly, event, why: [reason] }: Divergence): boolean =>
+  anomaly?.operations.find((operation) => operation.event === event)?.blockedAfter === undefined ||
+  (reason?.kind === "state" && reason.elements !== undefined) ||
+  (reason?.kind === "guard" && reason.comparison !== undefined);
 
 /**
  * Formats a prefix that identifies the unmatched step of a composed event, such as

@@ -315,3 +315,16 @@ describe("fromHistory", () => {
     );
   });
 });
+
+it.each([
+  [":time 1", ":time 2", undefined],
+  [":time 1", "", true],
+  ["", "", true],
+])("a history with the times %j and %j is untimed: %s", async (began, ended, isUntimed) => {
+  const file = writeHistory([
+    `{:process 0 :type :invoke :f :write :value 1 ${began}}`,
+    `{:process 0 :type :ok :f :write :value 1 ${ended}}`,
+  ]);
+  const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
+  expect(runs.ok && runs.value[0]?.events.map((located) => located.isUntimed)).toEqual([isUntimed]);
+});

@@ -72,7 +72,7 @@ const createClock = (earlierRecords: readonly unknown[]): ((entry: HistoryEntry)
   let latest = 0;
   return ({ time }) => {
     isTimed ??= time !== undefined;
-    if (!isTimed) markAsUntimed(earlierRecords);
+    if (time === undefined) markAsUntimed(earlierRecords);
     const step = Math.max(NANOSECOND, latest * Number.EPSILON);
     latest = isTimed ? Math.max(time ?? 0, latest + step) : latest + 1;
     return latest;

@@ -36,7 +36,7 @@ export const takePendingOperations = (earlierRecords: readonly unknown[]): reado
 
 const UNTIMED = Symbol.for("tla-conformance.untimed");
 
-/** Records that the times of a log's operations are only their positions. */
+/** Records that some times of a log's operations are derived from their positions. */
 export const markAsUntimed = (earlierRecords: readonly unknown[]): void =>
   void Object.defineProperty(earlierRecords, UNTIMED, { value: true });
 

@@ -124,6 +124,7 @@ const listOperations = (
   const indexes = new Set([
     ...conflict,
     ...conflict.flatMap((index) => enablers[index] ?? []),
+    ...obstacles.map(({ after }) => after),
     ...sources,
     ...concurrent,
   ]);

@@ -64,7 +64,11 @@ export const collectVacuityInput = (
       }),
     ),
     validatedCount: positiveTraces.length,
-    matched: positiveTraces.reduce((sum, { outcome }) => sum + outcome.report.matched, 0),
+    // The event at which an obligation is unmet does match.
+    matched: positiveTraces.reduce(
+      (sum, { outcome: { report } }) => sum + report.matched + (report.divergence?.unmet ? 1 : 0),
+      0,
+    ),
     // The counts are incomplete if some traces had to be validated with coverage turned off.
     actionCounts:
       coverage === undefined || coverage.unattributed > 0

@@ -4,6 +4,7 @@ import { linearizations, randomHistories, type Operation } from "../fixtures/lin
 import {
   checkRuns,
   event,
+  loadTestSpec,
   log,
   operation,
   SEARCHES,
@@ -11,7 +12,9 @@ import {
   type Options,
   type Runs,
 } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
+import { toolchain, withTempDir } from "../fixtures/validate.ts";
+import { applyDeclarations } from "../input/applyDeclarations.ts";
+import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
@@ -107,6 +110,13 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
       silent: ["Drop"],
     });
     expect(wrongVerdicts(useless)).toEqual([]);
+    const infinite = await check(
+      { "evaluation: a silent step over Nat": [log("Ask 1")] },
+      "Answered",
+      { complete: true, silent: ["Answer"] },
+      { module: module.replace("1..3 : Ask", "Nat : Ask") },
+    );
+    expect(wrongVerdicts(infinite)).toEqual([]);
   });
 
   test.each([1, 2, 100])("a deadline in steps, in segments of %i events", NIGHTLY, async (segmentEvents) => {
@@ -149,6 +159,23 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
     expect(wrongVerdicts(await check(skewed, "Answered", { deadlines, skew: 10 }))).toEqual([]);
   });
 
+  test("a deadline needs one unit and a liveness property of the cfg", NIGHTLY, () =>
+    withTempDir(async (root) => {
+      const spec = await loadTestSpec(root, { module, cfg: "PROPERTY Answered Once Kept" });
+      const deadlines = { Answered: { ms: 1 }, Once: {}, Kept: { ms: 1, steps: 1 }, Settled: { ms: 1 } };
+      const result = applyDeclarations(
+        spec,
+        { ...NO_DECLARATIONS, deadlines },
+        { silentOnCommandLine: false },
+      );
+      expect(!result.ok && result.problems.map(({ message }) => message)).toEqual([
+        "the deadline of Once needs either steps or ms",
+        "the deadline of Kept needs either steps or ms",
+        expect.stringMatching(/^Settled has a deadline, but/),
+      ]);
+    }),
+  );
+
   test("an evaluation error changes the verdict only if the obligation is enforced", NIGHTLY, async () => {
     const runs = { run: [log("Ask 1", "Look 1")] };
     expect((await check(runs, "Infinite", {}))["run"]).toMatchObject({
@@ -187,7 +214,7 @@ const everyWait = (
 const ORACLES: readonly (readonly [
   string,
   Options["declarations"],
-  (order: readonly Operation[]) => boolean,
+  (order: readonly Operation[], history: readonly Operation[]) => boolean,
 ])[] = [
   ["Answered", { complete: true }, (order) => everyWait(order, (_, isMet) => isMet)],
   [
@@ -216,9 +243,11 @@ const ORACLES: readonly (readonly [
   [
     "Answered",
     { deadlines: { Answered: { ms: 3 } } },
-    (order) =>
-      everyWait(order, (wait) =>
-        wait.every(({ ended = Infinity }) => wait.every(({ began }) => began <= ended + 3)),
+    (order, history) =>
+      everyWait(order, (wait, isMet) =>
+        wait.every(({ ended = Infinity }) =>
+          (isMet ? wait : history).every(({ began }) => began <= ended + 3),
+        ),
       ),
   ],
 ];
@@ -233,7 +262,7 @@ describe.skipIf(!toolchain.ok).each(SEARCHES)("obligations in random histories, 
         400,
       );
       const verdicts = histories.map((history) =>
-        linearizations(history).some(holds) ? "conforms" : "diverges",
+        linearizations(history).some((order) => holds(order, history)) ? "conforms" : "diverges",
       );
       const runs = Object.fromEntries(
         histories.map((history, index) => [

@@ -119,7 +119,7 @@ describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
     },
   );
 
-  test("report why the other operations are blocked, in three TLC runs", async () => {
+  test("report why the other operations are blocked, in three TLC runs and two for the anomaly", async () => {
     const operation = (node: string, action: string, v: number, began: number): Operation => ({
       ...{ node, action, args: { v } },
       ...{ began, ended: began + 2 },
@@ -138,7 +138,7 @@ describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
     const [{ divergence, waiting } = {}] = report.traces;
     expect(divergence).toMatchObject({ line: 5, frontier: [{ register: "2" }] });
     expect(waiting).toMatchObject([{ line: 6, why: [{ kind: "guard" }] }]);
-    expect(report.tlc.runs).toBe(3);
+    expect(report.tlc.runs).toBe(5);
   });
 
   test.for(["Set", "Add"])(

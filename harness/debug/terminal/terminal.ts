@@ -482,6 +482,7 @@ const describeEvent = async (cursor: Cursor, traceDebugger: Debugger): Promise<r
 /** Formats the verdict, such as `diverges, 3 of 5 events matched`. */
 const formatVerdict = ({ report }: DebuggedTrace): string =>
   `${report.verdict}, ${report.matched} of ${pluralize(report.events, "event")} matched` +
+  (report.divergence?.unmet ? `; ${report.divergence.summary}` : "") +
   (report.reason === undefined ? "" : `; ${report.reason}`);
 
 const formatMismatch = ({ divergence, incompleteReason }: NextStates): readonly string[] => [

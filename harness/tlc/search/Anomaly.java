@@ -37,10 +37,10 @@ final class Anomaly {
     List<Event> operations = new ArrayList<>(conflict.witnesses.keySet());
     List<Event> interfering = new ArrayList<>(), concurrent = new ArrayList<>();
     for (Event event : histories.eventsOf(conflict.present)) {
-      if (event.is(Event.READ_ONLY) || conflict.blocked.happensBefore(event) || operations.contains(event)) continue;
-      if (!conflict.interferes(event, operations)) continue;
+      if (event.is(Event.READ_ONLY) || operations.contains(event) || !conflict.interferes(event, operations)) continue;
       interfering.add(event);
-      if (operations.size() == 1 && !event.happensBefore(conflict.blocked)) concurrent.add(event);
+      if (operations.size() == 1 && !event.happensBefore(conflict.blocked) && !conflict.blocked.happensBefore(event))
+        concurrent.add(event);
     }
     if (concurrent.size() > MOST_CONCURRENT) concurrent.clear();
     findEnablers();
@@ -76,7 +76,8 @@ final class Anomaly {
     List<Node> path = conflict.witnesses.get(conflict.blocked);
     for (int position = path.size() - 1; position >= 0; position--) {
       if (!isEnabledAfter(position == 0 ? rootOf(path) : path.get(position - 1), conflict.blocked)) continue;
-      if (addObstacle(conflict.blocked, path.get(position))) findEnabler(conflict.blocked, path, position);
+      Node node = path.get(position);
+      if (addObstacle(conflict.blocked, node, node)) findEnabler(conflict.blocked, path, position);
       return;
     }
   }
@@ -91,21 +92,23 @@ final class Anomaly {
   private void findObstacles() {
     for (Map.Entry<Event, List<Node>> entry : conflict.witnesses.entrySet()) {
       Event event = entry.getKey();
-      Node last = null;
+      Node last = null, position = null;
       boolean mayBeLast = true;
       for (Node node : entry.getValue()) {
         Event other = histories.eventOf(node);
+        // If the operation is tried before the state that it needs exists, it fails for unrelated reasons too.
+        if (other.id == enablers.getOrDefault(event.id, -1)) position = node;
         if (other == event || !conflict.witnesses.containsKey(other)) continue;
         mayBeLast &= !event.happensBefore(other);
-        last = node;
+        last = position = node;
       }
-      if (last != null && mayBeLast) addObstacle(event, last);
+      if (last != null && mayBeLast) addObstacle(event, last, position);
     }
   }
 
-  private boolean addObstacle(Event event, Node node) {
+  private boolean addObstacle(Event event, Node cause, Node node) {
     return !isEnabledAfter(node, event)
-        && obstacles.add(Result.object("event", event.id, "after", node.event.id, "state", node.state));
+        && obstacles.add(Result.object("event", event.id, "after", cause.event.id, "state", node.state));
   }
 
   private boolean isEnabledAfter(Node node, Event event) {

@@ -66,6 +66,8 @@ final class Obligations {
 
   private final Batch batch;
   private final Run run;
+  /** An indeterminate operation shows that time has passed, even if it never takes effect. */
+  private double lastInvocation = Double.NEGATIVE_INFINITY;
   private final long[] nanoseconds;
   /** The obligations that are no longer tracked, by number, with the reasons. */
   final Map<Integer, String> abandoned = new TreeMap<>();
@@ -76,6 +78,8 @@ final class Obligations {
     this.batch = batch;
     this.run = run;
     nanoseconds = new long[batch.obligations.size()];
+    for (Event event : run.events)
+      if (event.is(Event.INDETERMINATE)) lastInvocation = Math.max(lastInvocation, event.earliest);
   }
 
   private boolean isEnforced(Obligation obligation) {
@@ -132,7 +136,12 @@ final class Obligations {
 
   /** Returns whether the run may end at a node that has matched all events. */
   boolean mayEnd(Search search, Node node) {
-    return !run.isComplete || run.continues || isAllowed(search, node, pendingAt(node), false);
+    if (run.continues) return true;
+    List<Instance> pending = pendingAt(node), late = new ArrayList<>();
+    if (run.isComplete) return isAllowed(search, node, pending, false);
+    for (Instance instance : pending)
+      if (!instance.obligation.countsSteps && instance.due < lastInvocation) late.add(instance);
+    return isAllowed(search, node, late, true);
   }
 
   /** Returns whether an instance that is pending at the end of this witness is pending at the end of every other. */
@@ -165,7 +174,7 @@ final class Obligations {
   }
 
   private static int rank(Node node, boolean isLate) {
-    return isLate ? node.parent.cut.events : node.cut.events + 1;
+    return node.cut.events + (isLate ? 0 : 1);
   }
 
   /** Whether every continuation that meets the obligations of `node` also meets those of `other`. */

@@ -165,8 +165,11 @@ final class Result {
     fields.put("branches", steps);
   }
 
+  /** Silent steps at the end of a run belong to its last event. */
   private static Event nextEvent(Node node, Search search) {
-    return node.isInsideEvent() ? node.event : node.cut.ready(search.run).get(0);
+    if (node.isInsideEvent()) return node.event;
+    List<Event> ready = node.cut.ready(search.run);
+    return ready.isEmpty() ? search.run.events.get(search.run.events.size() - 1) : ready.get(0);
   }
 
   /**

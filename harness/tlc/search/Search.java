@@ -369,7 +369,7 @@ final class Search {
     for (int i = 0; i < states.size(); i++) {
       Node child = silentChild(node, states.get(i));
       child.label = successors.labels.get(i);
-      if (child.cut.events < run.required) noteCycle(child);
+      noteCycle(child);
       children.add(child);
     }
   }

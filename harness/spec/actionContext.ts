@@ -421,6 +421,8 @@ export interface Declarations {
    * events.
    */
   readonly skew?: number;
+  /** TLA+ definitions that extend the spec. */
+  readonly definitions?: string;
   /** Whether nothing happens after the last event of a run, so that a pending obligation is never met. */
   readonly complete?: boolean;
   /** The deadlines of liveness properties, by their names in the cfg. */

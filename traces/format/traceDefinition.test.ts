@@ -53,7 +53,7 @@ test("the encoder writes every field", () => {
 });
 
 /** The recorder lists its fields by hand for speed. Add a new field either to `eventLine` or to this list. */
-const NOT_RECORDED: readonly (keyof TraceEvent)[] = ["before", "clock", "after"];
+const NOT_RECORDED: readonly (keyof TraceEvent)[] = ["where", "silent", "late", "before", "clock", "after"];
 
 test("the recorder writes every field that is not listed in NOT_RECORDED", () => {
   const omitted = Object.fromEntries(NOT_RECORDED.map((field) => [field, undefined]));

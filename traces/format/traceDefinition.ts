@@ -114,6 +114,16 @@ export const Header = Schema.Struct({
   expect: optional(Expectation, "Marks a negative trace, which must be rejected at the specified event."),
 }).annotate({ identifier: "TraceHeader", description: "The first line of a trace." });
 
+const Conditions = recordOf(recordOf(Value));
+
+const SilentRule = Schema.Struct({
+  action: required(Name, "The name of the action in the spec."),
+  args: optional(recordOf(PartialValue), "The arguments of each step."),
+  state: optional(recordOf(StateValue), "The values of variables after each step."),
+  where: optional(Conditions, "The predicates that each step satisfies."),
+  times: required(Schema.Tuple([int32From(0), int32From(0)]), "The minimum and maximum number of steps."),
+});
+
 const EventFields = Schema.Struct({
   seq: required(Ordinal, "The position of the event in the file: 1, 2, 3, ..."),
   node: optional(Name, "The node that took the step."),
@@ -127,6 +137,21 @@ const EventFields = Schema.Struct({
   state: optional(
     recordOf(StateValue),
     "The values of variables after the step, or their changes. An omitted variable may have any value.",
+  ),
+  where: optional(
+    Conditions,
+    "Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name.",
+  ),
+  silent: optional(
+    Schema.Array(SilentRule),
+    "The unlogged steps that may precede this event, in any order. They replace the silent actions of the config file.",
+  ),
+  late: optional(
+    Schema.Union([
+      int32From(0),
+      Schema.Struct({ ms: Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)) }),
+    ]),
+    "By how many events, or milliseconds, the step may precede its line.",
   ),
   received: optional(Name, "The id of the message that the step received."),
   sent: optional(Names, "The ids of the messages that the step sent."),

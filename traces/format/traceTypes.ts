@@ -61,6 +61,30 @@ export type TraceEvent = {
   readonly before?: Readonly<Record<string, ItfValue>>;
   /** The values of variables after the step, or their changes. An omitted variable may have any value. */
   readonly state?: Readonly<Record<string, LoggedValue>>;
+  /** Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name. */
+  readonly where?: Readonly<Record<string, Readonly<Record<string, ItfValue>>>>;
+  /**
+   * The unlogged steps that may precede this event, in any order. They replace the silent actions of the config
+   * file.
+   */
+  readonly silent?: readonly {
+    /** The name of the action in the spec. */
+    readonly action: string;
+    /** The arguments of each step. */
+    readonly args?: Readonly<Record<string, ItfValue>>;
+    /** The values of variables after each step. */
+    readonly state?: Readonly<Record<string, LoggedValue>>;
+    /** The predicates that each step satisfies. */
+    readonly where?: Readonly<Record<string, Readonly<Record<string, ItfValue>>>>;
+    /** The minimum and maximum number of steps. */
+    readonly times: readonly [number, number];
+  }[];
+  /** By how many events, or milliseconds, the step may precede its line. */
+  readonly late?:
+    | number
+    | {
+        readonly ms: number;
+      };
   /** The id of the message that the step received. */
   readonly received?: string;
   /** The ids of the messages that the step sent. */

@@ -54,6 +54,12 @@ const isTime = (value: unknown): boolean =>
   isNumber(value instanceof Date ? value.getTime() : value) ||
   (typeof value === "string" && parseDecimal(value) !== undefined);
 
+const isSilentRule = (rule: unknown): boolean =>
+  hasFields(rule) &&
+  (["args", "state", "where"] as const).every(
+    (name) => rule[name] === undefined || RULES[name][0](rule[name]),
+  );
+
 const ID: FieldRule = [isId, "a string, a bigint, or a number that is not rounded"];
 const VALUES: FieldRule = [hasFields, "an object that maps names to values"];
 const TIME: FieldRule = [isTime, "a number, a bigint or a Date, and omit a time that is unknown"];
@@ -65,6 +71,16 @@ const RULES: Readonly<Record<keyof ReturnedEvent, FieldRule>> = {
   action: TEXT,
   args: VALUES,
   state: VALUES,
+  where: [
+    (where) =>
+      hasFields(where) && Object.values(where).every((args) => args === undefined || hasFields(args)),
+    "an object such as { Sent: { term: 2 } }",
+  ],
+  silent: [
+    (rules) => Array.isArray(rules) && rules.every(isSilentRule),
+    'an array such as [{ action: "Tick", args: { n: 1 }, times: [0, 3] }]',
+  ],
+  late: [(late) => Number.isFinite(late) || hasFields(late), "a number of events, or { ms: 20 }"],
   node: TEXT,
   sent: [Array.isArray, "an array of message ids"],
   received: TEXT,

@@ -17,6 +17,16 @@ export interface LogEvent<Spec extends SpecTypes = SpecTypes, Time = number> {
    * The state before the step. If nothing else is set, the record is not a step and only checks the state.
    */
   readonly before?: Readonly<Record<string, unknown>>;
+  /** Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name. */
+  readonly where?: Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>> | undefined;
+  /** The unlogged steps that may precede this event, in any order, each with its minimum and maximum number. */
+  readonly silent?:
+    | readonly (Pick<LogEvent<Spec>, "action" | "args" | "state" | "where"> & {
+        readonly times: readonly [min: number, max: number];
+      })[]
+    | undefined;
+  /** By how many events, or milliseconds, the step may precede its line. */
+  readonly late?: number | { readonly ms: number } | undefined;
   readonly node?: string;
   /** The ids of the messages sent. `received` is the id of the message received. */
   readonly sent?: readonly string[];

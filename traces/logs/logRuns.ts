@@ -136,20 +136,31 @@ function* linesOf(
 
 /** Serializes an event. Throws for a value that TLA+ cannot represent. */
 const serializeEvent = (step: LogEvent, seq: number): string => {
-  const { action, args, state, at: time, began, ended, clock, after, before } = step;
+  const { action, args, state, at: time, began, ended, clock, after, before, where, silent, late } = step;
   // The id is often a number that serves only to detect missing records.
   const id = step.id === undefined ? undefined : String(step.id);
   const [node, received, sent] = [toName(step.node), toName(step.received), step.sent?.map(toName)];
   const line = eventLine({ seq, node, action, args, state, received, sent, at: time, id, began, ended });
   // `eventLine` omits these fields, because the recorder never writes them.
-  if (clock === undefined && before === undefined && after === undefined) return line;
+  if ((clock ?? before ?? after ?? where ?? silent ?? late) === undefined) return line;
   const extraFields = JSON.stringify({
     clock,
     before: before && fieldsToItf(before),
     after: after?.map(String),
+    where: where && conditionsToItf(where),
+    silent: silent?.map((rule) => ({
+      ...rule,
+      args: rule.args && fieldsToItf(rule.args),
+      state: rule.state && fieldsToItf(rule.state),
+      where: rule.where && conditionsToItf(rule.where),
+    })),
+    late,
   });
   return extraFields === "{}" ? line : `${line.slice(0, -1)},${extraFields.slice(1)}`;
 };
+
+const conditionsToItf = (where: NonNullable<LogEvent["where"]>): Fields =>
+  Object.fromEntries(Object.entries(where).map(([name, args]) => [name, args && fieldsToItf(args)]));
 
 /** Logs often identify nodes and messages by integers. */
 const toName = <Name>(name: Name): Name | string =>

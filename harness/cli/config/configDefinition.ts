@@ -175,6 +175,10 @@ export const System = Schema.Struct({
     integerBetween(1, MAX_SILENT_STEPS),
     "The maximum number of silent steps before an event.",
   ),
+  definitions: optional(
+    Schema.String,
+    "TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in `where`.",
+  ),
   complete: optional(
     Schema.Boolean,
     "Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the cfg is still pending at its end (docs/obligations.md).",

@@ -120,6 +120,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   /** The maximum number of silent steps before an event. */
   readonly maxSilent?: number;
   /**
+   * TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in
+   * `where`.
+   */
+  readonly definitions?: string;
+  /**
    * Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the
    * cfg is still pending at its end (docs/obligations.md).
    */

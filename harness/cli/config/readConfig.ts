@@ -160,6 +160,7 @@ const sharedSettings = (
     compose = {},
     complete,
     deadlines,
+    definitions,
     skew,
     merge,
     fromLog,
@@ -186,7 +187,7 @@ const sharedSettings = (
           ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
           : fromLog && withExactNumbers(fromLog as FromLog),
       compose: new Map(steps),
-      ...{ complete, deadlines },
+      ...{ complete, deadlines, definitions },
     },
   };
 };

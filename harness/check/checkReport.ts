@@ -99,6 +99,8 @@ export interface TraceReport {
   /** Why the verdict is inconclusive. `cause` is machine-readable, and `reason` is a message. */
   readonly cause?: InconclusiveCause;
   readonly reason?: string;
+  /** If the cause is `silent-bound`, why the event does not match within that bound. */
+  readonly mismatch?: Divergence;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
   /**

@@ -15,7 +15,7 @@ import type { TlcOutcome } from "../tlc/outcome.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { StateValues } from "./state.ts";
 import { constantDefinitions } from "../check/module/batch.ts";
-import { planSilentSteps } from "../check/module/silentSteps.ts";
+import { planSilentStepsOf } from "../check/module/silentSteps.ts";
 import { buildTables } from "../check/module/tables.ts";
 import { createModelValueNames } from "../spec/moduleText.ts";
 
@@ -172,7 +172,7 @@ const writeGraphModule = (
 ) => {
   const names = createModelValueNames();
   const registers = createRegisters();
-  const plan = planSilentSteps(spec);
+  const plan = planSilentStepsOf([segment], spec);
   const silentCountExpression = plan === undefined ? "0" : "Conf_silentCount";
   registers.allocate("Conf_Lines", "0", [2, segment.events.length + 1]);
   return writeTraceSpec(spec, {

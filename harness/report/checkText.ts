@@ -7,6 +7,7 @@ import { formatCoverage } from "./coverageText.ts";
 import {
   formatDivergence,
   formatFalseCondition,
+  formatReasons,
   formatEventStep,
   formatBlockedEvents,
 } from "./divergenceText.ts";
@@ -192,6 +193,7 @@ export const formatTrace = (
   return flattenLines(
     heading,
     formatInconclusiveReason(trace),
+    trace.mismatch && formatReasons(trace.mismatch, { verbose, command }),
     pending,
     divergence &&
       !hasOnlyPropertyViolations(trace) &&

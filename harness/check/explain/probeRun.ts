@@ -112,6 +112,7 @@ const probeKey = ({ trace: { events, start }, index, depth }: ProbeRequest): str
     Object.keys(event.state ?? {}),
     optional,
     followsStateCheck,
+    firstEvent.silentRules,
     depth,
   ]);
 };

@@ -29,13 +29,17 @@ export interface ExpandedStep extends LocatedEvent {
   readonly optional?: { readonly maySkipAfterSilentSteps: boolean; readonly isAlwaysSkipped?: boolean };
   /** Set if the event is an indeterminate operation: either all of its steps happen, or none. */
   readonly indeterminate?: true;
-  /** Set if the event logs the state before this step, so that no silent step may come in between. */
+  /** The silent steps that may precede this step, in place of the silent actions of the config file. */
+  readonly silentRules?: readonly SilentRule[] | undefined;
+  /** Set if no silent step may precede this step, usually because the event logs the state before it. */
   readonly followsStateCheck?: true;
   /**
    * Set on a pseudo-step that only checks the state logged before an event. Holds that event.
    */
   readonly checkedEvent?: TraceEvent;
 }
+
+export type SilentRule = NonNullable<TraceEvent["silent"]>[number];
 
 /** The action name of a pseudo-step that checks the state without changing it. */
 export const STATE_CHECK = "(state)";
@@ -61,7 +65,9 @@ export const expandTrace = (
   { compose }: Pick<Declarations, "compose"> = NO_DECLARATIONS,
 ): Omit<Trace, "events"> & { readonly events: readonly ExpandedStep[] } =>
   compose.size === 0 &&
-  trace.events.every(({ event }) => event.before === undefined && !isIndeterminate(event))
+  trace.events.every(
+    ({ event }) => event.before === undefined && event.silent === undefined && !isIndeterminate(event),
+  )
     ? trace
     : { ...trace, events: trace.events.flatMap((located) => expandEvent(located, { compose })) };
 
@@ -79,14 +85,36 @@ export const expandEvent = (
     const stateless = { ...located, event: { ...event, before: undefined, state: undefined } };
     return expandComposition(stateless, stateless.event, declarations).map((step) => ({ ...step, optional }));
   }
-  const steps =
-    event.before === undefined
-      ? expandComposition(located, event, declarations)
-      : stepsWithStateCheck(located, event, declarations);
+  const steps = stepsWithSilentRules(located, event, declarations);
   return isIndeterminate(event) && tookEffect === undefined
     ? steps.map((step) => ({ ...step, indeterminate: true }))
     : steps;
 };
+
+/**
+ * An event's own silent steps happen between two pseudo-steps. They are therefore part of the event, like the steps
+ * of a composition, and every state that they reach is a candidate for explaining why the action is not enabled.
+ */
+const stepsWithSilentRules = (
+  located: LocatedEvent,
+  event: TraceEvent,
+  declarations: Pick<Declarations, "compose">,
+): readonly ExpandedStep[] => {
+  const silentRules = event.silent?.filter(({ times: [, max] }) => max > 0);
+  const expand = event.before === undefined && !silentRules?.length ? expandComposition : stepsWithStateCheck;
+  const steps = expand(located, event, declarations);
+  const [first] = steps;
+  if (silentRules === undefined || first === undefined) return steps;
+  if (silentRules.length === 0) return steps.with(0, { ...first, followsStateCheck: true });
+  const opening = { ...first, event: { seq: event.seq, action: STATE_CHECK } };
+  return [
+    { ...opening, hasNextStep: true, followsStateCheck: true },
+    ...steps.with(0, { ...first, silentRules }),
+  ];
+};
+
+/** Returns an event that matches each step of a rule. */
+export const eventOfRule = ({ times: _, ...step }: SilentRule): TraceEvent => ({ seq: 0, ...step });
 
 /** Returns the event's steps, preceded by a pseudo-step that checks its `before` state. */
 const stepsWithStateCheck = (

@@ -8,7 +8,7 @@ import { writeTraceSpec } from "./traceSpec.ts";
 import { rewriteBinders } from "./binders.ts";
 import { buildGuardQueries, type GuardQueries } from "./guardQueries.ts";
 import { printText } from "./moduleMessages.ts";
-import { planSilentSteps } from "./silentSteps.ts";
+import { planSilentStepsOf } from "./silentSteps.ts";
 import type { BatchTables } from "./tables.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 
@@ -37,13 +37,13 @@ export const writeProbeFiles = async (
   const eventNumbers = batch.tables.traces;
   const tables = { ...batch.tables, traces: eventNumbers.map((events) => events.slice(0, -1)) };
   const guardQueries = depths.some((depth) => depth <= 1) ? buildGuardQueries(spec, tables) : undefined;
-  const plan = planSilentSteps(spec);
+  const plan = planSilentStepsOf(traces, spec);
   const definitions = loggedDefinitions(traces, spec);
   const files = await writeTraceSpec(spec, {
     ...{ ...batch, runDir, tables, recorders: [] },
     name: "Conf_Explain",
     silent: plan,
-    lines: probeLines(spec, { tables, probes, depths, guardQueries, definitions }),
+    lines: probeLines(spec, { tables, probes, depths, guardQueries, definitions, maxSilent: plan?.max }),
     // The last matched step leads to the state in which the guards are evaluated.
     exploredPredicate: "Conf_Less(Conf_Inc(Conf_l), Conf_End[Conf_tid])",
     next: "Conf_FollowOrProbe",
@@ -79,6 +79,7 @@ const withoutLastState = (trace: Segment): Segment => {
 interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths"> {
   readonly tables: BatchTables;
   readonly definitions: readonly string[];
+  readonly maxSilent: number | undefined;
   readonly guardQueries: GuardQueries | undefined;
 }
 
@@ -90,13 +91,12 @@ interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths"> {
  */
 const probeLines = (
   spec: LoadedSpec,
-  { tables, probes, depths, guardQueries, definitions }: ProbeRequest,
+  { tables, probes, depths, guardQueries, definitions, maxSilent }: ProbeRequest,
 ): readonly string[] => {
   const values = [...spec.model.variables.map(({ name }) => name), ...definitions];
   // Evaluating properties is expensive, so it is done only on request.
   const violationsText =
     guardQueries === undefined ? "{}" : "IF Conf_IsQueried(1) THEN Conf_Violated(Conf_own) ELSE {}";
-  const maxSilent = planSilentSteps(spec)?.max;
   return [
     `Conf_Current == <<${values.join(", ")}>>`,
     `Conf_Successor == <<${values.map((name) => `(${name})'`).join(", ")}>>`,
@@ -130,7 +130,7 @@ const nextStateLines = (maxSilent: number | undefined): readonly string[] =>
   maxSilent === undefined
     ? ["Conf_FollowOrProbe == Conf_Follow \\/ Conf_Probes"]
     : [
-        `Conf_Beyond == Conf_AtEnd /\\ Conf_tid' = Conf_tid /\\ Conf_Silent(${maxSilent + 1})`,
+        `Conf_Beyond == Conf_AtEnd /\\ Conf_tid' = Conf_tid /\\ Conf_Silent(${maxSilent + 1}, Conf_l)`,
         "Conf_FollowOrProbe == Conf_Follow \\/ Conf_Probes \\/ Conf_Beyond",
       ];
 
@@ -141,7 +141,7 @@ const nextStateLines = (maxSilent: number | undefined): readonly string[] =>
 const beyondBoundText = (maxSilent: number | undefined): string =>
   maxSilent === undefined
     ? ""
-    : `IF Conf_Less(${maxSilent}, Conf_silentCount) THEN ${printText("beyond", "Conf_Current")} /\\ FALSE ELSE`;
+    : `IF Conf_Less(${maxSilent}, Conf_silentCount) /\\ Conf_ruleCounts = <<>> THEN ${printText("beyond", "Conf_Current")} /\\ FALSE ELSE`;
 
 const probeDefinition = (
   probe: ActionOccurrence,

@@ -3,6 +3,7 @@ import { NO_DECLARATIONS, type Declarations, type ActionOccurrence } from "../..
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import type { Segment, SilentRule } from "../input/composition.ts";
 import type { Divergence, SilentReport } from "../checkReport.ts";
 
 /** The default maximum number of silent steps before an event. */
@@ -52,6 +53,16 @@ export const planSilentSteps = ({
     isExplicit: maxSilent !== undefined,
   };
 };
+
+/** Like `planSilentSteps`, but returns an empty plan if the only silent steps are those of individual events. */
+export const planSilentStepsOf = (
+  traces: readonly Pick<Segment, "events">[],
+  spec: LoadedSpec,
+): SilentPlan | undefined =>
+  planSilentSteps(spec) ??
+  (traces.some(({ events }) => events.some(({ silentRules }) => silentRules))
+    ? { occurrences: [], max: 0, isExplicit: true }
+    : undefined);
 
 /**
  * Returns whether an occurrence is silent. A silent action that only combines other actions is expanded into
@@ -114,6 +125,7 @@ export const applySilentBound = (
   { plan, boundReached }: { readonly plan: SilentPlan; readonly boundReached: boolean },
 ): { readonly divergence: Divergence } | { readonly reason: string } => {
   const { max, isExplicit } = plan;
+  if (max === 0) return { divergence };
   if (isExplicit || !boundReached) return { divergence: { ...divergence, silent: { max, boundReached } } };
   const { event, line, action } = divergence;
   return {
@@ -121,6 +133,19 @@ export const applySilentBound = (
       `event ${event} (line ${line}), ${action ?? "a step to the logged state"}, does not match the spec within ` +
       `${max} silent steps, but more silent steps would reach new states: set the limit per event with ` +
       "--max-silent, or maxSilent in the config file",
+  };
+};
+
+/** Adds a reason to a divergence that occurs before an event's action, if the event requires silent steps. */
+export const withRequiredSteps = (divergence: Divergence, rules: readonly SilentRule[] = []): Divergence => {
+  const required = rules.flatMap(({ action, times: [min] }) => (min > 0 ? `at least ${min} ${action}` : []));
+  if (required.length === 0) return divergence;
+  const message = `no sequence of silent steps with ${required.join(" and ")} leads to this event`;
+  const differences = divergence.why.filter(({ kind }) => kind === "state");
+  return {
+    ...divergence,
+    summary: message,
+    why: [{ kind: "disabled", action: divergence.action ?? "", message }, ...differences],
   };
 };
 

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { occurrencesOf, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { ModelValueNames } from "../../spec/moduleText.ts";
-import type { ExpandedStep, Segment } from "../input/composition.ts";
+import { eventOfRule, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { createNumbering, memoize } from "../../collections.ts";
 import { canReplaceDomain } from "./binders.ts";
 import { encodeInitialValues } from "./initialValues.ts";
@@ -51,6 +51,11 @@ export interface BatchTables {
    * precede these steps.
    */
   readonly stepsWithLoggedPreState: readonly (readonly number[])[];
+  /** For each trace, the silent rules of the steps that have any, by the index of the step. */
+  readonly silentRules: readonly ReadonlyMap<
+    number,
+    readonly (readonly [event: number, min: number, max: number])[]
+  >[];
   /**
    * For each trace, its possible start states as `<<value, ...>>`. An empty list means the spec's initial
    * states.
@@ -121,6 +126,7 @@ export const buildTables = (
   return {
     ...{ actions, variables, parameters, hasOptionalEvents, representativeEvents },
     traces: traces.map((trace) => trace.events.map(internEvent)),
+    silentRules: traces.map((trace) => internRules(trace, internEvent)),
     args: args.items,
     events: events.items,
     completeValues: columns.map((column) => column.completeValues.items),
@@ -134,6 +140,26 @@ export const buildTables = (
     ),
   };
 };
+
+const internRules = (
+  { events }: Segment,
+  intern: (step: ExpandedStep) => number,
+): BatchTables["silentRules"][number] =>
+  new Map(
+    events.flatMap(({ line, silentRules }, index) =>
+      silentRules
+        ? [
+            [
+              index,
+              silentRules.map((rule) => [intern({ line, event: eventOfRule(rule) }), ...rule.times] as const),
+            ] as const,
+          ]
+        : [],
+    ),
+  );
+
+export const hasSilentRules = ({ silentRules }: BatchTables): boolean =>
+  silentRules.some(({ size }) => size > 0);
 
 /**
  * Returns the `OPTIONAL` mode of a step. Only the search treats an indeterminate operation as all-or-nothing;
@@ -175,7 +201,10 @@ const collectLoggedNames = (traces: readonly Segment[], spec: LoadedSpec) => {
   const args = new Set<string>();
   const loggedNames = new Set<string>();
   for (const { events } of traces)
-    for (const { event } of events) {
+    for (const event of events.flatMap((step) => [
+      step.event,
+      ...(step.silentRules?.map(eventOfRule) ?? []),
+    ])) {
       if (event.action !== undefined) actionNames.add(event.action);
       for (const name of Object.keys(event.args ?? {})) args.add(`${event.action ?? ""} ${name}`);
       for (const variable of Object.keys(event.state ?? {})) loggedNames.add(variable);

@@ -9,7 +9,7 @@ import {
   type GeneratedModule,
   type Registers,
 } from "../../spec/writeModule.ts";
-import { SILENT_MODULE, SILENT_RECORDER, silentStepLines } from "./silentModule.ts";
+import { SILENT_MODULE, SILENT_RECORDER, silentRuleTable, silentStepLines } from "./silentModule.ts";
 import { initialPredicateText, hasInitialValues } from "./initialValues.ts";
 import { combineRecorders, type StepRecorder } from "./stepRecorder.ts";
 import type { SilentPlan } from "./silentSteps.ts";
@@ -57,7 +57,7 @@ export const writeTraceSpec = (spec: LoadedSpec, module: TraceSpec): Promise<Gen
   return writeModule(spec, {
     ...module,
     lines: [...traceSpecLines(spec, module, combinedRecorder), ...module.lines],
-    data: [...traceData(tables), ...data],
+    data: [...traceData(tables), ...(silent ? [silentRuleTable(tables)] : []), ...data],
     bundled: [TRACE_SPEC_BASE_MODULE, ...(silent === undefined ? [] : [SILENT_MODULE]), ...staticModules],
     behaviour: { init: "Conf_Init", next },
     view: combinedRecorder.initially.length > 0 ? "Conf_View" : undefined,
@@ -137,7 +137,7 @@ const traceSpecLines = (
       "Conf_Working",
       "Conf_tid' = Conf_tid",
       ...collect("everyStep"),
-      silent ? `(Conf_Event \\/ Conf_Silent(${silent.max}))` : "Conf_Event",
+      silent ? `(Conf_Event \\/ Conf_Silent(${silent.max}, Conf_l))` : "Conf_Event",
     ]),
   ];
 };

@@ -16,7 +16,8 @@ import {
   type LocatedCycle,
   buildSilentReport,
   applySilentBound,
-  planSilentSteps,
+  planSilentStepsOf,
+  withRequiredSteps,
 } from "../module/silentSteps.ts";
 import { createUnexplainedDivergence } from "../explain/divergence.ts";
 import { explainUnmetObligations } from "../explain/unmetObligations.ts";
@@ -266,6 +267,7 @@ const buildTraceReport = (
       ? {}
       : { divergence, ...(blockedEvents.length > 0 && { waiting: blockedEvents }) }),
     ...reportPending(result),
+    ...(eventResult.mismatch && { mismatch: eventResult.mismatch }),
     search: { ...search, decidedBy: DECIDED_BY[verdict] },
     ...(verdict === "inconclusive" ? { cause, reason, ...locateEvaluationError(result) } : {}),
     ...(expect && {
@@ -300,7 +302,7 @@ const locateEvaluationError = ({ evaluationError, trace }: SegmentResult): Pick<
 };
 
 /** The result for a segment in terms of logged events rather than spec steps. */
-interface EventLevelResult extends Pick<TraceReport, "matched" | "silent"> {
+interface EventLevelResult extends Pick<TraceReport, "mismatch" | "matched" | "silent"> {
   readonly divergence: Divergence | null;
   /** Why the mismatch is inconclusive. */
   readonly cause?: InconclusiveCause;
@@ -320,7 +322,7 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
     (result.unmet && explainUnmetObligations(result, result.unmet, spec)) ??
     explanation?.divergence ??
     (outcome === "rejected" ? createUnexplainedDivergence(result) : null);
-  const plan = planSilentSteps(spec);
+  const plan = planSilentStepsOf([trace], spec);
   // Only the explanation looks beyond a bound that the user specified.
   const boundReached = plan?.isExplicit === true ? explanation?.boundReached === true : hitSilentBound;
   const counts = {
@@ -330,7 +332,7 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
     }),
   };
   // There is no such event if the trace has no valid initial state.
-  const { file, part, checkedEvent } = trace.events[matched] ?? {};
+  const { file, part, checkedEvent, silentRules } = trace.events[matched] ?? {};
   const locatedDivergence = divergence && {
     ...divergence,
     ...(file !== undefined && { file }),
@@ -338,8 +340,11 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
     ...(checkedEvent && { action: checkedEvent.action ?? null, args: checkedEvent.args ?? {} }),
   };
   if (locatedDivergence === null || plan === undefined) return { ...counts, divergence: locatedDivergence };
-  const boundedResult = applySilentBound(locatedDivergence, { plan, boundReached });
+  const boundedResult = applySilentBound(withRequiredSteps(locatedDivergence, silentRules), {
+    plan,
+    boundReached,
+  });
   return "reason" in boundedResult
-    ? { ...counts, divergence: null, cause: "silent-bound", ...boundedResult }
+    ? { ...counts, divergence: null, cause: "silent-bound", mismatch: locatedDivergence, ...boundedResult }
     : { ...counts, ...boundedResult };
 };

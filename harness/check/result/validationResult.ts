@@ -110,7 +110,9 @@ export const buildCheckReport = ({
   const coverageCounts = traces.flatMap(({ outcome }) => outcome.coverage ?? []);
   const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   const coverage = spec.coverage && sumCoverage(spec.coverage, coverageCounts);
-  const silent = spec.isSilent && { silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)) };
+  const silent = (spec.isSilent || traces.some(({ outcome }) => outcome.report.silent)) && {
+    silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)),
+  };
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
   // An interrupted check has not validated every trace.
   const isInterrupted = report.errors.some(({ code }) => code === "INC061");

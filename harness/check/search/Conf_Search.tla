@@ -8,6 +8,6 @@ EXTENDS Conf_Data
 \* Searches the runs in Conf_Search.txt and prints the results, prefixed with the given marker.
 Conf_RunSearch(Conf_mark) == FALSE
 
-\* Passes the label of the silent step that TLC has just generated to the search.
+\* Passes the label of a step to the search. The label 0 says that the step with the latest label is complete.
 Conf_Label(Conf_label) == FALSE
 =============================================================================

@@ -143,15 +143,21 @@ const serializeRuns = (
     const eventIndexes = events.map(({ offset, steps }) =>
       steps.map((_, step) => (numbers[offset + step] ?? 0) - 1),
     );
+    // Only the second step of an event can have rules.
+    const rules = events.map(
+      ({ offset, steps }) => (steps[1] && tables.silentRules[runIndex]?.get(offset + 1)) ?? [],
+    );
+    const withRules = (indexes: readonly number[], index: number): Footprint =>
+      footprintOf([...indexes, ...(rules[index] ?? []).map(([number]) => number - 1)]);
     // A single trace is totally ordered, so its verdict needs no footprints.
     const footprints =
-      usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(footprintOf) : undefined;
+      usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(withRules) : undefined;
     const isReadOnly = (index: number): boolean =>
       footprints?.[index]?.every(({ mode }) => mode === "read") ?? false;
     const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
     const serializeTiming = createTimingSerializer(segment, spec);
     const serializeEvent = ({ steps, process, predecessors, ...event }: RunEvent, index: number): string => {
-      const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))}`;
+      const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))} ${encodeList(rules[index]?.flat() ?? [])}`;
       const eventFlags = encodeFlags(
         event.isIndeterminate,
         event.isDetached,
@@ -162,10 +168,7 @@ const serializeRuns = (
       return `${eventFlags} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
     };
     return [
-      events.reduce(
-        (count, { process, isDetached }) => (isDetached ? count : Math.max(count, process + 1)),
-        0,
-      ),
+      countProcesses(events),
       initialValueNumbers.get(tables.initialValues[runIndex] ?? ""),
       ...[segment.hasNextSegment === true, usesReductions, isEveryOrder, segment.isComplete === true].map(
         Number,
@@ -179,6 +182,9 @@ const serializeRuns = (
     ].join("\n");
   });
 };
+
+const countProcesses = (events: readonly RunEvent[]): number =>
+  events.reduce((count, { process, isDetached }) => (isDetached ? count : Math.max(count, process + 1)), 0);
 
 /** The placeholder for events whose footprints the search does not use. */
 const NO_FOOTPRINT: Footprint = [];

@@ -1,3 +1,5 @@
+import type { ActionOccurrence } from "../../spec/actionContext.ts";
+import { hasSilentRules } from "../module/tables.ts";
 import type { Expression } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { tupleText } from "../../spec/moduleText.ts";
@@ -95,8 +97,9 @@ export const writeSearchModule = async (
       "VARIABLE Conf_unused",
       `Conf_Init == \\E Conf_tid \\in {Conf_given} : Conf_tid /= 0 /\\ Conf_unused = 0 /\\ ${initialPredicateText(spec, tables)}`,
       "Conf_Next == FALSE /\\ Conf_unused' = 0",
-      ...stepLines(spec, tables, steps),
+      ...stepLines(spec, tables, hasSilentRules(tables) ? withLabels(steps, spec) : steps),
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
+      "Conf_TakeSilently == Conf_Take /\\ Conf_Label(0)",
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
       ...(plan === undefined ? [] : silentStepLines(plan, steps.forOccurrence)),
       ...searchProperties(spec).flatMap(({ define }, index) => define(`Conf_Property${index}`)),
@@ -106,6 +109,26 @@ export const writeSearchModule = async (
   });
   return { ...files, values, branchVariables: recorder?.variables ?? [] };
 };
+
+/** The occurrences that the labels of silent steps refer to: first the silent actions, then all actions. */
+export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence[] => [
+  ...(planSilentSteps(spec)?.occurrences ?? []),
+  ...spec.shape.occurrences,
+];
+
+const labelText = ({ args }: ActionOccurrence, index: number): string =>
+  `Conf_Label(<<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>)`;
+
+/** Makes every step report its action and arguments, because the silent rules of an event may leave them open. */
+const withLabels = (steps: StepTexts, spec: LoadedSpec): StepTexts => ({
+  ...steps,
+  forOccurrence: (occurrence, constraints = { beforeAction: [], afterAction: [] }) => {
+    const label = labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence));
+    return occurrence.args.length === 0
+      ? `(${steps.forOccurrence(occurrence, constraints)}) /\\ ${label}`
+      : steps.forOccurrence(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
+  },
+});
 
 const eventAction = (name: string, step: string): readonly string[] =>
   conjunctionLines(name, ["Conf_CompleteState(Conf_e)", step], "\\E Conf_e \\in {Conf_given} :");
@@ -121,7 +144,7 @@ const silentStepLines = (
   const steps = (isFiltered: boolean): string =>
     occurrences
       .map((occurrence, index) => {
-        const label = `Conf_Label(<<${index + 1}, <<${occurrence.args.map(({ text }) => text).join(", ")}>>>>)`;
+        const label = `${labelText(occurrence, index)} /\\ Conf_Label(0)`;
         // Non-constant arguments may only be defined where the action is enabled.
         const constantArgs = occurrence.args.map(({ text, constant }) => (constant ? text : "0")).join(", ");
         const relevanceCheck = isFiltered

@@ -10,7 +10,7 @@ import { parseStep } from "../module/moduleMessages.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";
-import { searchProperties } from "./searchModule.ts";
+import { labelledOccurrences, searchProperties } from "./searchModule.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { slowSearchWarning, type StateCounts } from "./slowSearch.ts";
 import { parseStates, parseSearchValue } from "./states.ts";
@@ -228,7 +228,7 @@ const pathResult = (
   const offsets = [0];
   for (const { index } of order) offsets.push((offsets.at(-1) ?? 0) + (events[index]?.steps.length ?? 0));
   const stepCount = (count: number): number => offsets[count] ?? 0;
-  const plan = planSilentSteps(spec);
+  const [plan, occurrences] = [planSilentSteps(spec), labelledOccurrences(spec)];
   const matched = output.end === "witness" ? trace.events.length : stepCount(path.length) + next.step;
   // A first event without an action may log the initial state, which is not a step.
   const initialEvent = segment.start === undefined ? path[0] : undefined;
@@ -245,7 +245,7 @@ const pathResult = (
     matched: output.order === undefined ? -1 : matched,
     search: { mode, moves: output.moves, reductions: output.reductions ?? [] },
     silent: silent.flatMap(([count, step, label]) => {
-      const parsedStep = parseStep(parseSearchValue(label), plan?.occurrences ?? []);
+      const parsedStep = parseStep(parseSearchValue(label), occurrences);
       return parsedStep === null ? [] : [{ before: stepCount(count) + step + 1, ...parsedStep }];
     }),
     cycles: cycles.map(([event, actions]) =>

@@ -62,11 +62,13 @@ public final class Evaluator {
   }
 
   /** The actions of the generated module. */
-  static final int TAKE = 0, STUTTER = 1, SILENT = 2, RELEVANT_SILENT = 3;
-  private static final String[] ACTIONS = {"Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_RelevantSilent"};
+  static final int TAKE = 0, STUTTER = 1, SILENT = 2, TAKE_SILENTLY = 3, RELEVANT_SILENT = 4;
+  private static final String[] ACTIONS = {
+      "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_TakeSilently", "Conf_RelevantSilent"};
 
   /** The labels of the silent steps that TLC is generating. */
   private static List<Value> labels;
+  private static Value latestLabel;
 
   final Batch batch;
   final List<Property> properties;
@@ -80,9 +82,10 @@ public final class Evaluator {
     module = batch.module;
   }
 
-  /** The last conjunct of each silent step calls this, so the labels are in the order of the successors. */
+  /** The last conjunct of each silent step passes 0, so the labels are in the order of the successors. */
   public static void label(Value label) {
-    if (labels != null) labels.add(label);
+    if (!(label instanceof IntValue)) latestLabel = label;
+    else if (labels != null) labels.add(latestLabel);
   }
 
   Evaluator withoutProperties() {
@@ -139,6 +142,7 @@ public final class Evaluator {
       result.failure = failure;
     } finally {
       labels = null;
+      latestLabel = null;
     }
     if (key != null && batch.isPure) cache.put(key, result);
     return result;

@@ -16,6 +16,8 @@ final class Event {
   /** For each step, the number of its kind and its flags. */
   final int[] kinds;
   final int[] stepFlags;
+  /** The silent steps that the event allows before its second step. */
+  final SilentRules rules;
   /** Equal for events that have the same steps. */
   final int shape;
   final Footprint footprint;
@@ -40,11 +42,13 @@ final class Event {
   /** PersistentSets computes this on demand. */
   int[] lastConflicts;
 
-  Event(int id, int flags, int[] kinds, int[] stepFlags, int shape, Footprint footprint, int firstUse) {
+  Event(
+      int id, int flags, int[] kinds, int[] stepFlags, SilentRules rules, int shape, Footprint footprint, int firstUse) {
     this.id = id;
     this.flags = flags;
     this.kinds = kinds;
     this.stepFlags = stepFlags;
+    this.rules = rules;
     this.shape = shape;
     this.footprint = footprint;
     this.firstUse = firstUse;
@@ -52,7 +56,7 @@ final class Event {
 
   /** Returns a copy of the event without its position in a run. */
   Event copy(boolean isOptional) {
-    return new Event(id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, shape, footprint, firstUse);
+    return new Event(id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, rules, shape, footprint, firstUse);
   }
 
   boolean is(int flag) {

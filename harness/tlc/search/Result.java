@@ -150,7 +150,7 @@ final class Result {
       for (Node from : node.label == null ? nodesOf(node.parent.cut) : List.of(node.parent)) {
         if (node.label == null && from.stepOf(node.event) != node.done - 1) continue;
         for (Successors next :
-            node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.allSilent(from)))
+            node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.silentStepsTo(node)))
           for (int i = 0; i < next.states.size(); i++) {
             boolean isSame = next.states.get(i) == node.state
                 && (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));

@@ -54,8 +54,8 @@ final class Run {
     run.starts = new Value[in.number()];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
     for (int id = 0, count = in.number(); id < count; id++) {
-      Event event =
-          new Event(id, in.number(), in.numbers(), in.numbers(), in.number(), footprints[in.number()], in.number());
+      Event event = new Event(id, in.number(), in.numbers(), in.numbers(), SilentRules.read(in), in.number(),
+          footprints[in.number()], in.number());
       int process = in.number();
       List<Event> predecessors = new ArrayList<>();
       for (int other : in.numbers()) predecessors.add(run.events.get(other));

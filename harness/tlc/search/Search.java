@@ -3,6 +3,7 @@ package conformance;
 import conformance.Evaluator.State;
 import conformance.Evaluator.Successors;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,6 +41,8 @@ final class Search {
     int done;
     /** The silent steps since the latest step of an event. */
     int silent;
+    /** If the rules of the event apply here, the number of steps that each rule has taken. Null otherwise. */
+    int[] ruleCounts;
 
     /** The triggered instances of obligations, sorted. Null if they have not been computed. */
     List<Obligations.Instance> instances;
@@ -236,7 +239,8 @@ final class Search {
     int stage = node.stage;
     int debt = node.debt + (penalty(node) == LAST_RESORT ? NEEDLESS_SILENT : penalty(node));
     List<Node> children = new ArrayList<>();
-    if (stage == RELEVANT_SILENT || stage == ANY_SILENT) takeSilent(node, stage == RELEVANT_SILENT, children);
+    if (stage == ANY_SILENT && node.ruleCounts != null) takeByRules(node, children);
+    else if (stage == RELEVANT_SILENT || stage == ANY_SILENT) takeSilent(node, stage == RELEVANT_SILENT, children);
     else if (node.cursor < node.moves.length) take(node, node.moves[node.cursor++], children);
     if (node.moves == null || node.cursor == node.moves.length) nextStage(node);
     if (node.stage != CLOSED) enqueue(node);
@@ -270,6 +274,7 @@ final class Search {
       node.moves = node.isInsideEvent() || node.cut.invoked == null ? null : candidates.detachedAt(node);
       return node.moves != null;
     }
+    if (node.ruleCounts != null) return stage == ANY_SILENT;
     if (!allowsSilent(node)) return false;
     if (stage == RELEVANT_SILENT) return node.isStuck && node.silent < batch.maxRelevantSilent;
     if (node.silent >= batch.maxSilent && !batch.isBoundGiven) bounded.add(node);
@@ -279,13 +284,18 @@ final class Search {
   private boolean allowsSilent(Node node) {
     if (!batch.hasSilent) return false;
     if (node.isInsideEvent()) return (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
+    boolean awaitsInitial = false;
     for (Event event : node.cut.ready(run))
-      if (!event.is(Event.INITIAL)) return true;
+      if (event.is(Event.INITIAL)) awaitsInitial = true;
+      else if ((event.stepFlags[0] & Event.DIRECT) == 0) return true;
+    for (Cut.Link link = node.cut.invoked; link != null && !awaitsInitial; link = link.next)
+      if (!node.used.get(link.event.process) && (link.event.stepFlags[0] & Event.DIRECT) == 0) return true;
     // A node without events is only expanded if it has obligations to meet.
     return node.cut.events == run.required;
   }
 
   private int penalty(Node node) {
+    if (node.ruleCounts != null && node.isStuck) return 0;
     if (isGuided(node) && (node.stage != EVENTS || node.cursor > 0)) return LAST_RESORT;
     if (node.stage == DETACHED) return (node.isStuck ? DETACHED_IF_STUCK : DETACHED_OTHERWISE) + node.cursor;
     if (node.stage == ANY_SILENT) return defersSilent ? LAST_RESORT : NEEDLESS_SILENT;
@@ -303,7 +313,9 @@ final class Search {
   private void take(Node node, Event event, List<Node> children) {
     int step = node.isInsideEvent() ? node.done : 0;
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
-    for (State state : successors(node, event, step)) children.add(child(node, state, event, step + 1));
+    if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
+    if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0)
+      for (State state : successors(node, event, step)) children.add(child(node, state, event, step + 1));
     if (step == 0 && event.is(Event.INDETERMINATE) && !event.is(Event.DETACHED)) {
       // The operation as a whole had no effect.
       Node child = child(node, node.state, event, event.kinds.length);
@@ -311,8 +323,13 @@ final class Search {
       child.silent = node.silent;
       children.add(child);
     }
-    if (!children.isEmpty() && node.stage == EVENTS) node.isStuck = false;
+    if (!children.isEmpty() && node.stage == EVENTS)
+      node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
     if (children.isEmpty() && run.everyOrder) mismatches.add(new Obstacle(node, event, null));
+  }
+
+  private boolean isBlocked(Node node) {
+    return node.isInsideEvent() && successors(node, node.event, node.done).isEmpty();
   }
 
   /** The states to which a step of an event leads. An optional step may also leave the state as it is. */
@@ -344,6 +361,7 @@ final class Search {
     node.cut = parent.cut;
     node.used = parent.used;
     node.guided = parent.guided;
+    if (event != null && event.rules != null && done == 1) node.ruleCounts = new int[event.rules.size()];
     if (event == null || node.isInsideEvent()) return node;
     node.guided = isGuided(parent) && guide.get(parent.guided) == event ? parent.guided + 1 : -1;
     if (event.is(Event.DETACHED)) {
@@ -374,7 +392,30 @@ final class Search {
     }
   }
 
-  Successors allSilent(Node node) {
+  private void takeByRules(Node node, List<Node> children) {
+    SilentRules rules = node.event.rules;
+    for (int rule = 0; rule < rules.size(); rule++) {
+      if (!rules.allowsMore(rule, node.ruleCounts)) continue;
+      Successors successors = evaluator.step(node.state, Evaluator.TAKE_SILENTLY, rules.kind(rule));
+      List<State> states = note(node, null, successors);
+      for (int i = 0; i < states.size(); i++) {
+        Node child = silentChild(node, states.get(i));
+        child.label = successors.labels.get(i);
+        child.ruleCounts = node.ruleCounts.clone();
+        child.ruleCounts[rule]++;
+        children.add(child);
+      }
+    }
+  }
+
+  /** Returns the evaluation that includes the silent step to a node. */
+  Successors silentStepsTo(Node node) {
+    if (node.ruleCounts == null) return allSilent(node.parent);
+    int rule = Arrays.mismatch(node.ruleCounts, node.parent.ruleCounts);
+    return evaluator.step(node.parent.state, Evaluator.TAKE_SILENTLY, node.event.rules.kind(rule));
+  }
+
+  private Successors allSilent(Node node) {
     return evaluator.step(node.state, Evaluator.SILENT, 0);
   }
 
@@ -471,6 +512,7 @@ final class Search {
       boolean isSameStep =
           node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
       if (!isSameStep || twin.silent > node.silent) continue;
+      if (node.ruleCounts != null && !node.event.rules.cover(twin.ruleCounts, node.ruleCounts)) continue;
       if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
       if (twin.used.equals(node.used)) return true;
       if (run.reduces && isSubset(twin.used, node.used)) return candidates.applied(Candidates.SUBSUMPTION);

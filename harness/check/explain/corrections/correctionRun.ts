@@ -8,7 +8,7 @@ import { prepareBatch } from "../../module/batch.ts";
 import { bindersWithoutLargeDomains } from "../../module/binders.ts";
 import { eventWithoutStateText, writeTraceSpec } from "../../module/traceSpec.ts";
 import type { StepRecorder } from "../../module/stepRecorder.ts";
-import { planSilentSteps, type SilentPlan } from "../../module/silentSteps.ts";
+import { planSilentStepsOf, type SilentPlan } from "../../module/silentSteps.ts";
 import { occurrenceText, type ActionOccurrence } from "../../../spec/actionContext.ts";
 import { printText, parseStep } from "../../module/moduleMessages.ts";
 import { createNumbering } from "../../../collections.ts";
@@ -51,7 +51,7 @@ export const runCorrections = async (
   const tables = buildCorrectionTables(tasks);
   const traces = tasks.map(({ trace }) => trace);
   const batch = prepareBatch(traces, spec, session.clashes);
-  const plan = planSilentSteps(spec);
+  const plan = planSilentStepsOf(traces, spec);
   batch.registers.allocate("Conf_TryStates", "0", [traces.length]);
   batch.registers.allocate("Conf_TryBest", `Conf_Offset(Conf_TryK[Conf_n], ${MIN_PROGRESS})`, [
     traces.length,
@@ -164,13 +164,14 @@ const generateVariantLines = (silent: SilentPlan | undefined): readonly string[]
     `  /\\ ${eventCondition}`,
     "  /\\ \\E Conf_u \\in {Conf_TryM[Conf_TryS[Conf_tid][Conf_Offset(Conf_l, Conf_TryZ[Conf_tid])]]} :",
     "       \\E Conf_n \\in Conf_Upto(Conf_Len(Conf_u)) : Conf_TryBegin(Conf_u[Conf_n])",
+    "Conf_TryAt == IF Conf_item = 0 THEN Conf_l ELSE Conf_TryPlace(Conf_TryV[Conf_variant][1][Conf_item][1])",
     "Conf_TryStride ==",
     "  /\\ Conf_tid' = Conf_tid",
     "  /\\ Conf_variant' = Conf_variant",
     `  /\\ ((${eventCondition} /\\ (IF Conf_item = 0 THEN Conf_TryTail(Conf_l) ELSE Conf_TryItem(Conf_variant, Conf_item)))`,
     silent === undefined
       ? "     )"
-      : `      \\/ (Conf_item' = Conf_item /\\ Conf_found' = Conf_found /\\ Conf_Silent(${silent.max})))`,
+      : `      \\/ (Conf_item' = Conf_item /\\ Conf_found' = Conf_found /\\ Conf_Silent(${silent.max}, Conf_TryAt)))`,
     "Conf_TryRepair == IF Conf_variant = 0 THEN Conf_Follow \\/ Conf_TryBranch ELSE Conf_TryStride",
   ];
 };

@@ -65,7 +65,9 @@ const leastGrowth = (variable: string, steps: readonly ExpandedStep[], facts: Sp
     // A name that is not an action checks the current or the initial state.
     return bounds.length === 0 ? 0 : Math.min(...bounds);
   });
-  if (declarations?.silent.some((action) => growthOfAction(action) < 0)) return -Infinity;
+  const ownSilent = steps.flatMap(({ silentRules = [] }) => silentRules.map(({ action }) => action));
+  if ([...(declarations?.silent ?? []), ...ownSilent].some((action) => growthOfAction(action) < 0))
+    return -Infinity;
   return steps.reduce((sum, { event: { action }, optional, indeterminate }) => {
     const growth = action === undefined ? -Infinity : growthOfAction(action);
     return sum + (optional || indeterminate ? Math.min(0, growth) : growth);

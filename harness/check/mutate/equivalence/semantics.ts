@@ -12,7 +12,7 @@ import { parseTlaValue } from "../../../spec/valueParser.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { constantDefinitions } from "../../module/batch.ts";
 import { createNumbering, memoize } from "../../../collections.ts";
-import { planSilentSteps } from "../../module/silentSteps.ts";
+import { planSilentStepsOf } from "../../module/silentSteps.ts";
 import { writeTraceSpec } from "../../module/traceSpec.ts";
 import { NEVER_TYPE_SAFE } from "../../module/analysis/typeClashes.ts";
 import { buildTables } from "../../module/tables.ts";
@@ -121,7 +121,7 @@ const writeSemanticsModule = (
   const traces = tasks.map(({ trace }) => trace);
   const names = createModelValueNames();
   const registers = createRegisters();
-  const plan = planSilentSteps(spec);
+  const plan = planSilentStepsOf(traces, spec);
   registers.allocate("Conf_Printed", "0", [tasks.length]);
   return writeTraceSpec(spec, {
     ...{ runDir, names, registers },

@@ -89,6 +89,7 @@ Conf_IsPart(v, p) ==
     [] p[1] = 11 -> \A i \in 1..Len(p[2]) : Conf_Is(v, p[2][i])
     \* The size of a set, or of a function's domain.
     [] p[1] = 16 -> Cardinality(IF Conf_IsFunction(v) THEN DOMAIN v ELSE v) = p[2]
+    [] p[1] = 17 -> \A i \in 1..Len(p[2]) : ~ Conf_Is(v, p[2][i])
 
 (***************************************************************************)
 (* Conf_MatchesChange(v, o, p) matches a value v, whose previous value was o,     *)
@@ -153,6 +154,68 @@ LOCAL Conf_BagBecame(v, o, p) ==
   /\ \A e \in DOMAIN o : e \in DOMAIN v \/ o[e] + Conf_More(e, p[2]) = 0
   /\ \A i \in 1..Len(p[2]) : p[2][i][3] = 0 \/ Conf_Has(DOMAIN v, p[2][i]) \/ Conf_Has(DOMAIN o, p[2][i])
 
+(***************************************************************************)
+(* Bipartite matching by augmenting paths. options[x] is the set of places *)
+(* that x may take. taken[r] holds the options of the occupant of place r, *)
+(* or {} if r is free. A move is <<options of the displaced item, taken>>. *)
+(* "\E x \in {e}" makes TLC evaluate e only once.                          *)
+(***************************************************************************)
+RECURSIVE Conf_Place(_, _, _, _)
+Conf_Place(moves, visited, waiting, options) ==
+  IF \E m \in moves : m[1] = {}
+  THEN IF waiting = {} THEN TRUE ELSE
+       \E x \in Conf_One(waiting), m \in Conf_One({n \in moves : n[1] = {}}) :
+         options[x] # {} /\ \E rest \in {waiting \ {x}}, f \in {options} : Conf_Place({<<f[x], m[2]>>}, {}, rest, f)
+  ELSE \E reached \in {TLCEval(UNION {m[1] : m \in moves})} :
+         \E next \in {{LET m == CHOOSE n \in moves : r \in n[1] IN <<m[2][r], [m[2] EXCEPT ![r] = m[1]]>> : r \in reached \ visited}},
+            seen \in {visited \cup reached} :
+           next # {} /\ Conf_Place(next, seen, waiting, options)
+LOCAL Conf_CanPlace(things, places, Fits(_, _)) ==
+  /\ Cardinality(things) <= Cardinality(places)
+  /\ \E options \in {TLCEval([x \in things |-> TLCEval({r \in places : Fits(x, r)})])} :
+       Conf_Place({<<{}, TLCEval([r \in places |-> {}])>>}, {}, DOMAIN options, options)
+
+(***************************************************************************)
+(* Changes with partial elements. An item is <<pattern, id>>. The id is 0  *)
+(* for a partial element, and otherwise identifies the complete value.     *)
+(***************************************************************************)
+LOCAL Conf_Accounts(items, s) == Conf_CanPlace(s, DOMAIN items, LAMBDA e, i : Conf_Is(e, items[i][1]))
+LOCAL Conf_Without(s, t, careful) == TLCEval(IF careful THEN {e \in s : ~ Conf_IsIn(e, t)} ELSE s \ t)
+
+\* Each removed element that is still in the set (kept) must also be one of the added elements.
+RECURSIVE Conf_AddsBack(_, _, _, _, _)
+Conf_AddsBack(kept, needed, added, v, gained) ==
+  /\ Conf_Accounts(added, needed)
+  /\ IF Len(kept) = 0 THEN TRUE ELSE
+     \E e \in IF kept[1][2] = 0 THEN v \ gained ELSE v :
+       Conf_Is(e, kept[1][1]) /\ Conf_AddsBack(Tail(kept), needed \cup {e}, added, v, gained)
+LOCAL Conf_SetChanged(v, o, added, removed, careful) ==
+  /\ careful => Conf_IsSet(v) /\ Conf_IsSet(o)
+  /\ \E gained \in {Conf_Without(v, o, careful)}, lost \in {Conf_Without(o, v, careful)} :
+       /\ Conf_Accounts(removed, lost)
+       /\ \E kept \in {SelectSeq(removed, LAMBDA r : IF r[2] = 0 THEN ~ Conf_Has(lost, r) ELSE Conf_Has(v, r))} :
+            Conf_AddsBack(kept, gained, added, v, gained)
+       /\ \A i \in DOMAIN added : Conf_Has(gained, added[i]) \/ Conf_Has(v, added[i])
+
+\* The added items and the lost copies must pair up with the removed items and the gained copies. An item is
+\* represented by <<index>>, and a copy by <<number, element>>.
+LOCAL Conf_Copies(e, bag) == IF e \in DOMAIN bag THEN bag[e] ELSE 0
+LOCAL Conf_Side(items, bag, other) ==
+  TLCEval({<<i>> : i \in DOMAIN items} \cup
+          UNION {{<<n, e>> : n \in 1..(bag[e] - Conf_Copies(e, other))} : e \in DOMAIN bag})
+LOCAL Conf_Cancels(a, r, v, o) ==
+  IF a[2] # 0 /\ r[2] # 0 THEN a[2] = r[2] ELSE
+  \E e \in DOMAIN v \cup DOMAIN o :
+    Conf_Is(e, a[1]) /\ Conf_Is(e, r[1]) /\ (a[2] = 0 => Conf_Copies(e, v) > 0) /\ (r[2] = 0 => Conf_Copies(e, o) > 0)
+LOCAL Conf_BagChanged(v, o, added, removed, careful) ==
+  /\ careful => Conf_IsFunction(v) /\ (\A e \in DOMAIN v : Conf_IsNumber(v[e])) /\ (\A e \in DOMAIN o : Conf_IsNumber(o[e]))
+  /\ \E left \in {Conf_Side(added, o, v)}, right \in {Conf_Side(removed, v, o)} :
+       /\ Cardinality(left) = Cardinality(right)
+       /\ Conf_CanPlace(left, right, LAMBDA x, y :
+            IF Len(x) = 2 THEN Len(y) = 1 /\ Conf_Is(x[2], removed[y[1]][1])
+            ELSE IF Len(y) = 2 THEN Conf_Is(y[2], added[x[1]][1])
+            ELSE Conf_Cancels(added[x[1]], removed[y[1]], v, o))
+
 Conf_MatchesChange(v, o, p) ==
   CASE p[1] = 10 -> Conf_IsFunction(v) /\ Conf_IsFunction(o) /\ Conf_MatchesChange(v, o, p[2])
     [] p[1] = 11 -> \A i \in 1..Len(p[2]) : Conf_MatchesChange(v, o, p[2][i])
@@ -172,5 +235,8 @@ Conf_MatchesChange(v, o, p) ==
          /\ p[3] => Conf_IsFunction(v) /\ Conf_IsFunction(o)
          /\ \A i \in 1..Len(p[2]) : \E k \in DOMAIN v : Conf_Is(k, p[2][i][1]) /\ Conf_Is(v[k], p[2][i][2])
          /\ Conf_Stayed([k \in Conf_Others(DOMAIN v, p[2]) |-> v[k]], [k \in Conf_Others(DOMAIN o, p[2]) |-> o[k]], p[3])
+    \* "= TRUE" keeps TLC from generating one successor for each way to satisfy the formula.
+    [] p[1] = 18 ->
+         (IF Conf_IsFunction(o) THEN Conf_BagChanged(v, o, p[2], p[3], p[4]) ELSE Conf_SetChanged(v, o, p[2], p[3], p[4])) = TRUE
     [] OTHER -> Conf_Is(v, p)
 =============================================================================

@@ -57,6 +57,10 @@ export const isPartialFunction = (
 ): logged is { readonly "#at": readonly (readonly [ItfValue, ItfValue])[] } =>
   typeof logged === "object" && "#at" in logged;
 
+/** Returns the values that `#noneOf` excludes, or undefined for any other form. */
+export const excludedValues = (logged: LoggedValue): readonly ItfValue[] | undefined =>
+  typeof logged === "object" && "#noneOf" in logged ? (logged["#noneOf"] as readonly ItfValue[]) : undefined;
+
 /** Returns whether a value is complete, with no omitted parts or changes. */
 export const isCompleteValue = (logged: LoggedValue): boolean => !hasKey(logged, PARTIAL_KEYS);
 
@@ -65,7 +69,7 @@ export const containsChange = (logged: LoggedValue): boolean => hasKey(logged, C
 
 /** The keys that denote a logged change. */
 export const CHANGE_KEYS: ReadonlySet<string> = new Set(["#added", "#removed", "#appended", "#changed"]);
-const PARTIAL_KEYS: ReadonlySet<string> = new Set(["#at", "#size", ...CHANGE_KEYS]);
+const PARTIAL_KEYS: ReadonlySet<string> = new Set(["#at", "#size", "#noneOf", ...CHANGE_KEYS]);
 
 const hasKey = (logged: LoggedValue, keys: ReadonlySet<string>): boolean =>
   typeof logged === "object" &&

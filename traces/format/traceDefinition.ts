@@ -40,7 +40,7 @@ const entriesOf = (value: Schema.Codec<ItfValue>) =>
   );
 
 const nonEmpty = Schema.isMinLength(1);
-const Elements = Schema.Array(ValueRef).check(nonEmpty);
+const Elements = Schema.Array(PartialValueRef);
 
 const Digits = Schema.String.check(Schema.isPattern(DECIMAL), Schema.isMaxLength(MAX_DIGITS));
 
@@ -59,6 +59,7 @@ export const Value: Schema.Codec<ItfValue> = Schema.Union([
 const PartialValue: Schema.Codec<ItfValue> = Schema.Union([
   Schema.Struct({ "#at": entriesOf(PartialValueRef).check(nonEmpty) }),
   Schema.Struct({ "#size": int32From(0) }),
+  Schema.Struct({ "#noneOf": Schema.Array(ValueRef) }),
   Schema.Array(PartialValueRef),
   Schema.Struct({ "#tup": Schema.Array(PartialValueRef) }),
   Schema.Struct({ "#map": entriesOf(PartialValueRef) }),
@@ -67,7 +68,7 @@ const PartialValue: Schema.Codec<ItfValue> = Schema.Union([
 ]).annotate({
   identifier: "PartialValue",
   description:
-    "A complete or partial TLA+ value. #at specifies a function, sequence or record at some keys only; #size specifies only the number of elements.",
+    "A complete or partial TLA+ value. #at specifies a function, sequence or record at some keys only; #size specifies only the number of elements; #noneOf allows any value except those listed.",
 });
 
 const StateValue: Schema.Codec<LoggedValue> = Schema.Union([
@@ -75,7 +76,7 @@ const StateValue: Schema.Codec<LoggedValue> = Schema.Union([
   Schema.Struct({ "#added": Elements, "#removed": Schema.optionalKey(Elements) }),
   Schema.Struct({ "#removed": Elements }),
   Schema.Struct({ "#appended": Elements }),
-  Schema.Struct({ "#changed": entriesOf(ValueRef).check(nonEmpty) }),
+  Schema.Struct({ "#changed": entriesOf(PartialValueRef) }),
   PartialValue,
 ]).annotate({
   identifier: "LoggedValue",

@@ -155,7 +155,7 @@ const extraKeys = (key = "", keys: readonly string[]): readonly Violation[] =>
   );
 
 const disallowedTag = (value: unknown, tag: string): readonly Violation[] => {
-  if (tag === "#at" || tag === "#size")
+  if (tag === "#at" || tag === "#size" || tag === "#noneOf")
     return malformed(`a complete value (${tag} is not allowed here)`, value);
   return CHANGE_KEYS.has(tag)
     ? malformed(

@@ -1,4 +1,4 @@
-import type { ItfValue } from "../../../traces/format/itf.ts";
+import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { entriesOf, int, seq, string, type TlaValue } from "../../spec/value.ts";
 import type { Change } from "./requiredValue.ts";
 import { tlaSet, tlaBoolean, tuple } from "./tlaText.ts";
@@ -31,10 +31,13 @@ const KIND = {
   items: 14,
   changed: 15,
   size: 16,
+  noneOf: 17,
+  /** Like `items`, for a change in which some elements are partial. */
+  partialItems: 18,
 } as const;
 
 /** Detects patterns that depend on the previous value. False positives are possible but cost little. */
-export const CHANGE_PATTERN = /<<1[2-5], /;
+export const CHANGE_PATTERN = /<<1[2-58], /;
 
 /** Returns the TLA+ text of a pattern with the given kind and operands. */
 export const pattern = (kind: keyof typeof KIND, ...parts: readonly string[]): string =>
@@ -118,6 +121,12 @@ export const changePattern = (
     return change("changed", [...entries].map(tuple));
   }
   const [addedPatterns, removedPatterns] = [added.map(patternOf), removed.map(patternOf)];
+  if (![...added, ...removed].every(isCompleteValue)) {
+    const texts = [...addedPatterns, ...removedPatterns];
+    const item = (value: ItfValue): string =>
+      tuple([patternOf(value), isCompleteValue(value) ? texts.indexOf(patternOf(value)) + 1 : 0]);
+    return pattern("partialItems", tuple(added.map(item)), tuple(removed.map(item)), tlaBoolean(isTypeSafe));
+  }
   const parts = [...new Set([...addedPatterns, ...removedPatterns])].map((item) => {
     const difference = countOccurrences(addedPatterns, item) - countOccurrences(removedPatterns, item);
     return tuple([item, tlaBoolean(addedPatterns.includes(item)), print(int(difference))]);

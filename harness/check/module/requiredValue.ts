@@ -1,5 +1,6 @@
 import {
   CHANGE_KEYS,
+  excludedValues,
   isCompleteValue,
   type ItfRecord,
   type ItfValue,
@@ -12,6 +13,7 @@ import {
   fn,
   int,
   model,
+  diffValues,
   sameValue,
   seq,
   set,
@@ -20,6 +22,9 @@ import {
   entriesOf,
 } from "../../spec/value.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { formatLoggedValue } from "../../spec/valueDisplay.ts";
+import { truncateText } from "../../text.ts";
+import { findUnpaired, type Unpaired } from "./partialChange.ts";
 import { diffByElements, type ValueDifference } from "./valueDifference.ts";
 
 /**
@@ -43,7 +48,14 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
   if (change !== null) {
     // A change cannot be checked without the value before the step.
     if (specValues.before === undefined && specValues.after !== undefined) return specValues.after;
-    return applyChange(change, specValues.before ?? placeholderBefore(change), decode);
+    return applyChange(change, specValues.before ?? placeholderBefore(change), specValues);
+  }
+  const excluded = excludedValues(logged);
+  if (excluded !== undefined) {
+    const { after, modelValues } = specValues;
+    return after === undefined || excluded.some((value) => sameValue(decode(value), after))
+      ? model(formatLoggedValue(logged, modelValues))
+      : after;
   }
   if (typeof logged === "object" && "#size" in logged) {
     const count = Number(logged["#size"]);
@@ -65,6 +77,15 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
     ...requiredEntries,
   ]);
 };
+
+/** Returns the leaves at which a value of the spec differs from a complete or partial value. */
+export const partialDifferences = (
+  path: string,
+  logged: LoggedValue,
+  value: TlaValue,
+  modelValues: ReadonlySet<string>,
+): readonly ValueDifference[] =>
+  diffValues(path, value, requiredValue(logged, { after: value, before: value, modelValues }));
 
 const sizeOf = (value: TlaValue): number =>
   value.kind === "set" ? value.elements.length : entriesOf(value).length;
@@ -96,20 +117,37 @@ const placeholderBefore = (change: Change): TlaValue => {
 
 const ELLIPSIS = model("...");
 
-const applyChange = (
-  { "#appended": appended, "#changed": changed, "#added": added = [], "#removed": removed = [] }: Change,
-  before: TlaValue,
-  decode: (value: ItfValue) => TlaValue,
-): TlaValue => {
-  if (appended !== undefined)
-    return seq([...(before.kind === "seq" ? before.elements : []), ...appended.map(decode)]);
+const applyChange = (change: Change, before: TlaValue, { after, modelValues }: SpecValues): TlaValue => {
+  const {
+    "#appended": appended,
+    "#changed": changed,
+    "#added": added = [],
+    "#removed": removed = [],
+  } = change;
+  const decode = (value: ItfValue): TlaValue =>
+    isCompleteValue(value) ? fromItf(value, modelValues) : model(formatLoggedValue(value, modelValues));
+  const requiredAt = (key: TlaValue, image: ItfValue): TlaValue => {
+    const actual = valueAt(after, key);
+    return actual === undefined
+      ? decode(image)
+      : requiredValue(image, { after: actual, before: undefined, modelValues });
+  };
+  if (appended !== undefined) {
+    const prefix = before.kind === "seq" ? before.elements : [];
+    return seq([
+      ...prefix,
+      ...appended.map((item, index) => requiredAt(int(prefix.length + index + 1), item)),
+    ]);
+  }
   if (changed !== undefined)
     return fn([
       ...entriesOf(before),
-      ...changed.map(([key, image]) => [decode(key), decode(image)] as const),
+      ...changed.map(([key, image]) => [decode(key), requiredAt(decode(key), image)] as const),
     ]);
+  if (after && partialChangeDifferences("", change, { before, after, modelValues })?.length === 0)
+    return after;
   const [addedValues, removedValues] = [added.map(decode), removed.map(decode)];
-  if (before.kind !== "set") return applyBagChange(before, addedValues, removedValues);
+  if (before.kind !== "set") return applyBagChange(before, addedValues, removedValues, after);
   return set([
     ...before.elements.filter((element) =>
       removedValues.every((removedValue) => !sameValue(removedValue, element)),
@@ -123,6 +161,7 @@ const applyBagChange = (
   before: TlaValue,
   added: readonly TlaValue[],
   removed: readonly TlaValue[],
+  after: TlaValue | undefined,
 ): TlaValue => {
   const counts = new Map<string, { key: TlaValue; count: number }>();
   const add = (key: TlaValue, delta: number): void => {
@@ -132,8 +171,11 @@ const applyBagChange = (
   for (const [key, count] of entriesOf(before)) add(key, count.kind === "int" ? count.value : 0);
   for (const key of added) add(key, 1);
   for (const key of removed) add(key, -1);
+  // Some specs keep an element with a count of 0.
   return fn(
-    [...counts.values()].filter(({ count }) => count !== 0).map(({ key, count }) => [key, int(count)]),
+    [...counts.values()]
+      .filter(({ key, count }) => count !== 0 || sameValue(valueAt(after, key) ?? ELLIPSIS, int(0)))
+      .map(({ key, count }) => [key, int(count)]),
   );
 };
 
@@ -161,7 +203,11 @@ export const loggedEntries = (
   if (items !== undefined)
     return { entries: items.map((item, index) => [int(index + 1), item]), isComplete: true };
   const fields = Object.entries(logged as ItfRecord);
-  return { entries: fields.map(([name, field]) => [string(name), field]), isComplete: true };
+  const hasModelKeys = decode(Object.fromEntries(fields.map(([name]) => [name, 0]))).kind === "function";
+  return {
+    entries: fields.map(([name, field]) => [hasModelKeys ? model(name) : string(name), field]),
+    isComplete: true,
+  };
 };
 
 /** Returns whether a step has all the arguments that an event logs. */
@@ -172,7 +218,10 @@ export const argumentsMatch = (
 ): boolean =>
   Object.entries(loggedArgs).every(([name, value]) => {
     const actual = args[name];
-    return actual !== undefined && sameValue(fromItf(actual, modelValues), fromItf(value, modelValues));
+    return (
+      actual !== undefined &&
+      partialDifferences(name, value, fromItf(actual, modelValues), modelValues).length === 0
+    );
   });
 
 /** The information needed to interpret the strings in a trace and the variables of a state. */
@@ -208,7 +257,10 @@ const loggedDifferences = (
   specValues: SpecValues & { readonly after: TlaValue },
 ): readonly ValueDifference[] => {
   if (!isPartialFunction(logged))
-    return diffByElements(path, specValues.after, requiredValue(logged, specValues));
+    return (
+      partialChangeDifferences(path, asChange(logged) ?? {}, specValues) ??
+      diffByElements(path, specValues.after, requiredValue(logged, specValues))
+    );
   return logged["#at"].flatMap(([key, image]) => {
     const point = fromItf(key, specValues.modelValues);
     const entryPath = `${path}[${canonicalText(point)}]`;
@@ -220,3 +272,51 @@ const loggedDifferences = (
     ];
   });
 };
+
+/** Returns undefined unless the change adds or removes a partial element, and the previous value is known. */
+const partialChangeDifferences = (
+  path: string,
+  { "#added": added = [], "#removed": removed = [] }: Change,
+  { before, after, modelValues }: SpecValues & { readonly after: TlaValue },
+): readonly ValueDifference[] | undefined => {
+  if (before === undefined || [...added, ...removed].every(isCompleteValue)) return undefined;
+  const matches = (logged: ItfValue, element: TlaValue): boolean =>
+    sameValue(requiredValue(logged, { after: element, before: element, modelValues }), element);
+  const unpaired = findUnpaired({ added, removed }, before, after, matches);
+  return [
+    ...unpairedDifferences(`added to ${path}`, unpaired.added, modelValues),
+    ...unpairedDifferences(`removed from ${path}`, unpaired.removed, modelValues),
+  ];
+};
+
+/** Compares each logged element with the closest remaining element of the step. */
+const unpairedDifferences = (
+  path: string,
+  { logged, actual }: Unpaired,
+  modelValues: ReadonlySet<string>,
+): readonly ValueDifference[] => {
+  const remaining = [...actual];
+  const differences = logged.flatMap((item) => {
+    const [closest] = remaining
+      .map((element, index) => ({
+        index,
+        leaves: partialDifferences(
+          `(${truncateText(canonicalText(element))} ${path})`,
+          item,
+          element,
+          modelValues,
+        ),
+      }))
+      .toSorted((left, right) => left.leaves.length - right.leaves.length);
+    if (closest === undefined)
+      return [{ path, expected: NO_ELEMENT, logged: formatLoggedValue(item, modelValues) }];
+    remaining.splice(closest.index, 1);
+    return closest.leaves;
+  });
+  return [
+    ...differences,
+    ...remaining.map((element) => ({ path, expected: canonicalText(element), logged: NO_ELEMENT })),
+  ];
+};
+
+const NO_ELEMENT = "no such element";

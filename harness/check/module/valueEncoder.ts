@@ -1,5 +1,6 @@
 import {
   containsChange,
+  excludedValues,
   isCompleteValue,
   type ItfValue,
   type LoggedValue,
@@ -12,6 +13,7 @@ import { fromItf, childValues, interpretationsOf, set, type TlaValue } from "../
 import { asChange, loggedEntries } from "./requiredValue.ts";
 import { findInfiniteChoices } from "./analysis/infiniteChoices.ts";
 import { allOf, typeSafePattern, changePattern, isExact, pattern } from "./patterns.ts";
+import { tuple } from "./tlaText.ts";
 import { argumentLocation, type ComparisonPolicy } from "./analysis/typeClashes.ts";
 
 export type ValueEncoder = ReturnType<typeof createValueEncoder>;
@@ -94,9 +96,10 @@ const createPatternEncoder = (
     if (isCompleteValue(logged)) return [completePattern(decode(logged), isTypeSafe)];
     const change = asChange(logged);
     if (change !== null)
-      return [
-        changePattern(change, isTypeSafe, (value) => completePattern(decode(value), isTypeSafe), print),
-      ];
+      return [changePattern(change, isTypeSafe, (value) => allOf(patternsOf(value, isTypeSafe)), print)];
+    const excluded = excludedValues(logged);
+    if (excluded !== undefined)
+      return [pattern("noneOf", tuple(excluded.map((value) => completePattern(decode(value), true))))];
     if (typeof logged === "object" && "#size" in logged)
       return [pattern("size", String(Number(logged["#size"])))];
     const { entries, isComplete } = loggedEntries(logged, decode);

@@ -1,0 +1,45 @@
+import {
+  excludedValues,
+  isCompleteValue,
+  isPartialFunction,
+  type LoggedValue,
+} from "../../traces/format/itf.ts";
+import { isList, isMap, isTuple } from "../../traces/format/jsonValue.ts";
+import {
+  canonicalText,
+  fn,
+  fromItf,
+  model,
+  objectValue,
+  seq,
+  type ModelValues,
+  type TlaValue,
+} from "./value.ts";
+
+/** Formats a complete or partial value for a report, such as `[to |-> not s1, term |-> 2, ...]`. */
+export const formatLoggedValue = (logged: LoggedValue, modelValues: ModelValues): string => {
+  if (typeof logged !== "object" || isCompleteValue(logged))
+    return canonicalText(fromItf(logged, modelValues));
+  const format = (part: LoggedValue): string => formatLoggedValue(part, modelValues);
+  // The name of a model value is printed verbatim.
+  const verbatim = (part: LoggedValue): TlaValue => model(format(part));
+  const excluded = excludedValues(logged);
+  if (excluded !== undefined)
+    return excluded.length === 0 ? "any value" : `not ${excluded.map(format).join(" or ")}`;
+  if ("#size" in logged) return `${Number(logged["#size"])} elements`;
+  if (isPartialFunction(logged)) {
+    const fields = logged["#at"].map(
+      ([key, image]) =>
+        `${typeof key === "string" && /^[a-z_]\w*$/iu.test(key) ? key : format(key)} |-> ${format(image)}`,
+    );
+    return `[${fields.join(", ")}, ...]`;
+  }
+  if (isList(logged)) return canonicalText(seq(logged.map(verbatim)));
+  if (isTuple(logged)) return format(logged["#tup"]);
+  if (isMap(logged))
+    return canonicalText(
+      fn(logged["#map"].map(([key, image]) => [fromItf(key, modelValues), verbatim(image)])),
+    );
+  const fields = Object.entries<LoggedValue>(logged).map(([name, field]) => [name, verbatim(field)] as const);
+  return canonicalText(objectValue(fields, modelValues));
+};

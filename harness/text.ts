@@ -24,9 +24,9 @@ export const truncateAroundDifference = (left: string, right: string): readonly 
 
 /** Formats a problem with its code, location and message. The suggested fix goes on a second line. */
 export const problemLines = (label: string, problem: Problem): readonly string[] => {
-  const { code, message, file, line, column, repair } = problem;
+  const { code, message, file, line, column, count, repair } = problem;
   const location = [file, line, column].filter((part) => part !== undefined).join(":");
-  const head = `${label} ${code}${location === "" ? "" : ` ${location}`}: ${message}`;
+  const head = `${label} ${code}${location === "" ? "" : ` ${location}`}: ${message}${count === undefined ? "" : ` (on ${count} lines)`}`;
   return repair === undefined ? [head] : [head, `    try: ${repair}`];
 };
 

@@ -15,6 +15,8 @@ export interface Problem {
   readonly line?: number;
   /** The 1-based column number. */
   readonly column?: number;
+  /** The number of lines of the file that have this problem, if there are several. `line` is the first. */
+  readonly count?: number;
   /** The suggested fix, in one sentence. */
   readonly repair?: string;
   /** For a warning that lists variables, actions or arguments: all their names. */

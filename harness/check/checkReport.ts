@@ -251,6 +251,8 @@ export interface Divergence extends EventLocation {
   /** Suggested corrections of the trace, most likely first. Absent if none were tried. */
   readonly looksLike?: readonly LikelyCause[];
   readonly summary: string;
+  /** The constants whose values in the cfg exclude a value that the event logs. */
+  readonly limitingConstants?: readonly string[];
 }
 
 /** A small set of operations that shows why a history is not linearizable. */

@@ -1,7 +1,7 @@
-import { isCompleteValue, type LoggedValue } from "../../traces/format/itf.ts";
+import type { LoggedValue } from "../../traces/format/itf.ts";
 import type { Anomaly, AnomalyOperation, Divergence, DivergenceReason } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
-import { canonicalText, fromItf } from "../spec/value.ts";
+import { formatLoggedValue } from "../spec/valueDisplay.ts";
 import { joinNames, truncateText } from "../text.ts";
 import { flattenLines, joinWithAnd } from "./lines.ts";
 
@@ -58,9 +58,7 @@ export const formatOperation = (
   const modelValues = new Set(anomaly.modelValues);
   const formatState = (verb: string, values: Readonly<Record<string, LoggedValue>> = {}): readonly string[] =>
     Object.entries(values).map(([name, value]) => {
-      const text = isCompleteValue(value)
-        ? canonicalText(fromItf(value, modelValues))
-        : JSON.stringify(value);
+      const text = formatLoggedValue(value, modelValues);
       return `${verb} ${name} = ${truncateText(text)}`;
     });
   const call =

@@ -121,8 +121,16 @@ export const formatReasons = (divergence: Divergence, detail: DetailOptions): re
   ...formatSilentBound(divergence),
   ...divergence.why.map((reason) => `    ${formatReason(reason, divergence)}`),
   ...formatEncodingHints(divergence.why, "traceHint"),
+  ...formatConstantsHint(divergence),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail),
 ];
+
+const formatConstantsHint = ({ limitingConstants: names }: Divergence): readonly string[] =>
+  names === undefined
+    ? []
+    : [
+        `    try: If the logged value is correct, change ${joinWithAnd(names)} in the cfg, or use constants in the config file (docs/existing-logs.md#constants-from-the-log).`,
+      ];
 
 /** Formats the bound on silent steps, because the verdict holds only for that bound. */
 export const formatSilentBound = ({ silent }: Divergence): readonly string[] => {

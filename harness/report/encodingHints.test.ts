@@ -44,3 +44,9 @@ test.each([
 ])("gives no hint if the spec expects %s and a driver returns %s", (expected, logged) => {
   expect(findEncodingHint({ expected, logged })).toBeUndefined();
 });
+
+test("gives a hint for a quoted number as a key of #at", () => {
+  const missing = { expected: "absent", logged: "TRUE" };
+  expect(findEncodingHint({ ...missing, path: 'busy["0"]' })?.traceHint).toContain("without quotes");
+  expect(findEncodingHint({ ...missing, path: "busy[0]" })).toBeUndefined();
+});

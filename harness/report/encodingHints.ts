@@ -3,6 +3,7 @@ import type { DifferenceReason } from "../replay/replayReport.ts";
 
 /** The expected and the logged value of a mismatch, both in TLA+ syntax. */
 interface ValuePair {
+  readonly path?: string;
   readonly expected: string;
   readonly logged: string;
 }
@@ -21,6 +22,11 @@ const NON_STRING_KEYS = /^\((?!")/u;
 const QUOTED_NUMBER_KEYS = /^\("-?\d+" :> /u;
 
 const ENCODING_HINTS: readonly EncodingHint[] = [
+  {
+    applies: ({ path = "", expected }) => expected === "absent" && /\["-?\d+"\]$/u.test(path),
+    traceHint: 'If the keys of this function are numbers, log them without quotes, as in {"#at":[[0,...]]}.',
+    driverHint: "If the keys of this function are numbers, return them without quotes.",
+  },
   {
     applies: ({ expected, logged }) => expected.startsWith("{") && logged.startsWith("<<"),
     traceHint: 'Log a set as {"#set":[...]}: an array is read as a sequence.',

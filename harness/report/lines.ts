@@ -1,3 +1,5 @@
+import { mistakeOf } from "../../traces/format/repeatedProblems.ts";
+import { groupItems } from "../collections.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { BranchLocation } from "../check/result/coverageReport.ts";
 import { truncateText, problemLines } from "../text.ts";
@@ -14,8 +16,23 @@ export const joinLines = (...parts: readonly Lines[]): string => flattenLines(..
 export const formatListLine = (title: string, items: readonly string[]): Lines =>
   items.length > 0 && `${title}: ${items.join(", ")}`;
 
+/** Formats errors. A mistake that occurs in several logs or runs is shown once, at its first location. */
 export const formatErrors = (errors: readonly Problem[]): readonly string[] =>
-  errors.flatMap((problem) => problemLines("error", problem));
+  groupItems(errors, (problem) =>
+    /^(?:TRC0[34]\d|CFG07[34])$/u.test(problem.code) ? mistakeOf(problem) : JSON.stringify(problem),
+  ).flatMap((group) => {
+    const [first] = group;
+    if (group.length === 1) return problemLines("error", first);
+    const files = new Set(group.map(({ file }) => file)).size;
+    const counts = new Map(group.map(({ file, line, count = 1 }) => [JSON.stringify([file, line]), count]));
+    const lines = [...counts.values()].reduce((sum, count) => sum + count);
+    // Some errors end the reading of a file, so one error per file is no count of lines.
+    const extent = flattenLines(lines > files && `on ${lines} lines`, files > 1 && `in ${files} files`).join(
+      " ",
+    );
+    const message = extent === "" ? first.message : `${first.message} (${extent})`;
+    return problemLines("error", { ...first, count: undefined, message });
+  });
 
 /** Formats each value as `x = 1`, truncating long values. */
 export const formatBindings = (values: Readonly<Record<string, string>>): readonly string[] =>

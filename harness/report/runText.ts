@@ -1,7 +1,8 @@
 import type { Problem } from "../../traces/problem.ts";
 import type { CheckReport } from "../check/checkReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
-import { formatSeconds, formatTable, pluralize, problemLines } from "../text.ts";
+import { formatSeconds, formatTable, pluralize } from "../text.ts";
+import { formatErrors } from "./lines.ts";
 import { isAcknowledged, warningLines } from "../warnings.ts";
 import { formatCheckReport } from "./checkText.ts";
 import { formatDriftSummary } from "./driftText.ts";
@@ -32,10 +33,7 @@ export const formatRunReport = (report: RunReport, verbose: boolean): string => 
   // A single table aligns the columns of all sections.
   const table = [...formatTable(sections.flatMap(({ rows }) => rows))];
   const paragraphs = [
-    [
-      ...projects.flatMap((project) => failureLines(project, verbose)),
-      ...errors.flatMap((problem) => problemLines("error", problem)),
-    ],
+    [...projects.flatMap((project) => failureLines(project, verbose)), ...formatErrors(errors)],
     ...sections
       .filter(({ rows }) => rows.length > 0)
       .map(({ heading, rows, warnings }) => [

@@ -1,7 +1,9 @@
 import {
+  containsChange,
   excludedValues,
   isCompleteValue,
   isPartialFunction,
+  type ItfValue,
   type LoggedValue,
 } from "../../traces/format/itf.ts";
 import { isList, isMap, isTuple } from "../../traces/format/jsonValue.ts";
@@ -16,7 +18,7 @@ import {
   type TlaValue,
 } from "./value.ts";
 
-/** Formats a complete or partial value for a report, such as `[to |-> not s1, term |-> 2, ...]`. */
+/** Formats a complete value, a partial value or a change for a report, such as `[to |-> not s1, term |-> 2, ...]`. */
 export const formatLoggedValue = (logged: LoggedValue, modelValues: ModelValues): string => {
   if (typeof logged !== "object" || isCompleteValue(logged))
     return canonicalText(fromItf(logged, modelValues));
@@ -40,6 +42,15 @@ export const formatLoggedValue = (logged: LoggedValue, modelValues: ModelValues)
     return canonicalText(
       fn(logged["#map"].map(([key, image]) => [fromItf(key, modelValues), verbatim(image)])),
     );
+  if (containsChange(logged))
+    return Object.entries(logged as Readonly<Record<string, readonly ItfValue[]>>)
+      .map(([tag, items]) => {
+        const texts = items.map((item) =>
+          tag === "#changed" ? (item as readonly ItfValue[]).map(format).join(" to ") : format(item),
+        );
+        return `(${tag.slice(1)} ${texts.join(", ") || "nothing"})`;
+      })
+      .join(" ");
   const fields = Object.entries<LoggedValue>(logged).map(([name, field]) => [name, verbatim(field)] as const);
   return canonicalText(objectValue(fields, modelValues));
 };

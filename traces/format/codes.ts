@@ -1,3 +1,4 @@
+import { countRepeats } from "./repeatedProblems.ts";
 import type { Problem } from "../problem.ts";
 
 /** The documentation of one problem code. docs/codes.md is also generated from this table. */
@@ -313,19 +314,19 @@ export type ProblemList = ReturnType<typeof createProblemList>;
 const MAX_PROBLEMS = 100;
 
 /** Creates a collector for the problems of one file. It keeps the first ones and only counts the rest. */
-export const createProblemList = (file: string) => {
+export const createProblemList = (file: string, limit: number = MAX_PROBLEMS) => {
   const reported: Problem[] = [];
   let omittedCount = 0;
   return {
     /** Adds a problem. `line` is 1-based, and is omitted if the problem concerns the whole file. */
     add: (code: TraceCodeName, message: string, line?: number): void => {
-      if (reported.length >= MAX_PROBLEMS) omittedCount++;
+      if (reported.length >= limit) omittedCount++;
       else reported.push(traceProblem(code, line === undefined ? { file } : { file, line }, message));
     },
     /**
      * Returns whether further problems are only counted, so that callers can skip building their messages.
      */
-    isFull: (): boolean => reported.length >= MAX_PROBLEMS,
+    isFull: (): boolean => reported.length >= limit,
     /**
      * Returns the problems sorted by line, with whole-file problems first and the count of omitted problems
      * last.
@@ -337,4 +338,10 @@ export const createProblemList = (file: string) => {
         : []),
     ],
   };
+};
+
+/** Creates a collector for the problems of a converted log, where one mistake can affect every line. */
+export const createCountingProblemList = (file: string): ProblemList => {
+  const list = createProblemList(file, Infinity);
+  return { ...list, problems: () => countRepeats(list.problems()) };
 };

@@ -100,7 +100,6 @@ const REJECTED: readonly RejectedCase[] = [
   ["#at inside a set", "TRC032:2", traceWithValue('{"#set":[{"#at":[[1,2]]}]}')],
   ["a change in args", "TRC032:2", file(event(1, ',"args":{"i":{"#added":[1]}}'))],
   ["a change inside a record", "TRC032:2", traceWithValue('{"a":{"#appended":[1]}}')],
-  ["an empty change", "TRC032:2", traceWithValue('{"#added":[]}')],
   ["#at with another key", "TRC032:2", traceWithValue('{"#at":[[1,2]],"a":1}')],
   ["an empty #at", "TRC032:2", traceWithValue('{"#at":[]}')],
   ["#at with an entry that is not a pair", "TRC032:2", traceWithValue('{"#at":[["S1"]]}')],

@@ -5,7 +5,12 @@ import {
   normalizeText,
   type RawLine,
 } from "../files/textEncoding.ts";
-import { createProblemList, type ProblemList, type TraceCodeName } from "./codes.ts";
+import {
+  createCountingProblemList,
+  createProblemList,
+  type ProblemList,
+  type TraceCodeName,
+} from "./codes.ts";
 import { failure, success, type Result } from "../problem.ts";
 import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "./itf.ts";
@@ -56,7 +61,7 @@ export const decodeTrustedLines = (
   exactTimesAt?: (line: number) => ExactTimes | undefined,
 ): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
-  const reader = new TraceReader(createProblemList(file), handlers);
+  const reader = new TraceReader(createCountingProblemList(file), handlers);
   let number = 0;
   for (const text of lines) {
     number += 1;

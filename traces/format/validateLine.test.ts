@@ -80,7 +80,6 @@ test.each([
     eventWith({ "#added": [], "#changed": [[1]] }),
     [
       'TRC032 state.x: expected no keys other than #added, found ["#changed"]',
-      'TRC032 state.x["#added"]: expected at least one element (or omit the variable), found []',
       'TRC032 state.x["#changed"][0]: expected a [key, value] pair, found [1]',
     ],
   ],

@@ -6,6 +6,7 @@ import type { ProbeDepth } from "../module/probeModule.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { parseStatesWithinLimit } from "../search/states.ts";
 import { explainDivergence, hasComputedSuccessors, mismatchDistance } from "./divergence.ts";
+import { withLimitingConstants } from "./limitingConstants.ts";
 import { runProbe, type ProbeSession, type ProbeFindings } from "./probeRun.ts";
 import { findLikelyCauses } from "./corrections/corrections.ts";
 import { describeTlcFailure, type TlcFailure } from "./corrections/tlcFailure.ts";
@@ -186,10 +187,11 @@ const buildExplanation = (
   };
   const [stateCount, examinedCount] = [result.frontier?.count ?? 0, findings.frontier.length];
   // If TLC could not evaluate the step, the trace is refuted only if every frontier state was examined.
-  const divergence =
+  const explained =
     result.outcome === "evaluationFailed" && examinedCount < stateCount
       ? null
       : explainDivergence(result, spec, findings, extent);
+  const divergence = explained && withLimitingConstants(explained, result, spec);
   return {
     divergence:
       divergence && isFinished && examinedCount < stateCount

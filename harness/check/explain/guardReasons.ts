@@ -1,5 +1,7 @@
+import { isCompleteValue } from "../../../traces/format/itf.ts";
 import { groupItems } from "../../collections.ts";
-import { fromItf, canonicalText, type TlaValue } from "../../spec/value.ts";
+import { fromItf, type TlaValue } from "../../spec/value.ts";
+import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import { truncateText, needsTruncation } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
@@ -8,7 +10,7 @@ import type { DivergenceEvidence } from "./probeRun.ts";
 import type { Guard, DomainFailure } from "../module/guardTable.ts";
 import { comparesLargeValues, countDifferences } from "../module/valueDifference.ts";
 import { compareOperands } from "./operandComparison.ts";
-import { findNearestElement } from "./nearestElement.ts";
+import { describeClosestMatch, findNearestElement } from "./nearestElement.ts";
 
 /**
  * Returns the false guards that disable the event, each with its source text and the values that make it
@@ -118,17 +120,26 @@ const explainDomain = (
   const whereClause = equations.length === 0 ? "" : `, where ${equations.join(" and ")}`;
   const loggedValue = traceEvent.event.args?.[parameter];
   const variable = symbol === parameter ? symbol : `${parameter} (bound as ${symbol})`;
-  const missingValue = isLogged && loggedValue !== undefined ? fromItf(loggedValue, shape.modelValues) : null;
+  const missingValue = isLogged ? loggedValue : undefined;
   const setText = conjunct === value ? value : `${conjunct} = ${truncateText(value)}`;
-  const nearest = missingValue && findNearestIfLarge(missingValue, value);
+  const isPartial = missingValue !== undefined && !isCompleteValue(missingValue);
+  const nearest =
+    missingValue === undefined || isPartial
+      ? null
+      : findNearestIfLarge(fromItf(missingValue, shape.modelValues), value);
+  const closestMatch = isPartial
+    ? describeClosestMatch(parameter, missingValue, value, shape.modelValues)
+    : null;
   const domainText =
     nearest === null
       ? setText
       : `${truncateText(conjunct)} (of its ${nearest.elements} elements, the closest is ${truncateText(nearest.text)})`;
   const message =
-    missingValue === null
+    missingValue === undefined
       ? `${variable} ranges over ${setText}${whereClause}`
-      : `${truncateText(canonicalText(missingValue))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
+      : closestMatch !== null
+        ? `no element of ${truncateText(conjunct)} matches ${variable}: ${closestMatch}`
+        : `${truncateText(formatLoggedValue(missingValue, shape.modelValues))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
   const truncatedValues = Object.entries(values).map(
     ([text, fullText]) => [text, truncateText(fullText, MAX_SET_LENGTH)] as const,
   );

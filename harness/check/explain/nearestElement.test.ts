@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseTlaValue } from "../../spec/valueParser.ts";
-import { findNearestElement } from "./nearestElement.ts";
+import { describeClosestMatch, findNearestElement } from "./nearestElement.ts";
 
 const nearestText = (value: string, ...elements: readonly string[]) =>
   findNearestElement(parseTlaValue(value), `{${elements.join(", ")}}`)?.text;
@@ -50,4 +50,21 @@ describe("findNearestElement", () => {
     expect(nearestText("<<1, 2, 3>>", "<<7, 8, 9>>")).toBeUndefined();
     expect(findNearestElement(parseTlaValue("5"), "Nat")).toBeNull();
   });
+});
+
+it("names the field in which the closest message differs from a partial value", () => {
+  const set = '{[n |-> 3, to |-> "ann"], [n |-> 2, to |-> "bob"]}';
+  expect(
+    describeClosestMatch(
+      "m",
+      {
+        "#at": [
+          ["to", "bob"],
+          ["n", 3],
+        ],
+      },
+      set,
+      new Set(),
+    ),
+  ).toBe('the closest is [n |-> 2, to |-> "bob"], where m.n is 2 (the trace has 3)');
 });

@@ -1,5 +1,8 @@
+import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { canonicalText, type TlaValue } from "../../spec/value.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { joinNames, truncateText } from "../../text.ts";
+import { partialDifferences } from "../module/requiredValue.ts";
 
 /** The maximum length of a set's text. Larger sets would take too long to parse. */
 const MAX_TEXT_LENGTH = 2_000_000;
@@ -47,4 +50,34 @@ const flatten = (value: TlaValue, path = ""): readonly string[] => {
     ...flatten(child, `${path}[${index + 1}]`),
     ...flatten(child, `${path}[]`),
   ]);
+};
+
+const MAX_DIFFERENCES = 4;
+
+/**
+ * Names the element of a set that differs from a partial value in the fewest logged fields, and those fields.
+ * Returns null if the set is empty or is not given by its elements.
+ */
+export const describeClosestMatch = (
+  name: string,
+  logged: LoggedValue,
+  setText: string,
+  modelValues: ReadonlySet<string>,
+): string | null => {
+  const set = setText.length > MAX_TEXT_LENGTH ? null : tryParseTlaValue(setText);
+  // Names such as the type and the receiver identify a message better than its numbers do.
+  const countNames = (differences: readonly { readonly expected: string }[]): number =>
+    differences.filter(({ expected }) => !/^(?:-?\d+|TRUE|FALSE)$/u.test(expected)).length;
+  const [best] = (set?.kind === "set" ? set.elements : [])
+    .map((element) => ({ element, differences: partialDifferences(name, logged, element, modelValues) }))
+    .toSorted(
+      (left, right) =>
+        left.differences.length - right.differences.length ||
+        countNames(left.differences) - countNames(right.differences),
+    );
+  if (best === undefined) return null;
+  const texts = best.differences.map(
+    (leaf) => `${leaf.path} is ${truncateText(leaf.expected)} (the trace has ${truncateText(leaf.logged)})`,
+  );
+  return `the closest is ${truncateText(canonicalText(best.element))}, where ${joinNames(texts, MAX_DIFFERENCES)}`;
 };

@@ -61,7 +61,7 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   const variables = new Map<string, ValueTracker>();
   const add = (event: TraceEvent): void => {
     const loggedArgs = Object.entries(event.args ?? {});
-    const state = Object.entries(event.state ?? {});
+    const state = [...Object.entries(event.before ?? {}), ...Object.entries(event.state ?? {})];
     let hashInput = `\n${JSON.stringify(event.action ?? null)}`;
     counts.events += 1;
     counts.withoutAction += event.action === undefined ? 1 : 0;
@@ -83,8 +83,13 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   };
   /** Adds a logged event, which may expand to several steps. */
   const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
-    for (const { event } of withoutRepetitions(expandEvent(located, declarations))) {
-      add(event);
+    const steps = expandEvent(located, declarations);
+    const counted = withoutRepetitions(steps);
+    // The check of a pre-state may be merged with the step that follows it.
+    const [first] = steps;
+    const before = first === counted[0] ? undefined : first?.checkedEvent?.before;
+    for (const [index, { event }] of counted.entries()) {
+      add(before !== undefined && index === 0 ? { ...event, before } : event);
       counts.operations += isOperation(located.event) ? 1 : 0;
     }
   };
@@ -240,9 +245,9 @@ const createValueTracker = () => {
 };
 
 /**
- * Matches a logged change. A change always counts as varying, even if the same entry is appended each time.
+ * Matches a logged change. A nonempty change counts as varying, even if the same entry is appended each time.
  */
-const CHANGE = /"#(?:appended|added|removed|changed)":/u;
+const CHANGE = /"#(?:appended|added|removed|changed)":\[[^\]]/u;
 
 /**
  * The maximum number of already tracked values that are cached so that repetitions can be skipped. This

@@ -16,7 +16,8 @@ import {
 } from "../../report/divergenceText.ts";
 import { truncateText } from "../../text.ts";
 import { formatDifferences } from "../../check/explain/differenceText.ts";
-import { fromItf, canonicalText, type LeafDifference } from "../../spec/value.ts";
+import type { LeafDifference } from "../../spec/value.ts";
+import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 
@@ -410,13 +411,8 @@ const compareSteps = (
   { modelValues = [] }: Divergence,
 ): readonly LeafDifference[] => {
   const modelValueSet = new Set(modelValues);
-  const formatValue = (value: ItfValue | undefined): string => {
-    if (value === undefined) return "";
-    // A partially logged argument has no complete value to show.
-    return JSON.stringify(value).includes('"#at"')
-      ? "partially logged"
-      : canonicalText(fromItf(value, modelValueSet));
-  };
+  const formatValue = (value: ItfValue | undefined): string =>
+    value === undefined ? "" : formatLoggedValue(value, modelValueSet);
   const names = new Set([...Object.keys(loggedStep.args), ...Object.keys(specStep.args)]);
   return [
     { path: "action", logged: loggedStep.action, expected: specStep.action },

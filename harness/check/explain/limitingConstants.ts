@@ -1,0 +1,72 @@
+import type { Trace } from "../../../traces/format/trace.ts";
+import { symbolsUsedBy } from "../../spec/expression.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { childValues, toItf } from "../../spec/value.ts";
+import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import type { Divergence, DivergenceReason } from "../checkReport.ts";
+import { replaceAtoms, type Atom, type Site } from "../input/values/loggedAtoms.ts";
+import { planMappings } from "../input/values/mappingPlan.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
+
+/** Adds the constants of the cfg that exclude a value of the diverging event, if there are any. */
+export const withLimitingConstants = (
+  divergence: Divergence,
+  { trace: { file, header, events }, matched }: SegmentResult,
+  spec: LoadedSpec,
+): Divergence => {
+  const names = new Set([
+    ...divergence.why.flatMap((reason) => constantsOfDomain(reason, spec)),
+    ...setsLackingValue({ file, header, events: events.slice(matched, matched + 1) }, spec),
+  ]);
+  const limitingConstants = [...names].filter((name) => header.constants?.[name] === undefined).sort();
+  return limitingConstants.length === 0 ? divergence : { ...divergence, limitingConstants };
+};
+
+/** Returns the constants that define a domain such as `1..N`, unless the domain also depends on the state. */
+const constantsOfDomain = (
+  reason: DivergenceReason,
+  { model, source, shape, modelValues }: LoadedSpec,
+): readonly string[] => {
+  if (reason.kind !== "disabled") return [];
+  const domain = shape.occurrences
+    .flatMap(({ binders }) => binders.flatMap(({ group }) => group.domain ?? []))
+    .find(
+      ({ at }) =>
+        at.module === reason.at?.module && at.line === reason.at.line && at.column === reason.at.column,
+    );
+  if (domain === undefined) return [];
+  const used = symbolsUsedBy(domain, model);
+  if (model.variables.some(({ uid }) => used.has(uid))) return [];
+  return model.constants
+    .filter(({ uid, name }) => (used.has(uid) || source(domain.at) === name) && !modelValues.has(name))
+    .map(({ name }) => name);
+};
+
+/** Returns the sets in the cfg from which the spec takes a value at a place where the trace logs another one. */
+const setsLackingValue = (trace: Trace, spec: LoadedSpec): readonly string[] => {
+  const sets = spec.cfg.constants.flatMap(({ name, text }) => {
+    const value = tryParseTlaValue(text);
+    return value?.kind === "set" ? [{ name, elements: childValues(value).map(toItf) }] : [];
+  });
+  if (sets.length === 0) return [];
+  const constants = Object.fromEntries(sets.map(({ name, elements }) => [name, { "#set": elements }]));
+  const plan = planMappings({ ...trace, header: { ...trace.header, constants } }, spec);
+  if (!plan.ok) return [];
+  const names: string[] = [];
+  const replace = (atom: Atom, { valueClass }: Site): Atom => {
+    if (valueClass === undefined || typeof atom === "object") return atom;
+    const { literals, uses } = valueClass.facts;
+    const sources = sets.filter(
+      ({ name }) => plan.value.classOfName(name)?.facts.item?.root === valueClass.root,
+    );
+    const isKnown =
+      literals.has(atom) ||
+      spec.modelValues.has(String(atom)) ||
+      (typeof atom === "string" ? uses.has("string") : uses.has("number") || uses.has("computed")) ||
+      sources.some(({ elements }) => elements.includes(atom));
+    if (!isKnown) names.push(...sources.map(({ name }) => name));
+    return atom;
+  };
+  replaceAtoms({ ...trace, header: { ...trace.header, constants: {} } }, plan.value, { replace });
+  return names;
+};

@@ -9,6 +9,7 @@ import { allOf, failure, success, type Problem, type Result } from "../problem.t
 import { eventLine, fieldsToItf, gapLine, valueToItf } from "../recorder/recordLine.ts";
 import { compare as compareNumbers, usesVectorClocks } from "../ordering/times.ts";
 import type { Trace } from "../format/trace.ts";
+import { countRepeats } from "../format/repeatedProblems.ts";
 import { traceProblem } from "../format/codes.ts";
 import { exactTimesOf, TIME_FIELDS, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
 
@@ -72,7 +73,7 @@ const buildTrace = (
   const decoded = decodeTrustedLines(file, linesOf({ spec, constants }, steps, onInvalidValue), (line) =>
     exactTimesOf(steps[line - 2]?.event ?? {}),
   );
-  if (valueProblems.length > 0) return failure(...valueProblems);
+  if (valueProblems.length > 0) return failure(...countRepeats(valueProblems));
   const locationOf = (line: number): EntryLocation => steps[line - 2]?.location ?? { line: 1 };
   if (!decoded.ok)
     return failure(
@@ -109,28 +110,32 @@ const buildTrace = (
 const isGap = ({ gapReason }: LogEntry): boolean => gapReason !== undefined;
 
 /**
- * Yields the lines of the trace file, up to the first value that TLA+ cannot represent. The first step is on line 2.
+ * Yields the lines of the trace file, except those with a value that TLA+ cannot represent. The first step is on line 2.
  */
 function* linesOf(
   { spec, constants }: { readonly spec: string; readonly constants: Fields },
   steps: readonly LogEntry[],
   onInvalidValue: (message: string, entry?: LogEntry) => void,
 ): Generator<string> {
-  let current: LogEntry | undefined;
+  const report = (error: unknown, entry?: LogEntry): void => {
+    const message = error instanceof Error ? error.message : String(error);
+    onInvalidValue(error instanceof RangeError ? "a value contains itself, or is too large" : message, entry);
+  };
   try {
     const values = Object.keys(constants).length > 0 ? fieldsToItf(constants) : undefined;
     yield JSON.stringify({ format: TRACE_FORMAT, version: TRACE_VERSION, spec, constants: values });
     for (const [index, entry] of steps.entries()) {
-      current = entry;
       const { event = {}, gapReason } = entry;
-      yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+      try {
+        yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+      } catch (error) {
+        report(error, entry);
+        // Detecting a cycle takes too long to repeat for every line.
+        if (error instanceof RangeError) return;
+      }
     }
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    onInvalidValue(
-      error instanceof RangeError ? "a value contains itself, or is too large" : message,
-      current,
-    );
+    report(error);
   }
 }
 

@@ -2,6 +2,7 @@ import { traceProblem } from "../format/codes.ts";
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
 import { convertRecord, isStep, withoutNulls } from "./fromLog.ts";
 import { isObject } from "../format/jsonValue.ts";
+import { createRepeatCounter } from "../format/repeatedProblems.ts";
 import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
 import {
   containsObject,
@@ -160,20 +161,22 @@ export const findUnterminatedLine = async (file: string): Promise<number | undef
 
 const convertRecords = async (text: string, log: LogState): Promise<Result<readonly CandidateEntry[]>> => {
   const candidates: CandidateEntry[] = [];
+  const invalid = createRepeatCounter();
   for (const [record, position] of recordsWithPositions(text, log)) {
     const { file, line } = position;
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
     const events = result instanceof Promise ? await result : result;
-    if (typeof events === "string") return failure(recordProblem({ file, line }, events, log.earlierRecords));
+    if (typeof events === "string")
+      return failure(...invalid.problems(), recordProblem({ file, line }, events, log.earlierRecords));
     const checkedEvents: LogEvent[] = [];
     for (const event of events) {
       const checked = checkEvent(event, { callback: "fromLog", file, line, text: record.text });
-      if (!checked.ok) return checked;
-      checkedEvents.push(checked.value);
+      if (checked.ok) checkedEvents.push(checked.value);
+      else for (const problem of checked.problems) invalid.add(problem);
     }
     candidates.push(...candidatesIn(record, checkedEvents, log.forms));
   }
-  return success(candidates);
+  return invalid.problems().length > 0 ? failure(...invalid.problems()) : success(candidates);
 };
 
 const convertText = async (text: string, log: LogState): Promise<Result<readonly Trace[]>> => {

@@ -1,6 +1,7 @@
 import { suggestName } from "../../text.ts";
 import { traceProblem, type ProblemLocation } from "../../../traces/format/codes.ts";
 import { containsChange } from "../../../traces/format/itf.ts";
+import { countRepeats } from "../../../traces/format/repeatedProblems.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
@@ -16,7 +17,7 @@ import { composedArguments } from "./composition.ts";
  */
 export const checkTraceNames = (trace: Trace, spec: LoadedSpec): readonly Problem[] => [
   ...checkHeaderNames(trace, spec),
-  ...trace.events.flatMap((located) => checkEventNames(trace, located, spec)),
+  ...countRepeats(trace.events.flatMap((located) => checkEventNames(trace, located, spec))),
 ];
 
 /** Checks the spec name and the constants in the header. */

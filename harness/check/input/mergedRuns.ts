@@ -25,6 +25,7 @@ import { readFileStart } from "../../files.ts";
 import { NO_DECLARATIONS, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { initialNames } from "./checkNames.ts";
+import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
 import { areLogs } from "./logFiles.ts";
 import { toTraceList, readAsLog, type RunFiles } from "./traceSource.ts";
 import { composedArguments, isInitialStep } from "./composition.ts";
@@ -199,11 +200,10 @@ const readAndMerge = async (run: MergedRun, spec: LoadedSpec): Promise<Result<re
     ...trace,
     header: { ...trace.header, spec: spec.model.rootModule },
   });
-  return mergeByRunName(
-    run,
-    prefetched ? { ...runTraces.value, traces: runTraces.value.traces.map(withSpecName) } : runTraces.value,
-    spec,
-  );
+  const traces = runTraces.value.traces
+    .map((trace) => (prefetched ? withSpecName(trace) : trace))
+    .map((trace) => (spec.declarations?.fromRun === undefined ? trace : withListsAsSets(trace, spec)));
+  return mergeByRunName(run, { ...runTraces.value, traces }, spec);
 };
 
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
@@ -225,7 +225,12 @@ const readLogFiles = async (
     const converter = (await findFromLog?.()) ?? success(fromLog);
     if (!converter.ok) return [converter];
     if (converter.value)
-      return [await readRotatedLog(files, { spec: spec.model.rootModule, fromLog: converter.value })];
+      return [
+        allWithListsAsSets(
+          await readRotatedLog(files, { spec: spec.model.rootModule, fromLog: converter.value }),
+          spec,
+        ),
+      ];
   }
   const results: Result<readonly Trace[]>[] = [];
   for (const file of files) results.push(await readRunFile(file, spec));

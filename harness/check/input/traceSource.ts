@@ -1,4 +1,4 @@
-import { type Problem, type Result, failure, success } from "../../../traces/problem.ts";
+import { type Result, failure, success } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { isReadOnlyOperation, isFromRecorder, joinOperations } from "../../../traces/histories/operations.ts";
@@ -24,7 +24,9 @@ import { itfConventions } from "../../spec/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import { checkEventNames, checkHeaderNames, checkTraceNames } from "./checkNames.ts";
+import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
+import { createRepeatCounter } from "../../../traces/format/repeatedProblems.ts";
 import { readTrace } from "../../../traces/format/decode.ts";
 import {
   isItfFile,
@@ -118,7 +120,7 @@ export const openFileSource = async (
     return success({ files: [file], takePrefetched: () => prefetchedLogs.pop() });
   }
   const overlaps = createOverlapTest();
-  const nameProblems: Problem[] = [];
+  const nameProblems = createRepeatCounter();
   const seen = { readOnly: false, overlap: false, operations: false, largeNumber: false };
   const inspectEvent = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
@@ -126,7 +128,7 @@ export const openFileSource = async (
     seen.operations ||= isOperation(located.event);
     seen.largeNumber ||= !eventFitsTlc(located.event);
     seen.overlap ||= overlaps(located);
-    if (nameProblems.length < MAX_PROBLEMS) nameProblems.push(...checkEventNames({ file }, located, spec));
+    for (const problem of checkEventNames({ file }, located, spec)) nameProblems.add(problem);
   };
   const scanned = await (earlyScan ?? scanSource(file, spec.declarations, inspectEvent));
   if (!scanned.ok) return scanned;
@@ -137,7 +139,7 @@ export const openFileSource = async (
     if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined)
       return toFileSource(trace, digest, spec);
   }
-  const problems = [...checkHeaderNames({ file, header }, spec), ...nameProblems];
+  const problems = [...checkHeaderNames({ file, header }, spec), ...nameProblems.problems()];
   if (problems.length > 0) return failure(...problems);
   const isSequential =
     !seen.overlap && !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
@@ -219,9 +221,6 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
 /** The approximate size of an event in a file. */
 export const EVENT_BYTES = 150;
 
-/** The maximum number of unknown names reported per file, since one misspelling can occur on every line. */
-const MAX_PROBLEMS = 100;
-
 /**
  * Creates a stateful predicate to call on each event in turn. It returns true if operations overlap or are
  * out of time order, so that the line order does not determine the step order.
@@ -249,7 +248,7 @@ const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
 type Spec = Pick<LoadedSpec, "declarations" | "model" | "modelValues" | "shape">;
 
 /** Reads a trace, or a log with a single run that `fromLog` converts. */
-export const readRun = async (file: string, spec: Spec): Promise<Result<Trace>> => {
+export const readRun = async (file: string, spec: LoadedSpec): Promise<Result<Trace>> => {
   const logRuns = await readAsLog(file, spec);
   const runs = logRuns ?? toTraceList(await readTrace(file));
   if (!runs.ok) return runs;
@@ -281,7 +280,10 @@ const withJoinedOperations = (trace: Trace): Trace => {
  * Reads the runs in a log or ITF file. Returns undefined for a trace file, and for a log if no `fromLog` is
  * configured.
  */
-export const readAsLog = async (file: string, spec: Spec): Promise<Result<readonly Trace[]> | undefined> => {
+export const readAsLog = async (
+  file: string,
+  spec: LoadedSpec,
+): Promise<Result<readonly Trace[]> | undefined> => {
   if (isTraceByName(file, spec)) return undefined;
   const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
   // Unreadable files are reported later, by the trace reader.
@@ -290,7 +292,11 @@ export const readAsLog = async (file: string, spec: Spec): Promise<Result<readon
   if (isItfFile(file)) return toTraceList(await readItf(file, toItfSpec(spec)));
   const converter = (await findFromLog?.()) ?? success(fromLog);
   if (!converter.ok) return converter;
-  if (converter.value) return readLog(file, { spec: spec.model.rootModule, fromLog: converter.value });
+  if (converter.value)
+    return allWithListsAsSets(
+      await readLog(file, { spec: spec.model.rootModule, fromLog: converter.value }),
+      spec,
+    );
   return isItfStart(prefix) ? toTraceList(await readItf(file, toItfSpec(spec))) : undefined;
 };
 

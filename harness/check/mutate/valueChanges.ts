@@ -1,4 +1,5 @@
 import { isBigInt, isList, isSet, isTuple, canonicalText } from "../../../traces/format/jsonValue.ts";
+import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { argumentLocation } from "../module/analysis/typeClashes.ts";
 import {
   type ItfRecord,
@@ -181,6 +182,8 @@ const childValues = (value: ItfValue): readonly ChildValue[] => {
   const fields = value as ItfRecord;
   return Object.entries(fields).flatMap(([name, field]): readonly ChildValue[] => {
     const replaceWith = (newValue: ItfValue): ItfValue => ({ ...fields, [name]: newValue });
+    // Excluding other values would rarely make the trace wrong.
+    if (name === "#noneOf") return [];
     if (name === "#map" || name === "#at" || name === "#changed") {
       const pairs = field as Pairs;
       return pairs.map(([key, image], index) => ({
@@ -190,7 +193,6 @@ const childValues = (value: ItfValue): readonly ChildValue[] => {
         replaceWith: (newValue) => replaceWith(pairs.with(index, [key, newValue])),
       }));
     }
-    // Change only the items, never the list itself, because the list in a delta must not become empty.
     if (name === "#appended" || name === "#added" || name === "#removed") {
       const items = field as readonly ItfValue[];
       return items.map((item, index) => ({
@@ -227,6 +229,11 @@ export const asList = (value: ItfValue): ListValue | null => {
  * canonical form.
  */
 export const formatShortValue = (value: ItfValue): string => {
-  const text = typeof value === "string" ? value : canonicalText(value);
+  const text =
+    typeof value === "string"
+      ? value
+      : isCompleteValue(value)
+        ? canonicalText(value)
+        : formatLoggedValue(value, new Set());
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 };

@@ -1,5 +1,6 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
-import { pathSegment, fromItf, canonicalText } from "../../../spec/value.ts";
+import { pathSegment, fromItf } from "../../../spec/value.ts";
+import { formatLoggedValue } from "../../../spec/valueDisplay.ts";
 import { truncateText } from "../../../text.ts";
 import type { EnabledAction } from "../../checkReport.ts";
 import type { Move } from "./variant.ts";
@@ -29,7 +30,7 @@ const formatArgument = (
     ? value["#at"].flatMap(([key, part]) =>
         formatArgument(path + pathSegment(fromItf(key, modelValues)), part, modelValues),
       )
-    : [`${path} = ${canonicalText(fromItf(value, modelValues))}`];
+    : [`${path} = ${formatLoggedValue(value, modelValues)}`];
 
 /**
  * Describes a move, such as `events 13 and 14 are swapped`. `seqAt` maps an index to the event's sequence

@@ -35,6 +35,8 @@ export interface Site {
 
 export interface AtomVisitor {
   readonly replace: (atom: Atom, site: Site) => Atom;
+  /** Replaces a plain array, after its elements have been replaced. */
+  readonly replaceList?: (list: readonly ItfValue[], site: Site) => ItfValue;
   /** Called with each value that has parts, after their atoms have been replaced. */
   readonly onComposite?: (value: ItfValue, site: Site) => void;
 }
@@ -95,16 +97,17 @@ const replaceParts = (value: ItfValue & object, site: Site, visitor: AtomVisitor
     return part(inner, component ? `[${atomText(key)}]` : "[]", component);
   };
   const pair = ([key, inner]: Pair): Pair => [part(key, "[key]", keyClass), image(key, inner)];
-  const components = (items: readonly ItfValue[]): ItfValue =>
+  const components = (items: readonly ItfValue[]): readonly ItfValue[] =>
     items.map((inner, index) => image(index + 1, inner));
   const payload = (tag: string, content: ItfValue): ItfValue => {
     if (typeof content !== "object" || !isList(content)) return content;
+    if (tag === "#noneOf") return content.map((inner) => replaceIn(inner, site, visitor));
     if (tag === "#tup") return components(content);
     if (["#map", "#at", "#changed"].includes(tag)) return (content as readonly Pair[]).map(pair);
     const isBag = keyClass !== undefined && (tag === "#added" || tag === "#removed");
     return content.map((inner) => (isBag ? part(inner, "[key]", keyClass) : part(inner, "[]", item)));
   };
-  if (isList(value)) return components(value);
+  if (isList(value)) return visitor.replaceList?.(components(value), site) ?? components(value);
   const entries = Object.entries<ItfValue>(value);
   if (entries.some(([name]) => name.startsWith("#")))
     return Object.fromEntries(entries.map(([tag, content]) => [tag, payload(tag, content)]));

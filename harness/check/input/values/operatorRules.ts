@@ -31,6 +31,7 @@ const predicate =
 const computed = (at: SourceRange): ValueClass => new ValueClass().use("computed", at);
 const asSequence = (sequence: ValueClass, at: SourceRange): ValueClass =>
   collectionOf(new ValueClass(), computed(at).use("other", at)).join(sequence.use("other", at));
+const asSet = (set: ValueClass): ValueClass => collectionOf(new ValueClass()).join(set);
 const asBag = (bag: ValueClass, at: SourceRange): ValueClass =>
   collectionOf(computed(at).use("other", at), new ValueClass()).join(bag);
 
@@ -68,11 +69,20 @@ const RULES: Readonly<Record<string, Rule>> = {
   "^": arithmetic((left, right) => left ** right),
   "\\div": arithmetic((left, right) => Math.floor(left / right)),
   "%": arithmetic((left, right) => left - right * Math.floor(left / right)),
-  "$SetEnumerate SUBSET": ({ operands }) => collectionOf(anyOf(...operands)),
+  SUBSET: ({ first }) => collectionOf(asSet(first)),
+  $SetEnumerate: ({ operands }) => collectionOf(anyOf(...operands)),
   "UNION RandomElement": ({ first }) => first.item(),
   "DOMAIN BagToSet": ({ first }) => collectionOf(first.key()),
-  Cardinality: ({ at }) => computed(at),
-  $Tuple: ({ operands }) => tupleOf(operands),
+  Cardinality: ({ first, at }) => {
+    asSet(first);
+    return computed(at);
+  },
+  $Tuple: ({ operands }) => {
+    const tuple = tupleOf(operands);
+    // Its keys distinguish the empty sequence from a set.
+    if (operands.length === 0) tuple.key();
+    return tuple;
+  },
   $CartesianProd: ({ operands }) => collectionOf(tupleOf(operands.map((set) => set.item()))),
   "$FcnApply $RcdSelect": ({ first, second }) => imageOf(first, second),
   $SetOfFcns: ({ first, second }) => collectionOf(collectionOf(second.item(), first.item())),

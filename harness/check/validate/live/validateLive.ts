@@ -8,6 +8,7 @@ import { createLogReader, isTraceStart } from "../../../../traces/logs/readLog.t
 import { isOperation } from "../../../../traces/ordering/times.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { allWithListsAsSets } from "../../input/listsAsSets.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
 import type { ValidationResult } from "../../result/validationResult.ts";
@@ -120,7 +121,8 @@ const createLineReader = ({ log, text: initialText }: NewLines, spec: LoadedSpec
     const isNewFile = newLineOffset !== lineOffset + countedLines;
     if (isNewFile) [countedLines, lineOffset] = [0, newLineOffset];
     countedLines += text.split("\n").length - 1;
-    const traces = await read(text, isNewFile);
+    const logged = await read(text, isNewFile);
+    const traces = isTrace ? logged : allWithListsAsSets(logged, spec);
     const operation = isFromRecorder && traces.ok ? findOperation(traces.value) : undefined;
     if (operation !== undefined)
       return failure(unsupportedOperationProblem(file, operation.line + lineOffset));

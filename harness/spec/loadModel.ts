@@ -8,6 +8,7 @@ import { isIdentifier } from "./value.ts";
 import { exportXml } from "../tlc/sany.ts";
 import type { Toolchain } from "../tlc/toolchain.ts";
 import { createModuleDirectory, writeModules, type SpecModules, hasChecksums } from "./modules.ts";
+import { quoteDefinition, type ConfigDefinitions } from "./configDefinitions.ts";
 
 /** The paths of a spec's files. */
 export interface SpecFiles {
@@ -15,6 +16,7 @@ export interface SpecFiles {
   readonly cfgFile: string;
   /** The directories and jars that contain additional modules. */
   readonly libraries?: readonly string[];
+  readonly definitions?: ConfigDefinitions | undefined;
 }
 
 /** The options for parsing a spec with SANY. */
@@ -46,19 +48,19 @@ const WRAPPER_MODULE = `${RESERVED_PREFIX}View`;
  */
 export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>> => {
   const { specFile, modules, runDir, toolchain, memoryMiB, whileParsing, signal } = source;
-  const { root } = modules;
+  const { root, extension } = modules;
   if (!isIdentifier(root)) return failure(invalidNameProblem(specFile, root));
   const absoluteRunDir = path.resolve(runDir);
   if (isUnsupportedPath(absoluteRunDir)) return failure(unsupportedPathProblem(specFile, absoluteRunDir));
   const directory = await createModuleDirectory(runDir);
   const rootCopy = await writeModules(directory, modules);
   const wrapperFile = path.join(directory, `${WRAPPER_MODULE}.tla`);
-  await writeFile(wrapperFile, moduleText(WRAPPER_MODULE, [`EXTENDS ${root}`]));
+  await writeFile(wrapperFile, moduleText(WRAPPER_MODULE, [`EXTENDS ${extension ?? root}`]));
   const exportResult = await exportXml({
     ...{ toolchain, runDir, memoryMiB, signal },
     ...{
       module: wrapperFile,
-      extendedModule: rootCopy,
+      extendedModule: extension === undefined ? rootCopy : path.join(directory, `${extension}.tla`),
       onStarted: whileParsing,
       mayWarn: hasChecksums(modules),
     },
@@ -108,6 +110,8 @@ export const mapToUserFiles = (
     if (file === undefined) return problem;
     const { name, ext: extension } = path.parse(file);
     const userModule = extension === ".tla" ? modules.byName.get(name) : undefined;
+    if (userModule !== undefined && name === modules.extension)
+      return quoteDefinition({ ...problem, file: userModule.file }, String(userModule.bytes));
     if (userModule !== undefined) return { ...problem, file: userModule.file };
     if (name + extension === CFG_COPY) return { ...problem, file: cfgFile };
     if (!name.startsWith(RESERVED_PREFIX)) return problem;

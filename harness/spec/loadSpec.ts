@@ -87,6 +87,7 @@ export const readSpec = async ({
   specFile,
   cfgFile,
   libraries,
+  definitions,
   toolchain,
 }: SpecFiles & Pick<ParseOptions, "toolchain">): Promise<Result<SpecSnapshot>> => {
   const cfg = await readCfg(cfgFile);
@@ -95,6 +96,7 @@ export const readSpec = async ({
     specFile,
     libraries,
     toolchain.jar.companions?.map((jar) => jar.path),
+    definitions,
   );
   return modules.ok ? success({ cfg: cfg.value, modules: modules.value }) : modules;
 };

@@ -12,6 +12,7 @@ import type { SourceRange } from "../tlc/messages.ts";
 import { normalizeText } from "../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../tlc/jar.ts";
 import { readZip } from "../tlc/zipDirectory.ts";
+import { DEFINITIONS_MODULE, definitionsModuleText, type ConfigDefinitions } from "./configDefinitions.ts";
 
 /**
  * The modules of a spec, by name. TLC and SANY only read copies of them, because TLC would run any Java
@@ -20,6 +21,8 @@ import { readZip } from "../tlc/zipDirectory.ts";
 export interface SpecModules {
   /** The name of the root module, which may differ from its file name. */
   readonly root: string;
+  /** The module that extends the root with the definitions of the config file, if it has any. */
+  readonly extension?: string;
   readonly byName: ReadonlyMap<string, SpecModule>;
   readonly warnings: readonly Problem[];
   /** The user's libraries that may contain Java classes. TLC runs no other classes of the user. */
@@ -46,6 +49,7 @@ export const readModules = async (
   specFile: string,
   libraries: readonly string[] = [],
   tlcJars: readonly string[] = [],
+  definitions?: ConfigDefinitions,
 ): Promise<Result<SpecModules>> => {
   if (path.extname(specFile) !== ".tla") return failure(wrongExtensionProblem(specFile));
   const rootText = await readTlaSource(specFile, SPEC_FILE);
@@ -53,11 +57,7 @@ export const readModules = async (
   const userLibraries = allOf(await Promise.all(libraries.map(openLibrary)));
   if (!userLibraries.ok) return userLibraries;
   const directories = moduleDirectories(specFile);
-  const conventionalLibraries = await Promise.all(
-    directories.flatMap((directory) =>
-      LIBRARY_DIRECTORIES.map((name) => openDirectory(path.join(directory, name))),
-    ),
-  );
+  const conventionalLibraries = await openConventionalLibraries(directories);
   const specDirectories = await Promise.all(directories.map(openDirectory));
   const sources = [
     ...userLibraries.value,
@@ -70,6 +70,11 @@ export const readModules = async (
   const byName = new Map<string, SpecModule>([
     [root, { file: specFile, bytes: Buffer.from(rootText.value) }],
   ]);
+  if (definitions !== undefined) {
+    const text = await definitionsModuleText(definitions, root);
+    if (!text.ok) return text;
+    byName.set(DEFINITIONS_MODULE, { file: definitions.file, bytes: Buffer.from(text.value) });
+  }
   const tlcLibraries = (await Promise.all(tlcJars.map(openJar))).flatMap((library) => library ?? []);
   const reached = new Map(byName);
   // The map grows during the iteration.
@@ -83,18 +88,32 @@ export const readModules = async (
       const module = userModule ?? (await findModule(tlcLibraries, name));
       if (module !== undefined) reached.set(name, module);
     }
-  const encodingProblems = [...byName.values()].flatMap(({ file, bytes }) => {
-    const encodingError = findCodeEncodingError(bytes);
-    return encodingError === undefined ? [] : [encodingProblem(file, SPEC_FILE, encodingError)];
-  });
+  const encodingProblems = findEncodingProblems(byName);
   if (encodingProblems.length > 0) return failure(...encodingProblems);
   const warnings = [
     ...(root === fileName ? [] : [nameMismatchProblem(specFile, root)]),
     ...(await outdatedCopyProblems(specFile, byName)),
   ];
+  const classPath = await findClassPath(libraries);
+  return success({
+    root,
+    byName,
+    warnings,
+    classPath,
+    ...(definitions && { extension: DEFINITIONS_MODULE }),
+  });
+};
+
+const findEncodingProblems = (byName: SpecModules["byName"]): readonly Problem[] =>
+  [...byName.values()].flatMap(({ file, bytes }) => {
+    const encodingError = findCodeEncodingError(bytes);
+    return encodingError === undefined ? [] : [encodingProblem(file, SPEC_FILE, encodingError)];
+  });
+
+const findClassPath = async (libraries: readonly string[]): Promise<readonly string[]> => {
   const classPath: string[] = [];
   for (const library of libraries) if (await mayHaveClasses(library)) classPath.push(path.resolve(library));
-  return success({ root, byName, warnings, classPath });
+  return classPath;
 };
 
 /** Compares the modules in the directory of a Toolbox model with their originals. */
@@ -143,6 +162,13 @@ const BUILT_IN_MODULES = new Set(
 
 /** The subdirectories in which third-party modules are conventionally stored. */
 const LIBRARY_DIRECTORIES = ["lib", "library", "modules"];
+
+const openConventionalLibraries = (directories: readonly string[]): Promise<readonly Library[]> =>
+  Promise.all(
+    directories.flatMap((directory) =>
+      LIBRARY_DIRECTORIES.map((name) => openDirectory(path.join(directory, name))),
+    ),
+  );
 
 const findModule = async (sources: readonly Library[], name: string): Promise<SpecModule | undefined> => {
   for (const source of sources) {
@@ -229,17 +255,20 @@ const sliceRange = (lines: readonly string[], { line, column, endLine, endColumn
  */
 export const nameOrder = (
   cfgNames: readonly string[],
-  modules: Pick<SpecModules, "root" | "byName">,
+  modules: Pick<SpecModules, "root" | "extension" | "byName">,
   usedModules: readonly string[],
 ): readonly string[] => {
   const names = new Set(cfgNames);
-  const reachedModules = new Set([modules.root]);
-  // Modules are added during the iteration.
-  for (const module of reachedModules)
-    for (const name of extractNames(textOfModule(modules, module))) {
-      names.add(name);
-      if (usedModules.includes(name)) reachedModules.add(name);
-    }
+  // The definitions of the config file come last, so that they do not change what the spec's CHOOSE returns.
+  for (const start of [modules.root, modules.extension ?? []].flat()) {
+    const reachedModules = new Set([start]);
+    // Modules are added during the iteration.
+    for (const module of reachedModules)
+      for (const name of extractNames(textOfModule(modules, module))) {
+        names.add(name);
+        if (usedModules.includes(name)) reachedModules.add(name);
+      }
+  }
   return [...names].filter((name) => UNESCAPED_TEXT.test(name));
 };
 

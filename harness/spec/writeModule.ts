@@ -81,7 +81,7 @@ export const writeModule = async (spec: LoadedSpec, module: GeneratedModule): Pr
   await writeFile(
     file(`${name}.tla`),
     moduleText(name, [
-      `EXTENDS ${[spec.model.rootModule, ...extendedModules].join(", ")}`,
+      `EXTENDS ${[spec.modules.extension ?? spec.model.rootModule, ...extendedModules].join(", ")}`,
       ...standardInstances(spec.model.modules),
       ...(data === undefined ? definitions : []),
       ...lines,

@@ -43,10 +43,10 @@ export const joinOperations = (input: Trace, parametersOf?: ParametersOf): Trace
 
 /**
  * Combines an invocation with its response. The response inherits omitted arguments from the invocation, if
- * its action accepts them.
+ * its action accepts them, and omitted predicates if it has the same action. It also inherits the silent steps.
  */
 const combineWithResponse = (
-  { action, args = {}, began }: TraceEvent,
+  { action, args = {}, began, where, silent }: TraceEvent,
   response: TraceEvent,
   parametersOf?: ParametersOf,
 ): TraceEvent => {
@@ -55,7 +55,9 @@ const combineWithResponse = (
     (response.action !== undefined && parametersOf?.(response.action).includes(name) === true);
   const inheritedArgs = Object.entries(args).filter(([name]) => isAccepted(name));
   return {
+    ...(silent && { silent }),
     ...response,
+    ...(where && action === response.action && { where: { ...where, ...response.where } }),
     ...(began !== undefined && { began }),
     ...(inheritedArgs.length > 0 && { args: { ...Object.fromEntries(inheritedArgs), ...response.args } }),
   };
@@ -73,8 +75,8 @@ const moveStateToBefore = (located: LocatedEvent): LocatedEvent => {
   return isReadOnlyOperation(located.event) ? { ...located, event: { ...event, before: state } } : located;
 };
 
-const hasEffect = ({ action, state, before }: TraceEvent): boolean =>
-  action !== undefined || state !== undefined || before !== undefined;
+const hasEffect = ({ action, state, before, where }: TraceEvent): boolean =>
+  action !== undefined || state !== undefined || before !== undefined || where !== undefined;
 
 /** Returns whether a trace was written by a tla-conformance recorder. */
 export const isFromRecorder = ({ header }: Pick<Trace, "header">): boolean =>

@@ -7,7 +7,10 @@ import { explainDivergence } from "./divergence.ts";
 import type { ProbeExtent, ProbeFindings, Successor } from "./probeRun.ts";
 
 // A partial spec with only the fields that the code under test reads.
-const spec = { model: { variables: [{ name: "x" }] }, modelValues: new Set() } as unknown as LoadedSpec;
+const spec = {
+  model: { exported: new Map(), variables: [{ name: "x" }] },
+  modelValues: new Set(),
+} as unknown as LoadedSpec;
 const probes = ["Go", "Rest"].map((name) => ({
   name,
   leaf: true,

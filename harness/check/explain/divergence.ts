@@ -10,13 +10,16 @@ import type {
 } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { argumentsMatch, requiredValue, stateDifferences, type StateShape } from "../module/requiredValue.ts";
+import { argumentsMatch, requiredValue, stateDifferences } from "../module/requiredValue.ts";
 import { namedArguments } from "../module/moduleMessages.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
 import { explainDomains, explainGuards, explainProperty, listOtherInstances } from "./guardReasons.ts";
 import type { DivergenceEvidence, ProbeFindings, ProbeExtent, Successor } from "./probeRun.ts";
+import { explainPredicates } from "./predicateReasons.ts";
+import { operatorParameters } from "../../spec/loggableOperators.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
 /**
  * Returns the divergence of a trace that has no valid initial state. It is reported as event 0, on the header
@@ -54,7 +57,7 @@ export const createUnexplainedDivergence = (result: SegmentResult): Divergence =
     ...{ line, also, event: event.seq, action: event.action ?? null, args: event.args ?? {} },
     ...{ frontier: [], frontierStates: frontier?.count ?? 0, why: reasons, enabled: [] },
     incomplete: ALL_PARTS.map((part) => ({ what: part, reason: "TLC did not produce an explanation" })),
-    summary: summarize(event.action ?? "the step", reasons),
+    summary: summarize(event, reasons),
   };
 };
 
@@ -120,14 +123,14 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
     event: event.seq,
     action: event.action ?? null,
     args,
-    frontier: evidence.frontier.slice(0, MAX_FRONTIER).map((state) => toNamedState(state, evidence.shape)),
+    frontier: evidence.frontier.slice(0, MAX_FRONTIER).map((state) => toNamedState(state, evidence)),
     frontierStates: evidence.frontier.length,
     why: reasons.slice(0, MAX_REASONS),
     enabled,
     ...(forbidden.length > 0 && { forbidden }),
     ...(incomplete.length > 0 && { incomplete }),
     ...(modelValues.length > 0 && { modelValues }),
-    summary: summarize(event.action ?? "the step", reasons),
+    summary: summarize(event, reasons),
   };
 };
 
@@ -136,6 +139,7 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
  */
 interface Candidate {
   readonly violations: Successor["broken"];
+  readonly falsePredicates?: Successor["falsePredicates"];
   readonly differences: readonly ValueDifference[];
 }
 
@@ -149,9 +153,11 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
     .filter((successor) => matchesActionAndArgs(successor, evidence))
     .map((step): Candidate => ({
       violations: step.broken,
+      falsePredicates: step.falsePredicates,
       differences: stateDifferences(traceEvent.event, step, shape),
     }));
-  const exactMatches = candidates.filter(({ differences }) => differences.length === 0);
+  const stateMatches = candidates.filter(({ differences }) => differences.length === 0);
+  const exactMatches = stateMatches.filter(({ falsePredicates = [] }) => falsePredicates.length === 0);
   if (exactMatches.length > 0)
     return evidence.blockingProperties.length > 0 || exactMatches.every(violatesProperty)
       ? explainViolations(exactMatches, evidence)
@@ -159,6 +165,11 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
   // The search found a step that violates these properties, even though the probe run did not list that step.
   if (evidence.blockingProperties.length > 0 && candidates.length > 0)
     return evidence.blockingProperties.map(toPropertyReason);
+  if (stateMatches.length > 0)
+    return explainPredicates(
+      stateMatches.flatMap(({ falsePredicates = [] }) => falsePredicates),
+      evidence,
+    );
   // An optional step may be skipped, which leaves the state unchanged.
   const stutterDifferences = traceEvent.optional === undefined ? [] : diffFrontier(evidence);
   const allCandidates = [
@@ -369,17 +380,27 @@ const matchesActionAndArgs = (successor: Successor, evidence: DivergenceEvidence
   });
 };
 
-const toNamedState = (state: readonly TlaValue[], { variables }: StateShape) =>
-  Object.fromEntries(state.map((value, index) => [variables[index] ?? "", canonicalText(value)]));
+/** Omits operators with parameters, which are evaluated only at the logged points. */
+const toNamedState = (state: readonly TlaValue[], { shape: { variables }, spec }: DivergenceEvidence) =>
+  Object.fromEntries(
+    state
+      .map((value, index) => [variables[index] ?? "", canonicalText(value)] as const)
+      .filter(([name]) => operatorParameters(name, spec.model).length === 0),
+  );
 
 /** Summarizes the first reason in one sentence. */
-const summarize = (step: string, [first]: readonly DivergenceReason[]): string => {
+const summarize = (
+  { action: step = "the step", where = {} }: TraceEvent,
+  [first]: readonly DivergenceReason[],
+): string => {
   if (first === undefined) return `${step} is not allowed by the spec in this state`;
   switch (first.kind) {
     case "state":
       if (first.elements) return `after ${step}, the trace's ${formatDifferences([first.elements])}`;
       return `${step} leads to ${first.path} = ${[first.expected, ...(first.others ?? [])].join(" or ")}, the trace has ${first.logged}`;
     case "guard":
+      if (Object.hasOwn(where, first.action) && first.action !== step)
+        return `${step} does not satisfy ${first.action}: ${first.conjunct} is false`;
       return `${step} is not enabled: ${first.conjunct} is false`;
     case "law":
       return `${step} violates ${first.name}`;

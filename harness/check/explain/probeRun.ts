@@ -10,8 +10,20 @@ import type { FailedGuard, ModuleMessage, OmittedList } from "../module/moduleMe
 import { writeProbeFiles, type ProbeDepth } from "../module/probeModule.ts";
 import type { ExpandedStep, Segment } from "../input/composition.ts";
 import type { StateShape } from "../module/requiredValue.ts";
+import { PREDICATE_MARK } from "../module/guardQueries.ts";
+import { isPartialFunction } from "../../../traces/format/itf.ts";
 
-export type Successor = Extract<ModuleMessage, { kind: "next" }>;
+type NextMessage = Extract<ModuleMessage, { kind: "next" }>;
+
+export type Successor = NextMessage & { readonly falsePredicates?: NextMessage["broken"] };
+
+const toSuccessor = (message: NextMessage): Successor => ({
+  ...message,
+  broken: message.broken.filter(({ name }) => !name.startsWith(PREDICATE_MARK)),
+  falsePredicates: message.broken.flatMap(({ name, failed }) =>
+    name.startsWith(PREDICATE_MARK) ? { name: name.slice(PREDICATE_MARK.length), failed } : [],
+  ),
+});
 
 /**
  * A guard that was false in some instance of the action, with the number of the frontier state that TLC
@@ -109,7 +121,10 @@ const probeKey = ({ trace: { events, start }, index, depth }: ProbeRequest): str
     start.map(stateText),
     event.action,
     event.args,
-    Object.keys(event.state ?? {}),
+    event.where,
+    Object.entries(event.state ?? {}).map(([name, logged]) =>
+      isPartialFunction(logged) ? [name, logged] : name,
+    ),
     optional,
     followsStateCheck,
     depth,
@@ -149,7 +164,7 @@ const createCollector = () => {
   const addMessage = (message: ModuleMessage): void => {
     if (message.kind === "frontier") frontier.set(stateText(message.state), message.state);
     if (message.kind === "beyondSilentBound") statesBeyondBound.add(stateText(message.state));
-    if (message.kind === "next") successors.push(message);
+    if (message.kind === "next") successors.push(toSuccessor(message));
     if (message.kind === "propertyViolation" && message.state !== undefined)
       invalidInitialStates.push({ state: message.state, property: message.name });
     if (message.kind === "truncated") truncatedLists.add(message.omittedList);

@@ -6,8 +6,10 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { splitActionNames, NO_DECLARATIONS } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isStandardModule, stateDefinitions } from "../../spec/specModel.ts";
+import { isStandardModule } from "../../spec/specModel.ts";
 import { composedArguments } from "./composition.ts";
+import { loggableOperators } from "../../spec/loggableOperators.ts";
+import { checkOperators, operatorProblem } from "./checkOperators.ts";
 
 /**
  * Reports the names in a trace that the spec does not define: actions (TRC040), arguments (TRC041), variables
@@ -51,7 +53,15 @@ export const checkEventNames = (
   const { first, later } = knownNames(spec);
   const isFirst = line === FIRST_EVENT_LINE || event.seq === 1;
   const location = { file: file ?? trace.file, line };
-  if (hasValidNames(event, isFirst ? first : later)) return checkAmbiguousChanges(event, location, spec);
+  if (hasValidNames(event, isFirst ? first : later))
+    return [
+      ...checkAmbiguousChanges(event, location, spec),
+      ...[...checkPredicateStep(event, spec), ...checkOperators(event, spec)].map((problem) => ({
+        ...problem,
+        ...location,
+      })),
+      ...(event.silent ?? []).flatMap((rule) => checkSilentRule(rule, location, spec)),
+    ];
   const { action = "" } = event;
   const isInitial = first.actions.has(action) && !later.actions.has(action);
   if (isInitial && !isFirst) {
@@ -61,6 +71,46 @@ export const checkEventNames = (
   // Do not suggest names of the initial state for a misspelled action.
   const names = isInitial ? first : later;
   return [...checkAction(event, location, names), ...checkVariables(event, location, names)];
+};
+
+/** A predicate is a test on exactly one step of an action. */
+const checkPredicateStep = ({ action, where }: TraceEvent, spec: LoadedSpec): readonly Problem[] => {
+  if (where === undefined || Object.keys(where).length === 0) return [];
+  const repair = "To test the state after or before the event, log the operator in state or before.";
+  if (action === undefined || argumentsOf(action, knownNames(spec).later) === undefined)
+    return [operatorProblem("an event with where must name an action of the next-state relation", repair)];
+  const steps = spec.declarations?.compose.get(action) ?? [];
+  return steps.length > 1 || steps[0]?.times?.some((count) => count !== 1) === true
+    ? [operatorProblem(`${action} is composed of several steps, but where tests a single step`, repair)]
+    : [];
+};
+
+/** The maximum number of steps that one rule in an event's `silent` may allow. */
+const MAX_RULE_STEPS = 1000;
+
+/** Checks a rule in an event's `silent` like an event of its own. */
+const checkSilentRule = (
+  { times: [min, max], ...rule }: NonNullable<TraceEvent["silent"]>[number],
+  location: ProblemLocation,
+  spec: LoadedSpec,
+): readonly Problem[] => {
+  const { later } = knownNames(spec);
+  const event = { seq: 0, ...rule };
+  const problems = [...checkAction(event, location, later), ...checkVariables(event, location, later)];
+  if (problems.length === 0) problems.push(...checkOperators(event, spec));
+  if (later.composed.has(rule.action))
+    problems.push({
+      code: "TRC073",
+      message: `${rule.action} is a composed event, not an action`,
+      repair: "Write one rule for each of its actions.",
+    });
+  if (min > max || max > MAX_RULE_STEPS)
+    problems.push({
+      code: "TRC073",
+      message: `${rule.action} has times [${min}, ${max}]`,
+      repair: `Write [min, max] with min <= max <= ${MAX_RULE_STEPS}.`,
+    });
+  return problems.map((problem) => ({ ...problem, ...location, message: `in silent, ${problem.message}` }));
 };
 
 /**
@@ -135,7 +185,10 @@ const collectNames = (spec: LoadedSpec): NamesByPosition => {
     actions,
     composed: new Set(declarations.compose.keys()),
     rootModule: model.rootModule,
-    variables: new Set([...model.variables.map(({ name }) => name), ...stateDefinitions(spec)]),
+    variables: new Set([
+      ...model.variables.map(({ name }) => name),
+      ...[...loggableOperators(model)].flatMap(([name, { level }]) => (level <= 1 ? name : [])),
+    ]),
   };
   const initial = initialNames(spec).map((name) => [name, new Set<string>()] as const);
   return { later, first: { ...later, actions: new Map([...initial, ...actions]) } };

@@ -76,7 +76,10 @@ export const expandEvent = (
   const { event, tookEffect } = located;
   if (tookEffect === false) {
     const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
-    const stateless = { ...located, event: { ...event, before: undefined, state: undefined } };
+    const stateless = {
+      ...located,
+      event: { ...event, before: undefined, state: undefined, where: undefined },
+    };
     return expandComposition(stateless, stateless.event, declarations).map((step) => ({ ...step, optional }));
   }
   const steps =

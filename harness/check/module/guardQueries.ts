@@ -7,7 +7,7 @@ import {
 import type { Expression } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { stringLiteral } from "../../spec/moduleText.ts";
-import { printExpression } from "../../spec/printExpression.ts";
+import { bodyScope, printExpression } from "../../spec/printExpression.ts";
 import { propertiesOf } from "../../spec/properties.ts";
 import { bind, freshName, ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
 import { quote } from "../../spec/value.ts";
@@ -37,7 +37,10 @@ export type GuardQueries = ReturnType<typeof buildGuardQueries>;
  * the logged arguments. `Conf_F[tid]` is the number of that event in the event table. `report` is the
  * conjunct of the state constraint that evaluates and prints the failed guards.
  */
-export const buildGuardQueries = (spec: LoadedSpec, { actions, parameters, constants }: BatchTables) => {
+export const buildGuardQueries = (
+  spec: LoadedSpec,
+  { actions, parameters, constants, predicates }: BatchTables,
+) => {
   const table = createGuardTable();
   const lines: string[] = [];
   const queries: string[] = [];
@@ -49,8 +52,52 @@ export const buildGuardQueries = (spec: LoadedSpec, { actions, parameters, const
     lines.push(`Conf_Guards${index + 1}(Conf_a) == ${text}`);
     queries.push(`(IF Conf_E[Conf_F[Conf_tid]][1] = ${index + 1} THEN ${print} ELSE TRUE)`);
   }
-  lines.push(...propertyQueries(spec, table));
+  lines.push(...propertyQueries(spec, table), ...predicateQueries(predicates, spec, table));
   return { lines, guards: table.guards, report: queries.join(" /\\ ") || "TRUE" };
+};
+
+/** Distinguishes a false predicate from the violated properties with which it is printed. */
+export const PREDICATE_MARK = "where ";
+
+/**
+ * Defines `Conf_FalsePredicates`, which returns the first false predicate of an event as `{<<name, false parts>>}`.
+ * Later predicates may be undefined. The next state must be fully determined.
+ */
+const predicateQueries = (
+  predicates: readonly string[],
+  { model }: LoadedSpec,
+  table: GuardTable,
+): readonly string[] => {
+  if (predicates.length === 0) return [];
+  const cases = predicates.map((name, index) => {
+    const definition = model.exported.get(name);
+    if (definition === undefined) throw new Error(`expected ${name} to be defined`);
+    const boundSymbols = definition.parameters.map((parameter, position) => ({
+      ...parameter,
+      text: `Conf_p[2][${position + 1}]`,
+    }));
+    const scope = bodyScope(
+      definition,
+      boundSymbols.map(({ text }) => text),
+      rootScope(model),
+    );
+    const context = {
+      scope,
+      table,
+      boundSymbols,
+      enclosingOperators: [definition.uid],
+      passedConjunctCount: 0,
+      isStepLevel: true,
+    };
+    const parts = ifPrintable(() => failedStateGuards(definition.body, context).text, "{}");
+    return `Conf_p[1] = ${index + 1} -> <<${quote(PREDICATE_MARK + name)}, ${parts}>>`;
+  });
+  return [
+    `Conf_FalseParts(Conf_p) == CASE ${cases.join(" [] ")}`,
+    "Conf_FalsePredicates(Conf_ps) ==",
+    "  UNION {IF \\A Conf_i \\in Conf_Upto(Conf_q) : Conf_Satisfies(Conf_ps[Conf_i]) = (Conf_i # Conf_q)",
+    "         THEN {Conf_FalseParts(Conf_p) : Conf_p \\in {Conf_ps[Conf_q]}} ELSE {} : Conf_q \\in DOMAIN Conf_ps}",
+  ];
 };
 
 /** The context for diagnosing one action, including the parameters that its events log. */

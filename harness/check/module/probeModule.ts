@@ -1,5 +1,10 @@
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { type ActionOccurrence, occurrenceText } from "../../spec/actionContext.ts";
+import {
+  type ActionOccurrence,
+  occurrencesOf,
+  occurrenceText,
+  splitActionNames,
+} from "../../spec/actionContext.ts";
 import type { Registers } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import { loggedDefinitions } from "../input/checkNames.ts";
@@ -11,6 +16,10 @@ import { printText } from "./moduleMessages.ts";
 import { planSilentSteps } from "./silentSteps.ts";
 import type { BatchTables } from "./tables.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
+import { containsChange } from "../../../traces/format/itf.ts";
+import { operatorParameters } from "../../spec/loggableOperators.ts";
+import { tupleText, valueText, type ModelValueNames } from "../../spec/moduleText.ts";
+import { loggedNameText, loggedPoints, predicatesInVector } from "./loggedOperators.ts";
 
 /**
  * How much to evaluate for a trace. TLC may fail to evaluate some queries, so the caller can fall back to a
@@ -51,6 +60,11 @@ export const writeProbeFiles = async (
     bundled: ["Conf_Budget"],
     data: [
       `Conf_F == <<${eventNumbers.map((events) => events.at(-1) ?? 0).join(", ")}>>`,
+      ...definitions.flatMap((name, index) =>
+        operatorParameters(name, spec.model).length === 0
+          ? []
+          : `Conf_Points${index + 1} == ${tupleText(traces.map((trace) => pointsText(name, trace, spec, batch.names)))}`,
+      ),
       ...budgetData(traces.length, probes.length, batch.registers),
     ],
   });
@@ -76,6 +90,19 @@ const withoutLastState = (trace: Segment): Segment => {
   return { ...trace, events: [...trace.events.slice(0, -1), ...last] };
 };
 
+/**
+ * Returns the points at which an operator with parameters is evaluated before and after the last step. It may be
+ * undefined elsewhere, so these are only the points that the event is compared with.
+ */
+const pointsText = (name: string, { events }: Segment, spec: LoadedSpec, names: ModelValueNames): string => {
+  const step = events.at(-1);
+  const logged = step?.event.state?.[name];
+  const points = valueText(loggedPoints(logged, spec), names);
+  const mayStutter =
+    step?.optional !== undefined || occurrencesOf(step?.event.action, spec.shape).length === 0;
+  return `<<${mayStutter || containsChange(logged ?? {}) ? points : "{}"}, ${points}>>`;
+};
+
 interface ProbeRequest extends Pick<ProbeOptions, "probes" | "depths"> {
   readonly tables: BatchTables;
   readonly definitions: readonly string[];
@@ -92,21 +119,35 @@ const probeLines = (
   spec: LoadedSpec,
   { tables, probes, depths, guardQueries, definitions }: ProbeRequest,
 ): readonly string[] => {
-  const values = [...spec.model.variables.map(({ name }) => name), ...definitions];
+  const values = (select: (points: string) => string): readonly string[] => [
+    ...spec.model.variables.map(({ name }) => name),
+    ...definitions.map((name, index) =>
+      loggedNameText(name, select(`Conf_Points${index + 1}[Conf_tid]`), spec),
+    ),
+  ];
+  const nextValues = values((points) => `(IF Conf_logged THEN ${points}[2] ELSE {})`);
+  const hasPredicates = tables.predicates.length > 0;
+  const appliesOperators =
+    hasPredicates || definitions.some((name) => operatorParameters(name, spec.model).length > 0);
+  const predicatesText = hasPredicates
+    ? ` \\cup (IF Conf_logged THEN Conf_FalsePredicates(${predicatesInVector("Conf_A[Conf_E[Conf_F[Conf_tid]][2]]")}) ELSE {})`
+    : "";
   // Evaluating properties is expensive, so it is done only on request.
   const violationsText =
-    guardQueries === undefined ? "{}" : "IF Conf_IsQueried(1) THEN Conf_Violated(Conf_own) ELSE {}";
+    guardQueries === undefined
+      ? "{}"
+      : `IF Conf_IsQueried(1) THEN Conf_Violated(Conf_own)${predicatesText} ELSE {}`;
   const maxSilent = planSilentSteps(spec)?.max;
   return [
-    `Conf_Current == <<${values.join(", ")}>>`,
-    `Conf_Successor == <<${values.map((name) => `(${name})'`).join(", ")}>>`,
+    `Conf_Current == <<${values((points) => `${points}[1]`).join(", ")}>>`,
+    `Conf_Successor(Conf_logged) == <<${nextValues.map((name) => `(${name})'`).join(", ")}>>`,
     `Conf_D == <<${depths.join(", ")}>>`,
     "Conf_LoggedAction == Conf_E[Conf_F[Conf_tid]][1]",
     "Conf_IsQueried(Conf_d) == ~ Conf_Less(Conf_d, Conf_D[Conf_tid])",
     "Conf_AtEnd == Conf_l = Conf_Inc(Conf_Len(Conf_T[Conf_tid]))",
     ...(guardQueries?.lines ?? []),
-    `Conf_ViolatedIfAsked(Conf_own) == ${violationsText}`,
-    ...probes.map((probe, index) => probeDefinition(probe, index + 1, tables)),
+    `Conf_ViolatedIfAsked(Conf_own, Conf_logged) == ${violationsText}`,
+    ...probes.map((probe, index) => probeDefinition(probe, index + 1, tables, appliesOperators)),
     "Conf_Probes == /\\ Conf_AtEnd",
     "  /\\ Conf_Working",
     "  /\\ Conf_l' = Conf_Inc(Conf_l)",
@@ -147,13 +188,14 @@ const probeDefinition = (
   probe: ActionOccurrence,
   number: number,
   { actions, parameters, constants }: BatchTables,
+  appliesOperators: boolean,
 ): string => {
   const isEventAction = isEventActionText(probe, actions);
   const actionIndex = actions.indexOf(probe.name);
   // This is not a disjunction, because TLC would take the step once for each true disjunct.
   const isRequested = `IF ${isEventAction} THEN Conf_IsQueried(2) ELSE ${probe.leaf ? "Conf_IsQueried(0)" : "FALSE"}`;
   const args = `<<${probe.args.map(({ text }) => text).join(", ")}>>`;
-  const printConjunct = `(${printSuccessor(number, args, isEventAction)}) /\\ FALSE`;
+  const printConjunct = `(\\E Conf_logged \\in {${appliesOperators ? isLoggedStepText(probe, { actions, parameters }) : "FALSE"}} : ${printSuccessor(number, args, isEventAction)}) /\\ FALSE`;
   const loggedNames = { parameters: parameters[actionIndex] ?? [], constants };
   // For a large domain, only the event's own arguments are tried.
   const binders = rewriteBinders(probe, loggedNames, ({ set, isLarge, values }) => {
@@ -171,6 +213,22 @@ const probeDefinition = (
   return `Conf_Probe${number} == (${isRequested}) /\\ \\E Conf_a \\in {${actionIndex < 0 ? noArguments : loggedArgs}} : (${step})`;
 };
 
+/** Returns a TLA+ test of whether a step has the action and arguments of the failed event. */
+const isLoggedStepText = (
+  probe: ActionOccurrence,
+  { actions, parameters }: Pick<BatchTables, "actions" | "parameters">,
+): string => {
+  const tests = actions.flatMap((action, index) => {
+    if (!splitActionNames(action).includes(probe.name)) return [];
+    const matches = probe.args.flatMap(({ parameter, text }) => {
+      const position = (parameters[index] ?? []).indexOf(parameter) + 1;
+      return position === 0 ? [] : `Conf_Matches(${text}, Conf_A[Conf_E[Conf_F[Conf_tid]][2]][${position}])`;
+    });
+    return `(${[`Conf_LoggedAction = ${index + 1}`, ...matches].join(" /\\ ")})`;
+  });
+  return ["Conf_LoggedAction = 0", ...tests].join(" \\/ ");
+};
+
 /**
  * Returns TLA+ that prints a successor if the budget allows. Properties are expensive, so they are evaluated
  * only for steps that may be printed.
@@ -178,9 +236,9 @@ const probeDefinition = (
 const printSuccessor = (number: number, args: string, isEventAction: string): string =>
   `\\E Conf_x \\in {Conf_Text(${args})} : \\E Conf_s \\in {IF ${isEventAction} THEN Conf_Spend(Conf_tid, ${number}) ELSE FALSE} : ` +
   `IF Conf_s \\/ Conf_MayBeNew(Conf_tid, ${number}, Conf_x) ` +
-  `THEN \\E Conf_w \\in {Conf_ViolatedIfAsked(${isEventAction})} : ` +
+  `THEN \\E Conf_w \\in {Conf_ViolatedIfAsked(${isEventAction}, Conf_logged)} : ` +
   `IF Conf_IsNewStep(Conf_tid, ${number}, <<Conf_x, Conf_w = {}>>) \\/ Conf_s ` +
-  `THEN ${printText("next", number, args, "Conf_Current", "Conf_Successor", "Conf_w")} ELSE TRUE ELSE TRUE`;
+  `THEN ${printText("next", number, args, "Conf_Current", "Conf_Successor(Conf_logged)", "Conf_w")} ELSE TRUE ELSE TRUE`;
 
 /**
  * Returns a TLA+ test of whether the failed event belongs to the occurrence's action. An event that names no

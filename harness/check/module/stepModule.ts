@@ -5,6 +5,7 @@ import { argumentConstraints } from "./binders.ts";
 import { CHANGE_PATTERN } from "./patterns.ts";
 import type { StepTexts } from "./stepRecorder.ts";
 import type { BatchTables } from "./tables.ts";
+import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
 
 // Generates the TLA+ that determines whether a step of the spec matches an event. The search and the trace
 // specs share this code.
@@ -61,7 +62,8 @@ export const stepLines = (
   beforeInitial = "",
 ): readonly string[] => [
   ...stepDefinitions(spec, tables, steps),
-  ...patternsDefinition(tables),
+  ...(tables.predicates.length === 0 ? [] : [satisfiesDefinition(tables.predicates, spec)]),
+  ...patternsDefinition(spec, tables),
   ...stutterLines(spec, tables, steps.stutter),
   ...stepCases(spec, tables, steps.anyStep, beforeInitial),
   ...assignmentsDefinition(tables),
@@ -98,22 +100,30 @@ const stepDefinitions = (
 
 /**
  * Defines `Conf_Patterns`. It is evaluated after the action, because a variable must have a value before it
- * can be matched against a pattern.
+ * can be matched against a pattern or tested by a predicate.
  */
-const patternsDefinition = ({ variables, patterns }: BatchTables): readonly string[] =>
+const patternsDefinition = (
+  spec: LoadedSpec,
+  { variables, patterns, predicates }: BatchTables,
+): readonly string[] =>
   conjunctionLines("Conf_Patterns(Conf_e)", [
     "TRUE",
     ...variables.flatMap((name, index) => {
       const texts = patterns[index] ?? [];
+      const value = loggedNameText(name, `${loggedEntryText(index)}[3]`, spec);
       const matchCall = texts.some((text) => CHANGE_PATTERN.test(text))
-        ? `Conf_MatchesChange((${name})', ${name}, `
-        : `Conf_Is((${name})', `;
+        ? `Conf_MatchesChange((${value})', ${value}, `
+        : `Conf_Is((${value})', `;
       const pattern = `Conf_P${index + 1}[${loggedEntryText(index)}[2][Conf_q]]`;
       return texts.length === 0
         ? []
         : `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : ${matchCall}${pattern}))`;
     }),
+    ...(predicates.length === 0 ? [] : [PREDICATES_HOLD]),
   ]);
+
+/** The IF makes TLC evaluate the predicates as values, so that they neither assign variables nor multiply steps. */
+const PREDICATES_HOLD = `(IF \\E Conf_ps \\in {${predicatesInVector("Conf_A[Conf_e[2]]")}} : \\A Conf_q \\in DOMAIN Conf_ps : Conf_Satisfies(Conf_ps[Conf_q]) THEN TRUE ELSE FALSE)`;
 
 /**
  * Defines `Conf_Stutter`, the stuttering step that `[][Next]_v` allows even if Next does not. It is used for

@@ -10,6 +10,8 @@ import { encodeInitialValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 import { createValueEncoder, type ValueEncoder } from "./valueEncoder.ts";
+import { operatorParameters } from "../../spec/loggableOperators.ts";
+import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
 
 /**
  * The traces of a batch, encoded as tables of distinct TLA+ texts. Every literal adds to SANY's parsing time,
@@ -22,7 +24,10 @@ export interface BatchTables {
   readonly variables: readonly string[];
   /** For each action, the parameters that some event logs, in the order of the action's argument vectors. */
   readonly parameters: readonly (readonly string[])[];
+  /** The argument vectors. If there are `predicates`, each ends with a sequence of `<<predicate number, operands>>`. */
   readonly args: readonly string[];
+  /** The names of the predicates that occur in `where`, numbered from 1. */
+  readonly predicates: readonly string[];
   /** The constants set in the trace header. */
   readonly constants: ReadonlySet<string>;
   /** For each variable, the distinct complete values. `patterns` likewise holds the distinct patterns. */
@@ -30,7 +35,7 @@ export interface BatchTables {
   readonly patterns: readonly (readonly string[])[];
   /**
    * For each variable, the distinct entries `<<value number, <<pattern numbers>>>>`. An event that does not
-   * log the variable has `<<0, <<>>>>`.
+   * log the variable has `<<0, <<>>>>`. For an operator with parameters, a third component has the logged points.
    */
   readonly cells: readonly (readonly string[])[];
   /**
@@ -87,20 +92,23 @@ export const buildTables = (
 ): BatchTables => {
   const { constants } = traces[0]?.header ?? {};
   const encoder = createValueEncoder(spec, names, clashes, constants);
-  const { actions, parameters, variables, stateVariables } = collectLoggedNames(traces, spec);
+  const { actions, parameters, variables, stateVariables, predicates } = collectLoggedNames(traces, spec);
   const [args, events] = [createNumbering(), createNumbering()];
-  const columns = variables.map((name) => createColumn(name, encoder, stateVariables.includes(name)));
+  const columns = variables.map((name) => createColumn(name, encoder, stateVariables.includes(name), spec));
   const argumentEncoders = ["", ...actions].map((action, number) => {
     const occurrences = occurrencesOf(action, spec.shape);
     const loggedParameters = parameters[number - 1] ?? [];
     const domainParameters = loggedParameters.filter((name) =>
       occurrences.some((occurrence) => canReplaceDomain(occurrence, name)),
     );
-    return memoize((logged: TraceEvent["args"]) => {
+    return memoize(([logged, where]: readonly [TraceEvent["args"], TraceEvent["where"]]) => {
       const texts = loggedParameters.map((name) =>
         encoder.argument(action, name, logged?.[name], domainParameters.includes(name)),
       );
-      return args.number(tuple(texts));
+      const calls = predicateOperands(where, spec).map(([name, operands]) =>
+        tuple([predicates.indexOf(name) + 1, encoder.print(operands)]),
+      );
+      return args.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
     });
   });
   const hasOptionalEvents = traces.some((trace) =>
@@ -111,7 +119,7 @@ export const buildTables = (
     const { event } = step;
     const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
     const cells = columns.map((column) => column.number(event.state?.[column.name]));
-    const vector = argumentEncoders[action]?.(event.args) ?? 0;
+    const vector = argumentEncoders[action]?.([event.args, event.where]) ?? 0;
     const number = events.number(
       tuple([action, vector, ...cells, ...(hasOptionalEvents ? [optionalMode(step)] : [])]),
     );
@@ -119,7 +127,7 @@ export const buildTables = (
     return number;
   };
   return {
-    ...{ actions, variables, parameters, hasOptionalEvents, representativeEvents },
+    ...{ actions, variables, parameters, predicates, hasOptionalEvents, representativeEvents },
     traces: traces.map((trace) => trace.events.map(internEvent)),
     args: args.items,
     events: events.items,
@@ -153,14 +161,21 @@ const optionalMode = ({ optional, indeterminate }: ExpandedStep): number => {
  * Creates the tables for one logged variable or definition. A definition cannot be assigned a value, so it is
  * always matched against patterns.
  */
-const createColumn = (name: string, { variable: encodeVariable }: ValueEncoder, isVariable: boolean) => {
+const createColumn = (
+  name: string,
+  { variable: encodeVariable, print }: ValueEncoder,
+  isVariable: boolean,
+  spec: LoadedSpec,
+) => {
   const [completeValues, patterns, cells] = [createNumbering(), createNumbering(), createNumbering()];
   const encodeCell = (logged: LoggedValue | undefined): string => {
     if (logged === undefined) return "<<0, <<>>>>";
     const texts = encodeVariable(name, logged);
     if (typeof texts === "string" && isVariable) return `<<${completeValues.number(texts)}, <<>>>>`;
     const patternTexts = typeof texts === "string" ? [`<<1, ${texts}>>`] : texts;
-    return `<<0, <<${patternTexts.map(patterns.number).join(", ")}>>>>`;
+    const points =
+      operatorParameters(name, spec.model).length === 0 ? [] : [print(loggedPoints(logged, spec))];
+    return tuple([0, tuple(patternTexts.map(patterns.number)), ...points]);
   };
   const number = memoize((logged: LoggedValue | undefined) => cells.number(encodeCell(logged)));
   return { name, completeValues, patterns, cells, number };
@@ -174,11 +189,13 @@ const collectLoggedNames = (traces: readonly Segment[], spec: LoadedSpec) => {
   const actionNames = new Set<string>();
   const args = new Set<string>();
   const loggedNames = new Set<string>();
+  const predicates = new Set<string>();
   for (const { events } of traces)
     for (const { event } of events) {
       if (event.action !== undefined) actionNames.add(event.action);
       for (const name of Object.keys(event.args ?? {})) args.add(`${event.action ?? ""} ${name}`);
       for (const variable of Object.keys(event.state ?? {})) loggedNames.add(variable);
+      for (const name in event.where) predicates.add(name);
     }
   const actions = [...actionNames];
   const parameters = actions.map((action) =>
@@ -190,5 +207,5 @@ const collectLoggedNames = (traces: readonly Segment[], spec: LoadedSpec) => {
     ...stateVariables,
     ...[...loggedNames].filter((name) => !stateVariables.includes(name)).toSorted(),
   ];
-  return { actions, parameters, variables, stateVariables };
+  return { actions, parameters, variables, stateVariables, predicates: [...predicates] };
 };

@@ -280,14 +280,29 @@ const wrongValues = ({ event }: EventPair, context: OperatorContext): readonly E
 /**
  * Changes one argument, either to another value of its parameter or domain, or by changing one of its leaves.
  */
-const wrongArguments = ({ event }: EventPair, context: OperatorContext): readonly EventMutation[] => {
-  const { action = "", args = {} } = event;
+const wrongArguments = ({ event }: EventPair, context: OperatorContext): readonly EventMutation[] => [
+  ...argumentMutations(event.action ?? "", event.args ?? {}, context, (args) => ({ ...event, args })),
+  ...Object.entries(event.where ?? {}).flatMap(([predicate, operands]) =>
+    argumentMutations(predicate, operands, context, (args) => ({
+      ...event,
+      where: { ...event.where, [predicate]: args },
+    })).map((mutation) => ({ ...mutation, change: `, in ${predicate}${mutation.change}` })),
+  ),
+];
+
+/** Returns the mutations of the arguments of an action or a predicate. */
+const argumentMutations = (
+  action: string,
+  args: NonNullable<TraceEvent["args"]>,
+  context: OperatorContext,
+  withArguments: (changed: typeof args) => RawEvent,
+): readonly EventMutation[] => {
   return Object.entries(args).flatMap(([parameter, loggedValue]) =>
     argumentChanges(loggedValue, argumentLocation(action, parameter), context).map(
       ({ path, text, value }) => ({
         change: `: ${parameter}${path} ${text}`,
         means: `a wrong argument ${parameter} of ${action} is not detected: nothing else in the trace contradicts it`,
-        added: () => [{ ...event, args: { ...args, [parameter]: value() } }],
+        added: () => [withArguments({ ...args, [parameter]: value() })],
       }),
     ),
   );

@@ -140,6 +140,8 @@ export const collectValues = (traces: readonly Trace[]): ChangeContext["observed
     for (const { event } of events) {
       for (const [name, value] of Object.entries(event.args ?? {}))
         collect(argumentLocation(event.action ?? "", name), value);
+      for (const [predicate, args] of Object.entries(event.where ?? {}))
+        for (const [name, value] of Object.entries(args)) collect(argumentLocation(predicate, name), value);
       for (const [name, loggedValue] of Object.entries(event.state ?? {})) collect(name, loggedValue);
     }
   return (pathPattern) => [...(valuesByPattern.get(pathPattern)?.values() ?? [])];

@@ -4,6 +4,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/value.ts";
 import { STATE_CHECK } from "../input/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
+import { predicateOperands } from "../module/loggedOperators.ts";
 
 /** Pseudo-actions for entries that do not correspond to a named action of the spec. */
 const INITIAL = "(initial)";
@@ -20,6 +21,8 @@ export interface WitnessEntry {
   /** The completely logged arguments. `logged` likewise holds the completely logged state values. */
   readonly args: Fields;
   readonly logged: Fields;
+  /** The predicates of the event, each with the tuple of its operands. */
+  readonly where?: Fields;
   /** Whether the log contains further values that TLC does not compare. */
   readonly isPartial: boolean;
   readonly state: Fields;
@@ -34,11 +37,13 @@ export const toWitnessEntries = ({ file, steps }: Witness, spec: LoadedSpec): re
       parameters.includes(name),
     );
     const logged = Object.entries(event?.state ?? {});
+    const where = predicateOperands(event?.where, spec);
     const complete = { args: completeValues(args, spec), logged: completeValues(logged, spec) };
     return {
       origin: describeOrigin(step, action, file),
       action,
       ...complete,
+      ...(where.length > 0 && { where }),
       isPartial: complete.args.length + complete.logged.length < args.length + logged.length,
       state: spec.model.variables.flatMap(({ name }, variableIndex) => {
         const value = step.state[variableIndex];

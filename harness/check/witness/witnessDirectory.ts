@@ -14,6 +14,7 @@ import type { WitnessReport } from "../checkReport.ts";
 import type { Witness } from "../search/witness.ts";
 import { toWitnessEntries, type WitnessEntry, type Fields } from "./entries.ts";
 import { MAX_DATA_CHARACTERS, WITNESS_MARK, generateWitnessModules } from "./witnessModules.ts";
+import { textOfModule } from "../../spec/modules.ts";
 
 /**
  * The output directory for the witnesses of one check, and the information needed to build their TLC command.
@@ -107,6 +108,12 @@ const writeFiles = async (
     { file: module, content: modules.rootText },
     { file: data, content: modules.dataText },
     { file: cfg, content: modules.cfgText },
+    ...[spec.modules.extension ?? []]
+      .flat()
+      .map((name) => ({
+        file: path.join(directory, `${name}.tla`),
+        content: `\\* ${WITNESS_MARK}\n${textOfModule(spec.modules, name)}`,
+      })),
   ]);
   const javaArguments = plainTlcArguments(module, target);
   const command = quoteCommand([toolchain.java.path, ...javaArguments]);
@@ -120,7 +127,8 @@ export const removeWitness = async (run: string, target: WitnessTarget): Promise
     const file = path.join(directory, entry.name);
     // A copy with a different name belongs to the user.
     const hasWitnessName =
-      entry.isFile() && /^(?:Witness(?:Data)?_*\.(?:tla|cfg)|witness\.itf\.json)$/.test(entry.name);
+      entry.isFile() &&
+      /^(?:Witness(?:Data)?_*\.(?:tla|cfg)|ConfigDefinitions\.tla|witness\.itf\.json)$/.test(entry.name);
     if (hasWitnessName && (await readFileStart(file, 100)).includes(WITNESS_MARK)) await rm(file);
   }
   await rmdir(directory).catch(() => undefined);

@@ -64,9 +64,20 @@ export const openProject = async <Input = undefined>(
 
 /** Loads a spec, reusing the cached parse result if nothing has changed. */
 export const openSpec = (
-  { specFile, cfgFile, libraries = [] }: Pick<SpecSource, "specFile" | "cfgFile" | "libraries">,
+  {
+    specFile,
+    cfgFile,
+    libraries = [],
+    declarations,
+    declaredIn,
+  }: Pick<SpecSource, "specFile" | "cfgFile" | "libraries"> &
+    Partial<Pick<Project, "declarations" | "declaredIn">>,
   session: Session & Pick<SpecSource, "whileParsing">,
-): Promise<Result<LoadedSpec>> => loadSpec({ specFile, cfgFile, libraries, ...session, ...session.cache });
+): Promise<Result<LoadedSpec>> => {
+  const text = declarations?.definitions;
+  const definitions = text === undefined ? undefined : { text, file: declaredIn?.file ?? "definitions" };
+  return loadSpec({ specFile, cfgFile, libraries, definitions, ...session, ...session.cache });
+};
 
 /** Loads a spec for trace validation, together with the declarations that map events to steps. */
 export const openSpecForTraces = async (

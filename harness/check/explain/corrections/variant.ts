@@ -89,10 +89,10 @@ export const generateVariants = (options: VariantOptions): readonly Variant[] =>
   ];
 };
 
-/** Returns a key that is equal for events with the same action, arguments and state. */
+/** Returns a key that is equal for events that say the same about their steps. */
 export const eventKey = (traceEvent: LocatedEvent | undefined): string | undefined => {
   const event = traceEvent?.event;
-  return event && JSON.stringify([event.action, event.args, event.state]);
+  return event && JSON.stringify([event.action, event.args, event.state, event.where, event.silent]);
 };
 
 /** Returns the variant that drops an event. Of several consecutive equal events, only the last is dropped. */

@@ -20,8 +20,12 @@ export const fitsTlc = (value: ItfValue | undefined): boolean => {
   return isBigInt(value) ? isInt32(Number(value["#bigint"])) : Object.values<ItfValue>(value).every(fitsTlc);
 };
 
-export const eventFitsTlc = ({ args, state, before }: TraceEvent): boolean =>
-  fitsTlc(args) && fitsTlc(state) && fitsTlc(before);
+export const eventFitsTlc = ({ args, state, before, where, silent }: Partial<TraceEvent>): boolean =>
+  fitsTlc(args) &&
+  fitsTlc(state) &&
+  fitsTlc(before) &&
+  fitsTlc(where) &&
+  (silent?.every(eventFitsTlc) ?? true);
 
 /** Where a value is logged. */
 export interface Site {
@@ -49,13 +53,28 @@ export const replaceAtoms = (trace: Trace, plan: MappingPlan, visitor: AtomVisit
         return [name, replaceIn(value, { file, line, place, valueClass }, visitor)];
       }),
     );
+  const replaceStep = (
+    { action, args, state, where }: Partial<TraceEvent>,
+    file: string,
+    line: number,
+  ): Pick<TraceEvent, "args" | "state" | "where"> => ({
+    ...(args && { args: replaceFields(args, file, line, action) }),
+    ...(state && { state: replaceFields(state, file, line) }),
+    ...(where && {
+      where: Object.fromEntries(
+        Object.entries(where).map(([name, operands]) => [name, replaceFields(operands, file, line, name)]),
+      ),
+    }),
+  });
   const replaceEvents = (events: Trace["events"]): Trace["events"] =>
     events.map((located) => {
       const { file = trace.file, line, event } = located;
       const values = {
-        ...(event.args && { args: replaceFields(event.args, file, line, event.action) }),
+        ...replaceStep(event, file, line),
         ...(event.before && { before: replaceFields(event.before, file, line) }),
-        ...(event.state && { state: replaceFields(event.state, file, line) }),
+        ...(event.silent && {
+          silent: event.silent.map((rule) => ({ ...rule, ...replaceStep(rule, file, line) })),
+        }),
       };
       return { ...located, event: { ...event, ...values } };
     });
@@ -78,6 +97,13 @@ type Pair = readonly [ItfValue, ItfValue];
 const replaceIn = (value: ItfValue, site: Site, visitor: AtomVisitor): ItfValue => {
   if (typeof value === "boolean") return value;
   if (isAtom(value)) return visitor.replace(value, site);
+  // The excluded values belong to the place itself, not to its parts.
+  if ("#noneOf" in value)
+    return {
+      "#noneOf": (value["#noneOf"] as readonly ItfValue[]).map((excluded) =>
+        replaceIn(excluded, site, visitor),
+      ),
+    };
   const replaced = replaceParts(value, site, visitor);
   visitor.onComposite?.(replaced, site);
   return replaced;

@@ -2,11 +2,13 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { memoize, memoizeByIdentity } from "../../../collections.ts";
 import { NO_DECLARATIONS, occurrencesOf, type ActionOccurrence } from "../../../spec/actionContext.ts";
+import type { Definition } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { suggestName } from "../../../text.ts";
 import type { Sum } from "./operatorRules.ts";
 import { anyOf, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
+import { loggableOperators } from "../../../spec/loggableOperators.ts";
 
 /** An entry of `values` in the config file, such as `"Take.t": "offset/1e6"`. */
 export interface Mapping {
@@ -30,19 +32,26 @@ export const planMappings = (
   { header, events, afterLeadingGap }: Trace,
   spec: LoadedSpec,
 ): Result<MappingPlan> => {
-  const [names, actions] = [new Set<string>(), new Set<string>()];
-  for (const { event } of [...events, ...(afterLeadingGap?.events ?? [])]) {
-    for (const name of Object.keys({ ...event.state, ...event.before })) names.add(name);
-    if (event.action?.includes("|") === true) actions.add(event.action);
-  }
+  const [names, actions, predicates] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  for (const { event } of [...events, ...(afterLeadingGap?.events ?? [])])
+    for (const { action, state, where } of [event, ...(event.silent ?? [])]) {
+      for (const name of Object.keys({ ...state, ...event.before })) names.add(name);
+      for (const name in where) predicates.add(name);
+      if (action?.includes("|") === true) actions.add(action);
+    }
   // A model value such as Nil is never mapped, and must not join the classes in which it occurs.
   const constants = Object.entries(header.constants ?? {}).flatMap(([name, value]) =>
     typeof value === "string" && spec.modelValues.has(value) ? [] : [name],
   );
-  return plannerFor(spec)({ constants, names: [...names].sort(), actions: [...actions].sort() });
+  return plannerFor(spec)({
+    constants,
+    names: [...names].sort(),
+    actions: [...actions].sort(),
+    predicates: [...predicates].sort(),
+  });
 };
 
-type LoggedNames = Readonly<Record<"constants" | "names" | "actions", readonly string[]>>;
+type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicates", readonly string[]>>;
 
 const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
   memoize((logged: LoggedNames) => createPlan(logged, spec)),
@@ -52,7 +61,13 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
   const parameters = spec.shape.occurrences.flatMap((occurrence) => parameterUids(occurrence, spec));
   const flow = new ValueFlow(spec, logged.constants, new Set(parameters.map(([, uid]) => uid)));
   for (const name of logged.names) flow.named(name);
-  const args = classifyArguments(logged.actions, flow, spec);
+  const args = new Map(classifyArguments(logged.actions, flow, spec));
+  for (const definition of loggableOperators(spec.model).values())
+    if (logged.predicates.includes(definition.name) || isMappedPredicate(definition, spec))
+      for (const [parameter, operand] of flow.applied(definition).operands) {
+        const place = `${definition.name}.${parameter}`;
+        args.set(place, args.get(place)?.join(operand) ?? operand);
+      }
   const entries: (readonly [ValueClass, Mapping])[] = [];
   for (const [places, rule] of Object.entries(spec.declarations?.values ?? {})) {
     const classes: ValueClass[] = [];
@@ -83,6 +98,16 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     classOfArgument: (action, name) => args.get(`${action}.${name}`),
   });
 };
+
+/** An entry such as `Sent.id` must also be valid for a run in which no event names the predicate. */
+const isMappedPredicate = ({ name, parameters }: Definition, { declarations, shape }: LoadedSpec): boolean =>
+  occurrencesOf(name, shape).length === 0 &&
+  declarations?.compose.has(name) !== true &&
+  Object.keys(declarations?.values ?? {})
+    .flatMap((places) => places.split(",").map((place) => place.trim().split(/[.[]/)))
+    .some(
+      ([operator, field]) => operator === name && parameters.some((parameter) => parameter.name === field),
+    );
 
 /** Pairs each parameter of an action with the symbols of that name in its definition, or else around it. */
 const parameterUids = (

@@ -58,12 +58,38 @@ export class ValueFlow {
     for (const name of [...cfg.invariants, ...cfg.properties]) this.named(name);
   }
 
-  /** Returns the class of a variable, a constant or a definition without parameters. */
+  /** Applies an operator to logged values, and returns the classes of its operands by name and of its result. */
+  readonly applied: (definition: Definition) => {
+    readonly operands: ReadonlyMap<string, ValueClass>;
+    readonly result: ValueClass;
+  } = memoize(
+    (definition: Definition) => {
+      const operands = new Map(definition.parameters.map(({ name }) => [name, fresh()]));
+      return {
+        operands,
+        result: this.#expand(
+          definition,
+          [...operands.values()].map((value) => () => value),
+          ROOT,
+        ),
+      };
+    },
+    ({ uid }) => uid,
+  );
+
+  /** Returns the class of a variable, a constant or a definition. One with parameters counts as a function. */
   readonly named: (name: string) => ValueClass | undefined = memoize((name: string) => {
     const { model } = this.#spec;
     const symbol =
       [...model.variables, ...model.constants].find((candidate) => candidate.name === name) ??
       globalDefinition(name, model);
+    if (symbol !== undefined && "parameters" in symbol && symbol.parameters.length > 0) {
+      const { operands, result } = this.applied(symbol);
+      return collectionOf(
+        result,
+        operands.size > 1 ? tupleOf([...operands.values()]) : anyOf(...operands.values()),
+      );
+    }
     return (
       symbol &&
       this.#call(

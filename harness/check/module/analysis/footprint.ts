@@ -26,8 +26,8 @@ export type { Access };
 
 /**
  * The cells of the state that the step for an event may read or write; stepAccesses.ts defines cells. The
- * step consists of the action, the logged arguments and the logged state. The following holds in every
- * reachable state:
+ * step consists of the action, the logged arguments, the logged state and the predicates. The following holds
+ * in every reachable state:
  *
  * 1. A step changes only cells for which it has a `write` or `add` access. A step that only has reads changes
  *    nothing.
@@ -118,16 +118,20 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
     const definition = globalDefinition(name, spec.model);
     return definition === undefined ? variables : variablesRead(makeCall(definition), spec);
   });
+  const definitionReads = (name: string): readonly Access[] =>
+    readByDefinition(name).map((variable) => ({ variable, part: null, mode: "read" }));
   // A logged value is a condition on the current or next state, and so counts as a read. If the action leaves
   // the variable unconstrained, so that the logged value becomes its next value, then the action already
   // writes the whole variable.
   const loggedReads = ([name, logged]: readonly [string, LoggedValue]): readonly Access[] =>
     variables.includes(name)
       ? loggedCells(logged).map((part) => ({ variable: name, part, mode: "read" }))
-      : readByDefinition(name).map((variable) => ({ variable, part: null, mode: "read" }));
-  return ({ action, args, state = {}, before = {} }) => {
+      : definitionReads(name);
+  return ({ action, args, state = {}, before = {}, where = {} }) => {
     const footprint = actionFootprint({ action, args: relevantArguments(action, args) });
     const reads = [...Object.entries(before), ...Object.entries(state)].flatMap(loggedReads);
+    // A predicate assigns nothing, so it only reads the variables that it mentions, primed or not.
+    reads.push(...Object.keys(where).flatMap(definitionReads));
     // Equal events return the same object, so that callers can use it as a cache key.
     return reads.length === 0 || footprint === writesAll ? footprint : [...footprint, ...reads];
   };

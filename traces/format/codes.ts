@@ -286,6 +286,16 @@ export const TRACE_CODES = {
     "a warning: operations in several logs have timestamps, but the maximum clock skew is not configured",
     'Set `skew` in the config file to the maximum clock skew in milliseconds: "skew": 0 for processes on one machine.',
   ),
+  TRC072: code(
+    "invalid use of an operator",
+    "a predicate in `where`, or an operator with parameters in `state` or `before`, cannot be applied to the logged values",
+    "Name an operator of the spec or of `definitions`, with a value for each parameter (docs/predicates.md).",
+  ),
+  TRC073: code(
+    "invalid silent rule",
+    "a rule in an event's `silent` names a composed event, or has invalid `times`",
+    "Name an action of the spec, with min <= max <= 1000.",
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",

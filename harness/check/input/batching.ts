@@ -245,8 +245,8 @@ export const createSizeEstimator = () => {
     return idByText.size - 1;
   };
   /** Adds an event and returns the new total in bytes. */
-  const add = ({ action = "", args, state = {} }: TraceEvent): number => {
-    const valueIds = Object.entries(state).map(([name, value]) => intern(name, value));
+  const add = ({ action = "", args, state = {}, where }: TraceEvent): number => {
+    const valueIds = Object.entries({ ...state, ...where }).map(([name, value]) => intern(name, value));
     const row = `${action} ${args === undefined ? "" : intern(action, args)} ${valueIds.join(" ")}`;
     bytes += rows.has(row) ? REFERENCE_BYTES : EVENT_BYTES;
     rows.add(row);

@@ -236,7 +236,8 @@ const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
     const range = rangeOf(event);
     // Only a search can discard the state that an indeterminate operation logs.
     const overlaps =
-      range.earliest <= latestTime || (isIndeterminate(event) && (event.before ?? event.state) !== undefined);
+      range.earliest <= latestTime ||
+      (isIndeterminate(event) && (event.before ?? event.state ?? event.where) !== undefined);
     [latestTime, latestResponseTime] = [
       Math.max(latestTime, range.latest),
       Math.max(latestResponseTime, range.latest),

@@ -59,14 +59,16 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   const actions = new Map<string, number>();
   const args = new Map<string, ValueTracker>();
   const variables = new Map<string, ValueTracker>();
+  const predicates = new Map<string, ValueSummary>();
   const add = (event: TraceEvent): void => {
     const loggedArgs = Object.entries(event.args ?? {});
     const state = [...Object.entries(event.before ?? {}), ...Object.entries(event.state ?? {})];
+    const where = Object.keys(event.where ?? {});
     let hashInput = `\n${JSON.stringify(event.action ?? null)}`;
     counts.events += 1;
     counts.withoutAction += event.action === undefined ? 1 : 0;
     counts.withoutArgs += loggedArgs.length === 0 ? 1 : 0;
-    counts.withoutState += state.length === 0 ? 1 : 0;
+    counts.withoutState += state.length + where.length === 0 ? 1 : 0;
     const names =
       event.action === undefined || event.action === STATE_CHECK ? [] : splitActionNames(event.action);
     for (const name of names) actions.set(name, (actions.get(name) ?? 0) + 1);
@@ -79,6 +81,13 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     for (const [name, value] of loggedArgs)
       for (const action of names) track(args, `${action}.${name}`, value);
     for (const [name, value] of state) track(variables, name, value);
+    // A predicate checks the variables that it reads, whose values may vary even if its arguments do not.
+    for (const name of where)
+      predicates.set(
+        name,
+        mergeSummaries(predicates.get(name), { ...EMPTY_SUMMARY, events: 1, varies: true }),
+      );
+    if (where.length > 0) hashInput += JSON.stringify(event.where);
     append(hashInput);
   };
   /** Adds a logged event, which may expand to several steps. */
@@ -98,7 +107,7 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     ...counts,
     actions: Object.fromEntries(actions),
     args: summarize(args),
-    variables: summarize(variables),
+    variables: { ...summarize(variables), ...Object.fromEntries(predicates) },
     content: digest().slice(0, CONTENT_HASH_LENGTH),
   });
   return { add, addLoggedEvent: addLogged, stats };

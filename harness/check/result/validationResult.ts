@@ -5,7 +5,7 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import type { ActionCount, CheckReport } from "../checkReport.ts";
-import { stateDefinitions } from "../../spec/specModel.ts";
+import { loggableOperators } from "../../spec/loggableOperators.ts";
 import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
@@ -84,12 +84,10 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
 });
 
 const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"] => {
-  const dependencies = stateDefinitions(spec).flatMap((name) => {
-    const definition = spec.model.exported.get(name);
-    return definition === undefined
-      ? []
-      : [{ name, usedSymbols: symbolsUsedBy(definition.body, spec.model) }];
-  });
+  const dependencies = [...loggableOperators(spec.model)].map(([name, { body }]) => ({
+    name,
+    usedSymbols: symbolsUsedBy(body, spec.model),
+  }));
   return spec.model.variables.map(({ name, uid }) => {
     const definitions = dependencies
       .filter(({ usedSymbols }) => usedSymbols.has(uid))

@@ -14,6 +14,7 @@ import { buildActionChecks, stripParentheses } from "./actionCheck.ts";
 import { STUTTERING, UNNAMED, type WitnessEntry, type Fields } from "./entries.ts";
 import { escapeComment, createWitnessNames, type WitnessNames } from "./names.ts";
 import { createSetSizes } from "./setSizes.ts";
+import { predicateChecks } from "./predicateCheck.ts";
 
 /** The marker in the first line of every witness file. Only files that contain it are replaced or removed. */
 export const WITNESS_MARK = "Witness written by tla-conformance";
@@ -86,7 +87,7 @@ export const generateWitnessModules = (
     states,
   );
   const parts = [stepChecks(context), logChecks(context), propertyChecks(context)];
-  const checks = parts.flatMap((part) => part.checks);
+  const checks = [...parts.flatMap((part) => part.checks), ...predicateChecks(entries, spec, names)];
   const caveats = reproducibilityCaveats(context);
   const notCovered = [
     ...parts.flatMap((part) => part.notCovered),
@@ -123,10 +124,10 @@ const stateLines = ({ entries, names }: Context): readonly string[] | null => {
     names.value(fields.length === 0 ? seq([]) : { kind: "record", fields });
   const lines: string[] = [];
   let characters = 0;
-  for (const [index, { origin, action, args, logged, state }] of entries.entries()) {
+  for (const [index, { origin, action, args, logged, state, where }] of entries.entries()) {
     const text =
       `  \\* ${index + 1}: ${escapeComment(origin)}\n` +
-      `  [action |-> ${quote(action)}, args |-> ${print(args)}, logged |-> ${print(logged)},\n` +
+      `  [action |-> ${quote(action)}, args |-> ${print(args)}, logged |-> ${print(logged)},${where ? ` where |-> ${print(where)},` : ""}\n` +
       `   state |-> ${print(state)}]${index + 1 < entries.length ? "," : ""}`;
     characters += text.length;
     if (characters > MAX_DATA_CHARACTERS) return null;
@@ -185,7 +186,7 @@ const rootModule = (
     ),
     ...["\\*", "\\* Not covered:"],
     ...notCovered.flatMap((sentence) => commentLines(escapeComment(sentence), "- ")),
-    `EXTENDS ${module}, ${nameFor("WitnessData")}`,
+    `EXTENDS ${spec.modules.extension ?? module}, ${nameFor("WitnessData")}`,
     ...[...names.instances].map(([standard, name]) => `${name} == INSTANCE ${standard}`),
     "",
     `VARIABLE ${position}`,

@@ -24,7 +24,7 @@ import {
 } from "./printExpression.ts";
 import { freshName, unqualifiedName, bindExpressions, type Scope } from "./scope.ts";
 import { definingModule } from "./specModel.ts";
-import type { FromLog, FromRun } from "../../traces/logs/logEvent.ts";
+import type { FromLog, FromRecords, FromRun } from "../../traces/logs/logEvent.ts";
 import type { Result } from "../../traces/problem.ts";
 
 /**
@@ -433,6 +433,12 @@ export interface Declarations {
   readonly fromLog?: FromLog;
   /** Builds the events of a run from the records that `fromLog` returned for all its logs. */
   readonly fromRun?: FromRun;
+  /** Set if the variables of a run's Init events replace those of the spec's initial states. */
+  readonly start?: "logged";
+  /** Computes the state of an Init event that the logs do not have. */
+  readonly startOf?: FromRecords;
+  /** Computes the constants of a run. */
+  readonly constantsOf?: FromRecords;
   /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
   readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
 }
@@ -448,3 +454,7 @@ export interface CompositionStep {
 
 /** The default declarations: every event is exactly one step, and every step has an event. */
 export const NO_DECLARATIONS: Declarations = { silent: [], compose: new Map() };
+
+/** Returns whether all records of a run must be read before its first event can be validated. */
+export const needsRunRecords = ({ constantsOf, startOf }: Declarations = NO_DECLARATIONS): boolean =>
+  (constantsOf ?? startOf) !== undefined;

@@ -1,9 +1,16 @@
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { Cfg } from "./cfg.ts";
-import { makeCall, symbolsUsedBy, type Expression, type SpecModel, isConjunction } from "./expression.ts";
+import {
+  makeApplication,
+  makeCall,
+  symbolsUsedBy,
+  type Expression,
+  type SpecModel,
+  isConjunction,
+} from "./expression.ts";
 import { printExpression } from "./printExpression.ts";
 import { classifyFormulas } from "./properties.ts";
-import { ifPrintable, rootScope } from "./scope.ts";
+import { bind, ifPrintable, rootScope } from "./scope.ts";
 import { globalDefinition } from "./specModel.ts";
 
 /** The behaviours that a cfg selects, given by an initial predicate and a next-state relation. */
@@ -106,6 +113,37 @@ const toBehaviour = (
     const init = initConjuncts.map((conjunct) => `(${printExpression(conjunct, scope)})`).join(" /\\ ");
     return { init, initConjuncts, nextText: printExpression(next, scope), next, unsubscripted: [] };
   }, null);
+};
+
+/**
+ * Returns `Init'`, the action that leads to every initial state, without the conjuncts in `omitted`. TLC assigns only
+ * variables that are primed directly, so the definitions are inlined. Throws an `UnprintableError` if that fails.
+ */
+export const initialAction = (
+  { behaviour, model }: { readonly behaviour: Behaviour; readonly model: SpecModel },
+  omitted: ReadonlySet<Expression> = new Set(),
+): string => {
+  const prune = (expression: Expression): Expression => {
+    if (omitted.has(expression))
+      return makeApplication({ kind: "builtin", uid: "", name: "TRUE" }, expression);
+    if (expression.kind === "substitution") return { ...expression, body: prune(expression.body) };
+    return expression.kind === "apply" && isConjunction(expression)
+      ? { ...expression, operands: expression.operands.map(prune) }
+      : expression;
+  };
+  const definitions = new Map(
+    [...model.definitions].map(([uid, definition]) => [uid, { ...definition, body: prune(definition.body) }]),
+  );
+  const primed = new Map(model.variables.map(({ uid, name }) => [uid, `(${name}')`]));
+  // A definition that has lost all its variables must still be inlined.
+  const exported = new Map([...model.exported].filter(([, { level }]) => level === 0));
+  const scope = {
+    ...bind(rootScope({ ...model, definitions, exported }), primed),
+    substituted: new Set(primed.keys()),
+  };
+  return behaviour.initConjuncts
+    .map((conjunct) => `(${printExpression(prune(conjunct), scope)})`)
+    .join(" /\\ ");
 };
 
 const undefinedNameProblem = (cfg: Cfg, name: string): Problem =>

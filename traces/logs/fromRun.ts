@@ -20,6 +20,7 @@ import type { Trace } from "../format/trace.ts";
 import { longNumerals } from "../format/exactJson.ts";
 import { checkEvent, describeValue, hasFields } from "./eventFields.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
+import type { RecordListener, RunRecords } from "./runRecords.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
 export interface RunConverters {
@@ -31,6 +32,8 @@ export interface RunConverters {
 /** The traces of a run, one per node, and its timeline. */
 export interface RunTraces {
   readonly traces: readonly Trace[];
+  /** The records of the logs, if they were collected. */
+  readonly records?: RunRecords | undefined;
   readonly story?: readonly TimelineEntry[] | undefined;
 }
 
@@ -41,12 +44,13 @@ export interface RunTraces {
 export const readRunLogs = async (
   files: readonly string[],
   { spec, fromLog, fromRun }: RunConverters,
+  runRecords?: RunRecords,
 ): Promise<Result<RunTraces>> => {
   const logs: Result<readonly LogLine[]>[] = [];
   const texts: RecordTexts = new Map();
   // Read the logs one at a time, because each may take 256 MiB.
   for (const log of groupRotatedFiles(files.toSorted()).logs)
-    logs.push(await runExclusively(() => extractRecords(log, fromLog, texts)));
+    logs.push(await runExclusively(() => extractRecords(log, fromLog, texts, runRecords?.addLog())));
   const records = allOf(logs);
   if (!records.ok) return records;
   const [file = ""] = files;
@@ -65,7 +69,7 @@ export const readRunLogs = async (
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
   const traces = buildNodeTraces(run, { spec, firstFile: file, texts });
-  return traces.ok ? success({ traces: traces.value, story: timeline }) : traces;
+  return traces.ok ? success({ traces: traces.value, story: timeline, records: runRecords }) : traces;
 };
 
 /** The text of the records that contain long numbers, by `file:line`. */
@@ -76,13 +80,16 @@ const extractRecords = async (
   log: readonly string[],
   fromLog: FromLog,
   texts: RecordTexts,
+  onRecord: RecordListener | undefined,
 ): Promise<Result<readonly LogLine[]>> => {
   const records: LogLine[] = [];
   const earlierRecords: unknown[] = [];
   for (const file of log) {
     const text = await readLogText(file);
     if (!text.ok) return text;
-    for (const { line, value, text: recordText } of joinContainerLines(parseLogRecords(text.value))) {
+    for (const record of joinContainerLines(parseLogRecords(text.value))) {
+      const { line, value, text: recordText } = record;
+      onRecord?.(record, []);
       const position = { file: log.at(-1) ?? file, line, earlier: earlierRecords, isLast: false };
       const outcome = withDeferredResults(fromLog, (convert) => callUserFunction(convert, value, position));
       const result = outcome instanceof Promise ? await outcome : outcome;

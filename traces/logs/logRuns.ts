@@ -408,7 +408,7 @@ const combineRecords = (
     );
     return left;
   };
-  const combineValues = (key: "args" | "state" | "before") => {
+  const combineValues = (key: "args" | "state" | "before" | "where") => {
     const [left, right] = [first[key], last[key]];
     if (left === undefined || right === undefined) return {};
     const names = Object.keys({ ...left, ...right });
@@ -436,11 +436,17 @@ const combineRecords = (
       ...combineValues("args"),
       ...combineValues("state"),
       ...combineValues("before"),
+      ...combineValues("where"),
+      ...combineSilentRules(first, last),
       ...combineIds("sent"),
       ...combineIds("after"),
     },
   };
 };
+
+const combineSilentRules = ({ silent: left }: LogEvent, { silent: right }: LogEvent): LogEvent | undefined =>
+  left &&
+  right && { silent: [...left, ...right.filter((rule) => !left.some((other) => isEqualValue(rule, other)))] };
 
 const combineExactTimes = (
   { event: first = {} }: LogEntry,
@@ -451,7 +457,7 @@ const combineExactTimes = (
     TIME_FIELDS.map((field) => [field, exactTimesOf(first[field] === undefined ? last : first)?.[field]]),
   );
 
-const MUST_AGREE = ["node", "received", "began", "ended"] as const;
+const MUST_AGREE = ["node", "received", "began", "ended", "late"] as const;
 
 const UNIQUE_STEP_FIX = "Give each step a unique name, or return this field for only one of the records.";
 const RESPONSE_FIX =

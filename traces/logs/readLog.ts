@@ -20,15 +20,17 @@ import { findEncodingError } from "../files/textEncoding.ts";
 import { joinContainerLines, type PartialLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./eventFields.ts";
+import type { RecordListener } from "./runRecords.ts";
 
 /** Returns whether a text starts with a trace header. */
 export const isTraceStart = (text: string): boolean => /^\s*\{[^\n]*"format"\s*:\s*"tla-trace"/.test(text);
 
-interface LogOptions {
+export interface LogOptions {
   readonly file: string;
   readonly spec: string;
   readonly fromLog: FromLog;
   readonly earlierFiles?: EarlierFiles;
+  readonly onRecord?: RecordListener | undefined;
 }
 
 /** The state carried over from the earlier files of a rotated log. Reading a file updates it. */
@@ -171,6 +173,7 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
       if (!checked.ok) return checked;
       checkedEvents.push(checked.value);
     }
+    log.onRecord?.(record, checkedEvents);
     candidates.push(...candidatesIn(record, checkedEvents, log.forms));
   }
   return success(candidates);

@@ -2,7 +2,7 @@ import type { FromLog } from "./logEvent.ts";
 import { parseLogRecords } from "./logRecords.ts";
 import { onEndOfLog, takePendingOperations } from "../histories/pendingOperations.ts";
 import { allOf, success, type Result } from "../problem.ts";
-import { readLog, readLogText, type EarlierFiles } from "./readLog.ts";
+import { readLog, readLogText, type EarlierFiles, type LogOptions } from "./readLog.ts";
 import type { Trace } from "../format/trace.ts";
 
 /**
@@ -11,14 +11,14 @@ import type { Trace } from "../format/trace.ts";
  */
 export const readRotatedLog = async (
   files: readonly string[],
-  { spec, fromLog }: { readonly spec: string; readonly fromLog: FromLog },
+  { spec, fromLog, onRecord }: Pick<LogOptions, "spec" | "fromLog" | "onRecord">,
 ): Promise<Result<readonly Trace[]>> => {
   const log = files.at(-1) ?? "";
   const { adaptForNextFile } = createRotationAdapter(log, await findLastNonEmptyFile(files));
   const earlierFiles: EarlierFiles = { ids: new Set(), runEntries: [] };
   const results: Result<readonly Trace[]>[] = [];
   for (const file of files)
-    results.push(await readLog(file, { spec, fromLog: adaptForNextFile(fromLog), earlierFiles }));
+    results.push(await readLog(file, { spec, fromLog: adaptForNextFile(fromLog), earlierFiles, onRecord }));
   const nonEmpty = results.filter(
     (result) => result.ok || result.problems.some(({ code }) => code !== "CFG074"),
   );

@@ -4,7 +4,8 @@ import { groupBy } from "../groupBy.ts";
 import { excerpt } from "../format/jsonValue.ts";
 import type { Problem } from "../problem.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
-import type { Process, ProcessEvent } from "./processes.ts";
+import { countWhile, eventsBeforeWindow } from "./lateEvents.ts";
+import { hasRanks, type Process, type ProcessEvent } from "./processes.ts";
 import { countEndedBefore, isOperation, isTimedLog, monotonicRanges, type TimeRange } from "./times.ts";
 
 /** An event that happens before another event. */
@@ -49,7 +50,8 @@ export const createHappensBefore = (
     orderByNodeSeq(events, processes),
     orderByVectorClocks(events, allowsMissing),
     orderByTimestamps(processes),
-    orderByRank(processes),
+    orderByRank(processes.filter(({ late }) => late === undefined)),
+    orderByWindows(processes),
   ];
   return {
     problems: relations.flatMap(({ problems }) => problems),
@@ -142,7 +144,9 @@ const orderByNodeSeq = (events: readonly ProcessEvent[], processes: readonly Pro
   const problems: Problem[] = [];
   const previous = new Map<TraceEvent, Predecessor>();
   for (const [node, nodeEvents] of groupBy(numberedEvents, ({ event }) => event.node)) {
-    const nodeProcesses = [...new Set(nodeEvents.map(({ sequence }) => sequence))];
+    const nodeProcesses = [
+      ...new Set(nodeEvents.map(({ sequence }): Process => sequence.late?.log ?? sequence)),
+    ];
     if (
       node === undefined ||
       nodeProcesses.length === 1 ||
@@ -194,18 +198,8 @@ const orderByVectorClocks = (events: readonly ProcessEvent[], allowsMissing: boo
   };
 };
 
-const lastUpTo = <T extends { readonly count: number }>(
-  sorted: readonly T[],
-  count: number,
-): T | undefined => {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle]?.count ?? 0) <= count) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low - 1];
-};
+const lastUpTo = <T extends { readonly count: number }>(sorted: readonly T[], count: number): T | undefined =>
+  sorted[countWhile(sorted, (item) => item.count <= count) - 1];
 
 /**
  * Orders events that share a clock (that of a file or a node): an event that starts after another has ended
@@ -251,7 +245,20 @@ const orderByRank = (processes: readonly Process[]): HappensBefore => {
   return orderByIntervals(ranked, (left, right) => left.sequence.file === right.sequence.file);
 };
 
-const hasRanks = ({ events }: Process): boolean => events.some(({ rank }) => rank !== undefined);
+/** Orders the events of each log that has late events. */
+const orderByWindows = (processes: readonly Process[]): HappensBefore => {
+  const predecessors = new Map<TraceEvent, readonly Predecessor[]>();
+  for (const { log, chain } of processes.flatMap(({ late }) => late ?? []))
+    for (const window of chain)
+      predecessors.set(
+        window.located.event,
+        eventsBeforeWindow(window, log.chains).map(({ event, line }) => ({
+          event,
+          description: `line ${line}`,
+        })),
+      );
+  return { problems: [], predecessorsOf: (event) => predecessors.get(event) ?? NO_PREDECESSORS };
+};
 
 interface TimedProcess {
   readonly sequence: Process;

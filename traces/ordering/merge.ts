@@ -3,7 +3,7 @@ import { markLostOperation } from "../histories/operationsAtGap.ts";
 import { createHappensBefore, type Predecessor, type HappensBefore } from "./happensBefore.ts";
 import { traceProblem } from "../format/codes.ts";
 import { canonicalText, excerpt } from "../format/jsonValue.ts";
-import { isInitialEvent, splitIntoProcesses, type Process } from "./processes.ts";
+import { isInitialEvent, splitIntoProcesses, type LateLog, type Process } from "./processes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
 import { processIndexes, programOrderPredecessors, addTimestampOrder } from "./runOrder.ts";
@@ -11,6 +11,7 @@ import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
 import { compare, hasOperations, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { separateTimes } from "./exactTimes.ts";
+import { checkChainCount, checkLateEvents, eventsNearGap } from "./lateEvents.ts";
 
 /**
  * Merges the files of one run, usually one per node and incarnation, into one trace.
@@ -18,7 +19,7 @@ import { separateTimes } from "./exactTimes.ts";
  * The result's `order` is the happens-before relation. It comes from the line order of each file
  * (`a.ndjson.1` before `a.ndjson`), `nodeSeq` within each node, vector clocks, and each receive following its
  * send. If `skew` is set, timestamps also order events (runOrder.ts), including those of different nodes in
- * one file.
+ * one file. `late` relaxes the line order (lateEvents.ts).
  *
  * The result's `events` are one linear extension of that relation, which does not depend on the order of
  * `traces`. Events are taken in timestamp order if every file has timestamps, or, with `skew`, if any file
@@ -26,7 +27,7 @@ import { separateTimes } from "./exactTimes.ts";
  * renumbered and keep their file and line. The header is that of the first file, without `expect`.
  *
  * If `silent` lists the unlogged actions, a reference to an event that is in no file becomes a gap. Otherwise
- * it is rejected. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066. Throws if `traces` is empty.
+ * it is rejected. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066, CFG084. Throws if `traces` is empty.
  */
 export const mergeTraces = (
   traces: readonly Trace[],
@@ -44,6 +45,11 @@ export const mergeTraces = (
   const headerMismatches = sorted.slice(1).flatMap((trace) => compareHeaders(first, trace));
   if (headerMismatches.length > 0) return failure(...headerMismatches);
   const processes = splitIntoProcesses(sorted, skew !== undefined);
+  const lateProblems = [
+    ...sorted.flatMap(checkLateEvents),
+    ...lateLogsOf(processes).flatMap(({ file, chains }) => checkChainCount(file, chains)),
+  ];
+  if (lateProblems.length > 0) return failure(...lateProblems);
   const happensBefore = createHappensBefore(processes, silent);
   if (happensBefore.problems.length > 0) return failure(...happensBefore.problems);
   const merged = mergeProcesses(processes, happensBefore, skew, setsInitialState);
@@ -56,6 +62,10 @@ export const mergeTraces = (
   };
   return skew === undefined ? success(run) : addTimestampOrder(run, skew);
 };
+
+const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
+  ...new Set(processes.flatMap(({ late }) => late?.log ?? [])),
+];
 
 /** Information about events that only the spec can provide. */
 export interface MergeOptions {
@@ -94,10 +104,11 @@ const mergeProcesses = (
 ): Result<Pick<Trace, "events" | "gap" | "order">> => {
   const merge = new Merge(processes, happensBefore);
   // Each file may start with the initial state, which precedes all steps of the run.
-  for (const [index, { next }] of merge.heads.entries())
-    if (next !== undefined && setsInitialState(next.event)) merge.take(index);
+  const isInitial = (next: LocatedEvent | undefined): boolean =>
+    next !== undefined && setsInitialState(next.event);
+  for (const index of processes.keys()) while (isInitial(merge.heads[index]?.next) && merge.take(index));
   const initialIndexes = [...merge.events.keys()];
-  const hasTimestamps = processes.map(({ events }) => hasAnyTimestamp(events));
+  const hasTimestamps = processes.map(({ events, late }) => hasAnyTimestamp(late?.log.events ?? events));
   const isTimed = skew === undefined ? !hasTimestamps.includes(false) : hasTimestamps.includes(true);
   while (merge.gap() === undefined && (isTimed ? merge.takeEarliest() : merge.takeFirst()));
   const { heads, events, order, isComplete } = merge;
@@ -122,7 +133,11 @@ const mergeProcesses = (
     (sum, sequence) => sum + sequence.events.length + (sequence.gap?.skipped ?? 0),
     0,
   );
-  return success({ ...run, gap: { ...gap, skipped: totalEvents - events.length } });
+  return success({
+    ...run,
+    events: markEventsNearGap(run.events, processes, merge),
+    gap: { ...gap, skipped: totalEvents - events.length },
+  });
 };
 
 /** The next event of a process, if any, and its predecessors. */
@@ -196,7 +211,21 @@ class Merge {
     let earliest: Head | undefined;
     for (const head of this.heads)
       if ((earliest === undefined || head.time < earliest.time) && this.#isReady(head)) earliest = head;
-    return earliest !== undefined && this.take(this.heads.indexOf(earliest));
+    return earliest !== undefined && this.#takeInLineOrder(this.heads.indexOf(earliest));
+  }
+
+  /** Like `take`, but among the chains of a log with late events, takes the first line that is not blocked. */
+  #takeInLineOrder(index: number): boolean {
+    const log = this.heads[index]?.sequence.late?.log;
+    if (log === undefined) return this.take(index);
+    const positions = this.heads.map((head) => {
+      const { late } = head.sequence;
+      return late?.log === log && this.#isReady(head)
+        ? (late.chain[head.position]?.position ?? Infinity)
+        : Infinity;
+    });
+    const first = Math.min(...positions);
+    return first < Infinity && this.take(positions.indexOf(first));
   }
 
   #isReady({ next, predecessors }: Head): boolean {
@@ -211,8 +240,8 @@ class Merge {
    * choices.
    */
   takeFirst(): boolean {
-    const index = this.heads.findIndex((_, index) => this.take(index));
-    while (this.take(index));
+    const index = this.heads.findIndex((_, index) => this.#takeInLineOrder(index));
+    while (this.#takeInLineOrder(index));
     return index >= 0;
   }
 
@@ -271,6 +300,22 @@ const findMissingPredecessor = (heads: readonly Head[]): LocatedGap | undefined 
     const reason = `${missing.description} is not in any log: a log may be missing, or its program was killed before writing the event`;
     return [{ file: next.file ?? sequence.file, line: next.line, skipped: 0, reason }];
   })[0];
+
+/** Marks the events that a late line beyond the gap could explain. */
+const markEventsNearGap = (
+  events: readonly LocatedEvent[],
+  processes: readonly Process[],
+  { indexes }: Merge,
+): readonly LocatedEvent[] => {
+  const affected = new Set(
+    lateLogsOf(processes)
+      .flatMap(({ chains }) => eventsNearGap(chains, (event) => indexes.has(event)))
+      .map((event) => indexes.get(event)),
+  );
+  const missingPredecessor =
+    "a step that was logged late may have happened first, and was not read because of a gap";
+  return events.map((located, index) => (affected.has(index) ? { missingPredecessor, ...located } : located));
+};
 
 /**
  * Marks the events that unread events could explain. A gap ends all processes, and if neither timestamps nor

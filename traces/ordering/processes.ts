@@ -13,6 +13,7 @@ import {
   rangeOf,
   type TimeRange,
 } from "./times.ts";
+import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
 
 /**
  * A process: a totally ordered sequence of events. It holds the events of one file, or non-overlapping
@@ -24,6 +25,12 @@ export interface Process {
   readonly gap?: LocatedGap | undefined;
   /** Whether other processes in the same file use different clocks. */
   readonly hasSeparateClock?: boolean;
+  /** Set if the process is one of the chains of a log with late events. */
+  readonly late?: { readonly log: LateLog; readonly chain: Chain };
+}
+
+export interface LateLog extends Process {
+  readonly chains: readonly Chain[];
 }
 
 /** An event together with its process and that process's file. */
@@ -41,8 +48,28 @@ export const splitIntoProcesses = (traces: readonly Trace[], isTimed: boolean): 
   return groupIncarnations(traces)
     .map((incarnations) => withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations))
     .flatMap((sequence) => splitProcess(sequence, splitOverlapping(sequence.events)))
-    .flatMap((sequence) => splitByNode(sequence, isTimed));
+    .flatMap((sequence) => splitByNode(sequence, isTimed))
+    .flatMap(splitLateEvents);
 };
+
+const splitLateEvents = (sequence: Process): readonly Process[] => {
+  if (!hasLateEvents(sequence.events)) return [sequence];
+  const { events, gap } = sequence;
+  const chains = splitIntoChains(
+    events,
+    events.findIndex(({ event }) => !isInitialEvent(event)),
+  );
+  const log = { ...sequence, chains };
+  return chains.map((chain) => ({
+    ...sequence,
+    events: chain.map(({ located }) => located),
+    gap: chain.at(-1)?.position === events.length - 1 ? gap : undefined,
+    late: { log, chain },
+  }));
+};
+
+export const hasRanks = ({ events }: Pick<Process, "events">): boolean =>
+  events.some(({ rank }) => rank !== undefined);
 
 /**
  * Adds inferred timestamps to plain steps. Steps and operations go into different processes, and only
@@ -102,7 +129,8 @@ const splitOverlapping = (events: readonly LocatedEvent[]): readonly (readonly L
 
 /** Splits events so that those with equal rank are in different sequences. */
 const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
-  if (events.every(({ rank }) => rank === undefined)) return [events];
+  // The windows of late events take the ranks into account.
+  if (!hasRanks({ events }) || hasLateEvents(events)) return [events];
   const sequences: LocatedEvent[][] = [];
   for (const located of events) {
     const available = sequences.find((chain) => chain.at(-1)?.rank !== located.rank);
@@ -116,6 +144,7 @@ const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly Locate
  * Splits a process by node, if its file mixes several nodes that are ordered by vector clocks or timestamps.
  */
 const splitByNode = (sequence: Process, isTimed: boolean): readonly Process[] => {
+  if (hasRanks(sequence) && hasLateEvents(sequence.events)) return [sequence];
   const hasVectorClocks = usesVectorClocks(sequence.events.map(({ event }) => event));
   const isOrdered = ({ event: { node, nodeSeq, at } }: LocatedEvent): boolean =>
     node !== undefined && nodeSeq === undefined && at !== undefined;

@@ -25,6 +25,17 @@ export const rangeOf = (event: TraceEvent): TimeRange =>
     ? { earliest: event.began ?? -Infinity, latest: event.ended ?? Infinity }
     : { earliest: event.at ?? -Infinity, latest: event.at ?? Infinity };
 
+/** A symbol is copied with the event, but is neither validated nor written. */
+const STEP_RANGE = Symbol("step range");
+
+type RangedEvent = TraceEvent & { readonly [STEP_RANGE]?: TimeRange };
+
+/** Sets the range that orders an event, if its step need not have happened at its timestamp. */
+export const withStepRange = (event: TraceEvent, range: TimeRange): RangedEvent => ({
+  ...event,
+  [STEP_RANGE]: range,
+});
+
 export const hasTimestamp = (event: TraceEvent): boolean => event.at !== undefined || isOperation(event);
 
 export const hasAnyTimestamp = (events: readonly LocatedEvent[]): boolean =>
@@ -51,7 +62,7 @@ export const usesVectorClocks = (events: readonly Pick<TraceEvent, "node" | "clo
  * timestamps may go backward. An event without a timestamp happened between its neighbors.
  */
 export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] => {
-  const ranges = events.map(rangeOf);
+  const ranges = events.map((event: RangedEvent) => event[STEP_RANGE] ?? rangeOf(event));
   const ends = runningMax(ranges.map(({ latest }) => latest));
   const negatedStarts = runningMax(ranges.map(({ earliest }) => -earliest).toReversed()).toReversed();
   return ranges.map((_, index) => ({

@@ -8,6 +8,8 @@ import {
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
 import { suggestName } from "../../text.ts";
+import { initialAction } from "../../spec/behaviour.ts";
+import { ifPrintable } from "../../spec/scope.ts";
 
 /**
  * The origin of the declarations, for error messages: the config file, or the command line for silent
@@ -61,9 +63,20 @@ export const applyDeclarations = (
     problems.push(...steps.flatMap((step) => checkCompositionStep(event, step)));
     compose.set(event, withDefaultArguments(steps, spec));
   }
-  problems.push(...checkDeadlines(declarations, spec).map((problem) => ({ ...problem, ...location })));
+  problems.push(
+    ...[...checkDeadlines(declarations, spec), ...checkInit(declarations, spec)].map((problem) => ({
+      ...problem,
+      ...location,
+    })),
+  );
   if (problems.length > 0) return failure(...problems);
   return success({ ...spec, declarations: { ...declarations, compose } });
+};
+
+const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {
+  if (start === undefined || ifPrintable(() => initialAction(spec), null) !== null) return [];
+  const message = "start cannot be used, because the definitions in the initial predicate cannot be inlined";
+  return [{ code: "CFG086", message, repair: "Define the start in TLA+, and name it as INIT in the cfg." }];
 };
 
 const checkDeadlines = ({ deadlines = {} }: Declarations, spec: LoadedSpec): readonly Problem[] =>

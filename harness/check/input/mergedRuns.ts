@@ -24,10 +24,13 @@ import { readRunLogs, type RunTraces } from "../../../traces/logs/fromRun.ts";
 import { readFileStart } from "../../files.ts";
 import { NO_DECLARATIONS, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { initialNames } from "./checkNames.ts";
 import { areLogs } from "./logFiles.ts";
 import { toTraceList, readAsLog, type RunFiles } from "./traceSource.ts";
-import { composedArguments, isInitialStep } from "./composition.ts";
+import { composedArguments } from "./composition.ts";
+import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
+import { setsInitialState } from "./loggedStart.ts";
+import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 
 /**
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
@@ -208,27 +211,33 @@ const readAndMerge = async (run: MergedRun, spec: LoadedSpec): Promise<Result<re
 
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
   const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
+  const records = collectRecordsFor(spec);
   if (fromLog !== undefined && fromRun !== undefined)
-    return readRunLogs(files, { spec: spec.model.rootModule, fromLog, fromRun });
-  const logs = await Promise.all(groupRotatedFiles(files).logs.map((log) => readLogFiles(log, spec)));
+    return readRunLogs(files, { spec: spec.model.rootModule, fromLog, fromRun }, records);
+  const logs = await Promise.all(
+    groupRotatedFiles(files).logs.map((log) => readLogFiles(log, spec, records?.addLog())),
+  );
   const result = allOf(logs.flat());
-  return result.ok ? success({ traces: result.value.flat() }) : result;
+  return result.ok ? success({ traces: result.value.flat(), records }) : result;
 };
 
 /** Reads the files of one rotated log, or the traces of all incarnations of a program. */
 const readLogFiles = async (
   files: readonly string[],
   spec: LoadedSpec,
+  onRecord: RecordListener | undefined,
 ): Promise<readonly Result<readonly Trace[]>[]> => {
   const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
   if (files.length > 1 && (await areLogs(files))) {
     const converter = (await findFromLog?.()) ?? success(fromLog);
     if (!converter.ok) return [converter];
     if (converter.value)
-      return [await readRotatedLog(files, { spec: spec.model.rootModule, fromLog: converter.value })];
+      return [
+        await readRotatedLog(files, { spec: spec.model.rootModule, fromLog: converter.value, onRecord }),
+      ];
   }
   const results: Result<readonly Trace[]>[] = [];
-  for (const file of files) results.push(await readRunFile(file, spec));
+  for (const file of files) results.push(await readRunFile(file, spec, onRecord));
   return results;
 };
 
@@ -236,15 +245,21 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
   const declarations = spec.declarations ?? NO_DECLARATIONS;
   return {
     parametersOf: (action) => composedArguments(action, declarations) ?? parametersOf(action, spec),
-    setsInitialState: (event) =>
-      initialNames(spec).includes(event.action ?? "") && isInitialStep({ event }, spec),
+    setsInitialState: (event) => setsInitialState({ event }, spec),
   };
+};
+
+/** Adds the happens-before relation to a trace in memory that has late events and has not been merged. */
+export const withLateOrder = (trace: Trace, spec: LoadedSpec): Result<Trace> => {
+  if (trace.order !== undefined || !hasLateEvents(trace.events)) return success(trace);
+  const merged = mergeTraces([trace], undefined, spec.declarations?.silent ?? [], mergeOptionsFor(spec));
+  return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
 };
 
 /** Merges the traces that have the same run name. */
 const mergeByRunName = (
   run: MergedRun,
-  { traces, story: timeline }: RunTraces,
+  { traces, story: timeline, records }: RunTraces,
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
@@ -258,7 +273,11 @@ const mergeByRunName = (
       return failure(traceProblem("TRC011", { file }, "expected events, found headers only"));
     }
     const file = name === undefined ? runName(run) : `${runName(run)} (${name})`;
-    return success({ ...merged.value, file, ...(timeline && { story: timeline }) });
+    return withRunSetup(
+      { ...merged.value, file, ...(timeline && { story: timeline }) },
+      records?.of(name),
+      spec,
+    );
   };
   return allOf([...new Set(traces.map((trace) => trace.run))].map(mergeRun));
 };
@@ -267,8 +286,12 @@ const mergeByRunName = (
  * Reads one file of a run. Its process may have been killed, so the file may have a truncated last line or no
  * events.
  */
-const readRunFile = async (file: string, spec: LoadedSpec): Promise<Result<readonly Trace[]>> => {
-  const log = await readAsLog(file, spec);
+const readRunFile = async (
+  file: string,
+  spec: LoadedSpec,
+  onRecord: RecordListener | undefined,
+): Promise<Result<readonly Trace[]>> => {
+  const log = await readAsLog(file, spec, onRecord);
   if (log !== undefined) return log;
   const result = await readTrace(file);
   if (result.ok || !result.problems.every(({ code }) => TRUNCATION_CODES.has(code)))

@@ -4,6 +4,7 @@ import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
+import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 
 /** The point at which validation starts in a log that begins mid-run. */
 export interface MidRunStart {
@@ -33,6 +34,8 @@ export const startAtCompleteState = (
   if (afterGap === undefined || gap === undefined) return undefined;
   // Operations pending at that point may have taken effect before or after the logged state.
   if (isFromRecorder(trace) && hasOperations(afterGap.events)) return undefined;
+  // So may the steps of late events.
+  if (hasLateEvents(afterGap.events)) return undefined;
   const states = afterGap.events.map(({ event: { state = {} } }) =>
     model.variables.flatMap(({ name }): readonly ItfValue[] => {
       const value = state[name];

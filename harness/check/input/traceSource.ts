@@ -23,7 +23,7 @@ import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts"
 import { itfConventions } from "../../spec/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
-import { checkEventNames, checkHeaderNames, checkTraceNames } from "./checkNames.ts";
+import { checkEventNames, checkHeaderNames } from "./checkNames.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { readTrace } from "../../../traces/format/decode.ts";
 import {
@@ -38,6 +38,10 @@ import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { eventFitsTlc, fitsTlc } from "./values/loggedAtoms.ts";
 import { checkNumbers } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
+import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import { hasLateEvents, isLate } from "../../../traces/ordering/lateEvents.ts";
+import { asFirstEvent, checkRun, checkStart, startEvents, startWarnings } from "./loggedStart.ts";
+import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {
@@ -60,6 +64,8 @@ export interface TraceSource {
   readonly stats: TraceStats;
   /** The outcome of applying `values` in the config file. Absent for a file that is streamed. */
   readonly mapping?: Omit<MappedTrace, "trace">;
+  /** The warnings that say what a logged start assumes. */
+  readonly assumptions?: readonly Problem[];
   readonly read: () => EventCursor;
 }
 
@@ -109,14 +115,11 @@ export const openFileSource = async (
 ): Promise<Result<TraceSource | RunFiles>> => {
   // Scanning a short file costs little more than checking whether it is a trace.
   const earlyScan = prefetched ?? (isSmallFile(file) ? scanSource(file, spec.declarations) : undefined);
-  const logRuns = (await earlyScan)?.ok === true ? undefined : await readAsLog(file, spec);
-  if (logRuns !== undefined) {
-    if (!logRuns.ok) return logRuns;
-    const [run, ...otherRuns] = logRuns.value;
-    if (run !== undefined && otherRuns.length === 0 && isTotallyOrdered(run)) return toTraceSource(run, spec);
-    const prefetchedLogs = [Promise.resolve(success({ traces: logRuns.value }))];
-    return success({ files: [file], takePrefetched: () => prefetchedLogs.pop() });
-  }
+  const records = collectRecordsFor(spec);
+  const logRuns = (await earlyScan)?.ok === true ? undefined : await readAsLog(file, spec, records?.addLog());
+  if (logRuns !== undefined)
+    return logRuns.ok ? toLogSource(file, { traces: logRuns.value, records }, spec) : logRuns;
+  const start: LocatedEvent[] = [];
   const overlaps = createOverlapTest();
   const nameProblems: Problem[] = [];
   const seen = { readOnly: false, overlap: false, operations: false, largeNumber: false };
@@ -125,8 +128,11 @@ export const openFileSource = async (
     seen.readOnly ||= isReadOnlyOperation(located.event);
     seen.operations ||= isOperation(located.event);
     seen.largeNumber ||= !eventFitsTlc(located.event);
-    seen.overlap ||= overlaps(located);
-    if (nameProblems.length < MAX_PROBLEMS) nameProblems.push(...checkEventNames({ file }, located, spec));
+    seen.overlap ||= overlaps(located) || isLate(located.event);
+    const isStart = located.event.seq === start.length + 1 && startEvents([located], spec).length > 0;
+    if (isStart) start.push(located);
+    if (nameProblems.length < MAX_PROBLEMS)
+      nameProblems.push(...checkEventNames({ file }, isStart ? asFirstEvent(located) : located, spec));
   };
   const scanned = await (earlyScan ?? scanSource(file, spec.declarations, inspectEvent));
   if (!scanned.ok) return scanned;
@@ -137,7 +143,11 @@ export const openFileSource = async (
     if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined)
       return toFileSource(trace, digest, spec);
   }
-  const problems = [...checkHeaderNames({ file, header }, spec), ...nameProblems];
+  const problems = [
+    ...checkHeaderNames({ file, header }, spec),
+    ...nameProblems,
+    ...checkStart({ file, events: start }, spec),
+  ];
   if (problems.length > 0) return failure(...problems);
   const isSequential =
     !seen.overlap && !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
@@ -145,7 +155,19 @@ export const openFileSource = async (
   const needsMapping =
     spec.declarations?.values !== undefined || seen.largeNumber || !fitsTlc(header.constants);
   // A mapping depends on all values of the run, so the events cannot be streamed.
-  return needsMapping ? toFileSource(await readTrace(file), digest, spec) : scanned;
+  return needsMapping
+    ? toFileSource(await readTrace(file), digest, spec)
+    : success({ ...scanned.value, assumptions: startWarnings(start, spec) });
+};
+
+const toLogSource = (file: string, log: RunTraces, spec: LoadedSpec): Result<TraceSource | RunFiles> => {
+  const [run, ...otherRuns] = log.traces;
+  if (run !== undefined && otherRuns.length === 0 && isTotallyOrdered(run)) {
+    const trace = withRunSetup(run, log.records?.of(run.run), spec);
+    return trace.ok ? toTraceSource(trace.value, spec) : trace;
+  }
+  const prefetchedLogs = [Promise.resolve(success(log))];
+  return success({ files: [file], takePrefetched: () => prefetchedLogs.pop() });
 };
 
 /** Prepares a file that was read into memory. Its verdict is not cached if that would lose a warning. */
@@ -177,6 +199,7 @@ const isTotallyOrdered = ({ events, gap }: Trace): boolean =>
   (gap === undefined || !hasOperations(events)) &&
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
   !usesVectorClocks(events.map(({ event }) => event)) &&
+  !hasLateEvents(events) &&
   !events.some(createOverlapTest());
 
 const forEachEvent = async (
@@ -193,7 +216,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
   if (!mapped.ok) return mapped;
   const { trace: fullTrace, ...mapping } = mapped.value;
   const { trace, midRunStart } = startAtCompleteState(fullTrace, spec) ?? { trace: fullTrace };
-  const nameProblems = checkTraceNames(trace, spec);
+  const nameProblems = checkRun(trace, spec);
   const problems = nameProblems.length > 0 ? nameProblems : checkNumbers(fullTrace, spec);
   if (problems.length > 0) return failure(...problems);
   const { file, header, events, gap, unused } = trace;
@@ -212,6 +235,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
     order,
     stats,
     mapping,
+    assumptions: startWarnings(events, spec),
     read: () => listCursor(events),
   });
 };
@@ -250,14 +274,15 @@ type Spec = Pick<LoadedSpec, "declarations" | "model" | "modelValues" | "shape">
 
 /** Reads a trace, or a log with a single run that `fromLog` converts. */
 export const readRun = async (file: string, spec: Spec): Promise<Result<Trace>> => {
-  const logRuns = await readAsLog(file, spec);
+  const records = collectRecordsFor(spec);
+  const logRuns = await readAsLog(file, spec, records?.addLog());
   const runs = logRuns ?? toTraceList(await readTrace(file));
   if (!runs.ok) return runs;
   const [trace, ...otherRuns] = logRuns === undefined ? runs.value.map(withJoinedOperations) : runs.value;
   if (trace === undefined || otherRuns.length > 0)
     return failure(traceProblem("TRC068", { file }, `this log has ${runs.value.length} runs`));
   const line = trace.events.find(createOverlapTest())?.line;
-  if (line === undefined) return success(trace);
+  if (line === undefined) return withRunSetup(trace, records?.of(trace.run), spec);
   const message =
     "this event starts before an earlier operation returns, so the line order does not determine the order of the steps";
   return failure(traceProblem("TRC067", { file, line }, message));
@@ -281,7 +306,11 @@ const withJoinedOperations = (trace: Trace): Trace => {
  * Reads the runs in a log or ITF file. Returns undefined for a trace file, and for a log if no `fromLog` is
  * configured.
  */
-export const readAsLog = async (file: string, spec: Spec): Promise<Result<readonly Trace[]> | undefined> => {
+export const readAsLog = async (
+  file: string,
+  spec: Spec,
+  onRecord?: RecordListener,
+): Promise<Result<readonly Trace[]> | undefined> => {
   if (isTraceByName(file, spec)) return undefined;
   const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
   // Unreadable files are reported later, by the trace reader.
@@ -290,7 +319,8 @@ export const readAsLog = async (file: string, spec: Spec): Promise<Result<readon
   if (isItfFile(file)) return toTraceList(await readItf(file, toItfSpec(spec)));
   const converter = (await findFromLog?.()) ?? success(fromLog);
   if (!converter.ok) return converter;
-  if (converter.value) return readLog(file, { spec: spec.model.rootModule, fromLog: converter.value });
+  if (converter.value)
+    return readLog(file, { spec: spec.model.rootModule, fromLog: converter.value, onRecord });
   return isItfStart(prefix) ? toTraceList(await readItf(file, toItfSpec(spec))) : undefined;
 };
 

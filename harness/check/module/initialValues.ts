@@ -1,12 +1,14 @@
 import { ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
 import { occurrencesOf } from "../../spec/actionContext.ts";
-import { isConjunction, type Expression } from "../../spec/expression.ts";
+import { collectReachable, isConjunction, type Expression } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { membershipOf, type Membership } from "../../spec/membership.ts";
 import { bodyScope, resolveCall, printExpression, substitutionScope } from "../../spec/printExpression.ts";
 import { STATE_CHECK, type Segment } from "../input/composition.ts";
 import type { ValueEncoder } from "./valueEncoder.ts";
 import { tuple } from "./tlaText.ts";
+import { initialAction } from "../../spec/behaviour.ts";
+import { encodeStartParts, startParts, startPredicateText } from "./startStates.ts";
 
 /** The constants set in the header, and each trace's information about its initial state. */
 interface InitialTables {
@@ -18,23 +20,27 @@ interface InitialTables {
 interface InitialChoice extends Membership {
   readonly variable: string;
   readonly set: string;
+  readonly conjunct: Expression;
+  /** Whether the rest of Init is known not to mention the variable. */
+  readonly isIndependent: boolean;
 }
 
-/** What the first event of a trace represents: an ordinary step, the initial state, or possibly either. */
-const FIRST_EVENT = { step: 0, initial: 1, either: 2 } as const;
+/** What the first event of a trace represents: an ordinary step, the initial state, possibly either, or a logged start. */
+const FIRST_EVENT = { step: 0, initial: 1, either: 2, start: 3 } as const;
 
 /**
  * Encodes a trace's information about its initial state as
  * `<<FIRST_EVENT, values of the chosen variables, values of all variables>>`. The events of several processes
- * may be reordered, but initial-state events always come first.
+ * may be reordered, but initial-state events always come first. For a logged start, the last component holds its parts.
  */
 export const encodeInitialValues = (
   { events, order }: Segment,
   spec: LoadedSpec,
-  { anyValue }: ValueEncoder,
+  { anyValue, print }: ValueEncoder,
 ): string => {
   const choices = initialChoices(spec);
-  if (choices.length === 0) return `<<${FIRST_EVENT.step}>>`;
+  const parts = startParts(events, spec);
+  if (choices.length + parts.length === 0) return `<<${FIRST_EVENT.step}>>`;
   const variables = spec.model.variables.map(({ name }) => name);
   const [first] = events;
   // Each process may log only its own part of the initial state.
@@ -51,6 +57,7 @@ export const encodeInitialValues = (
   if (!isInitial && !(mayBeInitial && isSingleProcess)) return `<<${FIRST_EVENT.step}>>`;
   const values = (names: readonly string[]): string => tuple(names.map((name) => anyValue(state.get(name))));
   const chosenValues = values(choices.map(({ variable }) => variable));
+  if (parts.length > 0) return tuple([FIRST_EVENT.start, chosenValues, encodeStartParts(parts, spec, print)]);
   return tuple(
     isInitial
       ? [FIRST_EVENT.initial, chosenValues, "<<>>"]
@@ -62,23 +69,46 @@ export const encodeInitialValues = (
 export const hasInitialValues = ({ initialValues }: Pick<InitialTables, "initialValues">): boolean =>
   initialValues.some((encodedValues) => encodedValues !== `<<${FIRST_EVENT.step}>>`);
 
+/** Returns the predicate for the states in which trace number Conf_tid may start. */
+export const initialPredicateText = (spec: LoadedSpec, tables: InitialTables): string => {
+  const init = specInitText(spec, tables);
+  if (!tables.initialValues.some((text) => text.startsWith(`<<${FIRST_EVENT.start},`))) return init;
+  const action = initialAction(spec);
+  const choices = initialChoices(spec, tables.constants);
+  // A sample can stand for the set only if no other variable depends on the value that is replaced.
+  const conjuncts = choices.map(
+    (choice, index) =>
+      `${choice.variable}' \\in ${candidatesText(choice, index, choice.isIndependent ? choice.sample : choice.set)}`,
+  );
+  const shortcuts =
+    choices.length === 0 ? [] : [[`${sizeText(choices)} = Conf_Many`, ...conjuncts, action].join(" /\\ ")];
+  const start = startPredicateText(spec, "Conf_f[3]", [...shortcuts, action]);
+  return `(IF Conf_First[Conf_tid][1] = ${FIRST_EVENT.start} THEN \\E Conf_f \\in {Conf_First[Conf_tid]} : ${start} ELSE ${init})`;
+};
+
+const sizeText = (choices: readonly InitialChoice[]): string =>
+  choices.map(({ size }) => size).reduce((left, right) => `Conf_Product(${left}, ${right})`);
+
+/** Returns the values to try for a choice. `fallback` is used if the logged value is not in the set. */
+const candidatesText = ({ set, test }: InitialChoice, index: number, fallback: string): string => {
+  const values = `Conf_Values(Conf_f[2][${index + 1}])`;
+  const members = `{Conf_v \\in ${values} : ${test}}`;
+  return `(IF ${values} = {} THEN ${set} ELSE IF ${members} = {} THEN ${fallback} ELSE ${members})`;
+};
+
 /**
- * Returns the initial predicate. If the spec has many initial states, the values logged by the first event
+ * Returns the spec's Init. If the spec has many initial states, the values logged by the first event
  * replace the sets from which Init chooses. If a logged value is not in its set, a few other elements are
  * used, so that the report can show what is wrong.
  */
-export const initialPredicateText = (spec: LoadedSpec, tables: InitialTables): string => {
+const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
   const init = `(${spec.behaviour.init})`;
   const choices = initialChoices(spec, tables.constants);
   if (choices.length === 0 || !hasInitialValues(tables)) return init;
-  const size = choices
-    .map((choice) => choice.size)
-    .reduce((left, right) => `Conf_Product(${left}, ${right})`);
-  const choiceConjuncts = choices.map(({ variable, set, test, sample }, index) => {
-    const values = `Conf_Values(Conf_f[2][${index + 1}])`;
-    const members = `{Conf_v \\in ${values} : ${test}}`;
-    return `${variable} \\in (IF ${values} = {} THEN ${set} ELSE IF ${members} = {} THEN ${sample} ELSE ${members})`;
-  });
+  const size = sizeText(choices);
+  const choiceConjuncts = choices.map(
+    (choice, index) => `${choice.variable} \\in ${candidatesText(choice, index, choice.sample)}`,
+  );
   const stateMatches = spec.model.variables.map(
     ({ name }, index) => `Conf_Matches(${name}, Conf_f[3][${index + 1}])`,
   );
@@ -113,11 +143,16 @@ export const unknownInitialStateReason = (
     : undefined;
 };
 
-const initialChoices = (
+export const initialChoices = (
   { behaviour, model }: Pick<LoadedSpec, "behaviour" | "model">,
   constants: ReadonlySet<string> = new Set(),
 ): readonly InitialChoice[] => {
   const variables = new Set(model.variables.map(({ name }) => name));
+  const isOnlyMention = (target: Expression, variable: string): boolean =>
+    collectReachable(behaviour.initConjuncts, model).expressions.every(
+      (expression) =>
+        (expression.kind === "apply" && expression.operator.name === variable) === (expression === target),
+    );
   const choicesIn = (expression: Expression, scope: Scope): readonly InitialChoice[] => {
     if (expression.kind === "substitution")
       return choicesIn(expression.body, substitutionScope(expression, scope));
@@ -128,7 +163,11 @@ const initialChoices = (
     if (operator.name === "\\in" && target !== undefined && set?.level === 0) {
       const variable = printExpression(target, scope).replace(/^\(+|\)+$/gu, "");
       const membership = variables.has(variable) ? membershipOf("Conf_v", set, scope, constants) : null;
-      return membership === null ? [] : [{ ...membership, variable, set: printExpression(set, scope) }];
+      if (membership === null) return [];
+      const isIndependent = isOnlyMention(target, variable);
+      return [
+        { ...membership, variable, set: printExpression(set, scope), conjunct: expression, isIndependent },
+      ];
     }
     const call = operator.kind === "defined" ? resolveCall(expression, scope) : undefined;
     if (call === undefined || call.definition.recursive || operands.length > 0) return [];

@@ -135,11 +135,14 @@ const validateUncached = async (
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   const { signal } = session;
   const inputBySource = new Map<TraceSource, TraceInput>();
-  const mappingWarnings: Problem[] = [];
+  const inputWarnings: Problem[] = [];
   const onVerdict = (source: TraceSource, mappedOutcome: TraceOutcome, lastSegment: SegmentResult): void => {
     const outcome = source.mapping?.restore?.(mappedOutcome) ?? mappedOutcome;
-    mappingWarnings.push(...(source.mapping?.warnings ?? []));
-    if (isCacheable(lastSegment) && source.digest !== undefined) verdicts?.save(source.digest, outcome);
+    const { assumptions = [] } = source;
+    inputWarnings.push(...(source.mapping?.warnings ?? []), ...assumptions);
+    // A cached verdict would not say what was assumed.
+    if (assumptions.length === 0 && isCacheable(lastSegment) && source.digest !== undefined)
+      verdicts?.save(source.digest, outcome);
     const trace = inputBySource.get(source);
     if (trace !== undefined) recordOutcome(trace, outcome);
     if (trace !== undefined && source.order !== undefined) orders.set(trace, lastSegment.order);
@@ -175,7 +178,7 @@ const validateUncached = async (
   return {
     ...skipped,
     orders,
-    warnings: [...warnings, ...distinctProblems(mappingWarnings)],
+    warnings: [...warnings, ...distinctProblems(inputWarnings)],
     errors: [...distinctProblems(skipped.errors), ...problems],
   };
 };

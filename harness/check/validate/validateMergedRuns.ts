@@ -4,13 +4,21 @@ import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TraceReport } from "../checkReport.ts";
-import { matchesRunName, pathsForRun, readRuns, runName, type MergedRun } from "../input/mergedRuns.ts";
+import {
+  matchesRunName,
+  pathsForRun,
+  readRuns,
+  runName,
+  withLateOrder,
+  type MergedRun,
+} from "../input/mergedRuns.ts";
 import { createCostMeter, isDiverging, type ValidationResult } from "../result/validationResult.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { OrderedEvent } from "../search/segmentResult.ts";
 import { validateInputs, type ValidationSession } from "./validateInputs.ts";
 import { mergedRestartWarnings, ambiguousRotationWarnings, unusedTimestampWarnings } from "./runWarnings.ts";
 import { withViolatedProperties } from "./violatedProperties.ts";
+import { partitionResults } from "../../../traces/problem.ts";
 
 export interface ValidatedRuns extends ValidationResult {
   /** The runs that were validated in an order other than their line order, by name. */
@@ -28,7 +36,10 @@ export const validateMergedRuns = async (
 ): Promise<ValidatedRuns> => {
   const unmergedRuns = runs.filter((run) => "files" in run);
   const merged = await readRuns(unmergedRuns, spec);
-  const traces = [...runs.filter((run) => "events" in run), ...merged.traces];
+  const inMemory = partitionResults(
+    runs.filter((run) => "events" in run).map((trace) => withLateOrder(trace, spec)),
+  );
+  const traces = [...inMemory.values, ...merged.traces];
   // One log can contain several runs.
   if (session.counter !== undefined) session.counter.total += merged.traces.length - unmergedRuns.length;
   const meteredSession = { ...session, meter: createCostMeter() };
@@ -66,7 +77,7 @@ export const validateMergedRuns = async (
         ...merged.traces.flatMap(ambiguousRotationWarnings),
         ...tracesWithoutSkew.flatMap((trace) => unusedTimestampWarnings(trace, reports.get(trace.file))),
       ],
-      errors: [...merged.problems, ...result.report.errors],
+      errors: [...inMemory.problems, ...merged.problems, ...result.report.errors],
     },
   };
 };
@@ -105,8 +116,8 @@ const reorderTrace = ({ file, header, gap, events }: Trace, order: readonly Orde
   ...{ file, header, gap },
   events: order.flatMap(({ index, ...effect }, position) => {
     const located = events[index];
-    return located === undefined
-      ? []
-      : [{ ...located, ...effect, event: { ...located.event, seq: position + 1 } }];
+    if (located === undefined) return [];
+    const { late: _, ...event } = located.event;
+    return [{ ...located, ...effect, event: { ...event, seq: position + 1 } }];
   }),
 });

@@ -10,10 +10,11 @@ import { definingModule } from "../../spec/specModel.ts";
 import { entriesOf, fromItf, childValues, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
 import { isImpure } from "../module/analysis/variablesRead.ts";
 import type { Witness } from "../search/witness.ts";
-import { buildActionChecks, stripParentheses } from "./actionCheck.ts";
+import { buildActionChecks } from "./actionCheck.ts";
 import { STUTTERING, UNNAMED, type WitnessEntry, type Fields } from "./entries.ts";
 import { escapeComment, createWitnessNames, type WitnessNames } from "./names.ts";
 import { createSetSizes } from "./setSizes.ts";
+import { buildStartCheck, type StartCheck } from "./startCheck.ts";
 
 /** The marker in the first line of every witness file. Only files that contain it are replaced or removed. */
 export const WITNESS_MARK = "Witness written by tla-conformance";
@@ -80,15 +81,18 @@ export const generateWitnessModules = (
   }));
   const states = stateLines(context);
   if (states === null) return null;
+  const start = buildStartCheck(witness, spec, names);
   const dataText = dataModule(
     context,
     constants.map(({ operator, text }) => `${operator} == ${text}`),
     states,
+    start,
   );
-  const parts = [stepChecks(context), logChecks(context), propertyChecks(context)];
+  const parts = [stepChecks(context, start), logChecks(context), propertyChecks(context)];
   const checks = parts.flatMap((part) => part.checks);
   const caveats = reproducibilityCaveats(context);
   const notCovered = [
+    ...start.notCovered,
     ...parts.flatMap((part) => part.notCovered),
     ...(hasEncodedText(dataText) ? [ENCODED_STRINGS] : []),
     ...caveats,
@@ -142,6 +146,7 @@ const dataModule = (
   { entries, names }: Context,
   constants: readonly string[],
   states: readonly string[],
+  start: StartCheck,
 ): string => {
   const { nameFor, modelValues } = names;
   return moduleText(nameFor("WitnessData"), [
@@ -151,6 +156,7 @@ const dataModule = (
       ? []
       : [`CONSTANTS ${[...modelValues.values()].join(", ")}  \\* Model values.`]),
     ...(constants.length === 0 ? [] : ["", "\\* The constants in the header of the trace.", ...constants]),
+    ...start.definitions,
     "",
     ...commentLines(
       "Each entry contains a state, the action and arguments of the step that leads to it, and the values logged for that state. The comment above an entry shows its position and its line in the log.",
@@ -203,9 +209,9 @@ const rootModule = (
 };
 
 /** Returns the checks that the behaviour satisfies Init and Next and takes the logged actions. */
-const stepChecks = ({ witness, entries, spec, names }: Context): Checks => {
+const stepChecks = ({ witness, entries, spec, names }: Context, start: StartCheck): Checks => {
   const { nameFor } = names;
-  const { init, nextText, unsubscripted } = spec.behaviour;
+  const { nextText, unsubscripted } = spec.behaviour;
   const [position, entry, action] = [nameFor("position"), nameFor("entry"), nameFor("action")];
   const subscriptVariables = spec.model.variables.flatMap(({ name }) =>
     unsubscripted.includes(name) ? [] : name,
@@ -243,9 +249,7 @@ const stepChecks = ({ witness, entries, spec, names }: Context): Checks => {
   const takesAction = `[][\\E ${entry} \\in {${nameFor("Behaviour")}[${position}']} : ${nameFor("IsStep")}(${entry}.action, ${entry}.args)]_${position}`;
   return {
     checks: [
-      check("INVARIANT", "StartsInInit", [
-        `${position} = 1 => ${stripParentheses(names.makeReadable(init))}`,
-      ]),
+      check("INVARIANT", "StartsInInit", [`${position} = 1 => ${start.text}`]),
       ...(skipNextReason === null ? [check("PROPERTY", "FollowsNext", [`[]${next}`])] : []),
       check("PROPERTY", "TakesLoggedActions", [takesAction], isStepDefinition),
     ],

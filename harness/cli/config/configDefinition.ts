@@ -142,6 +142,16 @@ export const System = Schema.Struct({
     functionOf("RunFunction<Spec>"),
     "For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run, and returns the run's events and a timeline for readers who do not know the spec.",
   ),
+  constants: optional(
+    functionOf("RecordsFunction"),
+    "Computes constants of the spec from the records of all logs of a run. They need not be in the cfg (docs/existing-logs.md).",
+  ),
+  start: optional(
+    Schema.Union([Schema.Literal("logged"), functionOf("RecordsFunction")]).annotate({
+      "x-expected": '"logged" or a function',
+    }),
+    'For a program that does not start in an initial state of the spec. With "logged", the variables of the Init events replace those of Init. A function computes these variables from the records of all logs of a run.',
+  ),
   values: optional(
     Schema.Record(Schema.String, ValueMapping),
     'Maps logged values that TLC cannot represent, such as 64-bit ids and timestamps: `{ "Take.t": "offset" }`. A key names arguments, variables or constants (docs/values.md).',

@@ -1,7 +1,7 @@
-import type { FromLog, FromRun, LogPlace } from "../../../traces/logs/logEvent.ts";
+import type { FromLog, FromRecords, FromRun, LogPlace } from "../../../traces/logs/logEvent.ts";
 import type { SpecTypes } from "../../../traces/recorder/specTypes.ts";
 
-// The signatures of the functions in a config file, which a schema cannot describe. `LogFunction` and `RunFunction` are
+// The signatures of the functions in a config file, which a schema cannot describe. Those that take records are
 // declared as methods because method parameters are bivariant: users may declare the record type of their own log.
 
 /** Converts one log record to events. */
@@ -13,6 +13,11 @@ export type LogFunction<Spec extends SpecTypes> = {
 export type RunFunction<Spec extends SpecTypes> = {
   fromRun(records: readonly object[]): ReturnType<FromRun<Spec>>;
 }["fromRun"];
+
+/** Computes the values of constants or variables from the records of all logs of a run. */
+export type RecordsFunction = {
+  fromRecords(records: readonly unknown[]): ReturnType<FromRecords>;
+}["fromRecords"];
 
 /** Runs the implementation and writes traces (`.ndjson`) to `request.folder`. A thrown error is reported. */
 export type RecordFunction =

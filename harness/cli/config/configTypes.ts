@@ -1,6 +1,6 @@
 // Generated from configDefinition.ts by `npm run schemas`. Do not edit.
 import type { ActionOf, SpecTypes } from "../../../traces/recorder/specTypes.ts";
-import type { LogFunction, RecordFunction, RunFunction } from "./configFunctions.ts";
+import type { LogFunction, RecordFunction, RecordsFunction, RunFunction } from "./configFunctions.ts";
 
 /** The expected result of model checking: all invariants and properties hold, or a specific one is violated. */
 export type ModelConfig =
@@ -84,6 +84,16 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    * and returns the run's events and a timeline for readers who do not know the spec.
    */
   readonly fromRun?: RunFunction<Spec>;
+  /**
+   * Computes constants of the spec from the records of all logs of a run. They need not be in the cfg
+   * (docs/existing-logs.md).
+   */
+  readonly constants?: RecordsFunction;
+  /**
+   * For a program that does not start in an initial state of the spec. With "logged", the variables of the Init
+   * events replace those of Init. A function computes these variables from the records of all logs of a run.
+   */
+  readonly start?: "logged" | RecordsFunction;
   /**
    * Maps logged values that TLC cannot represent, such as 64-bit ids and timestamps: `{ "Take.t": "offset" }`. A
    * key names arguments, variables or constants (docs/values.md).

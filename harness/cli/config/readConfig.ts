@@ -57,6 +57,15 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
   );
   if (incomplete !== undefined)
     return invalid(file, `${incomplete.spec === undefined ? "spec" : "cfg"} is missing`);
+  if (
+    systems.some(
+      ({ constants, start, fromLog }) => !fromLog && (constants !== undefined || typeof start === "function"),
+    )
+  )
+    return invalid(
+      file,
+      'a function for constants or start needs fromLog. A trace file has its constants in the header, and its start in an Init event (start: "logged")',
+    );
   const [first = {}] = systems;
   return success({
     projects: systems.flatMap((system) => (isComplete(system) ? [toProject(file, system)] : [])),
@@ -166,6 +175,8 @@ const sharedSettings = (
     fromLog,
     fromRun,
     values,
+    constants,
+    start,
   }: PartialSystem,
 ): ConfigFile["shared"] => {
   const steps = Object.entries(compose).map(
@@ -181,6 +192,9 @@ const sharedSettings = (
     declarations: {
       ...{ silent, maxSilent, skew, merge, values },
       fromRun: fromRun && withExactNumbers(fromRun),
+      constantsOf: constants && withExactNumbers(constants),
+      start: start && "logged",
+      startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
       // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
       fromLog:
         typeof fromLog === "object"

@@ -1,14 +1,15 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
 import { hasOperations, isIndeterminate } from "../../../../traces/ordering/times.ts";
-import type { Trace } from "../../../../traces/format/trace.ts";
+import type { LocatedEvent, Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { countCompleteEvents } from "../../input/composition.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { runName } from "../../input/mergedRuns.ts";
-import { checkTraceNames } from "../../input/checkNames.ts";
+import { checkRun, startEvents, startWarnings } from "../../input/loggedStart.ts";
+import { hasLateEvents } from "../../../../traces/ordering/lateEvents.ts";
 import {
   createCostMeter,
   createReportMetadata,
@@ -113,7 +114,7 @@ export const createLiveRun = (
     spec: summarizeSpec(spec),
     traces: window.segments.length === 0 ? [] : [runState.outcome(window.segments)],
     report: createReportMetadata(
-      { warnings: [], errors: [...otherProblems, ...problems] },
+      { warnings: startWarnings(runState.start, spec), errors: [...otherProblems, ...problems] },
       spec,
       meteredSession,
     ),
@@ -141,7 +142,9 @@ const validatePending = async (
   };
   const { newOnly, withWindow } = window.segmentsFor(chunks);
   const isConcurrent =
-    runState.headers.size > 1 || withWindow.chunks.some(({ events }) => hasOperations(events));
+    runState.headers.size > 1 ||
+    runState.start.length > 1 ||
+    withWindow.chunks.some(({ events }) => hasOperations(events) || hasLateEvents(events));
   if (withWindow.chunks.length <= newOnly.chunks.length || !isConcurrent)
     return validateSegment(newOnly, session);
   const result = await validateSegment(newOnly, { ...session, reasons: "conforms" });
@@ -202,6 +205,7 @@ const createWindow = (accumulator: TraceAccumulator) => {
 /** Creates the accumulated state of all logs of the run. */
 const createRunState = (spec: LoadedSpec, lossReason: () => string | undefined) => {
   const headers = new Map<string, TraceHeader>();
+  const start: LocatedEvent[] = [];
   const collector = createStatsCollector();
   /** A live view of the run, which the accumulator reads again on each use. */
   const run = {
@@ -221,10 +225,11 @@ const createRunState = (spec: LoadedSpec, lossReason: () => string | undefined) 
   const addEvents = (chunks: readonly Trace[]): readonly Problem[] => {
     for (const chunk of chunks) {
       if (!headers.has(chunk.file)) headers.set(chunk.file, chunk.header);
+      start.push(...startEvents(chunk.events, spec));
       run.events += chunk.events.length;
       for (const located of chunk.events) collector.addLoggedEvent(located, spec.declarations);
     }
-    return chunks.flatMap((chunk) => checkTraceNames(chunk, spec));
+    return chunks.flatMap((chunk) => checkRun(chunk, spec));
   };
   /** Returns the outcome of the run. `remainingSegments` have not been added to the accumulator yet. */
   const outcome = (remainingSegments: readonly MatchedSegment[]): ValidatedTrace => {
@@ -233,5 +238,5 @@ const createRunState = (spec: LoadedSpec, lossReason: () => string | undefined) 
   };
   /** Returns `ended` once there is a gap, because events after a gap are not validated. */
   const status = (): "matches" | "ended" => (run.gap === undefined ? "matches" : "ended");
-  return { headers, run, accumulator, addEvents, outcome, status };
+  return { headers, start, run, accumulator, addEvents, outcome, status };
 };

@@ -36,6 +36,7 @@ import {
   type CommonOptions,
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { needsRunRecords } from "../../../spec/actionContext.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {
   /** Whether any warning fails the command like a divergence. */
@@ -169,15 +170,19 @@ const checkLive: CheckCommand = async (paths, options, context) => {
     resolveInput: (project) => (paths.length > 0 ? paths : findConfiguredTraces(project)),
   });
   const { input: logs, project, spec, session } = openedProject;
-  if (system !== undefined || spec.declarations?.fromRun !== undefined) {
+  if (
+    system !== undefined ||
+    spec.declarations?.fromRun !== undefined ||
+    needsRunRecords(spec.declarations)
+  ) {
     const { revalidateOnChange } = await import("./revalidate.ts");
     const validate = (checkContext: CommandContext, rotatedFiles: readonly string[]): Promise<CheckResult> =>
       check(
         paths.length > 0 ? [...paths, ...rotatedFiles] : paths,
-        { ...options, follow: false },
+        { ...options, follow: false, ...(system === undefined && { merge: true }) },
         checkContext,
       );
-    return revalidateOnChange(logs, validate, context);
+    return revalidateOnChange(logs, validate, context, needsRunRecords(spec.declarations) ? ["CFG074"] : []);
   }
   const { validateLive } = await import("../../../check/validate/live/validateLive.ts");
   const { liveMergeWarnings, unreadRotationWarnings } = await importLogFiles();
@@ -306,8 +311,9 @@ const findInput = async (
   };
 };
 
-const withRunPrefetcher = (runs: readonly MergedRun[], { declarations: { fromLog, fromRun } }: Project) => {
-  if (fromLog === undefined || fromRun === undefined) return { runs };
+const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
+  const { fromLog, fromRun } = declarations;
+  if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs };
   const runPrefetcher = createRunPrefetcher(runs, { fromLog, fromRun });
   return {
     runPrefetcher,

@@ -8,20 +8,22 @@ import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
 import type { CommandContext, CommandResult } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
+import type { Problem } from "../../../../traces/problem.ts";
 
 /** The interval in milliseconds between polls of the logs. */
 const POLL_INTERVAL_MS = 1000;
 
 /**
- * Implements `check --follow` for projects with `fromRun`, which needs all logs at once. It validates the
+ * Implements `check --follow` for projects whose config file needs all logs at once. It validates the
  * logs again whenever one has grown, and prints each new line of the timeline. It stops on Ctrl-C, or when a
  * divergence has persisted for `GRACE_PERIOD_MS`. `validate` also receives the files that have been rotated
- * since the start.
+ * since the start. Errors with one of the `pendingCodes` only mean that more lines are needed.
  */
 export const revalidateOnChange = <Json extends Report>(
   logs: readonly string[],
   validate: (context: CommandContext, rotatedFiles: readonly string[]) => Promise<CommandResult<Json>>,
   { signal, ...context }: CommandContext,
+  pendingCodes: readonly string[] = [],
 ): Promise<CommandResult<Json>> =>
   // The last lines are still validated after Ctrl-C.
   withoutInterrupts(async () => {
@@ -36,11 +38,11 @@ export const revalidateOnChange = <Json extends Report>(
       if (result === undefined || sizes !== lastSizes) {
         result = await validate(quietContext, rotatedFiles);
         printTimeline(traceReports(result.json));
-        const failure = failureKey(result.json);
+        const failure = failureKey(result.json, pendingCodes);
         if (failure !== lastFailure && !isStopped) waitedMs = 0;
         [lastSizes, lastFailure] = [sizes, failure];
       }
-      const errors = result.json.errors ?? [];
+      const errors = errorsIn(result.json, pendingCodes);
       // Trace errors also get a grace period, because a log may briefly be missing while it is rotated.
       const isFinished =
         errors.some(({ code }) => !code.startsWith("TRC")) ||
@@ -52,18 +54,21 @@ export const revalidateOnChange = <Json extends Report>(
     }
   });
 
+const errorsIn = ({ errors = [] }: Report, pendingCodes: readonly string[]): readonly Problem[] =>
+  errors.filter(({ code }) => !pendingCodes.includes(code));
+
 const traceReports = (report: Report): readonly TraceReport[] =>
   checkReportsIn(report).flatMap(({ traces }) => traces);
 
 /** Returns a key for the locations that diverge or cannot be read. It is empty if there are none. */
-const failureKey = (report: Report): string =>
+const failureKey = (report: Report, pendingCodes: readonly string[]): string =>
   [
     ...traceReports(report).flatMap(({ verdict, file, divergence, broken: violations = [] }) =>
       verdict === "diverges"
         ? [file, divergence?.file, divergence?.line, ...violations.map(({ line }) => line)]
         : [],
     ),
-    ...(report.errors ?? []).map(({ code, file, line }) => [code, file, line].join(":")),
+    ...errorsIn(report, pendingCodes).map(({ code, file, line }) => [code, file, line].join(":")),
   ].join(" ");
 
 /**

@@ -1,0 +1,63 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { withTempDir } from "../fixtures/validate.ts";
+import { readRuns } from "./mergedRuns.ts";
+
+const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: Partial<Declarations>) =>
+  withTempDir((directory) => {
+    const files = Object.entries(logs).map(([name, records]) => {
+      const file = path.join(directory, name);
+      writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
+      return file;
+    });
+    const spec = {
+      model: { rootModule: "S", constants: [{ name: "N" }], variables: [{ name: "x" }] },
+      shape: { occurrences: [] },
+      behaviour: { initConjuncts: [] },
+      declarations: { ...NO_DECLARATIONS, fromLog: (record: unknown) => record, ...declarations },
+    };
+    return readRuns([{ files }], spec as unknown as LoadedSpec);
+  });
+
+const step = { action: "A" };
+
+test("constants receives the records of each run from all its logs", async () => {
+  const logs = {
+    "a.log.1": [{}, { run: 1 }, step],
+    "a.log": [step, { run: 2 }, step],
+    "b.log": [{ run: 1, ...step }],
+  };
+  const { traces } = await read(logs, { constantsOf: ({ length }) => ({ N: length }) });
+  expect(traces.map(({ header }) => header.constants)).toEqual([{ N: 5 }, { N: 3 }]);
+});
+
+test("the start precedes the events of all logs, also with fromRun", async () => {
+  const logs = { "a.log": [{ ...step, node: "a", late: 1 }], "b.log": [{ ...step, node: "b" }] };
+  const { traces } = await read(logs, {
+    startOf: ({ length }) => ({ x: length }),
+    fromRun: (records) => records,
+  });
+  expect(traces[0]?.events.map(({ event }) => event)).toMatchObject([
+    { action: "Init", state: { x: 2 } },
+    { seq: 2, late: 1 },
+    { seq: 3 },
+  ]);
+  expect(traces[0]?.order).toEqual({ processes: [[0, 1], [2]], predecessors: [[], [], [0]] });
+});
+
+test.each<[string, unknown]>([
+  ["not an object", undefined],
+  ['no constant "M"', { M: 1 }],
+  ["NaN", { N: NaN }],
+  ["a different value", { N: 2 }],
+])("invalid constants are one error: %s", async (text, value) => {
+  const { problems } = await read(
+    { "a.log": [{ ...step, constants: { N: 1 } }] },
+    { constantsOf: () => value as never },
+  );
+  expect(problems.map(({ message }) => message)).toEqual([expect.stringContaining(text)]);
+});

@@ -1,0 +1,123 @@
+import { canonicalText } from "../../../traces/format/jsonValue.ts";
+import type { RunOrder, Trace } from "../../../traces/format/trace.ts";
+import { callUserFunction } from "../../../traces/logs/callUserFunction.ts";
+import { describeValue, hasFields } from "../../../traces/logs/eventFields.ts";
+import type { FromRecords } from "../../../traces/logs/logEvent.ts";
+import { buildTraces } from "../../../traces/logs/logRuns.ts";
+import { createRunRecords, type RunRecords } from "../../../traces/logs/runRecords.ts";
+import { failure, success, type Result } from "../../../traces/problem.ts";
+import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { suggestName } from "../../text.ts";
+
+// The functions `constants` and `start` of the config file. Their results become the header and the first event of
+// the trace, so that later stages, and the files that `shrink` and `mutate` write, do not depend on the records.
+
+type Spec = Pick<LoadedSpec, "declarations" | "model" | "shape">;
+type ConfigKey = "constants" | "start";
+type Values = NonNullable<Trace["header"]["constants"]>;
+
+/** Returns a collector if the config file has a function that needs the records. */
+export const collectRecordsFor = ({ declarations }: Spec): RunRecords | undefined =>
+  needsRunRecords(declarations) ? createRunRecords() : undefined;
+
+/** Adds the constants and the start that the config file computes. A trace file has no records and is unchanged. */
+export const withRunSetup = (
+  trace: Trace,
+  records: readonly unknown[] | undefined,
+  spec: Spec,
+): Result<Trace> => {
+  if (records === undefined || records.length === 0) return success(trace);
+  const { constantsOf, startOf } = spec.declarations ?? NO_DECLARATIONS;
+  const context = { file: trace.file, records, spec };
+  const constants = computeValues("constants", constantsOf, context);
+  if (!constants.ok) return constants;
+  const state = computeValues("start", startOf, context);
+  return state.ok ? withConstants(withInitialEvent(trace, state.value, spec), constants.value) : state;
+};
+
+const computeValues = (
+  key: ConfigKey,
+  compute: FromRecords | undefined,
+  {
+    file,
+    records,
+    spec: { model },
+  }: { readonly file: string; readonly records: readonly unknown[]; readonly spec: Spec },
+): Result<Values> => {
+  if (compute === undefined) return success({});
+  const result = callUserFunction(compute, [...records]);
+  if (!result.ok) return setupFailure(key, file, result.reason);
+  const { value } = result;
+  if (!hasFields(value))
+    return setupFailure(
+      key,
+      file,
+      `it returned ${describeValue(value)}, not an object that maps names to values`,
+    );
+  const [noun, declared] = key === "start" ? ["variable", model.variables] : ["constant", model.constants];
+  const names = declared.map(({ name }) => name);
+  const unknownName = Object.keys(value).find((name) => !names.includes(name));
+  if (unknownName !== undefined)
+    return setupFailure(
+      key,
+      file,
+      `${model.rootModule} has no ${noun} ${describeValue(unknownName)}`,
+      suggestName(unknownName, names),
+    );
+  const event = { action: "Init", ...(key === "start" ? { state: value } : { constants: value }) };
+  const encoded = buildTraces([{ location: { line: 1 }, event }], {
+    file,
+    spec: model.rootModule,
+    ids: new Set(),
+  });
+  if (!encoded.ok) return setupFailure(key, file, encoded.problems.map(({ message }) => message).join("; "));
+  const [trace] = encoded.value;
+  return success(trace?.header.constants ?? trace?.events[0]?.event.state ?? {});
+};
+
+const setupFailure = (key: ConfigKey, file: string, reason: string, repair?: string): Result<never> =>
+  // CFG085: the function `constants` or `start` of the config file threw or returned invalid values
+  failure({ code: "CFG085", file, message: `${key} in the config file failed: ${reason}`, repair });
+
+const withConstants = (trace: Trace, constants: Values): Result<Trace> => {
+  if (Object.keys(constants).length === 0) return success(trace);
+  const logged = trace.header.constants ?? {};
+  for (const [name, value] of Object.entries(logged))
+    if (canonicalText(value) !== canonicalText(constants[name] ?? value))
+      return setupFailure(
+        "constants",
+        trace.file,
+        `an event gives ${name} a different value`,
+        "Set each constant in one place.",
+      );
+  return success({ ...trace, header: { ...trace.header, constants: { ...logged, ...constants } } });
+};
+
+const withInitialEvent = (trace: Trace, state: Values, { shape }: Spec): Trace => {
+  if (Object.keys(state).length === 0) return trace;
+  const { events, order } = trace;
+  const action =
+    ["Init", "Initial", "init"].find((name) => occurrencesOf(name, shape).length === 0) ?? "initial";
+  return {
+    ...trace,
+    events: [
+      { file: events[0]?.file, line: 1, event: { seq: 1, action, state } },
+      ...events.map((located) => ({ ...located, event: { ...located.event, seq: located.event.seq + 1 } })),
+    ],
+    order: order && withFirstEvent(order),
+  };
+};
+
+/** Inserts an event that happens before all others. */
+const withFirstEvent = ({ processes: [first = [], ...others], predecessors }: RunOrder): RunOrder => {
+  const shift = (indexes: readonly number[]): readonly number[] => indexes.map((index) => index + 1);
+  const heads = new Set(others.map(([head]) => head));
+  return {
+    processes: [[0, ...shift(first)], ...others.map(shift)],
+    predecessors: [
+      [],
+      ...predecessors.map((direct, index) => [...(heads.has(index) ? [0] : []), ...shift(direct)]),
+    ],
+  };
+};

@@ -33,7 +33,7 @@ export const definitionsModuleText = async (
   const header = `---- MODULE ${DEFINITIONS_MODULE} ---- EXTENDS ${root}`;
   const code = moduleCode(`${header}\n${body}\n====`).replaceAll(/"(?:[^"\\\n]|\\.)*"/g, "");
   const declaration =
-    /\b(?:VARIABLE|CONSTANT)S?\b/.exec(code)?.[0] ?? /^[ \t]*(====|-{4,} *MODULE)/m.exec(body)?.[1];
+    /\bVARIABLES?\b/.exec(code)?.[0] ?? /^[ \t]*(====|-{4,} *MODULE)/m.exec(body)?.[1];
   if (declaration !== undefined) return reject(`cannot contain ${declaration}`);
   // A leading EXTENDS continues the list in the header.
   return success(`${header}${"\n".repeat(Math.max(1, line - 1))}${body.replace(EXTENDS, ", $1")}\n====\n`);

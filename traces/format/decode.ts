@@ -423,7 +423,7 @@ const createNodeCheck = (problems: ProblemList) => {
 const createMessageCheck = (problems: ProblemList) => {
   const sendLineById = new Map<string, number>();
   const receivedBeforeSend = new Map<string, number[]>();
-  return ({ line, event: { received, sent = EMPTY } }: LocatedEvent): void => {
+  return ({ line, event: { received, sent = EMPTY, late = 0 } }: LocatedEvent): void => {
     if (received !== undefined && !sendLineById.has(received)) {
       const receiveLines = receivedBeforeSend.get(received);
       if (receiveLines === undefined) receivedBeforeSend.set(received, [line]);
@@ -436,6 +436,8 @@ const createMessageCheck = (problems: ProblemList) => {
         problems.add("TRC054", text, line);
       }
       sendLineById.set(id, line);
+      // The merge checks whether a late send can precede its receive.
+      if (late !== 0) receivedBeforeSend.delete(id);
       for (const receiveLine of receivedBeforeSend.get(id) ?? EMPTY) {
         const text = `received: expected an earlier send of ${excerpt(id)}, found a later send on line ${line}`;
         problems.add("TRC053", text, receiveLine);

@@ -21,15 +21,17 @@ import { findEncodingError } from "../files/textEncoding.ts";
 import { joinContainerLines, type PartialLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./eventFields.ts";
+import type { RecordListener } from "./runRecords.ts";
 
 /** Returns whether a text starts with a trace header. */
 export const isTraceStart = (text: string): boolean => /^\s*\{[^\n]*"format"\s*:\s*"tla-trace"/.test(text);
 
-interface LogOptions {
+export interface LogOptions {
   readonly file: string;
   readonly spec: string;
   readonly fromLog: FromLog;
   readonly earlierFiles?: EarlierFiles;
+  readonly onRecord?: RecordListener | undefined;
 }
 
 /** The state carried over from the earlier files of a rotated log. Reading a file updates it. */
@@ -174,6 +176,7 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
       if (checked.ok) checkedEvents.push(checked.value);
       else for (const problem of checked.problems) invalid.add(problem);
     }
+    log.onRecord?.(record, checkedEvents);
     candidates.push(...candidatesIn(record, checkedEvents, log.forms));
   }
   return invalid.problems().length > 0 ? failure(...invalid.problems()) : success(candidates);

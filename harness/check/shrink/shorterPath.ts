@@ -19,6 +19,7 @@ import { constantDefinitions } from "../module/batch.ts";
 import { bindersWithoutLargeDomains } from "../module/binders.ts";
 import { stepProperties } from "../module/traceSpec.ts";
 import { mapWithoutStandIns } from "../input/values/mapValues.ts";
+import { startEvents } from "../input/loggedStart.ts";
 
 /** The timeout for the search. A longer search would cost more than it could save. */
 const SEARCH_TIMEOUT_SECONDS = 30;
@@ -36,6 +37,8 @@ export const findShorterPath = async (
 ): Promise<Candidate | "none" | "unknown"> => {
   // The frontier has the logged values, which TLC may be unable to represent.
   if (!mapWithoutStandIns(trace, spec, "shrink").ok) return "unknown";
+  // The search starts in Init.
+  if (startEvents(trace.events, spec).length > 0) return "unknown";
   const lastEvent = trace.events.at(-1)?.event;
   const targets = divergence.frontier.flatMap((state) => parseState(Object.entries(state), spec) ?? []);
   if (lastEvent === undefined || targets.length === 0 || trace.events.length < 2) return "none";

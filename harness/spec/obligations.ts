@@ -117,7 +117,8 @@ const livenessIn = (originalPart: FormulaPart, context: Context): readonly Unche
 const collectTemporal = (part: FormulaPart, context: Context): Collected | null => {
   const decomposition = decomposeFormula(part);
   const [body] = decomposition?.parts ?? [];
-  if (decomposition === null || body === undefined) return collectLeadsTo(part, context);
+  if (decomposition === null || body === undefined)
+    return collectLeadsTo(part, context) ?? collectBranches(part, context);
   const { connective, parts, bound } = decomposition;
   switch (connective) {
     case "and":
@@ -143,6 +144,17 @@ const collectLeadsTo = (part: FormulaPart, context: Context): Collected | null =
   if (!trigger || !goal || !isPositive || context.isConditional) return null;
   const inner = withCondition(context, { ...part, expression: trigger });
   return inner && collectGoal({ ...part, expression: goal, always: true }, inner, false);
+};
+
+const collectBranches = (part: FormulaPart, context: Context): Collected | null => {
+  const { expression } = part;
+  const [test, ...branches] =
+    expression.kind === "apply" && expression.operator.name === "$IfThenElse" ? expression.operands : [];
+  if (test === undefined) return null;
+  return branches.flatMap((branch, index) => {
+    const inner = withCondition(context, { ...part, expression: test, isPositive: index === 0 });
+    return (inner ? collect : livenessIn)({ ...part, expression: branch }, inner ?? context);
+  });
 };
 
 /** Treats a disjunction with one temporal operand as an implication. */

@@ -39,7 +39,7 @@ export const parseSpecModel = (xml: string, rootModule: string): SpecModel => {
   const exportedUids = new Set(listMembers(childText(root, "RootModule")));
   const localUids = new Set(listMembers(rootModule).filter((uid) => !exportedUids.has(uid)));
   const definitions = symbolsOfKind("UserDefinedOpKind").flatMap((symbol) => definitionOf(symbol, symbols));
-  const declarations = listMembers(rootModule, "OpDeclNodeRef")
+  const declarations = listMembers(childText(root, "RootModule"), "OpDeclNodeRef")
     .flatMap((uid) => symbols.get(uid) ?? [])
     .map(declarationOf);
   return {

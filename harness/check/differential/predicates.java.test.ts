@@ -142,6 +142,13 @@ describe.skipIf(!toolchain.ok)("predicates", () => {
     expect(report.errors[0]?.message).toContain(message);
   });
 
+  test("definitions may declare a constant, which then needs a value", { tags: "nightly" }, () =>
+    withTempDir(async (directory) => {
+      const result = await load("CONSTANT Leaders", directory);
+      expect(!result.ok && result.problems[0]?.message).toMatch(/Leaders/);
+    }),
+  );
+
   test.each([
     ["\nA == 1\nB == z\n", { line: 4 }],
     ["\nA == 1\nB == )\n", { line: 4 }],

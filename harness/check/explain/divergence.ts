@@ -15,7 +15,13 @@ import { namedArguments } from "../module/moduleMessages.ts";
 import type { ProbeDepth } from "../module/probeModule.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
-import { explainDomains, explainGuards, explainProperty, listOtherInstances } from "./guardReasons.ts";
+import {
+  describeClosestInstance,
+  explainDomains,
+  explainGuards,
+  explainProperty,
+  listOtherInstances,
+} from "./guardReasons.ts";
 import type { DivergenceEvidence, ProbeFindings, ProbeExtent, Successor } from "./probeRun.ts";
 import { explainPredicates } from "./predicateReasons.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
@@ -277,6 +283,8 @@ const explainDisabledAction = (evidence: DivergenceEvidence): readonly Divergenc
 };
 
 const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): string => {
+  const closest = describeClosestInstance(evidence);
+  if (closest !== null) return `${action} has no instance with these arguments: ${closest}`;
   const instanceTexts = listOtherInstances(evidence);
   const mayHaveSuccessor = instanceTexts.length === 0 && evidence.truncatedLists.has("successors");
   if (!hasComputedSuccessors(evidence.extent) || mayHaveSuccessor)

@@ -74,6 +74,27 @@ export const listOtherInstances = (evidence: DivergenceEvidence): readonly strin
   return [...new Set(texts)];
 };
 
+/**
+ * Describes the instance of the action that is closest to the event, if the event has a partial argument. In
+ * `Handle(m.to, m)`, a message may have the logged fields and yet belong to another node.
+ */
+export const describeClosestInstance = (evidence: DivergenceEvidence): string | null => {
+  const args = Object.entries(evidence.traceEvent.event.args ?? {});
+  if (args.every(([, value]) => isCompleteValue(value))) return null;
+  const records = resolveGuards(evidence.failedGuards.toSorted(compareByText), evidence)
+    .filter(({ guard }) => guard.isArgumentMismatch === true)
+    .map(
+      ({ guard, failedGuard: { bound } }) =>
+        `[${guard.boundNames.flatMap((name, index) => (bound[index] ? `${name} |-> ${bound[index]}` : [])).join(", ")}]`,
+    );
+  return describeClosestMatch(
+    "args",
+    { "#at": args },
+    `{${[...new Set(records)].join(", ")}}`,
+    evidence.shape.modelValues,
+  );
+};
+
 /** The maximum number of false subformulas listed per property. */
 const MAX_SUBFORMULAS = 3;
 

@@ -34,6 +34,9 @@ const hasArray = (value: unknown): boolean =>
   value !== null &&
   (Array.isArray(value) || Object.values(value).some(hasArray));
 
-/** Sequences, tuples and functions have keys or positions. If the class includes any, an array stays a sequence. */
-const isSetClass = ({ facts: { item, key, fields } }: ValueClass): boolean =>
-  item !== undefined && key === undefined && [...fields.keys()].every((name) => typeof name === "string");
+/** Sequences, tuples and functions have keys or positions, or are used by Len. If the class includes any, an array stays a sequence. */
+const isSetClass = ({ facts: { item, key, fields, uses } }: ValueClass): boolean =>
+  item !== undefined &&
+  key === undefined &&
+  !uses.has("other") &&
+  [...fields.keys()].every((name) => typeof name === "string");

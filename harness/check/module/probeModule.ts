@@ -190,7 +190,12 @@ const probeDefinition = (
   { actions, parameters, constants }: BatchTables,
   appliesOperators: boolean,
 ): string => {
-  const isEventAction = isEventActionText(probe, actions);
+  const isEventAction = isEventActionText(probe, actions.map(splitActionNames));
+  // The arguments of an event with several alternatives are not available below, so its large domains are skipped.
+  const isOnlyAction = isEventActionText(
+    probe,
+    actions.map((action) => [action]),
+  );
   const actionIndex = actions.indexOf(probe.name);
   // This is not a disjunction, because TLC would take the step once for each true disjunct.
   const isRequested = `IF ${isEventAction} THEN Conf_IsQueried(2) ELSE ${probe.leaf ? "Conf_IsQueried(0)" : "FALSE"}`;
@@ -199,7 +204,7 @@ const probeDefinition = (
   const loggedNames = { parameters: parameters[actionIndex] ?? [], constants };
   // For a large domain, only the event's own arguments are tried.
   const binders = rewriteBinders(probe, loggedNames, ({ set, isLarge, values }) => {
-    const fallback = `(IF ${isEventAction} THEN ${set} ELSE Conf_Unlisted(Conf_tid, {}))`;
+    const fallback = `(IF ${isOnlyAction} THEN ${set} ELSE Conf_Unlisted(Conf_tid, {}))`;
     const largeDomain =
       values === null
         ? fallback
@@ -244,9 +249,12 @@ const printSuccessor = (number: number, args: string, isEventAction: string): st
  * Returns a TLA+ test of whether the failed event belongs to the occurrence's action. An event that names no
  * action may belong to any action.
  */
-const isEventActionText = ({ name, leaf }: ActionOccurrence, actions: readonly string[]): string => {
-  const number = actions.indexOf(name) + 1;
-  const isNamed = number === 0 ? "FALSE" : `Conf_LoggedAction = ${number}`;
+const isEventActionText = (
+  { name, leaf }: ActionOccurrence,
+  actions: readonly (readonly string[])[],
+): string => {
+  const numbers = actions.flatMap((names, index) => (names.includes(name) ? index + 1 : []));
+  const isNamed = numbers.map((number) => `Conf_LoggedAction = ${number}`).join(" \\/ ") || "FALSE";
   return leaf ? `(${isNamed} \\/ Conf_LoggedAction = 0)` : `(${isNamed})`;
 };
 

@@ -33,7 +33,7 @@ Dynamic == [](\A r \in asked : <>(r \in done))
 Leads(P, Q) == P ~> Q
 Indirect == \A <<r, s>> \in {<<1, 1>>, <<2, 2>>} : LET goal == s \in done IN Leads(r \in asked, goal)
 Kept == \A r \in 1..3 : r \in asked ~> [](r \in done)
-Once == <>(1 \in done)
+Once == IF asked = {} THEN <>(1 \in done) ELSE <>FALSE
 NotNever == ~[](1 \notin done)
 Settled == <>[](asked \subseteq done)
 Recurs == []<>(asked \subseteq done)

@@ -16,7 +16,7 @@ import {
   HORIZON,
   decodeRecordedStep,
 } from "./correctionRun.ts";
-import type { ExpandedStep, Segment } from "../../input/composition.ts";
+import { countCompleteEvents, type ExpandedStep, type Segment } from "../../input/composition.ts";
 import { argumentsMatch, stateDifferences } from "../../module/requiredValue.ts";
 import { countDifferences, toDifference } from "../../module/valueDifference.ts";
 import { formatDifferences } from "../differenceText.ts";
@@ -214,6 +214,9 @@ const editsWholeEvents = (edit: Edit, trace: Segment): boolean => {
   if ((edit.kind === "move" || edit.kind === "insert") && events[position - 1]?.hasNextStep === true)
     return false;
   const { part, hasNextStep, line, file } = eventAt(trace, edit.at);
+  // A state check must stay with the action of its event.
+  if (edit.kind === "move" && part === undefined)
+    return hasNextStep !== true && events[edit.at - 1]?.hasNextStep !== true;
   if (edit.kind === "insert" || part === undefined) return true;
   const siblingSteps = events.filter(
     (event, index) => event.line === line && event.file === file && index !== edit.at,
@@ -269,7 +272,7 @@ const createCause = (
   { text, ...causeFields }: Omit<LikelyCause, "event" | "line" | "rest" | "whole">,
 ): RankedCause => {
   const { event, line } = eventAt(trace, edit.at);
-  const matchedAfterCount = Math.max(0, reachedIndex - matched - 1);
+  const matchedAfterCount = Math.max(0, countCompleteEvents(trace.events.slice(matched, reachedIndex)) - 1);
   // Later segments of a long trace were not tried.
   const reachesEnd = trace.hasNextSegment !== true && reachedIndex >= trace.events.length;
   const cause = { ...causeFields, event: event.seq, line, rest: matchedAfterCount, whole: reachesEnd, text };

@@ -79,20 +79,39 @@ export class ValueClass {
     return facts.key;
   }
 
+  /** Unifies the classes and their parts. It creates no class, so it also terminates for recursive types. */
   join(...others: readonly ValueClass[]): this {
-    for (const other of others) {
-      if (other.root === this.root) continue;
-      const { uses, literals, fields, item, key } = other.facts;
-      other.root.#parent = this.root;
-      for (const [use, at] of uses) this.use(use, at);
-      for (const literal of literals) this.facts.literals.add(literal);
-      for (const [name, field] of fields) this.field(name).join(field);
-      if (item !== undefined) this.item().join(item);
-      if (key !== undefined) this.key().join(key);
+    const pairs = others.map((other): Pair => [this, other]);
+    // The list grows during iteration.
+    for (const [{ root }, { root: other }] of pairs) {
+      if (root === other) continue;
+      other.#parent = root;
+      pairs.push(...mergeFacts(root.#facts, other.#facts));
     }
     return this;
   }
 }
+
+type Pair = readonly [ValueClass, ValueClass];
+
+/** Adds the facts of one class to those of another, and returns the parts that must be unified in turn. */
+const mergeFacts = (facts: Facts, { uses, literals, fields, item, key }: Facts): readonly Pair[] => {
+  const pairs: Pair[] = [];
+  for (const [use, at] of uses) if (!facts.uses.has(use)) facts.uses.set(use, at);
+  for (const literal of literals) facts.literals.add(literal);
+  for (const [name, field] of fields) {
+    const existing = facts.fields.get(name);
+    if (existing === undefined) facts.fields.set(name, field);
+    else pairs.push([existing, field]);
+  }
+  if (item !== undefined) pairs.push([(facts.item ??= item), item]);
+  if (key !== undefined) pairs.push([(facts.key ??= key), key]);
+  for (const [name, field] of facts.fields) {
+    if (facts.item !== undefined) pairs.push([facts.item, field]);
+    facts.key?.facts.literals.add(name);
+  }
+  return pairs;
+};
 
 /** Returns the class of a value that is any of the given ones. */
 export const anyOf = (...classes: readonly ValueClass[]): ValueClass => new ValueClass().join(...classes);

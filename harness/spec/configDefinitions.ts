@@ -32,8 +32,7 @@ export const definitionsModuleText = async (
   const line = firstLineOf(body, await readFile(file, "utf8").catch(() => ""));
   const header = `---- MODULE ${DEFINITIONS_MODULE} ---- EXTENDS ${root}`;
   const code = moduleCode(`${header}\n${body}\n====`).replaceAll(/"(?:[^"\\\n]|\\.)*"/g, "");
-  const declaration =
-    /\bVARIABLES?\b/.exec(code)?.[0] ?? /^[ \t]*(====|-{4,} *MODULE)/m.exec(body)?.[1];
+  const declaration = /\bVARIABLES?\b/.exec(code)?.[0] ?? /^[ \t]*(====|-{4,} *MODULE)/m.exec(body)?.[1];
   if (declaration !== undefined) return reject(`cannot contain ${declaration}`);
   // A leading EXTENDS continues the list in the header.
   return success(`${header}${"\n".repeat(Math.max(1, line - 1))}${body.replace(EXTENDS, ", $1")}\n====\n`);

@@ -131,4 +131,6 @@ export type FromLog<Spec extends SpecTypes = SpecTypes> = (
 ) => ReturnedEvent<Spec> | readonly ReturnedEvent<Spec>[] | null | undefined | false;
 
 /** Computes values by name, such as those of the spec's constants, from the records of all logs of a run. */
-export type FromRecords = (records: readonly unknown[]) => Readonly<Record<string, unknown>>;
+export type FromRecords = (
+  records: readonly unknown[],
+) => Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[];

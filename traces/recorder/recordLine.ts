@@ -4,7 +4,10 @@ import { isExactInteger, isInt32, MAX_DIGITS } from "../format/itf.ts";
 // Serializes the lines that the recorder writes.
 
 /** An event whose values are still native JavaScript values. */
-interface Step extends Omit<TraceEvent, "args" | "state" | "before" | "clock" | "after" | "where" | "silent" | "late"> {
+interface Step extends Omit<
+  TraceEvent,
+  "args" | "state" | "before" | "clock" | "after" | "where" | "silent" | "late"
+> {
   readonly args?: object | undefined;
   readonly state?: object | undefined;
 }

@@ -117,7 +117,13 @@ const stepsWithSilentRules = (
 };
 
 /** Returns an event that matches each step of a rule. */
-export const eventOfRule = ({ action, args, state, where }: SilentRule): TraceEvent => ({ seq: 0, action, args, state, where });
+export const eventOfRule = ({ action, args, state, where }: SilentRule): TraceEvent => ({
+  seq: 0,
+  action,
+  args,
+  state,
+  where,
+});
 
 /** Returns the event's steps, preceded by a pseudo-step that checks its `before` state. */
 const stepsWithStateCheck = (

@@ -49,6 +49,15 @@ test("the start precedes the events of all logs, also with fromRun", async () =>
   expect(traces[0]?.order).toEqual({ processes: [[0, 1], [2]], predecessors: [[], [], [0]] });
 });
 
+test("each part of the start is an Init event", async () => {
+  const { traces } = await read({ "a.log": [step] }, { startOf: () => [{ x: 1 }, { x: 2 }] });
+  expect(traces[0]?.events.map(({ event }) => event)).toMatchObject([
+    { seq: 1, state: { x: 1 } },
+    { seq: 2, action: "Init", state: { x: 2 } },
+    { seq: 3, ...step },
+  ]);
+});
+
 test.each<[string, unknown]>([
   ["not an object", undefined],
   ['no constant "M"', { M: 1 }],

@@ -5,7 +5,7 @@ import { describeValue, hasFields } from "../../../traces/logs/eventFields.ts";
 import type { FromRecords } from "../../../traces/logs/logEvent.ts";
 import { buildTraces } from "../../../traces/logs/logRuns.ts";
 import { createRunRecords, type RunRecords } from "../../../traces/logs/runRecords.ts";
-import { failure, success, type Result } from "../../../traces/problem.ts";
+import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
 import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { suggestName } from "../../text.ts";
@@ -30,41 +30,54 @@ export const withRunSetup = (
   if (records === undefined || records.length === 0) return success(trace);
   const { constantsOf, startOf } = spec.declarations ?? NO_DECLARATIONS;
   const context = { file: trace.file, records, spec };
-  const constants = computeValues("constants", constantsOf, context);
+  const constants = computeParts("constants", constantsOf, context);
   if (!constants.ok) return constants;
-  const state = computeValues("start", startOf, context);
-  if (!state.ok) return state;
-  const result = withConstants(withInitialEvent(trace, state.value, spec), constants.value);
+  const parts = computeParts("start", startOf, context);
+  if (!parts.ok) return parts;
+  const started = parts.value.reduceRight((rest, state) => withInitialEvent(rest, state, spec), trace);
+  const result = withConstants(started, constants.value[0] ?? {});
   return result.ok ? success(withListsAsSets(result.value, spec)) : result;
 };
 
-const computeValues = (
+interface SetupContext {
+  readonly file: string;
+  readonly records: readonly unknown[];
+  readonly spec: LoadedSpec;
+}
+
+/** `start` may return an array, such as one part for each node. */
+const computeParts = (
   key: ConfigKey,
   compute: FromRecords | undefined,
-  {
-    file,
-    records,
-    spec: { model },
-  }: { readonly file: string; readonly records: readonly unknown[]; readonly spec: LoadedSpec },
+  context: SetupContext,
+): Result<readonly Values[]> => {
+  if (compute === undefined) return success([]);
+  const result = callUserFunction(compute, [...context.records]);
+  if (!result.ok) return setupFailure(key, context.file, result.reason);
+  const parts = key === "start" ? [result.value].flat() : [result.value];
+  const encoded = allOf(parts.map((part) => encodeValues(key, part, context)));
+  return encoded.ok ? encoded : failure(...distinctProblems(encoded.problems));
+};
+
+const encodeValues = (
+  key: ConfigKey,
+  value: unknown,
+  { file, spec: { model } }: SetupContext,
 ): Result<Values> => {
-  if (compute === undefined) return success({});
-  const result = callUserFunction(compute, [...records]);
-  if (!result.ok) return setupFailure(key, file, result.reason);
-  const { value } = result;
   if (!hasFields(value))
     return setupFailure(
       key,
       file,
       `it returned ${describeValue(value)}, not an object that maps names to values`,
     );
-  const [noun, declared] = key === "start" ? ["variable", model.variables] : ["constant", model.constants];
-  const names = declared.map(({ name }) => name);
-  const unknownName = Object.keys(value).find((name) => !names.includes(name));
+  const names = model.constants.map(({ name }) => name);
+  // The names in a start are checked later, like those in any event.
+  const unknownName = Object.keys(value).find((name) => key === "constants" && !names.includes(name));
   if (unknownName !== undefined)
     return setupFailure(
       key,
       file,
-      `${model.rootModule} has no ${noun} ${describeValue(unknownName)}`,
+      `${model.rootModule} has no constant ${describeValue(unknownName)}`,
       suggestName(unknownName, names),
     );
   const event = { action: "Init", ...(key === "start" ? { state: value } : { constants: value }) };

@@ -123,7 +123,12 @@ export const stepsInOrder = (
       const seq = segment.order === undefined ? step.event.seq : firstSeq + position;
       if (tookEffect !== false) return { ...step, event: { ...step.event, seq } };
       const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
-      return { ...step, optional, silentRules: undefined, event: { ...step.event, seq, state: undefined, where: undefined } };
+      return {
+        ...step,
+        optional,
+        silentRules: undefined,
+        event: { ...step.event, seq, state: undefined, where: undefined },
+      };
     }),
   );
 };

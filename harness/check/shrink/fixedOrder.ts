@@ -26,9 +26,9 @@ export const withFixedOrder = async (
     if (ordered === undefined || !diverging.has(trace.file)) return trace;
     // `nodeSeq` numbers the lines, so it contradicts the new order.
     const events = ordered.events.map((located) => {
-const { nodeSeq: _, ...event } = located.event;
-return { ...located, event };
-});
+      const { nodeSeq: _, ...event } = located.event;
+      return { ...located, event };
+    });
     return { ...ordered, events };
   });
 };

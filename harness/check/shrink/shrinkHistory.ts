@@ -23,7 +23,18 @@ export const readHistories = async (file: string, spec: LoadedSpec): Promise<rea
 };
 
 /** Ids and clocks are omitted, because they would refer to operations that have been removed. */
-const KEPT_FIELDS = new Set(["node", "action", "args", "before", "state", "where", "silent", "at", "began", "ended"]);
+const KEPT_FIELDS = new Set([
+  "node",
+  "action",
+  "args",
+  "before",
+  "state",
+  "where",
+  "silent",
+  "at",
+  "began",
+  "ended",
+]);
 
 /**
  * Reduces a history to its conflicting operations and those that they depend on (see Shrinker.java). Returns null

@@ -108,12 +108,10 @@ const writeFiles = async (
     { file: module, content: modules.rootText },
     { file: data, content: modules.dataText },
     { file: cfg, content: modules.cfgText },
-    ...[spec.modules.extension ?? []]
-      .flat()
-      .map((name) => ({
-        file: path.join(directory, `${name}.tla`),
-        content: `\\* ${WITNESS_MARK}\n${textOfModule(spec.modules, name)}`,
-      })),
+    ...[spec.modules.extension ?? []].flat().map((name) => ({
+      file: path.join(directory, `${name}.tla`),
+      content: `\\* ${WITNESS_MARK}\n${textOfModule(spec.modules, name)}`,
+    })),
   ]);
   const javaArguments = plainTlcArguments(module, target);
   const command = quoteCommand([toolchain.java.path, ...javaArguments]);

@@ -6,6 +6,7 @@ import type { Verdict } from "../../verdict.ts";
 
 export { fromHistory } from "../../../traces/histories/fromHistory.ts";
 export type { HistoryCall } from "../../../traces/histories/fromHistory.ts";
+export { atKey, withFields } from "../../../traces/logs/partialValues.ts";
 export { fromTla } from "../../spec/valueFromText.ts";
 export { defineConfig } from "../config/defineConfig.ts";
 export type {

@@ -36,6 +36,9 @@ export const withStepRange = (event: TraceEvent, range: TimeRange): RangedEvent 
   [STEP_RANGE]: range,
 });
 
+/** Returns the times between which the step of an event happened. */
+export const stepRangeOf = (event: RangedEvent): TimeRange => event[STEP_RANGE] ?? rangeOf(event);
+
 export const hasTimestamp = (event: TraceEvent): boolean => event.at !== undefined || isOperation(event);
 
 export const hasAnyTimestamp = (events: readonly LocatedEvent[]): boolean =>
@@ -62,7 +65,7 @@ export const usesVectorClocks = (events: readonly Pick<TraceEvent, "node" | "clo
  * timestamps may go backward. An event without a timestamp happened between its neighbors.
  */
 export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] => {
-  const ranges = events.map((event: RangedEvent) => event[STEP_RANGE] ?? rangeOf(event));
+  const ranges = events.map(stepRangeOf);
   const ends = runningMax(ranges.map(({ latest }) => latest));
   const negatedStarts = runningMax(ranges.map(({ earliest }) => -earliest).toReversed()).toReversed();
   return ranges.map((_, index) => ({

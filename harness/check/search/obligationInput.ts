@@ -1,5 +1,5 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
-import { hasTimestamp, isIndeterminate, rangeOf } from "../../../traces/ordering/times.ts";
+import { hasTimestamp, isIndeterminate, stepRangeOf } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
@@ -51,7 +51,7 @@ export const createTimingSerializer = (
   return (step) => {
     const event = step.checkedEvent ?? step.event;
     const isUntimed = !hasRealTime(step) || step.optional?.isAlwaysSkipped === true;
-    const { earliest, latest } = rangeOf(isUntimed ? { seq: 0 } : event);
+    const { earliest, latest } = stepRangeOf(isUntimed ? { seq: 0 } : event);
     const countsAsStep = !isIndeterminate(event) && !isInitialStep(step, spec);
     return ` ${Number(countsAsStep)} "${earliest}" "${latest + skew}"`;
   };

@@ -151,6 +151,8 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
       "diverges: a later state check shows that time has passed": [
         log(at("Ask 1", 0), { before: { done: { "#set": [] } }, at: 501 }),
       ],
+      "conforms: only logged late": [log(at("Ask 1", 0), { ...at("Answer 1", 600), late: { ms: 100 } })],
+      "diverges: later than the log": [log(at("Ask 1", 0), { ...at("Answer 1", 601), late: { ms: 100 } })],
       "missing-times: no timestamps": [log("Ask 1", "Answer 1")],
       "missing-times: no skew": apart(900),
     };

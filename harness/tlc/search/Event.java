@@ -42,8 +42,8 @@ final class Event {
   /** PersistentSets computes this on demand. */
   int[] lastConflicts;
 
-  Event(
-      int id, int flags, int[] kinds, int[] stepFlags, SilentRules rules, int shape, Footprint footprint, int firstUse) {
+  Event(int id, int flags, int[] kinds, int[] stepFlags, SilentRules rules, int shape, Footprint footprint,
+      int firstUse) {
     this.id = id;
     this.flags = flags;
     this.kinds = kinds;
@@ -56,7 +56,8 @@ final class Event {
 
   /** Returns a copy of the event without its position in a run. */
   Event copy(boolean isOptional) {
-    return new Event(id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, rules, shape, footprint, firstUse);
+    return new Event(
+        id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, rules, shape, footprint, firstUse);
   }
 
   boolean is(int flag) {

@@ -40,7 +40,8 @@ final class Shrinker {
   List<Event> shrink() {
     for (int size = kept.cardinality(); size > 0; size /= 2) {
       List<Event> candidates = candidates();
-      for (int end = candidates.size(); end > 0; end -= size) tryDelete(candidates.subList(Math.max(0, end - size), end));
+      for (int end = candidates.size(); end > 0; end -= size)
+        tryDelete(candidates.subList(Math.max(0, end - size), end));
     }
     // An enqueue can only be deleted together with its dequeue.
     List<Event> candidates = candidates();

@@ -99,6 +99,8 @@ export interface TraceReport {
   /** Why the verdict is inconclusive. `cause` is machine-readable, and `reason` is a message. */
   readonly cause?: InconclusiveCause;
   readonly reason?: string;
+  /** If the cause is `silent-bound`, why the event does not match within that bound. */
+  readonly mismatch?: Divergence;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
   /**
@@ -251,6 +253,8 @@ export interface Divergence extends EventLocation {
   /** Suggested corrections of the trace, most likely first. Absent if none were tried. */
   readonly looksLike?: readonly LikelyCause[];
   readonly summary: string;
+  /** The constants whose values in the cfg exclude a value that the event logs. */
+  readonly limitingConstants?: readonly string[];
 }
 
 /** A small set of operations that shows why a history is not linearizable. */

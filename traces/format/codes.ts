@@ -1,3 +1,4 @@
+import { countRepeats } from "./repeatedProblems.ts";
 import type { Problem } from "../problem.ts";
 
 /** The documentation of one problem code. docs/codes.md is also generated from this table. */
@@ -285,6 +286,16 @@ export const TRACE_CODES = {
     "a warning: operations in several logs have timestamps, but the maximum clock skew is not configured",
     'Set `skew` in the config file to the maximum clock skew in milliseconds: "skew": 0 for processes on one machine.',
   ),
+  TRC072: code(
+    "invalid use of an operator",
+    "a predicate in `where`, or an operator with parameters in `state` or `before`, cannot be applied to the logged values",
+    "Name an operator of the spec or of `definitions`, with a value for each parameter (docs/predicates.md).",
+  ),
+  TRC073: code(
+    "invalid silent rule",
+    "a rule in an event's `silent` names a composed event, or has invalid `times`",
+    "Name an action of the spec, with min <= max <= 1000.",
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",
@@ -313,19 +324,19 @@ export type ProblemList = ReturnType<typeof createProblemList>;
 const MAX_PROBLEMS = 100;
 
 /** Creates a collector for the problems of one file. It keeps the first ones and only counts the rest. */
-export const createProblemList = (file: string) => {
+export const createProblemList = (file: string, limit: number = MAX_PROBLEMS) => {
   const reported: Problem[] = [];
   let omittedCount = 0;
   return {
     /** Adds a problem. `line` is 1-based, and is omitted if the problem concerns the whole file. */
     add: (code: TraceCodeName, message: string, line?: number): void => {
-      if (reported.length >= MAX_PROBLEMS) omittedCount++;
+      if (reported.length >= limit) omittedCount++;
       else reported.push(traceProblem(code, line === undefined ? { file } : { file, line }, message));
     },
     /**
      * Returns whether further problems are only counted, so that callers can skip building their messages.
      */
-    isFull: (): boolean => reported.length >= MAX_PROBLEMS,
+    isFull: (): boolean => reported.length >= limit,
     /**
      * Returns the problems sorted by line, with whole-file problems first and the count of omitted problems
      * last.
@@ -337,4 +348,10 @@ export const createProblemList = (file: string) => {
         : []),
     ],
   };
+};
+
+/** Creates a collector for the problems of a converted log, where one mistake can affect every line. */
+export const createCountingProblemList = (file: string): ProblemList => {
+  const list = createProblemList(file, Infinity);
+  return { ...list, problems: () => countRepeats(list.problems()) };
 };

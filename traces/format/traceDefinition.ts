@@ -40,7 +40,7 @@ const entriesOf = (value: Schema.Codec<ItfValue>) =>
   );
 
 const nonEmpty = Schema.isMinLength(1);
-const Elements = Schema.Array(ValueRef).check(nonEmpty);
+const Elements = Schema.Array(PartialValueRef);
 
 const Digits = Schema.String.check(Schema.isPattern(DECIMAL), Schema.isMaxLength(MAX_DIGITS));
 
@@ -59,6 +59,7 @@ export const Value: Schema.Codec<ItfValue> = Schema.Union([
 const PartialValue: Schema.Codec<ItfValue> = Schema.Union([
   Schema.Struct({ "#at": entriesOf(PartialValueRef).check(nonEmpty) }),
   Schema.Struct({ "#size": int32From(0) }),
+  Schema.Struct({ "#noneOf": Schema.Array(ValueRef) }),
   Schema.Array(PartialValueRef),
   Schema.Struct({ "#tup": Schema.Array(PartialValueRef) }),
   Schema.Struct({ "#map": entriesOf(PartialValueRef) }),
@@ -67,7 +68,7 @@ const PartialValue: Schema.Codec<ItfValue> = Schema.Union([
 ]).annotate({
   identifier: "PartialValue",
   description:
-    "A complete or partial TLA+ value. #at specifies a function, sequence or record at some keys only; #size specifies only the number of elements.",
+    "A complete or partial TLA+ value. #at specifies a function, sequence or record at some keys only; #size specifies only the number of elements; #noneOf allows any value except those listed.",
 });
 
 const StateValue: Schema.Codec<LoggedValue> = Schema.Union([
@@ -75,7 +76,7 @@ const StateValue: Schema.Codec<LoggedValue> = Schema.Union([
   Schema.Struct({ "#added": Elements, "#removed": Schema.optionalKey(Elements) }),
   Schema.Struct({ "#removed": Elements }),
   Schema.Struct({ "#appended": Elements }),
-  Schema.Struct({ "#changed": entriesOf(ValueRef).check(nonEmpty) }),
+  Schema.Struct({ "#changed": entriesOf(PartialValueRef) }),
   PartialValue,
 ]).annotate({
   identifier: "LoggedValue",
@@ -114,6 +115,16 @@ export const Header = Schema.Struct({
   expect: optional(Expectation, "Marks a negative trace, which must be rejected at the specified event."),
 }).annotate({ identifier: "TraceHeader", description: "The first line of a trace." });
 
+const Conditions = recordOf(recordOf(Value));
+
+const SilentRule = Schema.Struct({
+  action: required(Name, "The name of the action in the spec."),
+  args: optional(recordOf(PartialValue), "The arguments of each step."),
+  state: optional(recordOf(StateValue), "The values of variables after each step."),
+  where: optional(Conditions, "The predicates that each step satisfies."),
+  times: required(Schema.Tuple([int32From(0), int32From(0)]), "The minimum and maximum number of steps."),
+});
+
 const EventFields = Schema.Struct({
   seq: required(Ordinal, "The position of the event in the file: 1, 2, 3, ..."),
   node: optional(Name, "The node that took the step."),
@@ -127,6 +138,21 @@ const EventFields = Schema.Struct({
   state: optional(
     recordOf(StateValue),
     "The values of variables after the step, or their changes. An omitted variable may have any value.",
+  ),
+  where: optional(
+    Conditions,
+    "Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name.",
+  ),
+  silent: optional(
+    Schema.Array(SilentRule),
+    "The unlogged steps that may precede this event, in any order. They replace the silent actions of the config file.",
+  ),
+  late: optional(
+    Schema.Union([
+      int32From(0),
+      Schema.Struct({ ms: Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)) }),
+    ]),
+    "By how many events, or milliseconds, the step may precede its line.",
   ),
   received: optional(Name, "The id of the message that the step received."),
   sent: optional(Names, "The ids of the messages that the step sent."),

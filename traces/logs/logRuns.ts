@@ -9,6 +9,7 @@ import { allOf, failure, success, type Problem, type Result } from "../problem.t
 import { eventLine, fieldsToItf, gapLine, valueToItf } from "../recorder/recordLine.ts";
 import { compare as compareNumbers, usesVectorClocks } from "../ordering/times.ts";
 import type { Trace } from "../format/trace.ts";
+import { countRepeats } from "../format/repeatedProblems.ts";
 import { traceProblem } from "../format/codes.ts";
 import { exactTimesOf, TIME_FIELDS, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
 
@@ -72,7 +73,7 @@ const buildTrace = (
   const decoded = decodeTrustedLines(file, linesOf({ spec, constants }, steps, onInvalidValue), (line) =>
     exactTimesOf(steps[line - 2]?.event ?? {}),
   );
-  if (valueProblems.length > 0) return failure(...valueProblems);
+  if (valueProblems.length > 0) return failure(...countRepeats(valueProblems));
   const locationOf = (line: number): EntryLocation => steps[line - 2]?.location ?? { line: 1 };
   if (!decoded.ok)
     return failure(
@@ -109,47 +110,62 @@ const buildTrace = (
 const isGap = ({ gapReason }: LogEntry): boolean => gapReason !== undefined;
 
 /**
- * Yields the lines of the trace file, up to the first value that TLA+ cannot represent. The first step is on line 2.
+ * Yields the lines of the trace file, except those with a value that TLA+ cannot represent. The first step is on line 2.
  */
 function* linesOf(
   { spec, constants }: { readonly spec: string; readonly constants: Fields },
   steps: readonly LogEntry[],
   onInvalidValue: (message: string, entry?: LogEntry) => void,
 ): Generator<string> {
-  let current: LogEntry | undefined;
+  const report = (error: unknown, entry?: LogEntry): void => {
+    const message = error instanceof Error ? error.message : String(error);
+    onInvalidValue(error instanceof RangeError ? "a value contains itself, or is too large" : message, entry);
+  };
   try {
     const values = Object.keys(constants).length > 0 ? fieldsToItf(constants) : undefined;
     yield JSON.stringify({ format: TRACE_FORMAT, version: TRACE_VERSION, spec, constants: values });
     for (const [index, entry] of steps.entries()) {
-      current = entry;
       const { event = {}, gapReason } = entry;
-      yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+      try {
+        yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
+      } catch (error) {
+        report(error, entry);
+        // Detecting a cycle takes too long to repeat for every line.
+        if (error instanceof RangeError) return;
+      }
     }
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    onInvalidValue(
-      error instanceof RangeError ? "a value contains itself, or is too large" : message,
-      current,
-    );
+    report(error);
   }
 }
 
 /** Serializes an event. Throws for a value that TLA+ cannot represent. */
 const serializeEvent = (step: LogEvent, seq: number): string => {
-  const { action, args, state, at: time, began, ended, clock, after, before } = step;
+  const { action, args, state, at: time, began, ended, clock, after, before, where, silent, late } = step;
   // The id is often a number that serves only to detect missing records.
   const id = step.id === undefined ? undefined : String(step.id);
   const [node, received, sent] = [toName(step.node), toName(step.received), step.sent?.map(toName)];
   const line = eventLine({ seq, node, action, args, state, received, sent, at: time, id, began, ended });
   // `eventLine` omits these fields, because the recorder never writes them.
-  if (clock === undefined && before === undefined && after === undefined) return line;
+  if ((clock ?? before ?? after ?? where ?? silent ?? late) === undefined) return line;
   const extraFields = JSON.stringify({
     clock,
     before: before && fieldsToItf(before),
     after: after?.map(String),
+    where: where && conditionsToItf(where),
+    silent: silent?.map((rule) => ({
+      ...rule,
+      args: rule.args && fieldsToItf(rule.args),
+      state: rule.state && fieldsToItf(rule.state),
+      where: rule.where && conditionsToItf(rule.where),
+    })),
+    late,
   });
   return extraFields === "{}" ? line : `${line.slice(0, -1)},${extraFields.slice(1)}`;
 };
+
+const conditionsToItf = (where: NonNullable<LogEvent["where"]>): Fields =>
+  Object.fromEntries(Object.entries(where).map(([name, args]) => [name, args && fieldsToItf(args)]));
 
 /** Logs often identify nodes and messages by integers. */
 const toName = <Name>(name: Name): Name | string =>
@@ -397,7 +413,7 @@ const combineRecords = (
     );
     return left;
   };
-  const combineValues = (key: "args" | "state" | "before") => {
+  const combineValues = (key: "args" | "state" | "before" | "where") => {
     const [left, right] = [first[key], last[key]];
     if (left === undefined || right === undefined) return {};
     const names = Object.keys({ ...left, ...right });
@@ -425,11 +441,17 @@ const combineRecords = (
       ...combineValues("args"),
       ...combineValues("state"),
       ...combineValues("before"),
+      ...combineValues("where"),
+      ...combineSilentRules(first, last),
       ...combineIds("sent"),
       ...combineIds("after"),
     },
   };
 };
+
+const combineSilentRules = ({ silent: left }: LogEvent, { silent: right }: LogEvent): LogEvent | undefined =>
+  left &&
+  right && { silent: [...left, ...right.filter((rule) => !left.some((other) => isEqualValue(rule, other)))] };
 
 const combineExactTimes = (
   { event: first = {} }: LogEntry,
@@ -440,7 +462,7 @@ const combineExactTimes = (
     TIME_FIELDS.map((field) => [field, exactTimesOf(first[field] === undefined ? last : first)?.[field]]),
   );
 
-const MUST_AGREE = ["node", "received", "began", "ended"] as const;
+const MUST_AGREE = ["node", "received", "began", "ended", "late"] as const;
 
 const UNIQUE_STEP_FIX = "Give each step a unique name, or return this field for only one of the records.";
 const RESPONSE_FIX =

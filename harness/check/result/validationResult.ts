@@ -5,7 +5,7 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import type { ActionCount, CheckReport } from "../checkReport.ts";
-import { stateDefinitions } from "../../spec/specModel.ts";
+import { loggableOperators } from "../../spec/loggableOperators.ts";
 import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
@@ -84,12 +84,10 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
 });
 
 const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"] => {
-  const dependencies = stateDefinitions(spec).flatMap((name) => {
-    const definition = spec.model.exported.get(name);
-    return definition === undefined
-      ? []
-      : [{ name, usedSymbols: symbolsUsedBy(definition.body, spec.model) }];
-  });
+  const dependencies = [...loggableOperators(spec.model)].map(([name, { body }]) => ({
+    name,
+    usedSymbols: symbolsUsedBy(body, spec.model),
+  }));
   return spec.model.variables.map(({ name, uid }) => {
     const definitions = dependencies
       .filter(({ usedSymbols }) => usedSymbols.has(uid))
@@ -110,7 +108,9 @@ export const buildCheckReport = ({
   const coverageCounts = traces.flatMap(({ outcome }) => outcome.coverage ?? []);
   const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   const coverage = spec.coverage && sumCoverage(spec.coverage, coverageCounts);
-  const silent = spec.isSilent && { silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)) };
+  const silent = (spec.isSilent || traces.some(({ outcome }) => outcome.report.silent)) && {
+    silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)),
+  };
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
   // An interrupted check has not validated every trace.
   const isInterrupted = report.errors.some(({ code }) => code === "INC061");
@@ -209,6 +209,6 @@ export const combineResults = (
  * Returns whether a stored warning should be kept. Released versions also stored the warnings that
  * `buildCheckReport` recomputes, but based on the traces of only one shard.
  */
-const shouldKeepWarning = ({ code }: Problem): boolean => !/^(?:CFG|SPC|VAC|INC070)/.test(code);
+const shouldKeepWarning = ({ code }: Problem): boolean => !/^(?:CFG(?!087)|SPC|VAC|INC070)/.test(code);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);

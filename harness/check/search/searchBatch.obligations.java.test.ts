@@ -33,7 +33,7 @@ Dynamic == [](\A r \in asked : <>(r \in done))
 Leads(P, Q) == P ~> Q
 Indirect == \A <<r, s>> \in {<<1, 1>>, <<2, 2>>} : LET goal == s \in done IN Leads(r \in asked, goal)
 Kept == \A r \in 1..3 : r \in asked ~> [](r \in done)
-Once == <>(1 \in done)
+Once == IF asked = {} THEN <>(1 \in done) ELSE <>FALSE
 NotNever == ~[](1 \notin done)
 Settled == <>[](asked \subseteq done)
 Recurs == []<>(asked \subseteq done)
@@ -151,6 +151,8 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
       "diverges: a later state check shows that time has passed": [
         log(at("Ask 1", 0), { before: { done: { "#set": [] } }, at: 501 }),
       ],
+      "conforms: only logged late": [log(at("Ask 1", 0), { ...at("Answer 1", 600), late: { ms: 100 } })],
+      "diverges: later than the log": [log(at("Ask 1", 0), { ...at("Answer 1", 601), late: { ms: 100 } })],
       "missing-times: no timestamps": [log("Ask 1", "Answer 1")],
       "missing-times: no skew": apart(900),
     };

@@ -25,6 +25,7 @@ import {
   type ShrunkTraceSummary,
 } from "./phases.ts";
 import { readHistories, shrinkHistory } from "./shrinkHistory.ts";
+import { withFixedOrder } from "./fixedOrder.ts";
 
 export interface ShrinkOptions {
   readonly session: RunSession;
@@ -42,7 +43,7 @@ export const shrink = async (
   const session = { ...options.session, total };
   const histories = await readHistories(file, spec);
   const readResult = histories.length > 0 ? success(histories) : toTraceList(await readRun(file, spec));
-  const traces = readResult.ok ? readResult.value : [];
+  const traces = readResult.ok ? await withFixedOrder(readResult.value, spec, session) : [];
   const report = await validateInDirectory("original", traces, spec, session);
   const { divergence, file: name } = report.traces.find(({ verdict }) => verdict === "diverges") ?? {};
   const trace = traces.find((candidate) => candidate.file === name);

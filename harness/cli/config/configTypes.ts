@@ -1,6 +1,6 @@
 // Generated from configDefinition.ts by `npm run schemas`. Do not edit.
 import type { ActionOf, SpecTypes } from "../../../traces/recorder/specTypes.ts";
-import type { LogFunction, RecordFunction, RunFunction } from "./configFunctions.ts";
+import type { LogFunction, RecordFunction, RecordsFunction, RunFunction } from "./configFunctions.ts";
 
 /** The expected result of model checking: all invariants and properties hold, or a specific one is violated. */
 export type ModelConfig =
@@ -85,6 +85,16 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    */
   readonly fromRun?: RunFunction<Spec>;
   /**
+   * Computes constants of the spec from the records of all logs of a run. They need not be in the cfg
+   * (docs/existing-logs.md).
+   */
+  readonly constants?: RecordsFunction;
+  /**
+   * For a program that does not start in an initial state of the spec. With "logged", the variables of the Init
+   * events replace those of Init. A function computes these variables from the records of all logs of a run.
+   */
+  readonly start?: "logged" | RecordsFunction;
+  /**
    * Maps logged values that TLC cannot represent, such as 64-bit ids and timestamps: `{ "Take.t": "offset" }`. A
    * key names arguments, variables or constants (docs/values.md).
    */
@@ -119,6 +129,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly silent?: readonly ActionOf<Spec>[];
   /** The maximum number of silent steps before an event. */
   readonly maxSilent?: number;
+  /**
+   * TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in
+   * `where`.
+   */
+  readonly definitions?: string;
   /**
    * Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the
    * cfg is still pending at its end (docs/obligations.md).

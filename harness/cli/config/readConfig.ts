@@ -57,6 +57,15 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
   );
   if (incomplete !== undefined)
     return invalid(file, `${incomplete.spec === undefined ? "spec" : "cfg"} is missing`);
+  if (
+    systems.some(
+      ({ constants, start, fromLog }) => !fromLog && (constants !== undefined || typeof start === "function"),
+    )
+  )
+    return invalid(
+      file,
+      'a function for constants or start needs fromLog. A trace file has its constants in the header, and its start in an Init event (start: "logged")',
+    );
   const [first = {}] = systems;
   return success({
     projects: systems.flatMap((system) => (isComplete(system) ? [toProject(file, system)] : [])),
@@ -160,11 +169,14 @@ const sharedSettings = (
     compose = {},
     complete,
     deadlines,
+    definitions,
     skew,
     merge,
     fromLog,
     fromRun,
     values,
+    constants,
+    start,
   }: PartialSystem,
 ): ConfigFile["shared"] => {
   const steps = Object.entries(compose).map(
@@ -180,13 +192,16 @@ const sharedSettings = (
     declarations: {
       ...{ silent, maxSilent, skew, merge, values },
       fromRun: fromRun && withExactNumbers(fromRun),
+      constantsOf: constants && withExactNumbers(constants),
+      start: start && "logged",
+      startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
       // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
       fromLog:
         typeof fromLog === "object"
           ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
           : fromLog && withExactNumbers(fromLog as FromLog),
       compose: new Map(steps),
-      ...{ complete, deadlines },
+      ...{ complete, deadlines, definitions },
     },
   };
 };

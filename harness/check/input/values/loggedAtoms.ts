@@ -20,8 +20,12 @@ export const fitsTlc = (value: ItfValue | undefined): boolean => {
   return isBigInt(value) ? isInt32(Number(value["#bigint"])) : Object.values<ItfValue>(value).every(fitsTlc);
 };
 
-export const eventFitsTlc = ({ args, state, before }: TraceEvent): boolean =>
-  fitsTlc(args) && fitsTlc(state) && fitsTlc(before);
+export const eventFitsTlc = ({ args, state, before, where, silent }: Partial<TraceEvent>): boolean =>
+  fitsTlc(args) &&
+  fitsTlc(state) &&
+  fitsTlc(before) &&
+  fitsTlc(where) &&
+  (silent?.every(eventFitsTlc) ?? true);
 
 /** Where a value is logged. */
 export interface Site {
@@ -35,6 +39,8 @@ export interface Site {
 
 export interface AtomVisitor {
   readonly replace: (atom: Atom, site: Site) => Atom;
+  /** Replaces a plain array, after its elements have been replaced. */
+  readonly replaceList?: (list: readonly ItfValue[], site: Site) => ItfValue;
   /** Called with each value that has parts, after their atoms have been replaced. */
   readonly onComposite?: (value: ItfValue, site: Site) => void;
 }
@@ -49,13 +55,28 @@ export const replaceAtoms = (trace: Trace, plan: MappingPlan, visitor: AtomVisit
         return [name, replaceIn(value, { file, line, place, valueClass }, visitor)];
       }),
     );
+  const replaceStep = (
+    { action, args, state, where }: Partial<TraceEvent>,
+    file: string,
+    line: number,
+  ): Pick<TraceEvent, "args" | "state" | "where"> => ({
+    ...(args && { args: replaceFields(args, file, line, action) }),
+    ...(state && { state: replaceFields(state, file, line) }),
+    ...(where && {
+      where: Object.fromEntries(
+        Object.entries(where).map(([name, operands]) => [name, replaceFields(operands, file, line, name)]),
+      ),
+    }),
+  });
   const replaceEvents = (events: Trace["events"]): Trace["events"] =>
     events.map((located) => {
       const { file = trace.file, line, event } = located;
       const values = {
-        ...(event.args && { args: replaceFields(event.args, file, line, event.action) }),
+        ...replaceStep(event, file, line),
         ...(event.before && { before: replaceFields(event.before, file, line) }),
-        ...(event.state && { state: replaceFields(event.state, file, line) }),
+        ...(event.silent && {
+          silent: event.silent.map((rule) => ({ ...rule, ...replaceStep(rule, file, line) })),
+        }),
       };
       return { ...located, event: { ...event, ...values } };
     });
@@ -78,6 +99,13 @@ type Pair = readonly [ItfValue, ItfValue];
 const replaceIn = (value: ItfValue, site: Site, visitor: AtomVisitor): ItfValue => {
   if (typeof value === "boolean") return value;
   if (isAtom(value)) return visitor.replace(value, site);
+  // The excluded values belong to the place itself, not to its parts.
+  if ("#noneOf" in value)
+    return {
+      "#noneOf": (value["#noneOf"] as readonly ItfValue[]).map((excluded) =>
+        replaceIn(excluded, site, visitor),
+      ),
+    };
   const replaced = replaceParts(value, site, visitor);
   visitor.onComposite?.(replaced, site);
   return replaced;
@@ -95,16 +123,17 @@ const replaceParts = (value: ItfValue & object, site: Site, visitor: AtomVisitor
     return part(inner, component ? `[${atomText(key)}]` : "[]", component);
   };
   const pair = ([key, inner]: Pair): Pair => [part(key, "[key]", keyClass), image(key, inner)];
-  const components = (items: readonly ItfValue[]): ItfValue =>
+  const components = (items: readonly ItfValue[]): readonly ItfValue[] =>
     items.map((inner, index) => image(index + 1, inner));
   const payload = (tag: string, content: ItfValue): ItfValue => {
     if (typeof content !== "object" || !isList(content)) return content;
+    if (tag === "#noneOf") return content.map((inner) => replaceIn(inner, site, visitor));
     if (tag === "#tup") return components(content);
     if (["#map", "#at", "#changed"].includes(tag)) return (content as readonly Pair[]).map(pair);
     const isBag = keyClass !== undefined && (tag === "#added" || tag === "#removed");
     return content.map((inner) => (isBag ? part(inner, "[key]", keyClass) : part(inner, "[]", item)));
   };
-  if (isList(value)) return components(value);
+  if (isList(value)) return visitor.replaceList?.(components(value), site) ?? components(value);
   const entries = Object.entries<ItfValue>(value);
   if (entries.some(([name]) => name.startsWith("#")))
     return Object.fromEntries(entries.map(([tag, content]) => [tag, payload(tag, content)]));

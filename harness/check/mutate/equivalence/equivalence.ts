@@ -10,6 +10,7 @@ import {
   type SemanticsTask,
   type TransitionRelation,
 } from "./semantics.ts";
+import { hasLateEvents } from "../../../../traces/ordering/lateEvents.ts";
 
 /**
  * The reason why a surviving mutant is equivalent to its original:
@@ -45,7 +46,11 @@ export const compareWithOriginals = async (
 ): Promise<{ readonly comparisons: ReadonlyMap<Mutant, Comparison>; readonly runs: number }> => {
   const comparisons = new Map<Mutant, Comparison>();
   let runs = 0;
-  for (const batch of splitIntoBatches(survivors)) {
+  // The states are computed in line order, which is only one of the orders that late events allow.
+  const comparable = survivors.filter(
+    ({ mutant }) => mutant.operator === "truncate" || !hasLateEvents(mutant.original.events),
+  );
+  for (const batch of splitIntoBatches(comparable)) {
     const runDir = path.join(session.runDir, `part-${comparisons.size + 1}`);
     const exploration = await computeSemantics(createTasks(batch), spec, { ...session, runDir });
     runs += exploration.runs;

@@ -628,6 +628,20 @@ def test_concurrent_steps_respond_in_request_order():
     assert race(Crashing(), ADD, ADD)[1]["error"].startswith("KeyError: 'torn'")
 
 
+def test_concurrent_steps_fail_if_a_thread_cannot_start(monkeypatch):
+    start, started = threading.Thread.start, []
+
+    def start_once(thread):
+        if started:
+            raise RuntimeError("can't start new thread")
+        started.append(thread)
+        start(thread)
+
+    monkeypatch.setattr(threading.Thread, "start", start_once)
+    assert "can't start new thread" in race(Locked(), ADD, ADD)[1]["error"]
+    assert started[0].daemon
+
+
 def test_concurrent_steps_lose_updates_without_a_lock():
     def final_values(driver):
         return {race(driver, ADD, ADD)[2]["state"]["n"] for _ in range(200)}

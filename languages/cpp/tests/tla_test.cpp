@@ -683,6 +683,33 @@ TEST(Drive, ConcurrentStepsRespondInRequestOrder) {
 )");
 }
 
+#if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+/// Leaves enough address space for the stack of only one more thread.
+class OutOfThreads : public Rendezvous {
+ public:
+  void start(const Value& /*state*/) override {
+    constexpr std::size_t stack = std::size_t{1} << 30U;
+    pthread_attr_t attributes;
+    pthread_attr_init(&attributes);
+    pthread_attr_setstacksize(&attributes, stack);
+    pthread_setattr_default_np(&attributes);
+    std::size_t pages = 0;
+    std::ifstream("/proc/self/statm") >> pages;
+    const rlim_t bytes = pages * static_cast<std::size_t>(getpagesize()) + stack + stack / 2;
+    const rlimit limit{bytes, bytes};
+    setrlimit(RLIMIT_AS, &limit);
+    alarm(10);
+  }
+};
+
+TEST(Drive, FailsIfAThreadCannotStart) {
+  const std::string responses = run_driver<OutOfThreads>(
+      R"({"seq":1,"start":{},"steps":[{"together":[{"action":"A","args":{}},{"action":"B","args":{}},)"
+      R"({"action":"C","args":{}}]}]})");
+  EXPECT_NE(responses.find(R"({"seq":2,"error":"cannot start a thread: )"), std::string::npos) << responses;
+}
+#endif
+
 // ------------------------------------------------------------------------------------------------------------- Test --
 
 class GraphTest : public Record {

@@ -605,6 +605,25 @@ impl SharedDriver for Unlocked {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn fails_if_a_thread_cannot_start() {
+    // The address space has room for only some of the stacks.
+    let script =
+        r#"ulimit -v 3000000; echo "$1" | timeout 10 "$0" executes_concurrent_steps --nocapture"#;
+    let steps = [r#"{"action":"Refuse"}"#; 4].join(",");
+    let request = format!(r#"{{"seq":1,"start":{{"x":0}},"steps":[{{"together":[{steps}]}}]}}"#);
+    let output = Command::new("sh")
+        .args(["-c", script])
+        .arg(std::env::current_exe().unwrap())
+        .arg(request)
+        .envs([("TEST_DRIVER", "1"), ("RUST_MIN_STACK", "1073741824")])
+        .output()
+        .unwrap();
+    let output = String::from_utf8(output.stdout).unwrap();
+    assert!(output.contains(r#"{"seq":2,"error":"cannot start a thread: "#));
+}
+
+#[test]
 fn executes_concurrent_steps() {
     if std::env::var_os("TEST_DRIVER").is_some() {
         println!();

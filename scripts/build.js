@@ -45,6 +45,7 @@ const TLA_FILES = [
   "harness/check/module/Conf_Silent.tla",
   "harness/check/module/Conf_Budget.tla",
   "harness/check/search/Conf_Search.tla",
+  "harness/replay/simulation/Conf_Simulation.tla",
   "harness/tlc/Training.tla",
   "harness/tlc/Training.cfg",
   "harness/tlc/Probe.tla",

@@ -5,7 +5,9 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { packageFile } from "../harness/files.ts";
+import { bugsBenchmark } from "./bench/bugs/benchmark.ts";
 import { downloadEtcdSpec } from "./bench/etcd.ts";
+import { runBenchmark } from "./bench/runner.ts";
 
 // Go downloads the library from its module proxy.
 
@@ -40,23 +42,57 @@ test.skipIf(!hasGo)(
   TIMEOUT_MS,
 );
 
+test.skipIf(!hasGo).each(["Large.cfg", "Five.cfg"])(
+  "the library conforms on deep random behaviours of %s",
+  (cfg) => {
+    const { status, text } = runCli(["replay", "--cfg", cfg, "--simulate", "100", "--depth", "300"]);
+    expect(status, text).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test.skipIf(!hasGo || process.platform !== "linux")(
+  "the benchmark finds one seeded bug by simulation, and another in the library's log",
+  async () => {
+    const printed: string[] = [];
+    const benchmark = bugsBenchmark(["--bugs", "2,11", "--seeds", "1", "--budget", "400"]);
+    await runBenchmark(benchmark, [], (line) => printed.push(line));
+    expect(printed[1]).toMatch(/^ {2}2 .* shrunk to \d+ steps/u);
+    expect(printed[2]).toMatch(/^ {2}11 .*: [\d.]+ s$/u);
+  },
+  TIMEOUT_MS,
+);
+
 test.skipIf(!hasGo)(
-  "the library's trace log conforms to its spec, unless a heartbeat triggers the first commit",
+  "TLC cannot evaluate the spec's Restart after a follower has removed a persisted entry",
+  async () => {
+    const libraries = ["--library", "library", "--library", (await downloadEtcdSpec()) ?? ""];
+    const { text } = runCli(["model", "--spec", "Truncation.tla", "--cfg", "Truncation.cfg", ...libraries]);
+    expect(text).toContain("SubSeq(@, 1, durableState[i].log) cannot be evaluated");
+  },
+  TIMEOUT_MS,
+);
+
+test.skipIf(!hasGo)(
+  "the library's trace log conforms to its spec, apart from the known deviations",
   () => {
-    const log = path.join(outDir, "run.log");
-    const recordAndCheck = (seed: string) => {
-      const { stdout } = spawnSync("go", ["run", "-tags", "with_tla", "./log"], {
-        cwd: exampleDir,
-        env: { ...process.env, SEED: seed },
+    const recordAndCheck = (STRICT: string) => {
+      const logs = ["116", "5"].map((SEED) => {
+        const { stdout } = spawnSync("go", ["run", "-tags", "with_tla", "./log"], {
+          cwd: exampleDir,
+          env: { ...process.env, SEED, STRICT },
+        });
+        const log = path.join(outDir, `${SEED}.log`);
+        writeFileSync(log, stdout);
+        return log;
       });
-      writeFileSync(log, stdout);
-      return runCli(["check", log, "--config", "log.config.mjs"]);
+      return runCli(["check", ...logs, "--config", "log.config.mjs"]);
     };
-    const conforming = recordAndCheck("1");
+    const conforming = recordAndCheck("");
     expect(conforming.status, conforming.text).toBe(0);
-    const heartbeat = recordAndCheck("11");
-    expect(heartbeat.status, heartbeat.text).toBe(1);
-    expect(heartbeat.text).toContain('commitIndex["1"]: the spec expects 0, the trace has 1');
+    const strict = recordAndCheck("1");
+    expect(strict.text).toContain("0 conform, 2 diverge");
+    expect(strict.text).toMatch(/commitIndex\["\d"\]: the spec expects 0, the trace has/u);
   },
   TIMEOUT_MS,
 );

@@ -7,6 +7,7 @@ import { isNightly, toolchain } from "../harness/check/fixtures/validate.ts";
 import { packageFile } from "../harness/files.ts";
 import { replay } from "../harness/cli/commands/replay/replay.ts";
 import type { ReplayReport } from "../harness/replay/replayReport.ts";
+import type { SimulationReplayReport } from "../harness/replay/simulation/simulationReport.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./languageSetups.ts";
 
 // Tests that the drivers of all languages give the same results, both in a native test and under `replay`.
@@ -49,6 +50,15 @@ const TESTED_LANGUAGES = LANGUAGE_SETUPS.filter(
 describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
   const program = buildTestProgram(language, "walk", path.join(root, language.name));
   const cases = CASES.filter(({ isSlow }) => isNightly || isSlow !== true);
+  const runReplay = (odd: string, mode = {}) => {
+    vi.stubEnv("ODD", odd);
+    const options = { ...SPEC, ...mode, driver: program.run, jobs: "1", outDir: path.join(root, "runs") };
+    return replay(options, {
+      env: process.env,
+      progress: () => undefined,
+      signal: new AbortController().signal,
+    });
+  };
 
   test.skipIf(program.isMissing).each(cases)(
     "gives the expected result in a native test if it $odd",
@@ -66,18 +76,24 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
   test.skipIf(program.isMissing || !toolchain.ok).each(cases)(
     "gives the expected result under replay if it $odd",
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }) => {
-      vi.stubEnv("ODD", odd);
-      const options = { ...SPEC, driver: program.run, jobs: "1", outDir: path.join(root, "runs") };
-      const { json } = await replay(options, {
-        env: process.env,
-        progress: () => undefined,
-        signal: new AbortController().signal,
-      });
+      const { json } = await runReplay(odd);
       const { failures, ...report } = json as ReplayReport;
       expect(report.verdict, JSON.stringify(json)).toBe(verdict);
       const lastStep = failures[0]?.shortest?.at(-1)?.replaceAll('"', "") ?? "";
       for (const text of step) expect(lastStep).toContain(text);
       expect(JSON.stringify(failures)).toContain(says);
+    },
+  );
+
+  test.skipIf(program.isMissing || !toolchain.ok).each(cases.filter(({ isSlow }) => isSlow !== true))(
+    "gives the same verdict in a simulation if it $odd",
+    { tags: "nightly" },
+    async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges" }) => {
+      const { json, text } = await runReplay(odd, { simulate: 16, depth: 30 });
+      // Random behaviours cannot show that a deviation never occurs.
+      expect(json.verdict, text).toBe(odd === "reports a stale deviation" ? "conforms" : verdict);
+      const { file } = (json as SimulationReplayReport).failures[0] ?? {};
+      if (file !== undefined) expect((await runReplay(odd, { path: file })).json.verdict).toBe("diverges");
     },
   );
 });

@@ -40,6 +40,26 @@ jobs:
           name: runs
           path: runs
 
+  bugs:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [etcd, election, ledger]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: npm ci
+      - run: npm run bench:bugs -- --system ${{ matrix.system }}
+
   tlc:
     uses: ./.github/workflows/tlc.yml
     with: { full: true }

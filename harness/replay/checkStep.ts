@@ -10,6 +10,7 @@ import type {
   SpecState,
   SpecStep,
   StepDifference,
+  TakenStep,
 } from "./driver.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
@@ -30,7 +31,7 @@ export type EdgeOutcome<World> =
   | { readonly kind: "same"; readonly world: World }
   | { readonly kind: "excused"; readonly deviation: Deviation }
   /** The spec allows every outcome of the implementation, but none of them reaches this edge's target. */
-  | { readonly kind: "unobserved" }
+  | { readonly kind: "unobserved"; readonly results: readonly TakenStep<World>[] }
   | { readonly kind: "different"; readonly reasons: readonly DifferenceReason[] };
 
 /** Returns every possible result of a step. */

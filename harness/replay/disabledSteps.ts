@@ -74,7 +74,7 @@ const NONE: readonly number[] = [];
 /**
  * Creates a function that finds the steps whose state-dependent arguments all occur in a state, at any depth.
  */
-const createAvailableStepFinder = (steps: readonly GraphLabel[]) => {
+export const createAvailableStepFinder = (steps: readonly GraphLabel[]) => {
   const argumentTexts = steps.map(({ args, chosen = [] }) =>
     chosen.flatMap((name) => (args[name] === undefined ? [] : [canonicalText(args[name])])),
   );

@@ -6,6 +6,8 @@ import {
   takenActions,
   type StateGraph,
 } from "./graph/stateGraph.ts";
+import { leafOccurrences } from "../spec/actionContext.ts";
+import type { LoadedSpec } from "../spec/loadSpec.ts";
 import type { SpecState } from "./driver.ts";
 
 /** Describes the model that a driver is about to be tested against. */
@@ -32,6 +34,12 @@ export const createDriveRequest = (graph: StateGraph, mutant?: string): DriveReq
     mutant,
   };
 };
+
+/** Creates the request for a model without a state graph. */
+export const createModelDriveRequest = (spec: LoadedSpec, mutant?: string): DriveRequest => ({
+  actions: new Set(leafOccurrences(spec).map(({ name }) => name)),
+  mutant,
+});
 
 const findBranchingActions = (graph: StateGraph): ReadonlySet<string> => {
   const actions = new Set<string>();

@@ -119,7 +119,7 @@ const checkOutcomes = <World>(
       step,
       first ?? { kind: "refused", reason: "the driver returned no outcomes" },
     );
-  let result: EdgeOutcome<World> = { kind: "unobserved" };
+  let result: EdgeOutcome<World> = { kind: "unobserved", results: taken };
   for (const outcome of taken) {
     const verdict = checkStepResult(driver, world, step, outcome);
     if (verdict.kind === "different") {

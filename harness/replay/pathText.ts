@@ -11,8 +11,7 @@ import { failure, success, type Result } from "../../traces/problem.ts";
 import type { TestPath, Finding } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import { canonicalText, type TlaValue } from "../spec/value.ts";
-import type { Verdict } from "../verdict.ts";
-import type { DifferenceReason } from "./replayReport.ts";
+import type { DifferenceReason, ReplayResult } from "./replayReport.ts";
 
 /** Returns the path that leads to a finding. */
 export const pathToFinding = (finding: Finding): TestPath => ({
@@ -162,7 +161,9 @@ export const statesAlong = (
   ];
 };
 
-const formatValues = (values: Iterable<readonly [string, TlaValue]>): Readonly<Record<string, string>> =>
+export const formatValues = (
+  values: Iterable<readonly [string, TlaValue]>,
+): Readonly<Record<string, string>> =>
   Object.fromEntries([...values].map(([name, value]) => [name, canonicalText(value)]));
 
 /**
@@ -187,13 +188,10 @@ export interface PathStep {
 }
 
 /** The JSON document of `tla-conformance replay --path`. */
-export interface PathReport {
-  readonly command: "replay";
-  readonly verdict: Verdict;
+export interface PathReport extends ReplayResult {
   /** The path in the syntax that `--path` accepts. */
   readonly path: string;
   readonly steps: readonly PathStep[];
   /** The number of steps that could not be run after a difference. */
   readonly left: number;
-  readonly durationMs: number;
 }

@@ -1,11 +1,20 @@
-import { labelOf } from "./graph/stateGraph.ts";
+import { labelOf, type StateGraph } from "./graph/stateGraph.ts";
 import { leavesOfValue } from "../spec/value.ts";
 import { comparedPart, projectionDifferences } from "./compare.ts";
 import type { ReplayDriver, SpecState, SpecStep } from "./driver.ts";
 import { takeEdge, type TakenEdge } from "./edge.ts";
 import { checkDisabledStep, type NegativeTest } from "./checkDisabledStep.ts";
 import { loadPoint, possibleResults, leafToReason, type ReplayEngine } from "./checkStep.ts";
-import { type PathLeaf, type PathReport, type PathStep, pathText } from "./pathText.ts";
+import {
+  type PathLeaf,
+  type PathReport,
+  type PathStep,
+  labelsAlong,
+  pathText,
+  statesAlong,
+} from "./pathText.ts";
+import type { ReplayFailure } from "./replayReport.ts";
+import { decideVerdict } from "./replayVerdict.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { lastState, type TestPath } from "./testPath.ts";
 
@@ -17,9 +26,14 @@ export const replayPath = <World>(engine: ReplayEngine<World>, testPath: TestPat
   if (last !== undefined && lateFailures.length > 0)
     steps.splice(-1, 1, { ...last, outcome: "different", why: [...last.why, ...lateFailures] });
   const expectedCount = 1 + testPath.edges.length + (testPath.disabledStep === null ? 0 : 1);
+  const failures = firstFailure(engine.graph, testPath, steps);
+  const isComplete = steps.length === expectedCount && steps.every(({ outcome }) => outcome !== "unobserved");
   return {
     command: "replay",
-    verdict: pathVerdict(steps, expectedCount),
+    verdict: decideVerdict({ failures: failures.length, tested: steps.length, isComplete }),
+    failures,
+    failuresTotal: failures.length,
+    warnings: [],
     path: pathText(engine.graph, testPath),
     steps,
     left: expectedCount - steps.length,
@@ -27,11 +41,19 @@ export const replayPath = <World>(engine: ReplayEngine<World>, testPath: TestPat
   };
 };
 
-const pathVerdict = (steps: readonly PathStep[], expectedCount: number): PathReport["verdict"] => {
-  if (steps.some(({ outcome }) => outcome === "different")) return "diverges";
-  return steps.length < expectedCount || steps.some(({ outcome }) => outcome === "unobserved")
-    ? "inconclusive"
-    : "conforms";
+const firstFailure = (
+  graph: StateGraph,
+  testPath: TestPath,
+  steps: readonly PathStep[],
+): readonly ReplayFailure[] => {
+  const step = steps.findIndex(({ outcome }) => outcome === "different");
+  const why = steps[step]?.why;
+  if (why === undefined) return [];
+  const path = labelsAlong(graph, testPath).slice(0, step);
+  const counterexample = statesAlong(graph, testPath).slice(0, step + 1);
+  return [
+    { path, step, why, shortest: path, counterexample, count: 1, examples: [path], seed: 1, command: null },
+  ];
 };
 
 /** Generates the report for each step. Stops early if the replay cannot continue after a difference. */

@@ -100,14 +100,28 @@ export interface UnobservedReport {
   readonly actions: Readonly<Record<string, number>>;
 }
 
-/** The JSON document of `tla-conformance replay`. */
-export interface ReplayReport {
+/** The result of every mode of `tla-conformance replay`. Each mode adds its own statistics. */
+export interface ReplayResult {
   readonly command: "replay";
+  /** See `decideVerdict`. */
+  readonly verdict: Verdict;
   /** The spec's files. Absent for a graph that was not built from a spec. */
   readonly spec?: SpecFiles;
+  /** The first failures, each of which represents a group of similar ones. */
+  readonly failures: readonly ReplayFailure[];
+  /** The number of failures, including similar ones and unused deviations. */
+  readonly failuresTotal: number;
+  /** Warnings about what the verdict does not cover. */
+  readonly warnings: readonly Problem[];
+  /** The problems that kept the replay from finishing. */
+  readonly errors?: readonly Problem[];
+  readonly durationMs: number;
+}
+
+/** The JSON document of an exhaustive replay. */
+export interface ReplayReport extends ReplayResult {
   /** The shard, such as `2/5`, if only part of the negative tests ran on this machine. */
   readonly shard?: string;
-  readonly verdict: Verdict;
   readonly states: number;
   readonly edges: number;
   /** The number of edges on which the implementation matched the spec or a known deviation. */
@@ -130,10 +144,6 @@ export interface ReplayReport {
   readonly negative: NegativeReport;
   readonly unobserved: UnobservedReport;
   readonly deviations: readonly DeviationReport[];
-  /** The first failures, each of which represents a group of similar ones. */
-  readonly failures: readonly ReplayFailure[];
-  /** The number of failing edges, disabled steps and initial states, plus unused deviations. */
-  readonly failuresTotal: number;
   /** The number of groups of similar failures. */
   readonly failureKinds: number;
   /** For each action, its number of edges and how many of them are covered. */
@@ -141,13 +151,8 @@ export interface ReplayReport {
   /** The variables that were compared after every step. */
   readonly compared: readonly string[];
   readonly seed: number;
-  /** Warnings about what the verdict does not cover. */
-  readonly warnings: readonly Problem[];
-  /** The reasons why the graph is incomplete. */
-  readonly errors?: readonly Problem[];
   /** For an incomplete graph, the command that explores the rest at random. */
   readonly further?: string;
   /** The two files of the suite, if `--emit` was given. */
   readonly suite?: { readonly files: readonly string[]; readonly bytes: number };
-  readonly durationMs: number;
 }

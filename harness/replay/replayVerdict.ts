@@ -1,8 +1,22 @@
 import { pluralize } from "../text.ts";
 import type { Problem } from "../../traces/problem.ts";
+import type { Verdict } from "../verdict.ts";
 import type { ReplayReport } from "./replayReport.ts";
 
-/** The statistics from which the verdict of a replay is derived. */
+/**
+ * The verdict rule of all replay modes. One failure is enough to diverge. To conform, a replay must have
+ * tested something, and must have done everything that its mode promises.
+ */
+export const decideVerdict = (evidence: {
+  readonly failures: number;
+  readonly tested: number;
+  readonly isComplete: boolean;
+}): Verdict => {
+  if (evidence.failures > 0) return "diverges";
+  return evidence.tested > 0 && evidence.isComplete ? "conforms" : "inconclusive";
+};
+
+/** The statistics from which the verdict of an exhaustive replay is derived. */
 export interface ReplayOutcome extends Pick<ReplayReport, "edges" | "edgesCovered" | "unobserved" | "seed"> {
   /** Whether the graph is complete. */
   readonly isWhole: boolean;
@@ -22,7 +36,7 @@ export interface ReplayOutcome extends Pick<ReplayReport, "edges" | "edgesCovere
  * edges, or if some edges were never taken and the driver's `chooses` does not account for them. Testing a
  * sample of the disabled steps is enough, with a warning, but testing none is not.
  */
-export const replayVerdict = (outcome: ReplayOutcome): ReplayReport["verdict"] => {
+export const replayVerdict = (outcome: ReplayOutcome): Verdict => {
   const {
     edges,
     edgesCovered,
@@ -34,7 +48,6 @@ export const replayVerdict = (outcome: ReplayOutcome): ReplayReport["verdict"] =
     failed,
     endsAtDeviations,
   } = outcome;
-  if (failed) return "diverges";
   // Whether everything that was not reached lies behind choices that the driver declares in `chooses`.
   const isExplainedByChoices =
     !endsAtDeviations &&
@@ -43,7 +56,11 @@ export const replayVerdict = (outcome: ReplayOutcome): ReplayReport["verdict"] =
     unobserved.chosen === unobserved.edges;
   const hasNegativeCoverage = pairs === 0 || (rate > 0 && (missed === 0 || isExplainedByChoices));
   const isCovered = edgesCovered === edges || isExplainedByChoices;
-  return edges > 0 && isComplete && hasNegativeCoverage && isCovered ? "conforms" : "inconclusive";
+  return decideVerdict({
+    failures: Number(failed),
+    tested: edges,
+    isComplete: isComplete && hasNegativeCoverage && isCovered,
+  });
 };
 
 /** Generates warnings about what the verdict does not cover. */
@@ -82,7 +99,7 @@ export function* replayWarnings(outcome: ReplayOutcome): Generator<Problem> {
   if (endsAtDeviations && edgesCovered !== edges) yield blockedByDeviations(edges - edgesCovered);
 }
 
-export const blockedByDeviations = (edges: number): Problem => ({
+const blockedByDeviations = (edges: number): Problem => ({
   code: "INC085",
   message: `${pluralize(edges, "edge")} not covered: they may be reachable only through steps with known deviations`,
   repair: "Implement `load` in the driver, which puts the system into any given state of the spec.",

@@ -20,13 +20,14 @@ export interface Sample {
 export const createSample = (graph: StateGraph, requestedRate: number | undefined, seed: number): Sample => {
   const pairs = countPairs(graph);
   const rate = requestedRate ?? defaultRate(pairs);
-  const threshold = rate * 2 ** 32;
+  const random = createRandomFraction(seed);
+  return { pairs, rate, includes: (state, label) => rate === 1 || random(state, label) < rate };
+};
+
+/** Returns a function that maps two integers to a pseudo-random number from 0 up to 1. */
+export const createRandomFraction = (seed: number): ((first: number, second: number) => number) => {
   const seedHash = mix(seed | 0);
-  return {
-    pairs,
-    rate,
-    includes: (state, label) => rate === 1 || mix(mix(seedHash ^ state) ^ label) >>> 0 < threshold,
-  };
+  return (first, second) => (mix(mix(seedHash ^ first) ^ second) >>> 0) / 2 ** 32;
 };
 
 /**

@@ -84,7 +84,7 @@ export const buildReplayReport = (
     ...(shard.of > 1 && { shard: formatShard(shard) }),
     ...stats,
     cover: { tests: stats.tests, steps: stats.steps },
-    verdict: endReason !== undefined && !failed ? "inconclusive" : replayVerdict(outcome),
+    verdict: replayVerdict(outcome),
     deviations: deviations.map(({ id, reason, where, edges, pairs }) => ({
       id,
       reason,

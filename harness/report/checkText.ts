@@ -243,7 +243,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
     `${pluralize(traces.length, "trace")}: ${count("conforms")} conform, ${count("diverges")} diverge${causeText}, ` +
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${pluralize(sum("events"), "event")} matched ` +
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
-    formatListLine("matched actions", actionCounts.sort()),
+    formatListLine("events matched by", actionCounts.sort()),
     report.silentSteps !== undefined &&
       `silent: ${pluralize(report.silentSteps, "step")} in addition to ${pluralize(sum("matched"), "matched event")}` +
         (silentCounts.length === 0 ? "" : `: ${silentCounts.sort().join(", ")}`),

@@ -37,6 +37,9 @@ const formatModelDetails = (model: ModelResult, verbose: boolean): readonly stri
     reason !== undefined && `${name}: ${reason}`,
     violated !== null && verdict === "conforms" && `${name}: ${expectation ?? ""}, as expected`,
     (verbose || verdict !== "conforms") && formatCounterexample(model),
+    (verbose || verdict !== "conforms") &&
+      model.replay &&
+      `  to see whether the implementation has this bug: ${model.replay.command}`,
     verbose && actions.length > 0 && formatTable([["action", "generated", "distinct"], ...actions]),
   );
 };

@@ -1,15 +1,12 @@
 import type { ReplayFailure, ReplayReport, DifferenceReason } from "../replay/replayReport.ts";
 import { formatLeafValues } from "../replay/checkStep.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import { pluralize, formatSeconds, formatTable } from "../text.ts";
+import { pluralize, formatSeconds } from "../text.ts";
 import { warningLines } from "../warnings.ts";
-import { flattenLines, joinLines, formatErrors, type Lines, formatListLine } from "./lines.ts";
+import { flattenLines, joinLines, formatErrors } from "./lines.ts";
 import { formatEncodingHints } from "./encodingHints.ts";
 import type { RandomReport } from "../replay/random/randomReport.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
-import type { PathLeaf, PathReport, PathStep } from "../replay/pathText.ts";
-import type { SimulationSummary, SimulateReport } from "../replay/graph/simulate/simulate.ts";
-import type { SimulationReplayReport } from "../replay/random/simulationReplayReport.ts";
 
 /** Formats the text report of `tla-conformance replay`. */
 export const formatReplayReport = (report: ReplayReport): string => {
@@ -46,13 +43,13 @@ export const formatReplayReport = (report: ReplayReport): string => {
   );
 };
 
-const formatExcused = ({ excused }: { readonly excused: number }): string =>
+export const formatExcused = ({ excused }: { readonly excused: number }): string =>
   excused === 0 ? "" : `, ${excused} excused by known deviations`;
 
-const formatExemptions = ({ exempt }: Pick<ReplayReport["negative"], "exempt">): readonly string[] =>
+export const formatExemptions = ({ exempt }: Pick<ReplayReport["negative"], "exempt">): readonly string[] =>
   Object.entries(exempt).map(([reason, count]) => `  ${count} accepted but exempt: ${reason}`);
 
-const formatDeviations = (
+export const formatDeviations = (
   { deviations }: Pick<ReplayReport, "deviations">,
   noun: string,
 ): readonly string[] =>
@@ -94,23 +91,6 @@ const formatNegativeTests = ({
 /** Formats a number with thousands separators, as in 61,234,567. */
 const formatThousands = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ",");
 
-/** The number of final steps shown for every failure after the first. The JSON report has the full paths. */
-const ABBREVIATED_STEPS = 3;
-
-/** Formats a failure of a random behaviour, abbreviating the path of every failure after the first. */
-const formatAbbreviatedFailure = (failure: ReplayFailure, index: number): readonly string[] => {
-  const [heading = "", ...lines] = formatReplayFailure(failure);
-  const omittedSteps =
-    index === 0 ? 0 : Math.max(0, (failure.shortest ?? failure.path).length - ABBREVIATED_STEPS);
-  return omittedSteps === 0
-    ? [heading, ...lines]
-    : [
-        heading,
-        `  ... ${pluralize(omittedSteps, "step")} omitted (use --json for the full path)`,
-        ...lines.slice(omittedSteps),
-      ];
-};
-
 /** Formats one failure, using the shortest path if there is one. */
 export const formatReplayFailure = (failure: ReplayFailure): readonly string[] => {
   const { step, why: reasons, count, command } = failure;
@@ -126,7 +106,7 @@ export const formatReplayFailure = (failure: ReplayFailure): readonly string[] =
   );
 };
 
-const formatReasons = (reasons: readonly DifferenceReason[]): readonly string[] =>
+export const formatReasons = (reasons: readonly DifferenceReason[]): readonly string[] =>
   reasons
     .map((reason) => `    ${formatReplayReason(reason)}`)
     .concat(formatEncodingHints(reasons, "driverHint"));
@@ -193,127 +173,5 @@ export const formatParallelReport = (report: ParallelReport): string => {
     failures.flatMap(formatReplayFailure),
     warningLines(report.warnings),
     formatErrors(report.errors ?? []),
-  );
-};
-
-/**
- * Formats the text report of `tla-conformance replay --path`: each step, with the states of the model and the
- * implementation after it.
- */
-export const formatPathReport = ({ verdict, steps, left: remainingSteps }: PathReport): string =>
-  joinLines(
-    `${verdict}: a path of ${pluralize(steps.length - 1 + remainingSteps, "step")}`,
-    steps.flatMap(formatPathStep),
-    remainingSteps > 0 &&
-      `${pluralize(remainingSteps, "more step")} could not be run after the divergence: the driver cannot load a state`,
-  );
-
-/**
- * Formats one step of a path. The first and last steps show all leaves, and the others show only the leaves
- * that changed or that differ from the model.
- */
-const formatPathStep = (step: PathStep, index: number, steps: readonly PathStep[]): readonly string[] => {
-  const previousValues = new Map(steps[index - 1]?.leaves.map(({ path, model }) => [path, model]));
-  const isFirstOrLast = index === 0 || index === steps.length - 1;
-  const isShown = ({ path, model, implementation }: PathLeaf): boolean =>
-    isFirstOrLast || model !== implementation || previousValues.get(path) !== model;
-  return flattenLines(
-    `${step.label === null ? "initial state" : `${index}. ${step.label}`}  ${OUTCOME_LABELS[step.outcome]}`,
-    step.excuse !== null && `    ${step.excuse}`,
-    formatReasons(step.why),
-    step.leaves.filter(isShown).map(formatLeaf),
-  );
-};
-
-const OUTCOME_LABELS: Readonly<Record<PathStep["outcome"], string>> = {
-  same: "matches the spec",
-  excused: "differs (known deviation)",
-  unobserved: "not observed: the implementation chooses another outcome that the spec allows",
-  different: "DIFFERS",
-  allowed: "accepted, as declared",
-};
-
-const formatLeaf = ({ path, model, implementation }: PathLeaf): string =>
-  model === implementation
-    ? `      ${path} = ${model ?? ""}`
-    : `    ! ${path}: model ${model ?? "absent"}, implementation ${implementation ?? "absent"}`;
-
-/** Formats the text report of `tla-conformance graph --simulate`. */
-export const formatSimulationReport = ({
-  verdict,
-  simulated: simulation,
-  errors,
-  durationMs,
-}: SimulateReport): string =>
-  joinLines(
-    `${verdict}: ${formatSimulationStats(simulation)}, ${formatSeconds(durationMs)}`,
-    formatTable([
-      ["action", "taken", "enabled in states"],
-      ...Object.entries(simulation.actions).map(([name, { taken, possible }]) => [name, taken, possible]),
-    ]),
-    formatSimulationFindings(simulation),
-    formatErrors(errors),
-  );
-
-/**
- * Formats simulation statistics, such as
- * `40 random behaviours of at most 100 steps (seed 1), 2125 steps in total, longest 100, 1980 distinct states`.
- */
-const formatSimulationStats = ({
-  behaviours,
-  depth,
-  seed,
-  steps,
-  longest,
-  distinct,
-}: SimulationSummary): string =>
-  `${pluralize(behaviours, "random behaviour")} of at most ${pluralize(depth, "step")} (seed ${seed}), ` +
-  `${pluralize(steps, "step")} in total, longest ${longest}` +
-  (distinct === null ? "" : `, ${pluralize(distinct, "distinct state")}`);
-
-/**
- * Formats the findings of a simulation. Claims that random behaviours cannot prove are marked as evidence.
- */
-const formatSimulationFindings = (simulation: SimulationSummary): Lines => {
-  const {
-    labels,
-    labelsTaken,
-    neverTaken,
-    neverPossible: neverEnabled,
-    behaviours,
-    steps,
-    laws: properties,
-  } = simulation;
-  const states = pluralize(behaviours + steps, "state");
-  const satisfiedProperties = properties.filter(({ first }) => first === null).map(({ name }) => name);
-  return flattenLines(
-    `action instances: ${labelsTaken} of ${labels} taken`,
-    formatListLine("enabled but never taken", neverTaken),
-    behaviours > 0 && formatListLine(`never enabled in ${states} (evidence, not proof)`, neverEnabled),
-    behaviours > 0 && formatListLine(`held in all ${states} (evidence, not proof)`, satisfiedProperties),
-    behaviours > 0 && properties.flatMap(formatViolation),
-  );
-};
-
-const formatViolation = ({ name, broken: violationCount, first }: SimulationSummary["laws"][number]) =>
-  first === null
-    ? []
-    : `${name} was violated in ${pluralize(violationCount, "state")}, first in behaviour ${first.behaviour} after ${pluralize(first.step, "step")}`;
-
-/** Formats the text report of `tla-conformance replay --simulate`. */
-export const formatSimulatedReplayReport = (report: SimulationReplayReport): string => {
-  const { verdict, simulated: simulation, negative, failures, failureKinds, warnings, errors } = report;
-  return joinLines(
-    `${verdict}: ${report.edgesCovered} of ${pluralize(report.steps, "step")} matched; ${formatSimulationStats(simulation)}, ${formatSeconds(report.durationMs)}`,
-    `compared in every state: ${report.compared.join(", ")}`,
-    `negative tests: ${negative.checked} of ${negative.pairs} run (sampling rate ${negative.rate})${formatExcused(negative)}`,
-    formatExemptions(negative),
-    formatDeviations(report, "step"),
-    formatSimulationFindings(simulation),
-    failures.flatMap(formatAbbreviatedFailure),
-    failureKinds > failures.length &&
-      `and ${pluralize(failureKinds - failures.length, "more kind")} of failure`,
-    warningLines(warnings),
-    formatErrors(errors),
   );
 };

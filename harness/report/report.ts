@@ -5,11 +5,11 @@ import type { CoverageReport } from "../check/result/coverageReport.ts";
 import type { MutateReport, Tally } from "../check/mutate/mutate.ts";
 import type { ShrinkReport } from "../check/shrink/phases.ts";
 import type { GraphReport } from "../replay/graph/graph.ts";
-import type { SimulateReport } from "../replay/graph/simulate/simulate.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
 import type { PathReport } from "../replay/pathText.ts";
 import type { RandomReport } from "../replay/random/randomReport.ts";
-import type { SimulationReplayReport } from "../replay/random/simulationReplayReport.ts";
+import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
+import type { SimulateReport, SimulationReplayReport } from "../replay/simulation/simulationReport.ts";
 import type { ReplayReport } from "../replay/replayReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import type { DoctorCheck } from "../tlc/doctor.ts";
@@ -23,6 +23,7 @@ export type Report = BaseReport &
     | ModelReport
     | ReplayReport
     | PathReport
+    | PathFileReport
     | RandomReport
     | SimulationReplayReport
     | ParallelReport
@@ -108,6 +109,8 @@ export interface ProjectReport {
   readonly replays: readonly (ReplayReport & { readonly name: string })[];
   /** The first element of `replays`. */
   readonly replay: ReplayReport | null;
+  /** The results of the saved failures. Absent if there are none. */
+  readonly regressions?: readonly PathFileReport[];
   readonly selfTest: SelfTestReport;
   readonly notDeclared: readonly ("traces" | "record" | "driver" | "mutants")[];
   /** The number of slow models that were skipped. */

@@ -7,7 +7,10 @@ import { isAcknowledged, warningLines } from "../warnings.ts";
 import { formatCheckReport } from "./checkText.ts";
 import { formatDriftSummary } from "./driftText.ts";
 import { formatModelReport } from "./modelText.ts";
-import { formatReplayReport } from "./replayText.ts";
+import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
+import { overallVerdict } from "../verdict.ts";
+import { formatPathReport } from "./pathText.ts";
+import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
 import type { DriftReport, MutantReport, ProjectReport, RunReport, WitnessTally } from "./report.ts";
 
 /** One line of the summary. */
@@ -80,7 +83,7 @@ const driftSection = (drift: DriftReport): Section => {
 };
 
 const projectSection = (project: ProjectReport): Section => {
-  const { name, model, check, failures, replays, notDeclared } = project;
+  const { name, model, check, failures, replays, regressions = [], notDeclared } = project;
   const hasNoTraces = notDeclared.includes("traces") && notDeclared.includes("record");
   const rows: readonly (Row | false)[] = [
     model.models.length > 0 && modelRow(model),
@@ -88,6 +91,7 @@ const projectSection = (project: ProjectReport): Section => {
     check !== null && validationRow(check),
     hasNoTraces && ["trace validation", "skipped", "the config file sets neither traces nor record"],
     ...replays.map(replayRow),
+    regressions.length > 0 && regressionRow(regressions),
     notDeclared.includes("driver") && ["model-based testing", "skipped", "the config file sets no driver"],
     ...selfTestRows(project),
   ];
@@ -125,6 +129,16 @@ const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
     ...(coverage ? [`${coverage.actionsTaken} of ${coverage.actionsTotal} actions covered`] : []),
   ];
   return ["trace validation", verdict ?? "not checked", details.join("; ")];
+};
+
+const regressionRow = (regressions: readonly PathFileReport[]): Row => {
+  const verdicts = regressions.map(({ verdict }) => verdict);
+  const passed = verdicts.filter((verdict) => verdict === "conforms").length;
+  return [
+    "regression tests",
+    overallVerdict(verdicts) ?? "",
+    `${passed} of ${pluralize(verdicts.length, "saved path")} passed`,
+  ];
 };
 
 const replayRow = (replay: ProjectReport["replays"][number]): Row => {
@@ -193,6 +207,14 @@ const failureLines = (project: ProjectReport, verbose: boolean): readonly string
     ...replays
       .filter(({ verdict }) => verdict !== "conforms")
       .map((replay) => formatReplayReport({ ...replay, warnings: [] })),
+    ...(project.regressions ?? [])
+      .filter(({ verdict }) => verdict !== "conforms")
+      .flatMap((report) => [
+        `${report.file}:`,
+        ...(report.failures.length > 0
+          ? report.failures.flatMap(formatReplayFailure)
+          : [formatPathReport(report)]),
+      ]),
     ...(selfTest.mutants ?? [])
       .filter(({ caughtBy: killedBy }) => verbose || (killedBy === null && skippedModelCount === 0))
       .map(

@@ -15,8 +15,6 @@ CONSTANTS
   Conf_Mark    \* The prefix that identifies the lines printed by generated modules.
 
 Conf_Print(v) == PrintT(ToString(<<Conf_Mark, v>>))
-\* Slower than Conf_Print and prints several lines, but avoids ToString, whose results TLC keeps in memory.
-Conf_Show(v) == PrintT(<<Conf_Mark, v>>)
 
 Conf_Text(v) == ToString(v)
 Conf_Len(s) == Len(s)

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import type { ActionNames } from "./actionNames.ts";
 import { unfoldNext } from "./actions.ts";
 import { findBehaviour, ignoredConjunctProblems, type Behaviour } from "./behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
@@ -42,6 +43,8 @@ export interface LoadedSpec {
   readonly behaviour: Behaviour;
   /** The next-state relation, decomposed into actions. */
   readonly shape: NextShape;
+  /** The naming of the leaf occurrences in `shape` (default: inner). Change it with `withActionNames`. */
+  readonly actionNames?: ActionNames;
   readonly modelValues: ReadonlySet<string>;
   /** The spec's names and strings in the order in which TLC encounters them. See `nameOrder`. */
   readonly order: readonly string[];

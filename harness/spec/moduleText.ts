@@ -160,11 +160,3 @@ export const extractPrinted = (line: string): string | null => {
   const payload = PRINTED_LINE.exec(line)?.[1];
   return payload === undefined ? null : `"${payload}"`;
 };
-
-const SHOWN_LINE = new RegExp(`^<<\\s*"${PRINT_MARK}",(.*)>>$`, "s");
-
-/**
- * Extracts the value from a line that was printed by `Conf_Show`. Returns null for a line that the spec
- * printed.
- */
-export const extractShown = (line: string): string | null => SHOWN_LINE.exec(line)?.[1] ?? null;

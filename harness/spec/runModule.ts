@@ -1,5 +1,5 @@
 import path from "node:path";
-import { extractPrinted, extractShown, RESERVED_PREFIX } from "./moduleText.ts";
+import { extractPrinted, RESERVED_PREFIX } from "./moduleText.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 import { classifyRun, toOneLineMessage, type TlcOutcome } from "../tlc/outcome.ts";
 import type { TlcJob, TlcSession } from "../tlc/job.ts";
@@ -7,20 +7,15 @@ import { runTlc, type TlcRun } from "../tlc/run.ts";
 import { withoutChecksums, writeModules } from "./modules.ts";
 import { mapToUserFiles } from "./loadModel.ts";
 import { isStandardModule } from "./specModel.ts";
-import type { SourceRange } from "../tlc/messages.ts";
+import { findLocation, type SourceRange } from "../tlc/messages.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */
-export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "checkpoints" | "simulate"> {
+export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "checkpoints" | "keepPrints"> {
   /** Receives each line that the module prints with `Conf_Print`, but not the spec's own output. */
   readonly onUserLine?: (line: string) => void;
-  /**
-   * Receives the text of each value that the module prints with `Conf_Show`. If this is set, printed output
-   * is not saved.
-   */
-  readonly onShown?: (text: string) => void;
   /** Whether the run is long enough to benefit from full JIT optimization. */
   readonly isLongRun?: boolean;
   /** The number of TLC workers. The default is 1, which makes the order of the output deterministic. */
@@ -33,27 +28,17 @@ export const runGenerated = async (
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {
-  const {
-    module,
-    config,
-    dump,
-    checkpoints,
-    simulate,
-    onUserLine,
-    onShown,
-    isLongRun = false,
-    workers = 1,
-  } = run;
+  const { module, config, dump, checkpoints, keepPrints, onUserLine, isLongRun = false, workers = 1 } = run;
   await writeModules(path.dirname(module), withoutChecksums(spec.modules));
   return runTlc({
     ...session,
-    ...{ module, config, dump, checkpoints, simulate },
+    ...{ module, config, dump, checkpoints },
     onUserLine: (line) => {
-      const payload = onShown === undefined ? extractPrinted(line) : extractShown(line);
-      if (payload !== null) (onShown ?? onUserLine)?.(payload);
+      const payload = extractPrinted(line);
+      if (payload !== null) onUserLine?.(payload);
     },
     // A run that dumps the state graph prints a line for every step, which is too much to save.
-    keepPrints: onShown === undefined && (dump === undefined || onUserLine === undefined),
+    keepPrints: keepPrints ?? (dump === undefined || onUserLine === undefined),
     workingDirectory: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
     workers,
@@ -92,6 +77,28 @@ export const toEvaluationError = (
       (states.at(-1)?.values ?? []).filter(([name]) => !name.startsWith(RESERVED_PREFIX)),
     ),
   };
+};
+
+/** An evaluation error as SearchModule.java reports it. */
+export interface EvaluationFailure {
+  readonly message: string;
+  readonly locations: string;
+  readonly values: readonly string[];
+}
+
+/** Matches the markers of TLC's tool mode, which TLC also includes in exception messages. */
+const MARKERS = /@!@!@(?:START|END)MSG \d+(?::\d+)? @!@!@\n?/g;
+
+export const readEvaluationFailure = (failure: EvaluationFailure, spec: LoadedSpec): EvaluationError => {
+  const message = failure.message.replaceAll(MARKERS, "").trim();
+  const locations = [failure.locations, message]
+    .flatMap((text) => text.split("\n"))
+    .flatMap((line) => findLocation(line) ?? []);
+  const values = spec.model.variables.flatMap(({ name }, index) => {
+    const value = failure.values[index];
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return toEvaluationError({ message, locations, states: [{ action: null, values }] }, spec);
 };
 
 /**

@@ -46,8 +46,6 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress"> {
   readonly dump?: string;
   /** Enables checkpoints, from which the search can be resumed after TLC is stopped, or resumes from one. */
   readonly checkpoints?: Checkpoints;
-  /** Generates random behaviours instead of exploring the whole state space. */
-  readonly simulate?: { readonly traces: number; readonly depth: number; readonly seed: number };
   /** Makes this run the server of TLC's distributed mode, which waits for workers (see distributed/). */
   readonly server?: ServerEndpoint;
   /** Receives each value that PrintT prints, joined into one line. */
@@ -104,7 +102,6 @@ const standaloneOptions = (job: TlcJob): readonly string[] => [
   ...(job.toolchain.jar.noGenerateSpecTE === true ? ["-noGenerateSpecTE"] : []),
   ...(job.coverage === true ? ["-coverage", COVERAGE_MINUTES] : []),
   ...(job.dump === undefined ? [] : ["-dump", "dot,actionlabels", path.resolve(job.dump)]),
-  ...simulationOptions(job),
 ];
 
 const metadirOptions = (checkpoints: Checkpoints | undefined, scratch: string): readonly string[] => {
@@ -115,11 +112,6 @@ const metadirOptions = (checkpoints: Checkpoints | undefined, scratch: string): 
     ...(recover === undefined ? [] : ["-recover", path.resolve(recover)]),
   ];
 };
-
-const simulationOptions = ({ simulate }: TlcJob): readonly string[] =>
-  simulate === undefined
-    ? []
-    : ["-simulate", `num=${simulate.traces}`, "-depth", `${simulate.depth}`, "-seed", `${simulate.seed}`];
 
 /** Checks that a file for TLC or SANY is readable and has the expected extension. */
 export const checkInputFile = async (

@@ -129,7 +129,6 @@ export const CODE = {
   parsingFailedModule: 2171,
   overrideUnreadable: 2173,
   finished: 2186,
-  modeSimulation: 2188,
   initialGenerated: 2190,
   initialGeneratedWithDuplicates: 2191,
   success: 2193,
@@ -139,8 +138,6 @@ export const CODE = {
   coverageStart: 2201,
   coverageEnd: 2202,
   statsDepthFirst: 2204,
-  progressSimulation: 2209,
-  statsSimulation: 2210,
   stateWithoutAction: 2216,
   state: 2217,
   stuttering: 2218,
@@ -167,11 +164,7 @@ export const COVERAGE_CODES: ReadonlySet<number> = new Set([
 ]);
 
 /** Only the latest message with one of these codes matters. */
-export const PROGRESS_CODES: ReadonlySet<number> = new Set([
-  CODE.progress,
-  CODE.progressSimulation,
-  CODE.initialProgress,
-]);
+export const PROGRESS_CODES: ReadonlySet<number> = new Set([CODE.progress, CODE.initialProgress]);
 
 /** A range in the source of a module. As in TLC and SANY, all numbers are 1-based and inclusive. */
 export interface SourceRange {

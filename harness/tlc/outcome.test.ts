@@ -52,7 +52,6 @@ const input = (code: string, file: string, line?: number): Expected => ({
 /** The JVM's exit status and the expected outcome for each recorded output. */
 const OUTPUTS: Readonly<Record<string, readonly [status: number, expected: Expected]>> = {
   "Counter.ok": [0, { kind: "finished" }],
-  "Counter.simulation": [0, { kind: "finished" }],
   // TLC ignores constants that the spec does not declare. The checks in harness/spec report them instead.
   "Counter.undeclaredConstant": [0, { kind: "finished" }],
   "Counter.variableAssigned": [0, { kind: "finished" }],
@@ -304,12 +303,6 @@ describe("statistics of recorded outputs", () => {
       generated: 0,
       distinct: 0,
     });
-  });
-
-  it("include only the number of generated states for a simulation", () => {
-    const simulated = parseStatistics(runOf(fixture("Counter.simulation")));
-    expect(simulated.generated).toBeGreaterThan(0);
-    expect(simulated).toMatchObject({ distinct: null, queue: null, depth: null });
   });
 });
 

@@ -115,19 +115,11 @@ const NAME_PATTERNS: readonly RegExp[] = [
 const extractName = (text: string): string | undefined =>
   NAME_PATTERNS.map((pattern) => pattern.exec(text)?.[1]).find((name) => name !== undefined);
 
-/**
- * Returns whether TLC finished without errors. A complete search reports success (2193), whereas a simulation
- * only reports that it finished.
- */
+/** Returns whether TLC finished its search without errors. */
 const finishedCleanly = ({ messages, status }: TlcRun): boolean => {
   const has = (expectedCode: number): boolean =>
     messages.some(({ code, complete }) => code === expectedCode && complete);
-  return (
-    status === 0 &&
-    !messages.some(isError) &&
-    has(CODE.finished) &&
-    (has(CODE.success) || has(CODE.modeSimulation))
-  );
+  return status === 0 && !messages.some(isError) && has(CODE.finished) && has(CODE.success);
 };
 
 const unexplainedOutcome = (run: TlcRun): TlcOutcome => {

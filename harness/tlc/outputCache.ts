@@ -77,8 +77,7 @@ export const readJobModules = async ({ module }: TlcJob): Promise<ModuleTexts> =
 export const outputKey = async (job: TlcJob, { names, texts }: ModuleTexts): Promise<string | undefined> => {
   const { java, jar } = job.toolchain;
   const writesFiles = job.dump !== undefined || job.checkpoints !== undefined;
-  const isRandom = job.simulate !== undefined;
-  if (writesFiles || isRandom || job.keepPrints === false || java.identity === undefined) return undefined;
+  if (writesFiles || job.keepPrints === false || java.identity === undefined) return undefined;
   if ((job.classPath ?? []).length > 0 || job.server !== undefined) return undefined;
   // This JVM property adds a directory of modules that the key does not cover.
   if (javaOptions(process.env).some((options) => options?.includes("TLA-Library"))) return undefined;

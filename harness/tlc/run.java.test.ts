@@ -244,14 +244,6 @@ describe.skipIf(!toolchainResult.ok)("runTlc", () => {
     expect(lines).toHaveLength(10);
   });
 
-  it("runs in simulation mode", async () => {
-    const simulate = { traces: 4, depth: 6, seed: 7 };
-    const run = await runTlc(job("Counter", "Counter.ok", { simulate }));
-    expect(classifyRun(run)).toEqual({ kind: "finished" });
-    const failing = await runTlc(job("Counter", "Counter.invariant", { simulate }));
-    expect(classifyRun(failing)).toMatchObject({ kind: "violated", name: "Small" });
-  });
-
   it("reports an option that TLC does not accept as a failure of the tool", async () => {
     const run = await runTlc(job("Counter", "Counter.ok", { workers: 0 }));
     expect(classifyRun(run)).toMatchObject({ kind: "inputError", problems: [{ code: "TLC001" }] });

@@ -1,10 +1,7 @@
 import { CODE, type ToolMessage, parseHeading } from "./messages.ts";
 import type { TlcRun } from "./run.ts";
 
-/**
- * TLC's statistics. A count is null if TLC did not report it, because it was killed early or ran a
- * simulation, which stores no states.
- */
+/** TLC's statistics. A count is null if TLC did not report it, because it was killed early. */
 export interface TlcStatistics {
   /** The number of distinct initial states. If it is 0, every property holds vacuously. */
   readonly initial: number | null;
@@ -32,7 +29,7 @@ export interface ActionStatistics {
 export const parseStatistics = (run: Pick<TlcRun, "messages" | "durationMs">): TlcStatistics => {
   const lastText = (code: number): string =>
     run.messages.findLast((message) => message.code === code)?.text ?? "";
-  const progress = lastText(CODE.progress) || lastText(CODE.progressSimulation);
+  const progress = lastText(CODE.progress);
   const counts = lastText(CODE.stats) || lastText(CODE.statsDepthFirst) || progress;
   // If there are no duplicate initial states, TLC prints only one number.
   const initial = parseCount(lastText(CODE.initialGenerated), /: ([\d,]+) distinct state/);
@@ -41,9 +38,7 @@ export const parseStatistics = (run: Pick<TlcRun, "messages" | "durationMs">): T
       initial ?? parseCount(lastText(CODE.initialGeneratedWithDuplicates), /with ([\d,]+) of them distinct/),
     initialGenerated:
       initial ?? parseCount(lastText(CODE.initialGeneratedWithDuplicates), /: ([\d,]+) states? generated/),
-    generated:
-      parseCount(counts, /([\d,]+) states generated/) ??
-      parseCount(lastText(CODE.statsSimulation), /: ([\d,]+)/),
+    generated: parseCount(counts, /([\d,]+) states generated/),
     distinct: parseCount(counts, /(-?[\d,]+) distinct states found/),
     queue: parseCount(counts, /(-?[\d,]+) states left on queue/),
     depth:

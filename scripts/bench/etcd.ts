@@ -3,10 +3,10 @@ import path from "node:path";
 import { packageFile } from "../../harness/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 
-const EXAMPLE = packageFile("docs", "example", "etcd");
+export const ETCD_EXAMPLE = packageFile("docs", "example", "etcd");
 
 /** The config file for the log published by etcd's Raft library. */
-export const ETCD_CONFIG = path.join(EXAMPLE, "published.config.mjs");
+export const ETCD_CONFIG = path.join(ETCD_EXAMPLE, "published.config.mjs");
 
 /**
  * Downloads the library with Go and returns the directory with its spec, trace spec and log. Returns null if
@@ -14,7 +14,7 @@ export const ETCD_CONFIG = path.join(EXAMPLE, "published.config.mjs");
  */
 export const downloadEtcdSpec = async (): Promise<string | null> => {
   const args = ["mod", "download", "-json", "go.etcd.io/raft/v3"];
-  const { status, stdout } = await runProgram({ file: "go", args, cwd: EXAMPLE });
+  const { status, stdout } = await runProgram({ file: "go", args, cwd: ETCD_EXAMPLE });
   return status === 0 ? path.join((JSON.parse(stdout) as { Dir: string }).Dir, "tla") : null;
 };
 
@@ -33,7 +33,7 @@ export const writeEtcdFiles = (sourceDirectory: string, directory: string, lines
   };
   const writeModule = (name: string, text: string) =>
     write(`${name}.tla`, `---- MODULE ${name} ----\n${text}\n====\n`);
-  const library = path.join(EXAMPLE, "library");
+  const library = path.join(ETCD_EXAMPLE, "library");
   for (const name of readdirSync(library)) {
     const text = readFileSync(path.join(library, name), "utf8");
     write(name, name === "SequencesExt.tla" ? text.replace("====", `${EXTRA_SEQUENCE_OPERATORS}====`) : text);

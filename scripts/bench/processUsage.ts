@@ -13,12 +13,12 @@ const TICKS_PER_SECOND = 100;
 /**
  * Measures all processes that `run` starts, and their descendants. `usage` is undefined except on Linux. The
  * command kills its resident JVM without waiting for it, so `time` does not count that JVM. Sampling /proc
- * does, and misses only what a process uses after its last sample.
+ * does, and misses only what a process uses after its last sample. `run` can read the CPU time so far.
  */
 export const withProcessUsage = async <Result>(
-  run: () => Promise<Result>,
+  run: (cpuSeconds: () => number) => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly usage?: Usage }> => {
-  if (process.platform !== "linux") return { result: await run() };
+  if (process.platform !== "linux") return { result: await run(() => NaN) };
   const existingPids = new Set(processIds());
   const ticks = new Map<number, number>();
   let peakKiB = 0;
@@ -33,9 +33,10 @@ export const withProcessUsage = async <Result>(
     }
     peakKiB = Math.max(peakKiB, residentKiB);
   }, SAMPLE_MILLISECONDS);
-  const result = await run().finally(() => clearInterval(timer));
-  const cpuSeconds = [...ticks.values()].reduce((sum, count) => sum + count, 0) / TICKS_PER_SECOND;
-  return { result, usage: { cpuSeconds, peakMiB: peakKiB / 1024 } };
+  const cpuSeconds = (): number =>
+    [...ticks.values()].reduce((sum, count) => sum + count, 0) / TICKS_PER_SECOND;
+  const result = await run(cpuSeconds).finally(() => clearInterval(timer));
+  return { result, usage: { cpuSeconds: cpuSeconds(), peakMiB: peakKiB / 1024 } };
 };
 
 const processIds = (): readonly number[] => readdirSync("/proc").map(Number).filter(Number.isInteger);

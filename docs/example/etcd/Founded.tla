@@ -1,7 +1,7 @@
 ------------------------------ MODULE Founded ------------------------------
 \* etcd's published spec, with the initial state of the library's example log:
 \* the initial servers have bootstrapped the cluster, with one log entry per server.
-EXTENDS etcdraft
+EXTENDS Log
 
 Founding == [term |-> 1, type |-> ConfigEntry, value |-> [newconf |-> InitServer, learners |-> {}]]
 
@@ -17,10 +17,4 @@ FoundedInit ==
   /\ config = [i \in Server |-> [jointConfig |-> <<OfFounders(InitServer, {})[i], {}>>, learners |-> {}]]
   /\ reconfigCount = 0
   /\ InitDurableState
-
-\* The spec takes several steps to handle a message. Only the last step removes the message from the network.
-Prepare(m) == Receive(m) /\ messages' = messages
-Finish(m) == Receive(m) /\ messages' # messages
-
-FoundedNext == NextDynamic \/ \E m \in DOMAIN messages : Prepare(m) \/ Finish(m)
 =============================================================================

@@ -18,9 +18,18 @@ Outside == -1
 
 ToItself == {m \in DOMAIN messages : m.msource = m.mdest}
 
+\* The spec's rejection of an outdated vote request carries the newer term, so a candidate of that term can receive a
+\* rejection and then a vote from the same server. The library never sends that rejection (difference 1 in README.md),
+\* and counts only a server's first response, so receiving the vote also leaves the model.
+IsVoteAfterRejection(m) ==
+  /\ m.mtype = RequestVoteResponse /\ m.mvoteGranted
+  /\ state[m.mdest] = Candidate /\ m.mterm = currentTerm[m.mdest]
+  /\ m.msource \in votesResponded[m.mdest] \ votesGranted[m.mdest]
+
+Idle == atWork = Nobody
+
 Begin(i, reason) ==
-  /\ atWork = Nobody
-  /\ atWork' = IF ToItself \subseteq reason THEN i ELSE Outside
+  /\ atWork' = IF ToItself \subseteq reason /\ \A m \in reason : ~IsVoteAfterRejection(m) THEN i ELSE Outside
   /\ mail' = reason
   /\ UNCHANGED sent
 
@@ -48,7 +57,6 @@ IsDone(i) ==
 GoOn(i) == atWork = i /\ ~IsDone(i) /\ UNCHANGED <<atWork, mail, sent>>
 
 End(i) ==
-  /\ atWork = i
   /\ atWork' = IF IsDone(i) THEN Nobody ELSE Outside
   /\ mail' = {}
   /\ sent' = {m \in DOMAIN pendingMessages : m.mdest # i /\ m.mtype # AppendEntriesRequest}
@@ -64,17 +72,18 @@ InTermOne ==
 
 TurnsInit == Init /\ atWork = Nobody /\ mail = {} /\ sent = {}
 
+\* The cheap guards come first, because TLC evaluates conjuncts in order.
 TurnsNext ==
-  \/ \E m \in DOMAIN messages : Deliver(m) /\ Begin(m.mdest, {m})
-  \/ \E i \in Server : Timeout(i) /\ Begin(i, {})
-  \/ \E i \in Server : ClientRequest(i, 0) /\ Begin(i, {})
-  \/ \E i, j \in Server : Heartbeat(i, j) /\ Begin(i, {})
-  \/ \E i, j \in Server : \E b \in 1..MaxLog + 1 : \E e \in b..MaxLog + 1 :
+  \/ Idle /\ \E m \in DOMAIN messages : Deliver(m) /\ Begin(m.mdest, {m})
+  \/ Idle /\ \E i \in Server : Timeout(i) /\ Begin(i, {})
+  \/ Idle /\ \E i \in Server : ClientRequest(i, 0) /\ Begin(i, {})
+  \/ Idle /\ \E i \in Server : state[i] = Leader /\ \E j \in Server : Heartbeat(i, j) /\ Begin(i, {})
+  \/ Idle /\ \E i \in Server : state[i] = Leader /\ \E j \in Server : \E b \in 1..MaxLog + 1 : \E e \in b..MaxLog + 1 :
        /\ matchIndex[i][j] < b /\ e <= Len(log[i]) + 1
        /\ AppendEntries(i, j, <<b, e>>)
        /\ Begin(i, {})
-  \/ \E i \in Crashing : Restart(i) /\ Begin(Nobody, {})
-  \/ \E i \in Server :
+  \/ Idle /\ \E i \in Crashing : Restart(i) /\ Begin(Nobody, {})
+  \/ ~Idle /\ \E i \in Server :
        /\ GoOn(i)
        /\ IF Unread # {} THEN \E m \in Unread : Deliver(m)
           ELSE IF Unasked(i) # {} THEN \E j \in Unasked(i) : (\A k \in Unasked(i) : j <= k) /\ RequestVote(i, j)
@@ -83,12 +92,18 @@ TurnsNext ==
           ELSE IF IsNew(i) THEN ClientRequest(i, 0)
           ELSE IF HasGrown(i) THEN AppendEntriesToSelf(i)
           ELSE AdvanceCommitIndex(i)
-  \/ \E i \in Server : Ready(i) /\ End(i)
+  \/ ~Idle /\ \E i \in Server :
+       /\ atWork = i
+       /\ Ready(i)
+       /\ End(i)
 
 Small ==
   /\ atWork # Outside
   /\ \A i \in Server : currentTerm[i] <= MaxTerm /\ Len(log[i]) <= MaxLog
-  /\ Cardinality(DOMAIN messages \ ToItself) <= MaxMessages
-  /\ \A m \in DOMAIN messages : messages[m] = 1 /\ (m.mtype = AppendEntriesRequest => m.mdest \in Reached)
   /\ \A i \in Server \ Standing : state[i] = Follower
+  \* Only Ready adds messages to the network.
+  /\ Idle =>
+       /\ Cardinality(DOMAIN messages) - Cardinality(ToItself) <= MaxMessages
+       /\ BagCardinality(messages) = Cardinality(DOMAIN messages)
+       /\ Reached # Server => \A m \in DOMAIN messages : m.mtype = AppendEntriesRequest => m.mdest \in Reached
 ====

@@ -20,5 +20,6 @@ export default {
     "ThreeServers.cfg": { replay: true },
   },
   libraries: ["library", path.join(library.Dir, "tla")],
+  actionNames: "inner",
   driver: { command: ["go", "run", "."], timeout: 60_000 },
 };

@@ -1,7 +1,4 @@
-import path from "node:path";
 import etcd from "./conformance.config.mjs";
-
-const published = etcd.libraries.at(-1);
 
 /** Maps the events that the library logs when it is built with the with_tla tag to actions of its spec. */
 const STEPS = {
@@ -46,22 +43,34 @@ const partsOf = (name, { type, from, to, term, index, logTerm, entries, commit, 
   return { "#at": Object.entries(parts) };
 };
 
+export const handling = (maxPreparations) => [
+  { action: "Prepare", args: { m: "m" }, times: [0, maxPreparations] },
+  "Finish",
+];
+
 export default {
-  spec: path.join(published, "etcdraft.tla"),
+  spec: "Log.tla",
   cfg: "Log.cfg",
-  libraries: ["library"],
-  // The spec takes up to four steps per message: update the term, change the role, append entries, respond.
-  compose: { Handle: [{ action: "Receive", args: { m: "m" }, times: [1, 4] }] },
-  silent: ["StepDownToFollower"],
-  maxSilent: 1,
-  fromLog: ({ name, nid: i, state, role, msg, prop }) => {
+  libraries: etcd.libraries,
+  // Before it responds to a message, the spec may take one step to become a follower, and one to append
+  // entries. If the entries overlap the log, it also takes a step for each entry that it removes.
+  compose: {
+    Handle: handling(2),
+    HandleOverlap: handling(50),
+    // The step that handles a message may already have made the server a follower.
+    Follow: [{ action: "StepDownToFollower", args: { i: "i" }, times: [0, 1] }],
+  },
+  fromLog: ({ name, nid: i, state, role, log, msg, prop }) => {
+    // The library does not log restarts, so log/main.go adds this event.
+    if (name === "Restart") return { action: name, args: { i } };
     const of = (value) => ({ "#at": [[i, value]] });
+    if (name === "BecomeFollower") return { action: "Follow", args: { i }, state: { state: of(role) } };
     const shown = { currentTerm: of(state.term), commitIndex: of(state.commit), state: of(role) };
     if (name.startsWith("Receive"))
       return {
-        action: "Handle",
+        action: msg.entries > 0 && msg.index < log ? "HandleOverlap" : "Handle",
         args: { m: partsOf(name, msg) },
-        before: { ...shown, votedFor: of(state.vote) },
+        before: { ...shown, votedFor: of(state.vote), log: of({ "#size": log }) },
       };
     const step = STEPS[name]?.({ i, j: msg?.to, term: state.term, msg, prop });
     return step && { ...step, state: shown };

@@ -1,89 +1,102 @@
 package main
 
 import (
-	"encoding/json"
+	"slices"
 
 	"boundedqueue/tla"
 
 	"go.etcd.io/raft/v3/raftpb"
 )
 
+// A messageKey identifies a response or a vote request.
+type messageKey [10]any
+
+func keyOf(m tla.Values) messageKey {
+	return messageKey{
+		m["mtype"], m["msubtype"], m["msource"], m["mdest"], m["mterm"],
+		m["mlastLogIndex"], m["mlastLogTerm"], m["mvoteGranted"], m["msuccess"], m["mmatchIndex"],
+	}
+}
+
 // specMessage converts a library message to a spec message. It returns nil for a leader's appends and heartbeats.
-func specMessage(message any) tla.Values {
-	m := convert[struct {
-		Type                           raftpb.MessageType
-		From, To, Term, Index, LogTerm int
-		Reject                         bool
-	}](message)
-	values := tla.Values{"msource": m.From, "mdest": m.To, "mterm": m.Term}
-	switch m.Type {
+func specMessage(message *raftpb.Message) tla.Values {
+	m := tla.Values{"msource": number(message.From), "mdest": number(message.To), "mterm": number(message.Term)}
+	index, isRejection := number(message.Index), *pointer[bool](message.Reject)
+	switch *pointer[raftpb.MessageType](message.Type) {
 	case raftpb.MsgVote:
-		values["mtype"], values["mlastLogIndex"], values["mlastLogTerm"] = "RequestVoteRequest", m.Index, m.LogTerm
+		m["mtype"], m["mlastLogIndex"], m["mlastLogTerm"] = "RequestVoteRequest", index, number(message.LogTerm)
 	case raftpb.MsgVoteResp:
-		values["mtype"], values["mvoteGranted"] = "RequestVoteResponse", !m.Reject
+		m["mtype"], m["mvoteGranted"] = "RequestVoteResponse", !isRejection
 	case raftpb.MsgAppResp:
-		values["mtype"], values["msubtype"], values["msuccess"] = "AppendEntriesResponse", "app", !m.Reject
-		values["mmatchIndex"] = m.Index
-		if m.Reject {
-			values["mmatchIndex"] = 0 // the library sends the index of the rejected entry instead
+		m["mtype"], m["msubtype"], m["msuccess"], m["mmatchIndex"] = "AppendEntriesResponse", "app", !isRejection, index
+		if isRejection {
+			m["mmatchIndex"] = 0 // the library sends the index of the rejected entry instead
 		}
 	case raftpb.MsgHeartbeatResp:
-		values["mtype"], values["msubtype"], values["msuccess"] = "AppendEntriesResponse", "heartbeat", true
-		values["mmatchIndex"] = 0
+		m["mtype"], m["msubtype"], m["msuccess"], m["mmatchIndex"] = "AppendEntriesResponse", "heartbeat", true, 0
 	default:
 		return nil
 	}
-	return values
+	return m
 }
 
 // libraryMessage converts a spec message to a library message.
-func libraryMessage(m tla.Values) tla.Values {
-	message := tla.Values{"from": m["msource"], "to": m["mdest"], "term": m["mterm"]}
+func libraryMessage(m tla.Values) *raftpb.Message {
+	var message raftpb.Message
+	setNumber(&message.From, m["msource"])
+	setNumber(&message.To, m["mdest"])
+	setNumber(&message.Term, m["mterm"])
+	set(&message.Reject, new(m["mvoteGranted"] == false || m["msuccess"] == false))
+	var kind raftpb.MessageType
 	switch m["mtype"] {
 	case "RequestVoteRequest":
-		message["type"], message["index"], message["logTerm"] = "MsgVote", m["mlastLogIndex"], m["mlastLogTerm"]
+		kind = raftpb.MsgVote
+		setNumber(&message.Index, m["mlastLogIndex"])
+		setNumber(&message.LogTerm, m["mlastLogTerm"])
 	case "RequestVoteResponse":
-		message["type"], message["reject"] = "MsgVoteResp", m["mvoteGranted"] == false
+		kind = raftpb.MsgVoteResp
 	case "AppendEntriesRequest":
-		message["type"], message["commit"] = "MsgHeartbeat", m["mcommitIndex"]
+		kind = raftpb.MsgHeartbeat
+		setNumber(&message.Commit, m["mcommitIndex"])
 		if m["msubtype"] == "app" {
-			message["type"], message["index"], message["logTerm"] = "MsgApp", m["mprevLogIndex"], m["mprevLogTerm"]
-			message["entries"] = libraryEntries(m["mentries"].([]any), m["mprevLogIndex"].(int)+1)
+			kind = raftpb.MsgApp
+			setNumber(&message.Index, m["mprevLogIndex"])
+			setNumber(&message.LogTerm, m["mprevLogTerm"])
+			setEntries(&message, termsOf(m["mentries"]))
 		}
 	case "AppendEntriesResponse":
-		message["type"] = "MsgHeartbeatResp"
+		kind = raftpb.MsgHeartbeatResp
 		if m["msubtype"] == "app" {
-			message["type"], message["index"], message["reject"] = "MsgAppResp", m["mmatchIndex"], m["msuccess"] == false
+			kind = raftpb.MsgAppResp
+			setNumber(&message.Index, m["mmatchIndex"])
 		}
 	}
-	return message
+	set(&message.Type, &kind)
+	return &message
 }
 
-// libraryEntries converts spec log entries to library entries, starting at index first.
-func libraryEntries(log []any, first int) []tla.Values {
-	var entries []tla.Values
-	for k, entry := range log {
-		term := entry.(tla.Values)["term"]
-		entries = append(entries, tla.Values{"Term": term, "Index": first + k, "Data": []byte("0")})
+// setEntries gives a message one entry for each term, starting after the message's index.
+func setEntries(message *raftpb.Message, terms []int) {
+	message.Entries = slices.Grow(message.Entries, len(terms))[:len(terms)]
+	for k, term := range terms {
+		entry := raftpb.Entry{Data: []byte("0")}
+		setNumber(&entry.Term, term)
+		setNumber(&entry.Index, number(message.Index)+k+1)
+		set(&message.Entries[k], &entry)
+	}
+}
+
+// termsOf returns the terms of a sequence of spec entries.
+func termsOf(entries any) (terms []int) {
+	for _, entry := range entries.([]any) {
+		terms = append(terms, entry.(tla.Values)["term"].(int))
+	}
+	return terms
+}
+
+func specEntries(terms []int) (entries []tla.Values) {
+	for _, term := range terms {
+		entries = append(entries, tla.Values{"term": term, "type": "ValueEntry", "value": tla.Values{"val": 0}})
 	}
 	return entries
-}
-
-// pass calls a library function whose parameter type differs between versions, converting the argument through JSON.
-func pass[T any](function func(T) error, argument any) error { return function(convert[T](argument)) }
-
-func convert[T any](from any) (to T) {
-	check(json.Unmarshal(must(json.Marshal(from)), &to))
-	return to
-}
-
-func must[T any](value T, err error) T {
-	check(err)
-	return value
-}
-
-func check(err error) {
-	if err != nil {
-		panic(err)
-	}
 }

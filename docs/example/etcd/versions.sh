@@ -9,13 +9,15 @@ trap 'rm -r "$folder"' EXIT
 
 for version in "$@"; do
   package=${version%@*}
-  for file in main.go messages.go; do
+  for file in *.go; do
     sed "s#go.etcd.io/raft/v3#$package#" "$file" >"$folder/$file"
-    # Up to 3.3, two calls and a field name differ. Load is disabled there, because it requires a restart.
-    case $version in *@v3.[0-3].*)
-      sed -i.old 's/^\t}))$/\t}, nil))/; s/\*raftpb.ConfChange\]/raftpb.ConfChange]/; s/node_id/NodeID/; s/) Load(/) load(/' "$folder/$file" ;;
-    esac
   done
+  # Up to 3.6, a field name differs. Version 3.4 is only available as v0.5.
+  case $version in *@v3.[0-6].* | *@v0.*) sed -i.old 's/NodeId/NodeID/' "$folder/server.go" ;; esac
+  # Up to 3.3, two calls differ. Load is disabled there, because it requires a restart.
+  case $version in *@v3.[0-3].*)
+    sed -i.old 's/^\t}))$/\t}, nil))/; s/(&change)/(change)/; s/Load(/load(/' "$folder"/*.go ;;
+  esac
   (
     cd "$folder"
     rm -f go.mod go.sum

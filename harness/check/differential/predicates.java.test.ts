@@ -142,10 +142,10 @@ describe.skipIf(!toolchain.ok)("predicates", () => {
     expect(report.errors[0]?.message).toContain(message);
   });
 
-  test("definitions may declare a constant, which then needs a value", { tags: "nightly" }, () =>
+  test("definitions may declare a constant", { tags: "nightly" }, () =>
     withTempDir(async (directory) => {
       const result = await load("CONSTANT Leaders", directory);
-      expect(!result.ok && result.problems[0]?.message).toMatch(/Leaders/);
+      expect(result.ok && result.value.model.constants.map(({ name }) => name)).toContain("Leaders");
     }),
   );
 

@@ -15,7 +15,7 @@ import { isImpure } from "../module/analysis/variablesRead.ts";
 import { createTimingSerializer, findUnreachableGoals, serializeObligations } from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
-import { searchProperties } from "./searchModule.ts";
+import { type SearchProperty, searchProperties } from "./searchModule.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
 // Serializes the input that Batch.java and Run.java read, in the same order: numbers, length-prefixed lists,
@@ -47,10 +47,14 @@ const LOOK_BACK = 2 * LIKELY_CAUSE_WINDOW;
 
 const PROPERTY_KINDS = ["initial", "state", "step", "monitor"];
 
-const encodeList = (items: readonly (number | string)[]): string => `${items.length} ${items.join(" ")}`;
+export const encodeList = (items: readonly (number | string)[]): string =>
+  `${items.length} ${items.join(" ")}`;
 const encodeLines = (items: readonly string[]): string => [items.length, ...items].join("\n");
 const encodeFlags = (...bits: readonly boolean[]): number =>
   bits.reduce((sum, bit, index) => sum + (bit ? 1 << index : 0), 0);
+
+export const encodeProperty = (property: SearchProperty, variables: readonly string[]): string =>
+  `${PROPERTY_KINDS.indexOf(property.kind)} ${encodeList(property.variables.map((name) => variables.indexOf(name)))}`;
 
 export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): string => {
   const { values, timeoutSeconds = Infinity, wantsStates } = request;
@@ -75,12 +79,7 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
     LOOK_BACK,
     encodeList(variables),
     encodeList(request.branchVariables),
-    encodeLines(
-      searchProperties(spec).map(
-        ({ kind, variables: readVariables }) =>
-          `${PROPERTY_KINDS.indexOf(kind)} ${encodeList(readVariables.map((name) => variables.indexOf(name)))}`,
-      ),
-    ),
+    encodeLines(searchProperties(spec).map((property) => encodeProperty(property, variables))),
     encodeLines(serializeObligations(spec)),
     encodeLines([...values].map(([name, text]) => `${name} ${text}`)),
     encodeLines(

@@ -1,7 +1,10 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { toEvaluationError, formatEvaluationError } from "../../spec/runModule.ts";
-import { findLocation } from "../../tlc/messages.ts";
+import {
+  readEvaluationFailure,
+  formatEvaluationError,
+  type EvaluationFailure,
+} from "../../spec/runModule.ts";
 import type { SearchReport, BlockedEvent } from "../checkReport.ts";
 import { toWaitingEvent } from "./waitingEvent.ts";
 import { groupSteps, type Segment } from "../input/composition.ts";
@@ -72,7 +75,7 @@ export interface SearchOutput {
    * next event that is not enabled.
    */
   readonly mismatch?: number;
-  readonly failure?: EvaluationFailure;
+  readonly failure?: SearchFailure;
   /** Present if the cfg has obligations and the events match. */
   readonly obligations?: ObligationOutput;
   readonly anomaly?: AnomalyOutput;
@@ -113,10 +116,7 @@ interface BlockedEventOutput {
   readonly states: readonly string[];
 }
 
-interface EvaluationFailure {
-  readonly message: string;
-  readonly locations: string;
-  readonly values: readonly string[];
+interface SearchFailure extends EvaluationFailure {
   /** The event that could not be evaluated. Absent if the error occurred in the initial states. */
   readonly event?: number;
   readonly step?: number;
@@ -280,20 +280,9 @@ const withWitness = (
   };
 };
 
-/** Matches the markers of TLC's tool mode, which TLC also includes in exception messages. */
-const MARKERS = /@!@!@(?:START|END)MSG \d+(?::\d+)? @!@!@\n?/g;
-
-const withFailure = (result: SegmentResult, failure: EvaluationFailure, spec: LoadedSpec): SegmentResult => {
+const withFailure = (result: SegmentResult, failure: SearchFailure, spec: LoadedSpec): SegmentResult => {
   const { input, order, matched, frontier } = result;
-  const message = failure.message.replaceAll(MARKERS, "").trim();
-  const locations = [failure.locations, message]
-    .flatMap((text) => text.split("\n"))
-    .flatMap((line) => findLocation(line) ?? []);
-  const values = spec.model.variables.flatMap(({ name }, index) => {
-    const value = failure.values[index];
-    return value === undefined ? [] : [[name, value] as const];
-  });
-  const evaluationError = toEvaluationError({ message, locations, states: [{ action: null, values }] }, spec);
+  const evaluationError = readEvaluationFailure(failure, spec);
   if (failure.event === undefined)
     return {
       ...result,

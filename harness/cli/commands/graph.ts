@@ -3,13 +3,16 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { readFileStart, isNotFoundError, makeDirectory, replaceFile } from "../../files.ts";
 import { checkGraph, checksWarnings } from "../../replay/graph/checks/checks.ts";
+import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
 import { GRAPH_FILE_PREFIX } from "../../replay/emit/graphJson.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphLines } from "../../replay/graph/graphModule.ts";
-import { simulateReport, simulateSpec } from "../../replay/graph/simulate/simulate.ts";
+import { simulate, withSimulator, type BehaviourConsumer } from "../../replay/simulation/simulate.ts";
+import { simulateReport } from "../../replay/simulation/simulationReport.ts";
 import type { StateGraph } from "../../replay/graph/stateGraph.ts";
 import { formatGraphReport } from "../../report/graphText.ts";
-import { formatSimulationReport } from "../../report/replayText.ts";
+import { formatSimulationReport } from "../../report/simulationText.ts";
+import { withActionNames, withNamesOf } from "../../spec/actionNames.ts";
 import { errorToString } from "../../text.ts";
 import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements } from "../../warnings.ts";
@@ -17,7 +20,8 @@ import { defineCommand, failOn, orFail } from "../session/command.ts";
 import { openProject, type OpenedProject } from "../session/openProject.ts";
 import { usageProblem, type CommandContext, type CommandResult } from "../session/options.ts";
 import { emitGraph, graphToJson, type EmitInput } from "./replay/emit.ts";
-import { validateDepthOption, createSimulateRequest, type RandomOptions } from "./replay/random.ts";
+import { validateDepthOption, type RandomOptions } from "./replay/random.ts";
+import { createSimulationRequest } from "./replay/simulate.ts";
 import { createGraphRequest, type GraphOptions as Limits } from "../session/session.ts";
 
 interface GraphOptions extends Limits, RandomOptions {
@@ -40,10 +44,16 @@ export const graph = defineCommand("graph", async (options: GraphOptions, contex
 });
 
 const exploreGraph = async (
-  { project, spec, session }: OpenedProject<void>,
+  { project, spec: loadedSpec, session }: OpenedProject<void>,
   options: GraphOptions,
 ): Promise<CommandResult> => {
   const { out, strict = false, branches = true } = options;
+  // A regenerated graph file keeps its naming, because a driver depends on it.
+  const previous = out?.endsWith(".json") === true ? await readGraphHeader(out) : null;
+  const spec =
+    project.actionNames === undefined
+      ? withNamesOf(loadedSpec, previous?.actions ?? [])
+      : withActionNames(loadedSpec, project.actionNames);
   const request = createGraphRequest(spec, session, options);
   const { graph, report: buildReport } = orFail(await buildGraph(spec, session, request));
   const input = { spec, project, graph };
@@ -73,10 +83,22 @@ const simulateGraph = async (
   options: GraphOptions,
 ): Promise<CommandResult> => {
   const startTime = performance.now();
-  const request = createSimulateRequest(options, session);
-  const simulation = orFail(await simulateSpec(spec, session, { request }));
-  const durationMs = Math.round(performance.now() - startTime);
-  const report = simulateReport(simulation, { request, spec, session, durationMs });
+  const request = createSimulationRequest(options, session);
+  const consumer: BehaviourConsumer = {
+    length: request.depth,
+    expansionRate: 1,
+    run: (behaviour) => Promise.resolve(behaviour),
+    isDone: () => false,
+  };
+  const simulation = await withSimulator(spec, session, request, (generator) =>
+    simulate(generator, request, consumer, session),
+  );
+  const report = simulateReport(orFail(simulation), {
+    tlc: { version: session.toolchain.jar.version ?? "unknown", runs: 2 },
+    spec: { file: spec.specFile, cfg: spec.cfgFile },
+    runDir: session.runDir,
+    durationMs: Math.round(performance.now() - startTime),
+  });
   return {
     json: report,
     text: formatSimulationReport(report),

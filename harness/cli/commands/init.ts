@@ -11,8 +11,11 @@ import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphWarnings } from "../../replay/graph/graphProblems.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isToolboxModel } from "../../spec/toolbox.ts";
-import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
-import { parseLibraries, openSpec } from "../session/openProject.ts";
+import { leafOccurrences, parametersOf } from "../../spec/actionContext.ts";
+import { withActionNames } from "../../spec/actionNames.ts";
+import { findConfig } from "../config/project.ts";
+import { catchProblems, defineCommand, failOn, usageError, orFail } from "../session/command.ts";
+import { parseLibraries, openSpec, selectProject } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
 import { isToolDeclared, renderProjectFiles, type NewFile, type NewProject } from "../init/projectFiles.ts";
@@ -45,7 +48,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     sources.map(({ file }) => toRelativePath(file)),
   );
   const project: NewProject = {
-    spec,
+    spec: await specForNewDriver(spec),
     specFile: toRelativePath(specFiles.specFile),
     cfgFile: toRelativePath(specFiles.cfgFile),
     libraries: libraries.map(toRelativePath),
@@ -72,6 +75,23 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     ["", "Next:", ...(isToolDeclared() ? [] : INSTALL_STEPS), ...nextSteps],
   );
 });
+
+/**
+ * Chooses the naming for the driver skeleton and the graph file. It is outer, unless the directory is already set
+ * up with another naming, or the driver would receive arguments that the generated types lack.
+ */
+const specForNewDriver = async (spec: LoadedSpec): Promise<LoadedSpec> => {
+  const config = findConfig(process.cwd());
+  if (config !== null && path.dirname(config) === process.cwd()) {
+    const project = await catchProblems(() => selectProject({ config }));
+    return project.ok ? withActionNames(spec, project.value.actionNames ?? "inner") : spec;
+  }
+  const outer = withActionNames(spec, "outer");
+  const isTyped = leafOccurrences(outer).every(
+    ({ name, args }) => args.length <= parametersOf(name, spec).length,
+  );
+  return isTyped ? outer : spec;
+};
 
 /**
  * Aborts the command if no generated test could run in the current directory. `detectedLanguage` is the

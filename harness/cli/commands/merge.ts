@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { allOf, distinctProblems, type Problem, type Result } from "../../../traces/problem.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
+import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
 import { listModuleFiles } from "../../report/html/page.ts";
 import type { ProjectReport, RunReport } from "../../report/report.ts";
 import { formatShard } from "../../shard.ts";
@@ -15,6 +16,7 @@ import { toGroupResult } from "./check/checkGroup.ts";
 import { defineCommand, commandError, failOn, orFail } from "../session/command.ts";
 import type { CommandResult, CommonOptions, ShardFindings } from "../session/options.ts";
 import { toReplayResult } from "./replay/replay.ts";
+import { toSimulationResult } from "./replay/simulate.ts";
 import { summarizeRun, toRunResult } from "./run/run.ts";
 import { unitName } from "./run/workUnits.ts";
 
@@ -115,6 +117,12 @@ const combineFindings = (findings: readonly ShardFindings[], verbose: boolean): 
       const strict = first.systems.some((system) => system.strict);
       return toGroupResult({ durationMs, checks, errors }, { strict, verbose });
     }
+    case "simulation":
+      return toSimulationResult(
+        findings
+          .flatMap((shard) => (shard.kind === "simulation" ? [shard.part] : []))
+          .reduce(combineSimulations),
+      );
     case "replay": {
       const shards = findings.filter((shardFindings) => shardFindings.kind === "replay");
       const combinedResult = combineReplayShards(shards.map((shard) => shard.part));
@@ -189,6 +197,7 @@ const combineProjectReports = (
     failures: shardReports.flatMap(({ failures }) => failures),
     replays,
     replay: replays[0] ?? null,
+    regressions: shardReports.find(({ regressions }) => regressions !== undefined)?.regressions,
     selfTest: {
       badTraces: firstNonNull(selfTests.map(({ badTraces }) => badTraces)),
       mistakes: firstNonNull(selfTests.map(({ mistakes }) => mistakes)),

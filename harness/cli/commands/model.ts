@@ -4,13 +4,16 @@ import { defineCommand, usageError, orFail } from "../session/command.ts";
 import type { Project, ProjectModel } from "../config/project.ts";
 import { checkModels } from "../../spec/model/checkModels.ts";
 import { addActionArguments } from "../../debug/counterexampleSteps.ts";
+import { counterexampleToPath, writePathFile } from "../../replay/simulation/pathFile.ts";
+import type { ModelResult } from "../../spec/model/modelReport.ts";
+import { commandLine, type Flags } from "../../text.ts";
 import { exitCode } from "../../verdict.ts";
 import { formatModelReport } from "../../report/modelText.ts";
 import { findIgnoredCfgEntries } from "../../spec/loadSpec.ts";
 import { LOOPBACK, validateServerAddress } from "../../tlc/distributed/distributedArguments.ts";
 import { removeBlob } from "../session/blob.ts";
 import { selectProject } from "../session/openProject.ts";
-import type { CommandContext, CommonOptions } from "../session/options.ts";
+import { pickFlags, type CommandContext, type CommonOptions } from "../session/options.ts";
 import { openSession } from "../session/session.ts";
 
 interface ModelOptions extends CommonOptions {
@@ -22,7 +25,8 @@ interface ModelOptions extends CommonOptions {
 /** Runs `tla-conformance model` on the cfg that `--cfg` names, or else on the project's models. */
 export const model = defineCommand("model", async (options: ModelOptions, context: CommandContext) => {
   await removeBlob(options);
-  const models = selectModels(await selectProject(options), options);
+  const project = await selectProject(options);
+  const models = selectModels(project, options);
   const distributed = await serverAddress(options, models);
   const session = await openSession("model", options, context);
   // Skip the spec checks for models with expected statistics. Their authors have already reviewed the
@@ -34,11 +38,17 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
   const warnings = orFail(allOf(specWarnings)).flat();
   const checkedReport = await checkModels(models, session, { coverage: true, distributed });
   const explainedModels = await Promise.all(
-    checkedReport.models.map(async (statistics, index) =>
-      statistics.verdict === "conforms"
-        ? statistics
-        : addActionArguments(statistics, models[index]?.libraries ?? [], session),
-    ),
+    checkedReport.models.map(async (statistics, index) => {
+      const explained =
+        statistics.verdict === "conforms"
+          ? statistics
+          : await addActionArguments(statistics, models[index]?.libraries ?? [], session);
+      return saveCounterexample(explained, session.runDir, {
+        ...pickFlags(options, "project", "config", "library"),
+        ...(options.spec !== undefined && pickFlags(options, "spec", "cfg")),
+        ...(project.driver === null && { "--driver": "YOUR_DRIVER" }),
+      });
+    }),
   );
   const report = {
     ...checkedReport,
@@ -54,6 +64,18 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
     exitCode: exitCode(verdicts, report.errors),
   };
 });
+
+/** Saves a model's counterexample, if it has one, and adds the command that runs it against the implementation. */
+const saveCounterexample = async (
+  result: ModelResult,
+  runDir: string,
+  flags: Flags,
+): Promise<ModelResult> => {
+  const saved = counterexampleToPath(result);
+  if (saved === null) return result;
+  const file = await writePathFile(runDir, saved, { specFile: result.spec, cfgFile: result.cfg });
+  return { ...result, replay: { file, command: commandLine("replay", { ...flags, "--path": file }) } };
+};
 
 /**
  * Returns the address for TLC's distributed server. The server handles a single model and accepts any worker

@@ -167,6 +167,10 @@ export const System = Schema.Struct({
     Name,
     "The source file that the `types` command generates from the names in the spec. `run` reports when it is out of date.",
   ),
+  actionNames: optional(
+    Schema.Literals(["inner", "outer"]),
+    "Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)`. Default: detected from the driver.",
+  ),
   witnesses: optional(
     Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)),
     "The number of conforming traces whose witnesses `run` verifies with plain TLC. Default: 0.",

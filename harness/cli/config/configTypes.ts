@@ -114,6 +114,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    * date.
    */
   readonly types?: string;
+  /**
+   * Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)`. Default: detected
+   * from the driver.
+   */
+  readonly actionNames?: "inner" | "outer";
   /** The number of conforming traces whose witnesses `run` verifies with plain TLC. Default: 0. */
   readonly witnesses?: number;
   /** Skip this system unless `run --all` is used or `--project` selects it. */

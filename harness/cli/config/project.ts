@@ -6,6 +6,7 @@ import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
 import type { Declarations } from "../../spec/actionContext.ts";
 import type { Acknowledgement } from "../../warnings.ts";
 import type { RecordFunction } from "./defineConfig.ts";
+import type { ActionNames } from "../../spec/actionNames.ts";
 
 /** A system defined by a config file or on the command line. Paths are absolute or relative to the working directory. */
 export interface Project {
@@ -20,9 +21,13 @@ export interface Project {
   readonly traces: readonly string[];
   readonly record: RecordFunction | string | null;
   readonly driver: DriverReference | null;
+  /** The naming of the steps that the driver receives. If absent, it is detected. */
+  readonly actionNames?: ActionNames;
   readonly mutants: Readonly<Record<string, string>>;
   /** The source file that the `types` command generates from the spec. */
   readonly types: string | null;
+  /** The directory of the saved failures that `run` repeats. Null without a config file. */
+  readonly regressions: string | null;
   /** The number of witnesses that `run` verifies with plain TLC. */
   readonly witnesses: number;
   /** `run` skips the project unless `--all` or `--project` selects it. */

@@ -68,7 +68,9 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
     );
   const [first = {}] = systems;
   return success({
-    projects: systems.flatMap((system) => (isComplete(system) ? [toProject(file, system)] : [])),
+    projects: systems.flatMap((system) =>
+      isComplete(system) ? [toProject(file, system, isMultiProject)] : [],
+    ),
     reporters: (config.reporters ?? []).flatMap((text) => {
       const reporter = parseReporter(text);
       return reporter === null ? [] : [resolveReporter(file, reporter)];
@@ -124,7 +126,7 @@ const resolveReporter = (configFile: string, { name, file }: Reporter): Reporter
 const isComplete = (system: PartialSystem): system is SystemConfig =>
   system.spec !== undefined && system.cfg !== undefined;
 
-const toProject = (file: string, system: SystemConfig): Project => {
+const toProject = (file: string, system: SystemConfig, isMultiProject: boolean): Project => {
   const resolve = (name: string): string => path.resolve(path.dirname(file), name);
   const { driver, types, models = { [system.cfg]: "holds" } } = system;
   const [specFile, cfgFile] = [resolve(system.spec), resolve(system.cfg)];
@@ -151,8 +153,10 @@ const toProject = (file: string, system: SystemConfig): Project => {
     record: system.record ?? null,
     driver:
       typeof driver === "object" ? { ...driver, directory: resolve("") } : driver ? resolve(driver) : null,
+    actionNames: system.actionNames,
     mutants: system.mutants ?? {},
     types: types === undefined ? null : resolve(types),
+    regressions: resolve(path.join("regressions", isMultiProject ? (system.name ?? "") : "")),
     witnesses: system.witnesses ?? 0,
     slow: system.slow === true,
     declaredIn: { file, silentOnCommandLine: false },

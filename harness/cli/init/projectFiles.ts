@@ -9,6 +9,7 @@ import {
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
 import { packageFile } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { withActionNames } from "../../spec/actionNames.ts";
 import { actionsOfSpec } from "../../spec/types/specNames.ts";
 import { quoteCommand } from "../../text.ts";
 import { locateInRepository } from "./detectProject.ts";
@@ -42,6 +43,7 @@ export const renderProjectFiles = (project: NewProject): readonly NewFile[] => {
     cfg: cfgFile,
     ...(libraries.length > 0 && { libraries }),
     driver: { command: program?.command },
+    actionNames: project.spec.actionNames,
   };
   const { root, pathInRepository } = locateInRepository(process.cwd());
   const name = ["conformance", ...pathInRepository.split("/").filter((part) => part !== "")].join("-");
@@ -68,10 +70,11 @@ const renderLanguageFiles = (project: NewProject): readonly NewFile[] => {
     spec: rootModule,
     Spec: rootModule.charAt(0).toUpperCase() + rootModule.slice(1),
     libraries: libraries.length === 0 ? "" : `\n  libraries: ${JSON.stringify(libraries)},`,
+    actionNames: spec.actionNames === undefined ? "" : `\n  actionNames: "${spec.actionNames}",`,
     specFile: escapeString(specFile),
     cfgFile: escapeString(cfgFile),
     variables: spec.model.variables.map(({ name }) => name).join(", "),
-    types: generateSpecTypes(spec, null, language).trimEnd(),
+    types: generateSpecTypes(withActionNames(spec, "inner"), null, language).trimEnd(),
     ...scaffold.values,
   };
   const actions = [...actionsOfSpec(spec)].map(([name, parameters], index) => ({

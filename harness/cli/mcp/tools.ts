@@ -4,6 +4,7 @@ import * as z from "zod";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import type { StateChange, State } from "../../debug/protocol.ts";
 import type { Debugger } from "../../debug/debugger.ts";
+import { isPathFileName, readPathFile } from "../../replay/simulation/pathFile.ts";
 import { isInside, realPath } from "../../files.ts";
 import { formatCoverage } from "../../report/coverageText.ts";
 import { pluralize, truncateText, truncateAroundDifference } from "../../text.ts";
@@ -94,11 +95,15 @@ type CommandOptions = CommonOptions & Pick<ToolArguments, "merge">;
 const createCommandRunner = (options: CommonOptions, root: string, tempDirectory: string) => {
   let requestCount = 0;
   return async (
-    { paths = [], cfg, merge }: ToolArguments,
+    { paths = [], cfg, merge, path: pathText }: ToolArguments,
     command: (paths: readonly string[], options: CommandOptions) => Promise<CommandResult>,
     toResponse: (result: CommandResult) => ToolResponse = resultToResponse,
   ): Promise<ToolResponse> => {
-    await requireInsideProject(root, [...paths, ...(cfg === undefined ? [] : [cfg])]);
+    // An earlier request may have saved the path in its run directory.
+    const pathFiles = (await filesOfPath(pathText)).filter(
+      (file) => !isInside(tempDirectory, path.resolve(file)),
+    );
+    await requireInsideProject(root, paths.concat(cfg ?? [], pathFiles));
     requestCount += 1;
     rmSync(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)), {
       recursive: true,
@@ -126,6 +131,13 @@ const createEventInspector =
       context.signal.removeEventListener("abort", stop);
     }
   };
+
+/** Returns the file that a test path names, if any, and the files that this file refers to. */
+const filesOfPath = async (text: string | undefined): Promise<readonly string[]> => {
+  if (!isPathFileName(text)) return [];
+  const saved = await readPathFile(text);
+  return saved.ok ? [text, saved.value.specFile, saved.value.cfgFile] : [text];
+};
 
 /**
  * Fails with USE072 unless every file that the paths resolve to is inside `root`, also after following

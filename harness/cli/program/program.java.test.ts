@@ -151,7 +151,11 @@ test.skipIf(process.platform === "win32")(
   "fails when the output cannot be written",
   { tags: "nightly" },
   async () => {
-    const good = path.join(tempDir, "good.ndjson");
+    await write("Ticker2.cfg", "INIT Init\nNEXT Next\n");
+    const good = await write(
+      "tick.ndjson",
+      '{"format":"tla-trace","version":1,"spec":"Ticker"}\n{"seq":1,"action":"Tick","state":{"x":1}}\n',
+    );
     const check = `check ${good} --spec ${tempDir}/Ticker.tla --cfg ${tempDir}/Ticker2.cfg`;
     const runInShell = async (line: string): Promise<readonly [number, string]> => {
       const cli = `"${process.execPath}" "${packageFile("dist", "cli.js")}"`;

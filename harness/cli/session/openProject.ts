@@ -24,6 +24,8 @@ interface OpenOptions<Input> {
    * anything starts.
    */
   readonly resolveInput?: (project: Project) => Input | Promise<Input>;
+  /** The spec and cfg to use unless `--cfg` is given. */
+  readonly model?: Pick<Project, "specFile" | "cfgFile">;
   /** Returns a reader that prefetches the input while SANY parses the spec. */
   readonly prefetch?: (input: Input) => Pick<Prefetcher, "start" | "stop"> | undefined;
 }
@@ -43,12 +45,16 @@ export const openProject = async <Input = undefined>(
   command: string,
   options: CommonOptions,
   context: CommandContext,
-  { purpose, resolveInput, prefetch }: OpenOptions<Input>,
+  { purpose, resolveInput, model, prefetch }: OpenOptions<Input>,
 ): Promise<OpenedProject<Input>> => {
   const configuredProject = await selectProject(options);
   const usesDefaultGraph = purpose === "graph" && options.cfg === undefined;
   const replayModel = usesDefaultGraph ? configuredProject.models.find(({ replay }) => replay) : undefined;
-  const project = { ...configuredProject, cfgFile: replayModel?.cfgFile ?? configuredProject.cfgFile };
+  const project = {
+    ...configuredProject,
+    cfgFile: replayModel?.cfgFile ?? configuredProject.cfgFile,
+    ...(usesDefaultGraph && model && { specFile: model.specFile, cfgFile: model.cfgFile }),
+  };
   const { input } = allOrFail({
     limits: await catchProblems(() => parseLimits(options)),
     input: await catchProblems(() => resolveInput?.(project) as Input),
@@ -179,6 +185,7 @@ const projectFromCommandLine = async (
     driver: null,
     mutants: {},
     types: null,
+    regressions: null,
     witnesses: 0,
     slow: false,
     acknowledge,

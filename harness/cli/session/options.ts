@@ -3,6 +3,7 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { SpecFiles, TraceReport } from "../../check/checkReport.ts";
 import type { ValidationResult } from "../../check/result/validationResult.ts";
+import type { SimulationResult } from "../../replay/simulation/simulationReport.ts";
 import type { ReplayShardResult } from "../../replay/shardResult.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
 import type { Behaviour } from "../../report/behaviour/behaviour.ts";
@@ -105,6 +106,7 @@ export type ShardFindings =
       readonly part: ReplayShardResult;
       readonly remarks: Pick<ReplayReport, "warnings" | "errors" | "further" | "spec">;
     }
+  | { readonly kind: "simulation"; readonly part: SimulationResult }
   /** `units` lists the work units of all shards, in order. */
   | { readonly kind: "run"; readonly report: RunReport; readonly units: readonly string[] }
   /** The complete result of a command that cannot be sharded. */
@@ -179,3 +181,9 @@ export const parsePositiveInteger = (
 
 /** The maximum length of one random behaviour or walk. */
 export const MAX_RANDOM_DEPTH = 10_000;
+
+const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };
+
+/** Converts a duration such as `90s`, `10m` or `1h` to seconds. Returns NaN for any other text. */
+export const parseDuration = (text: string): number =>
+  Number(/^[1-9]\d{0,5}(?=.$)/.exec(text)?.[0]) * (UNIT_SECONDS[text.slice(-1)] ?? NaN);

@@ -204,7 +204,9 @@ export const openResultCache = async (toolchain: Toolchain, env: Environment, se
     graphs: (spec: LoadedSpec, limits: GraphLimits): GraphCacheEntry | undefined => {
       const context = contextKeyFor(spec, { coverage: false });
       if (context === undefined) return undefined;
-      const [key, completeKey] = [digestOf("graph", context, limits), digestOf("graph", context, NO_LIMITS)];
+      const keyFor = (bounds: GraphLimits): string =>
+        digestOf("graph", context, spec.actionNames ?? "inner", bounds);
+      const [key, completeKey] = [keyFor(limits), keyFor(NO_LIMITS)];
       return {
         get: async () => {
           const graph = await graphs.get(completeKey);

@@ -10,7 +10,7 @@ import {
   type DriverContext,
 } from "./driverContext.ts";
 import { loadDriver, type LoadedDriver, type DriverOptions } from "./loadDriver.ts";
-import { plainArgs, plainState } from "./plainValue.ts";
+import { plainArgs, stateJson } from "./plainValue.ts";
 import { selectOutputLines } from "./driverOutput.ts";
 import { createRequestPipeline } from "./requestPipeline.ts";
 import { resolveCommand } from "./resolveCommand.ts";
@@ -193,12 +193,12 @@ const createSystem = (
       pipeline.prefetch(function* () {
         for (const request of requests())
           yield "start" in request
-            ? { kind: "start", text: JSON.stringify(plainState(request.start)) }
+            ? { kind: "start", text: stateJson(request.start) }
             : toRequest(request.step);
       }, isCertain),
     begin: ({ mode, state }) => {
       [currentState, history] = [undefined, []];
-      const { refused } = send({ kind: mode, text: JSON.stringify(plainState(state)) }, null);
+      const { refused } = send({ kind: mode, text: stateJson(state) }, null);
       if (refused !== undefined)
         context.fail("DRV004", `the driver rejected the ${mode} request: ${refused}`);
     },
@@ -247,7 +247,7 @@ const FIXES = { startFailed: {}, exited: FIX_DRIVER_FAILURE, timeout: {}, protoc
 const stepRequest = ({ action, args, after }: SpecStep, isNondeterministic: boolean): DriverRequest => {
   const step = { action, args: plainArgs(args) };
   if (after !== undefined && isNondeterministic)
-    return { kind: "step", text: JSON.stringify({ ...step, after: plainState(after) }) };
+    return { kind: "step", text: `${JSON.stringify(step).slice(0, -1)},"after":${stateJson(after)}}` };
   const cached = requestCache.get(args);
   if (cached?.action === action) return cached.request;
   const request: DriverRequest = { kind: "step", text: JSON.stringify(step) };

@@ -155,7 +155,7 @@ const parseVariable = (rawValue: unknown, { modelValues }: DriverSpecInfo, name:
  */
 const parsePerformed = (result: object, requested: SpecAction, { spec, fail }: DriverContext): SpecAction => {
   const { action = requested.action, args }: { readonly action?: unknown; readonly args?: unknown } = result;
-  if (typeof action !== "string" || !spec.actions.includes(action))
+  if (typeof action !== "string" || (action !== requested.action && !spec.actions.includes(action)))
     return fail("DRV004", `perform reported ${describeAction(action)}, which is not an action of the spec`, {
       repair: `The actions are ${spec.actions.join(", ")}.`,
     });

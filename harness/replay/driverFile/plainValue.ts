@@ -157,6 +157,14 @@ export const plainState = (state: SpecState): PlainState => {
   return latest.plain;
 };
 
+const valueJson = memoizeByIdentity((value: TlaValue): string => JSON.stringify(toItf(value)));
+
+/** Serializes a state for a driver process. Successive states share most of their values. */
+export const stateJson = memoizeByIdentity(
+  (state: SpecState): string =>
+    `{${Array.from(state, ([name, value]) => `${JSON.stringify(name)}:${valueJson(value)}`).join()}}`,
+);
+
 /** A one-entry cache, which suffices because all disabled steps of a state are requested consecutively. */
 let latest: { readonly state?: SpecState; readonly plain: PlainState } = { plain: {} };
 

@@ -19,7 +19,7 @@ export type ResponseReader = (text: string, step: SpecStep | null, onError?: () 
  * `deviations` collects the known deviations that the driver has reported so far.
  */
 export const createResponseReader = (context: DriverContext) => {
-  const cache = new Map<string, DriverResponse>();
+  let [cache, cachedLength] = [new Map<string, DriverResponse>(), 0];
   const deviations: Deviation[] = [];
   const read: ResponseReader = (text, step, onError) => {
     const cached = cache.get(text);
@@ -56,13 +56,16 @@ export const createResponseReader = (context: DriverContext) => {
           ? parseStepResponse(refused ?? omitEmptyArgs(instead) ?? true, requested, context)
           : { kind: "taken", action: requested.action, args: requested.args, deviation },
     };
-    if (cache.size < MAX_CACHED) cache.set(text, response);
+    cachedLength += text.length;
+    if (cachedLength > MAX_CACHED_LENGTH) [cache, cachedLength] = [new Map<string, DriverResponse>(), 0];
+    cache.set(text, response);
     return response;
   };
   return { read, deviations };
 };
 
-const MAX_CACHED = 200_000;
+/** The total length of the cached responses. A simulation meets new states without end. */
+const MAX_CACHED_LENGTH = 16_000_000;
 
 const FIELDS = ["error", "refused", "state", "instead", "deviates"];
 

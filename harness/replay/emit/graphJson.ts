@@ -99,7 +99,7 @@ function* stepTableLines(
  * Computes a 32-bit FNV-1a hash, which takes five lines in any language. Carriage returns are skipped because
  * Git may convert line endings.
  */
-const checksum = (bytes: Uint8Array): string => {
+export const checksum = (bytes: Uint8Array): string => {
   let sum = 0x811c9dc5;
   for (const byte of bytes) if (byte !== 13) sum = Math.imul(sum ^ byte, 0x01000193);
   return (sum >>> 0).toString(16).padStart(8, "0");

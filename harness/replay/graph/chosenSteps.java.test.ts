@@ -11,10 +11,10 @@ import { suiteFileName } from "../emit/suite.ts";
 import { writeSuite } from "../emit/writeSuite.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
 import { pathText, parsePath } from "../pathText.ts";
-import { behaviourToGraph, labelInstances } from "../random/behaviourReplay.ts";
+import { behaviourGraph } from "../simulation/behaviourGraph.ts";
 import { openGraph } from "./graph.ts";
 import { openGraphStore, type CachedGraph } from "./graphStore.ts";
-import { simulateSpec } from "./simulate/simulate.ts";
+import { withGenerator } from "../simulation/generator.ts";
 import { requestedStep, atEdge, labelOf, stepOf, type GraphLabel, type StateGraph } from "./stateGraph.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "chosen-"));
@@ -174,11 +174,9 @@ describe.skipIf(!toolchain.ok)("state-dependent arguments", () => {
     async (name) => {
       const { spec, session } = await loadFixture(name);
       const graphs: StateGraph[] = [];
-      const request = { behaviours: 20, depth: 10, seed: 1 };
-      await simulateSpec(spec, session, {
-        request,
-        consumer: (labels) => (behaviour) =>
-          void graphs.push(behaviourToGraph(behaviour, labelInstances(labels))),
+      await withGenerator(spec, { ...session, seed: 1 }, async ({ walk, model }) => {
+        for (let number = 1; number <= 20; number += 1)
+          graphs.push(behaviourGraph(await walk({ number, length: 10 }), model.labels).graph);
       });
       expect(graphs).toHaveLength(20);
       graphs.forEach(expectCompleteArguments);

@@ -7,7 +7,7 @@ import {
   type ActionOccurrence,
   type Binder,
 } from "../../spec/actionContext.ts";
-import { unfoldNext } from "../../spec/actions.ts";
+import { unfoldNamed } from "../../spec/actionNames.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames, type ModelValueNames } from "../../spec/moduleText.ts";
 import { printValue, type TlaValue } from "../../spec/value.ts";
@@ -118,7 +118,7 @@ interface Disjunct extends Pick<ActionInstance, "unfolded"> {
 /** Creates the initial record for each disjunct. Those in `skipped` get no arguments. */
 const createDisjuncts = (spec: LoadedSpec, skipped: ReadonlySet<ActionOccurrence>): readonly Disjunct[] => {
   // Unfolding into the actions also exposes their internal choices.
-  const unfoldedOccurrences = leafOccurrences({ shape: unfoldNext(spec.behaviour.next, spec.model, true) });
+  const unfoldedOccurrences = leafOccurrences({ shape: unfoldNamed(spec, true) });
   return leafOccurrences(spec).map((occurrence, index) => {
     const candidate = unfoldedOccurrences[index];
     const unfolded =

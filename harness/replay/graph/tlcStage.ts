@@ -45,14 +45,8 @@ export const runStage = async (
         ? failure(falseAssumptionProblem(outcome.message, spec.specFile))
         : stoppedWith(unfinishedProblem(outcome.message, runDir));
     case "evaluation": {
-      const error = toEvaluationError(outcome, spec);
-      const text = `${describeEvaluationError(error)}${stateText(error)}`;
-      const problem = unfinishedProblem(
-        text,
-        runDir,
-        isDiskFull(outcome.message) ? FIX_DISK_SPACE : FIX_EVALUATION,
-      );
-      return stoppedWith({ ...problem, ...errorLocation(spec, error) });
+      const problem = evaluationProblem(toEvaluationError(outcome, spec), spec, runDir);
+      return stoppedWith(isDiskFull(outcome.message) ? { ...problem, repair: FIX_DISK_SPACE } : problem);
     }
     case "stopped": {
       const isOutOfResources = outcome.stopCause === "timeout" || outcome.stopCause === "outOfMemory";
@@ -72,6 +66,16 @@ export const unfinishedProblem = (message: string, runDir: string, repair = FIX_
   file: runDir,
   message,
   repair,
+});
+
+/** Creates the problem for an evaluation error. `file` is used if the error has no location in the spec. */
+export const evaluationProblem = (
+  error: EvaluationError,
+  spec: LoadedSpec,
+  file = spec.specFile,
+): Problem => ({
+  ...unfinishedProblem(`${describeEvaluationError(error)}${stateText(error)}`, file, FIX_EVALUATION),
+  ...errorLocation(spec, error),
 });
 
 const FIX_RESOURCES = "Use smaller constants, or raise --timeout and --memory.";

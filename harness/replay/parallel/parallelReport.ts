@@ -7,7 +7,8 @@ import { comparedPart, projectionDifferences } from "../compare.ts";
 import { labelOf, type StateGraph } from "../graph/stateGraph.ts";
 import type { SpecState } from "../driver.ts";
 import { labelsAlong, pathText, statesAlong } from "../pathText.ts";
-import type { ReplayFailure, ReplayReport } from "../replayReport.ts";
+import type { ReplayFailure, ReplayReport, ReplayResult } from "../replayReport.ts";
+import { decideVerdict } from "../replayVerdict.ts";
 import type { TestPath } from "../testPath.ts";
 import type { RaceSearchResult } from "./findRaces.ts";
 import { formatGroup, formatConcurrentPath } from "./concurrentPath.ts";
@@ -19,7 +20,7 @@ import { rejectionAt, toSequentialPath, type RaceViolation } from "./groupRunner
  * The JSON document of `tla-conformance replay --parallel`. Keys shared with ReplayReport have the same
  * meaning.
  */
-export interface ParallelReport extends Pick<ReplayReport, "command" | "verdict" | "states" | "edges"> {
+export interface ParallelReport extends ReplayResult, Pick<ReplayReport, "states" | "edges"> {
   readonly spec: SpecFiles;
   readonly parallel: Pick<RaceSearchResult, "groups" | "runs" | "open" | "astray"> & {
     readonly seed: number;
@@ -27,13 +28,8 @@ export interface ParallelReport extends Pick<ReplayReport, "command" | "verdict"
     readonly isAborted: boolean;
   };
   readonly failures: readonly ParallelFailure[];
-  /** The number of failed runs, including similar ones. */
-  readonly failuresTotal: number;
   /** The variables that were compared. */
   readonly compared: readonly string[];
-  readonly warnings: readonly Problem[];
-  readonly errors?: readonly Problem[];
-  readonly durationMs: number;
 }
 
 /** A failure whose `path` ends with the concurrent steps, joined by `|`. */
@@ -98,7 +94,7 @@ export const parallelReport = (
   });
   return {
     command: "replay",
-    verdict: kinds.length > 0 ? "diverges" : problems.length === 0 ? "conforms" : "inconclusive",
+    verdict: decideVerdict({ failures: kinds.length, tested: runs, isComplete: problems.length === 0 }),
     states: graph.states,
     edges: graph.edges,
     parallel: { groups, runs, open, astray, seed, isAborted },

@@ -1,15 +1,15 @@
 import { pathToFinding, labelsAlong, pathText, statesAlong } from "../pathText.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { StateGraph } from "../graph/stateGraph.ts";
-import type { Verdict } from "../../verdict.ts";
-import type { ReplayFailure, ReplayReport } from "../replayReport.ts";
+import type { ReplayFailure, ReplayReport, ReplayResult } from "../replayReport.ts";
+import { decideVerdict } from "../replayVerdict.ts";
 import type { RandomWalks, ShrunkDifference, WalksOptions } from "./randomWalks.ts";
 
 /**
  * The JSON document of `tla-conformance replay --random`. Keys shared with ReplayReport have the same
  * meaning.
  */
-export interface RandomReport extends Pick<ReplayReport, "command" | "verdict" | "states" | "edges"> {
+export interface RandomReport extends ReplayResult, Pick<ReplayReport, "states" | "edges"> {
   /** The number of edges that some random walk took. */
   readonly edgesCovered: number;
   /** The number of random walks. */
@@ -22,8 +22,6 @@ export interface RandomReport extends Pick<ReplayReport, "command" | "verdict" |
   /** The statistics of the random walks. `wanted` is the number of walks requested. */
   readonly random: Omit<RandomWalks, "difference"> &
     Pick<WalksOptions, "length" | "seed"> & { readonly wanted: number };
-  readonly warnings: readonly Problem[];
-  readonly durationMs: number;
 }
 
 interface RandomFailure extends ReplayFailure {
@@ -50,9 +48,15 @@ export const randomReport = (
   const { walks: requested, length, seed } = run.options;
   const { difference, ...stats } = result;
   const { refused, excused, exempt, ignored } = result.asked;
+  const failures = difference === null ? [] : [toFailure(graph, difference, run.commands)];
+  const warnings = randomWarnings(result, requested);
   return {
     command: "replay",
-    verdict: randomVerdict(result),
+    verdict: decideVerdict({
+      failures: failures.length,
+      tested: result.steps,
+      isComplete: warnings.length === 0,
+    }),
     states: graph.states,
     edges: graph.edges,
     edgesCovered: result.edgesTaken,
@@ -60,16 +64,12 @@ export const randomReport = (
     steps: result.steps,
     negative: { checked: refused + excused + exempt + ignored, excused, exempt, ignored },
     deviations: [],
-    failures: difference === null ? [] : [toFailure(graph, difference, run.commands)],
+    failures,
+    failuresTotal: failures.length,
     random: { ...stats, length, seed, wanted: requested },
-    warnings: randomWarnings(result, requested),
+    warnings,
     durationMs: run.durationMs,
   };
-};
-
-const randomVerdict = ({ difference, stopped, steps, open }: RandomWalks): Verdict => {
-  if (difference !== null) return "diverges";
-  return stopped === null && steps > 0 && open === 0 ? "conforms" : "inconclusive";
 };
 
 const toFailure = (

@@ -1,7 +1,7 @@
 import type { CheckReport } from "../../check/checkReport.ts";
 import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
-import type { ReplayReport } from "../../replay/replayReport.ts";
+import type { ReplayReport, ReplayResult } from "../../replay/replayReport.ts";
 import { toDisplayPath } from "./displayPath.ts";
 import { type Case, type Cases, makeNamesUnique } from "./case.ts";
 import { groupByCause, buildExplainCommand, formatTimeline, formatTrace } from "../checkText.ts";
@@ -39,7 +39,7 @@ const extractCases = (report: Report): readonly Case[] => {
   if ("models" in report) return report.models.map((model) => toModelCase("models", model));
   if (report.command === "check" && "checks" in report)
     return report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check));
-  if ("deviations" in report || "parallel" in report) return toReplayCases("replay", report);
+  if (report.command === "replay" && "failures" in report) return toReplayCases("replay", report);
   return report.command === "check" && "traces" in report ? toTraceCases("traces", report) : [];
 };
 
@@ -66,6 +66,7 @@ const toProjectCases = (project: ProjectReport): readonly Case[] => {
     ...model.models.map((modelResult) => toModelCase(`${name}: models`, modelResult)),
     ...(check === null ? [] : toTraceCases(`${name}: traces`, check)),
     ...replays.flatMap((replay) => toReplayCases(`${name}: replay ${replay.name}`, replay)),
+    ...(project.regressions ?? []).flatMap((replay) => toReplayCases(`${name}: regression tests`, replay)),
     ...failures.map((message) => createSystemFailure(`${name}: recording`, message, model)),
     ...listSelfTestFailures(selfTest, skippedModelCount).map((message) =>
       createSystemFailure(`${name}: self-test`, message, model),
@@ -138,17 +139,22 @@ const toModelCase = (suite: string, model: ModelResult): Case => {
 /** Returns one case if there are no failures, and otherwise one case per kind of failure. */
 const toReplayCases = (
   suite: string,
-  replay:
-    | Pick<ReplayReport, "verdict" | "failures" | "edges" | "edgesCovered" | "warnings" | "spec">
-    | ParallelReport,
+  replay: ReplayResult &
+    (
+      | Pick<ReplayReport, "edges" | "edgesCovered">
+      | Pick<ParallelReport, "parallel">
+      | { readonly path: string; readonly file?: string }
+    ),
 ): readonly Case[] => {
-  const { verdict, failures, edges, warnings, spec } = replay;
+  const { verdict, failures, warnings, spec } = replay;
   if (failures.length === 0) {
-    const message = verdict === "conforms" ? "" : (warnings[0]?.message ?? "not every step was tested");
+    const message = verdict === "conforms" ? "" : (warnings[0]?.message ?? "see the text report for details");
     const name =
       "parallel" in replay
         ? `${replay.parallel.groups} groups of concurrent steps`
-        : `${replay.edgesCovered} of ${edges} steps`;
+        : "path" in replay
+          ? (replay.file ?? "one path")
+          : `${replay.edgesCovered} of ${replay.edges} steps`;
     return [{ suite, name, verdict, message, details: [] }];
   }
   return failures.map((failure) => {

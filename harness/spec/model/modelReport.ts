@@ -20,6 +20,8 @@ export interface ModelResult {
    * stuttering forever.
    */
   readonly lassoTo?: number | "stuttering";
+  /** The saved counterexample, and the command that runs it against the implementation. */
+  readonly replay?: { readonly file: string; readonly command: string };
   /** The reason why the verdict is inconclusive, or why the result is not the expected one. */
   readonly reason?: string;
   /** The result that the target expects, unless it expects everything to hold. */

@@ -136,7 +136,7 @@ public final class Evaluator {
       for (int i = 0; i < found.size(); i++) {
         if (!add(result, from, found.elementAt(i), null)) continue;
         if (result.labels != null) result.labels.add(labelled.get(i));
-        if (result.branches != null) result.branches.add(branchesIn(found.elementAt(i)));
+        if (result.branches != null) result.branches.add(branchesIn(found.elementAt(i), batch.marks));
       }
     } catch (SearchModule.Failure failure) {
       result.failure = failure;
@@ -148,9 +148,9 @@ public final class Evaluator {
     return result;
   }
 
-  private List<Integer> branchesIn(TLCState state) {
-    List<Integer> branches = new ArrayList<>(batch.marks.length);
-    for (UniqueString mark : batch.marks) {
+  static List<Integer> branchesIn(TLCState state, UniqueString[] marks) {
+    List<Integer> branches = new ArrayList<>(marks.length);
+    for (UniqueString mark : marks) {
       IntValue branch = (IntValue) state.lookup(mark);
       if (branch != null && branch.val > 0) branches.add(branch.val);
     }
@@ -194,7 +194,7 @@ public final class Evaluator {
   }
 
   /** The return type of this method differs between the builds of TLC, so it cannot be called directly. */
-  private static void setPredecessor(TLCState state, TLCState predecessor) {
+  static void setPredecessor(TLCState state, TLCState predecessor) {
     try {
       TLCState.class.getMethod("setPredecessor", TLCState.class).invoke(state, predecessor);
     } catch (ReflectiveOperationException error) {
@@ -202,7 +202,7 @@ public final class Evaluator {
     }
   }
 
-  private static Value valueOf(UniqueString variable, TLCState state) {
+  static Value valueOf(UniqueString variable, TLCState state) {
     Value value = (Value) state.lookup(variable);
     if (value != null) return value;
     throw new IllegalStateException(

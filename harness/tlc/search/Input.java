@@ -7,6 +7,7 @@ import java.util.Map;
 import tlc2.module.TLC;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
@@ -24,10 +25,14 @@ final class Input {
   /** The values of TRUE and FALSE, of model values and of long strings, by their names. */
   private final Map<String, Value> named = new HashMap<>();
 
-  Input(String text, RecordValue names) {
+  Input(String text) {
     this.text = text;
     named.put("TRUE", BoolValue.ValTrue);
     named.put("FALSE", BoolValue.ValFalse);
+  }
+
+  Input(String text, RecordValue names) {
+    this(text);
     for (int i = 0; i < names.names.length; i++) named.put(names.names[i].toString(), names.values[i]);
   }
 
@@ -82,6 +87,7 @@ final class Input {
     Value[] operands = skip("(") ? values(")") : null;
     if (word.equals("Conf_Below")) return IntValue.gen(-1 - ((IntValue) operands[0]).val);
     if (word.equals("Conf_Text")) return TLC.ToString(operands[0]);
+    if (word.equals("Conf_Model")) return ModelValue.make(((StringValue) operands[0]).val.toString());
     if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
     if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
     throw new IllegalStateException("the input of the search has the unknown name " + word);

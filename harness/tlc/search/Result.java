@@ -290,18 +290,10 @@ final class Result {
   private void addFailure(Search search) {
     Node node = search.failure.node;
     SearchModule.Failure failure = search.failure.successors.failure;
-    Throwable cause = failure.getCause();
-    Map<String, Object> found =
-        object("message", cause instanceof StackOverflowError ? cause.toString() : String.valueOf(cause.getMessage()),
-            "locations", search.evaluator.batch.module.locationsOf(failure));
-    List<Object> values = new ArrayList<>();
-    if (failure.query != null && failure.query.from != null)
-      for (util.UniqueString variable : search.evaluator.batch.variables)
-        values.add(String.valueOf(failure.query.from.lookup(variable)));
-    else if (node != null)
-      for (Object value : node.state.values) values.add(value.toString());
-    found.put("values", values);
+    Batch batch = search.evaluator.batch;
+    Map<String, Object> found = batch.module.describe(failure, batch.variables);
     if (node != null) {
+      if (failure.query == null || failure.query.from == null) found.put("values", List.of(node.state.values));
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
       found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly",
           search.firstFailure == node.depth()));

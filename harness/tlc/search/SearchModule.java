@@ -1,7 +1,9 @@
 package conformance;
 
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import tla2sany.semantic.OpDefNode;
 import tlc2.TLCGlobals;
 import tlc2.tool.Action;
@@ -12,8 +14,9 @@ import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.util.IdThread;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
-/** The generated module (searchModule.ts), as TLC has loaded it. All evaluation goes through this class. */
+/** The generated module of a search or simulation, as TLC has loaded it. All evaluation goes through this class. */
 final class SearchModule {
   /** Thrown if TLC fails to evaluate an expression or action. */
   static final class Failure extends RuntimeException {
@@ -44,7 +47,7 @@ final class SearchModule {
   }
 
   private final Tool tool = (Tool) TLCGlobals.mainChecker.tool;
-  private final Map<String, Action> actions = new HashMap<>();
+  private final Map<String, Action> actions = new ConcurrentHashMap<>();
 
   /** Overrides the value of a definition without parameters, in the same way as TLC stores the values of constants. */
   void define(String name, Value value) {
@@ -63,10 +66,20 @@ final class SearchModule {
     return (StateVec) evaluate(new Query(name, from, null, given), tool);
   }
 
+  /** Returns the fields of an `EvaluationFailure` (runModule.ts). */
+  Map<String, Object> describe(Failure failure, UniqueString[] variables) {
+    Throwable cause = failure.getCause();
+    List<String> values = new ArrayList<>();
+    if (failure.query != null && failure.query.from != null)
+      for (UniqueString variable : variables) values.add(String.valueOf(failure.query.from.lookup(variable)));
+    String message = cause instanceof Error || cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    return Result.object("message", message, "locations", locationsOf(failure), "values", values);
+  }
+
   /**
    * Returns TLC's list of the nested expressions in which an evaluation failed. Only a slower evaluator records them.
    */
-  String locationsOf(Failure failure) {
+  private String locationsOf(Failure failure) {
     if (failure.query == null || failure.getCause() instanceof StackOverflowError) return "";
     CallStackTool recording = new CallStackTool(tool);
     try {

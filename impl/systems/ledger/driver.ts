@@ -18,7 +18,7 @@ import {
   type World,
 } from "../../cluster/world.ts";
 import { appendRecord, truncateLog, emptyLog, toRecord } from "../../ledger/log.ts";
-import { createLedger } from "../../ledger/step.ts";
+import { createLedger, isRunning } from "../../ledger/step.ts";
 import type {
   LedgerAction,
   LedgerEvent,
@@ -45,8 +45,8 @@ export const ledgerDriver = (step: LedgerStepFunction): PlainDriver<World<Standa
       const { action, world: after } = outcome;
       if (action === null) return `the ledger ignored the input for ${specAction}`;
       // Only the cluster can distinguish a power failure from a crash.
-      const name = action.name === "Crash" ? specAction : action.name;
-      return { world: after, action: name, args: actionArguments(action, numbering(world.nodes)) };
+      if (action.name === "Crash") return { world: after, action: specAction, args };
+      return { world: after, action: action.name, args: actionArguments(action, numbering(world.nodes)) };
     },
     project,
     // An exhausted budget is the only guard that the implementation cannot know about.
@@ -166,9 +166,17 @@ const INPUTS: Readonly<Record<string, Input>> = {
   UnassignQueue: eventInput(({ queue }) => ({ kind: "unassign", queue })),
   SetQuorum: eventInput(({ quorum }) => ({ kind: "setQuorum", quorum })),
   Rollover: eventInput(() => ({ kind: "rollover" })),
-  ApplyNodeUnavailable: (world, { i, j }, core) =>
-    closeEndpoint(world, { node: i, peer: j }, { now: 0, core }),
-  ApplyNodeAvailable: (world, { i, j }, core) => openEndpoint(world, { node: i, peer: j }, { now: 0, core }),
+  ApplyNodeUnavailable: (world, { i, j }, core) => {
+    const outcome = closeEndpoint(world, { node: i, peer: j }, { now: 0, core });
+    // In the spec, the connections of a ledger that has terminated itself can close one by one before Crash.
+    // Only the network takes part in that step.
+    return outcome === undefined || isRunning(stateOf(world, i))
+      ? outcome
+      : { ...outcome, action: { name: "ApplyNodeUnavailable", args: { i, j } } };
+  },
+  // The simulated network does not know that a terminated ledger accepts no connections.
+  ApplyNodeAvailable: (world, { i, j }, core) =>
+    isRunning(stateOf(world, j)) ? openEndpoint(world, { node: i, peer: j }, { now: 0, core }) : undefined,
   LinkDown: (world, { i, j }) => (i === j ? undefined : linkDown(world, i, j)),
   Crash: (world, { i }, core) => crash(world, i, { core }),
   PowerFailure: (world, { i, lost }, core) =>

@@ -2,7 +2,7 @@ import { defineConfig } from "tla-conformance";
 
 export default defineConfig({
   spec: "{{specFile}}",
-  cfg: "{{cfgFile}}",{{libraries}}
+  cfg: "{{cfgFile}}",{{libraries}}{{actionNames}}
   // Traces to validate (recorded by {{code}}/{{trace}}.js):
   // traces: ["traces"],
   // The driver for model-based testing. Uncomment this once you have implemented it:

@@ -3,7 +3,7 @@ import type { {{spec}} } from "./{{code}}/{{specTypes}}.js";
 
 export default defineConfig<{{spec}}>({
   spec: "{{specFile}}",
-  cfg: "{{cfgFile}}",{{libraries}}
+  cfg: "{{cfgFile}}",{{libraries}}{{actionNames}}
   types: "{{code}}/{{specTypes}}.ts",
   // Traces to validate (recorded by {{code}}/{{trace}}.ts):
   // traces: ["traces"],

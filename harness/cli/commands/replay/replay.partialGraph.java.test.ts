@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { packageFile } from "../../../files.ts";
-import type { SimulationReplayReport } from "../../../replay/random/simulationReplayReport.ts";
+import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { findToolchain } from "../../../tlc/toolchain.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
@@ -46,6 +46,6 @@ describe.skipIf(!toolchain.ok)("replay of a partial state graph", () => {
     expect(failure?.path.at(-1)).toMatch(/^Seal\(/);
 
     const rerun = await runReplay(parseOptions(failure?.command ?? ""));
-    expect((rerun.json as SimulationReplayReport).failures[0]?.path).toEqual(failure?.path);
+    expect((rerun.json as SimulationReplayReport).failures[0]?.path).toEqual(failure?.shortest);
   }, 120_000);
 });

@@ -12,7 +12,8 @@ import { replayUntilStopped, replayWith, type ReplayOptions } from "../../../rep
 import { buildReplayReport, type ReplayShardResult } from "../../../replay/shardResult.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
-import { formatPathReport, formatReplayReport } from "../../../report/replayText.ts";
+import { formatPathReport } from "../../../report/pathText.ts";
+import { formatReplayReport } from "../../../report/replayText.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { problemLines } from "../../../text.ts";
 import { applyAcknowledgements, warningLine } from "../../../warnings.ts";
@@ -38,12 +39,13 @@ import {
   validateDepthOption,
   formatReplayCommand,
   replayRandomWalks,
-  replaySimulation,
-  formatSimulateCommand,
   type ReplayCommandOptions,
   type ReplayJob,
 } from "./random.ts";
+import { openSavedPath, replaySavedPath } from "./savedPath.ts";
+import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { createGraphRequest } from "../../session/session.ts";
+import { specForDriver } from "../../session/specForDriver.ts";
 
 /**
  * Runs `tla-conformance replay`, which tests an implementation against a model's state graph, or against
@@ -51,21 +53,22 @@ import { createGraphRequest } from "../../session/session.ts";
  */
 export const replay = defineCommand(
   "replay",
-  async (options: ReplayCommandOptions, context: CommandContext) => {
+  async (givenOptions: ReplayCommandOptions, context: CommandContext) => {
+    const { saved, options } = await openSavedPath(givenOptions);
     const blobRequest = await prepareBlob("replay", [], options);
     // With `--parallel`, `--timeout` limits the search for races, and TLC keeps its default limit.
     const tlcOptions = options.parallel === true ? { ...options, timeout: undefined } : options;
     const openedProject = await openProject("replay", tlcOptions, context, {
       purpose: "graph",
+      model: saved,
       resolveInput: (project) => orFail(validateReplayOptions(project, options)),
     });
     const { mutant } = options;
-    const driverResult = await openDriver(openedProject.input, driverSpecInfo(openedProject.spec), {
-      ...context,
-      mutant,
-    });
+    const { project, input, session } = openedProject;
+    const spec = await specForDriver(openedProject.spec, { ...project, driver: input }, session);
+    const driverResult = await openDriver(input, driverSpecInfo(spec), { ...context, mutant });
     return withDriver(orFail(driverResult), (driver) =>
-      runReplay({ ...openedProject, driver, options, blobRequest }),
+      runReplay({ ...openedProject, spec, driver, options, blobRequest, saved }),
     );
   },
 );
@@ -161,7 +164,8 @@ const withError = (result: CommandResult, problem: Problem): CommandResult => ({
 const runReplay = defineCommand("replay", async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, driver, options } = job;
   const { simulate, random, path, parallel, mutant } = options;
-  if (simulate !== undefined) return replaySimulation(job);
+  if (simulate !== undefined) return replaySimulated(job);
+  if (job.saved !== undefined) return replaySavedPath(job.saved, job);
   if (random === undefined && path === undefined && parallel !== true) return replayFullGraph(job);
   const openedGraph = orFail(await openGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph } = openedGraph;

@@ -14,6 +14,7 @@ import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
+import { specForDriver } from "../../session/specForDriver.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
 import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
 import type { ReplayModel } from "./workUnits.ts";
@@ -26,13 +27,18 @@ export interface ModelGraph {
 }
 
 /** Builds the state graphs that replays and mutation testing use. */
-export const buildModelGraphs = async (models: readonly ReplayModel[], session: Session) => {
+export const buildModelGraphs = async (
+  project: Project,
+  models: readonly ReplayModel[],
+  session: Session,
+) => {
   const build = async ({ name, ...source }: ReplayModel): Promise<ModelGraph> => {
     const modelSession = { ...inSubdirectory(session, name), jobs: 1 };
     if (isAborted(session))
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
-    const spec = orFail(await openSpec(source, modelSession));
+    const loadedSpec = orFail(await openSpec(source, modelSession));
+    const spec = await specForDriver(loadedSpec, project, modelSession, runExclusively);
     const builtGraph = orFail(await buildGraph(spec, modelSession, createGraphRequest(spec, modelSession)));
     // An incomplete graph cannot show that an action is disabled.
     failOn(...builtGraph.problems);

@@ -18,6 +18,7 @@ import { openSession, type Session } from "../../session/session.ts";
 import { readReportText } from "../../session/userFiles.ts";
 import { hashFiles } from "../check/check.ts";
 import { findDrift, hasLinks } from "../drift.ts";
+import { findOutdatedGraphs } from "./outdatedGraphs.ts";
 import { runProject } from "./runProject.ts";
 import { findTraceFiles } from "./validateProject.ts";
 import { listWorkUnits } from "./workUnits.ts";
@@ -50,6 +51,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   );
   const projectReports = results.map(({ report }) => report);
   const errors = results.flatMap(({ problems }) => problems);
+  if (shard.index === 1) errors.push(...(await findOutdatedGraphs(projects)));
   // Checks that never started have no verdict, so an interruption must be reported explicitly.
   const interrupted = await isInterrupted(context.signal);
   if (interrupted && !errors.some(({ code }) => code === INTERRUPTED.code)) errors.push(INTERRUPTED);
@@ -146,6 +148,7 @@ const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verd
     model,
     check,
     replays,
+    regressions = [],
     selfTest,
     failures,
     notDeclared: unsetKeys,
@@ -163,7 +166,7 @@ const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verd
   const isInconclusive = (check === null && hasTraces && !isShard) || traceMutations?.killed === 0;
   return [
     ...model.models.flatMap(({ verdict }) => verdict ?? []),
-    ...replays.map(({ verdict }) => verdict),
+    ...[...replays, ...regressions].map(({ verdict }) => verdict),
     ...(check === null ? [] : [check.verdict ?? "inconclusive"]),
     ...(diverges ? (["diverges"] as const) : []),
     ...(isInconclusive ? (["inconclusive"] as const) : []),

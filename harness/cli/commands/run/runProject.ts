@@ -9,6 +9,7 @@ import type { Session } from "../../session/session.ts";
 import { hasCurrentTypes } from "../types.ts";
 import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { buildModelGraphs, replayGraphs } from "./replayModels.ts";
+import { replayRegressions } from "./replayRegressions.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
 import { NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
 import { selectModels, selectReplayModels, unitName, type ProjectTask } from "./workUnits.ts";
@@ -45,19 +46,19 @@ export const runProject = async (
   );
   // Mutation testing needs every graph, including those that other shards replay.
   const graphs = await buildModelGraphs(
+    project,
     selectReplayModels(project, models).filter((candidate) => hasReplay(candidate) || hasTask("mutants")),
     sessionFor("graph"),
   );
   const replays = await replayGraphs(project, graphs.values.filter(hasReplay), session);
+  const regressions = hasTask("regressions")
+    ? await replayRegressions(project, sessionFor("regressions"))
+    : null;
   const validation = hasTask("traces")
     ? await validateProject(project, settings, sessionFor("check"))
     : NOT_VALIDATED;
   const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
-  const {
-    mutants,
-    untried,
-    problems: mutantProblems,
-  } = hasTask("mutants")
+  const { problems: mutantProblems, ...mutationResults } = hasTask("mutants")
     ? await testMutants(project, { ...settings, graphs: graphs.values, spec, session: sessionFor("mutants") })
     : NO_MUTANTS;
   const typeProblems = hasTask("types") ? await checkGeneratedTypes(project, sessionFor("types")) : [];
@@ -69,7 +70,8 @@ export const runProject = async (
       failures,
       replays: replays.reports,
       replay: replays.reports[0] ?? null,
-      selfTest: { badTraces, mistakes, mutants, untried, ...(witnesses && { witnesses }) },
+      regressions: regressions?.reports,
+      selfTest: { badTraces, mistakes, ...mutationResults, ...(witnesses && { witnesses }) },
       notDeclared: listUnsetKeys(project),
       leftOut: project.models.length - models.length,
     },
@@ -79,6 +81,7 @@ export const runProject = async (
       typeProblems,
       graphs.problems,
       replays.problems,
+      regressions?.problems ?? [],
       validation.problems,
       mutantProblems,
     ].flat(),

@@ -1,9 +1,10 @@
 import path from "node:path";
 import type { WorkItem } from "../../../shard.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
+import { listRegressionFiles } from "./replayRegressions.ts";
 
 /** The work for one system that is neither model checking nor a replay. */
-export type ProjectTask = "traces" | "mutants" | "types";
+export type ProjectTask = "traces" | "mutants" | "types" | "regressions";
 
 /** Names the units of work that can be assigned to a shard. Shard results store these names. */
 export const unitName = {
@@ -32,6 +33,7 @@ export const listWorkUnits = (projects: readonly Project[], all: boolean): reado
       })),
       ...(traces.length === 0 && record === null ? [] : [taskUnit("traces", 30)]),
       ...(Object.keys(mutants).length === 0 ? [] : [taskUnit("mutants", 30)]),
+      ...(listRegressionFiles(project).length === 0 ? [] : [taskUnit("regressions", 5)]),
       ...(types === null ? [] : [taskUnit("types", 5)]),
     ];
   });

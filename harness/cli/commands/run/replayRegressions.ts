@@ -1,0 +1,76 @@
+import { readdirSync, statSync } from "node:fs";
+import path from "node:path";
+import { partitionResults, success, type Result } from "../../../../traces/problem.ts";
+import { groupItems } from "../../../collections.ts";
+import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
+import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
+import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { withGenerator } from "../../../replay/simulation/generator.ts";
+import { PATH_FILE_SUFFIX, readPathFile, type PathFile } from "../../../replay/simulation/pathFile.ts";
+import { replayPathFile, type PathFileReport } from "../../../replay/simulation/replayPathFile.ts";
+import { resolvePathFile, type ResolvedPath } from "../../../replay/simulation/resolvePathFile.ts";
+import { withDefaultSignalHandling } from "../../../tlc/shutdown.ts";
+import type { DriverReference, Project } from "../../config/project.ts";
+import { catchProblems, orFail } from "../../session/command.ts";
+import { openSpec } from "../../session/openProject.ts";
+import type { Session } from "../../session/session.ts";
+import { specForDriver } from "../../session/specForDriver.ts";
+import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
+
+/** Returns the saved failures of a system, relative to the current directory. */
+export const listRegressionFiles = ({ regressions, driver }: Project): readonly string[] =>
+  regressions === null ||
+  driver === null ||
+  statSync(regressions, { throwIfNoEntry: false })?.isDirectory() !== true
+    ? []
+    : readdirSync(regressions)
+        .filter((name) => name.endsWith(PATH_FILE_SUFFIX))
+        .sort()
+        .map((name) => path.relative(process.cwd(), path.join(regressions, name)));
+
+/** Runs the saved failures of a system as regression tests. The paths of one model share a TLC and a driver. */
+export const replayRegressions = async (project: Project, session: Session) => {
+  const { driver } = project;
+  const files = partitionResults(await Promise.all(listRegressionFiles(project).map(readPathFile)));
+  const results: Result<PathFileReport>[] = [];
+  for (const [index, paths] of groupItems(
+    files.values,
+    ({ specFile, cfgFile }) => `${specFile}\0${cfgFile}`,
+  ).entries()) {
+    if (driver === null || isAborted(session)) break;
+    const group = await catchProblems(() =>
+      replayPaths(paths, { ...project, driver }, inSubdirectory(session, String(index + 1))),
+    );
+    results.push(...(group.ok ? group.value : [group]));
+  }
+  const { values, problems } = partitionResults(results);
+  return { reports: values, problems: [...files.problems, ...problems] };
+};
+
+const replayPaths = async (
+  paths: readonly [PathFile, ...PathFile[]],
+  project: Project & { readonly driver: DriverReference },
+  session: Session,
+): Promise<readonly Result<PathFileReport>[]> => {
+  const [{ specFile, cfgFile }] = paths;
+  session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
+  const loaded = orFail(await openSpec({ specFile, cfgFile, libraries: project.libraries }, session));
+  const spec = await specForDriver(loaded, project, session, runExclusively);
+  const resolved = orFail(
+    await withGenerator(spec, session, (generator) =>
+      Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),
+    ),
+  );
+  const driver = orFail(await openDriver(project.driver, driverSpecInfo(spec), session));
+  const replay = (testPath: ResolvedPath): PathFileReport => {
+    const command = commandForProject("replay", project, { "--path": testPath.saved.file });
+    return driver.use(createModelDriveRequest(spec), (activeDriver) =>
+      replayPathFile(testPath, activeDriver, command),
+    );
+  };
+  const replayAll = () =>
+    withDefaultSignalHandling(() =>
+      resolved.map((result) => (result.ok ? success(replay(result.value)) : result)),
+    );
+  return orFail(await runExclusively(() => driveAndStop(driver, replayAll)));
+};

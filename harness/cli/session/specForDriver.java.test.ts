@@ -1,0 +1,118 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { toolchain } from "../../check/fixtures/validate.ts";
+import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
+import { graph } from "../commands/graph.ts";
+import { replay } from "../commands/replay/replay.ts";
+import { run } from "../commands/run/run.ts";
+
+const root = mkdtempSync(path.join(os.tmpdir(), "action-names-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const write = (name: string, text: string): string => {
+  writeFileSync(path.join(root, name), text);
+  return path.join(root, name);
+};
+
+const FILES = {
+  spec: write(
+    "Dial.tla",
+    `---- MODULE Dial ----
+VARIABLE x
+Init == x = 0
+Set(from, to) == x = from /\\ x' = to
+Turn == \\E n \\in {1, 2} : Set(0, n)
+Clear(k) == Set(k, 0)
+Reset(n) == Clear(n)
+Next == Turn \\/ \\E n \\in {1, 2} : Reset(n)
+====`,
+  ),
+  cfg: write("Dial.cfg", "INIT Init NEXT Next"),
+};
+const LIMITS = { jobs: "1", memory: "512", outDir: path.join(root, "runs") };
+const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+
+const INNER = 'if (action === "Set") return set(args.from, args.to);';
+const OUTER = 'if (action === "Turn") return set(0, args.n); if (action === "Reset") return set(args.n, 0);';
+
+let driverCount = 0;
+const writeDriver = (perform: string, exported = "driver"): string =>
+  write(
+    `driver${(driverCount += 1)}.mjs`,
+    `let x, bug, isStopped;
+    const set = (from, to) => (x === from && !isStopped ? ((x = bug ? 1 : to), true) : "no");
+    const driver = {
+      kind: "stateful",
+      start() { x = 0; },
+      perform({ action, args, after }) { ${perform} },
+      project: () => ({ x }),
+    };
+    export default ${exported};`,
+  );
+
+describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () => {
+  it.each([
+    "",
+    'return "no";',
+    "return true;",
+    "throw new Error(action);",
+    'return after ? set(x, after.x) : "no";',
+  ])("is replayed in the names of a driver whose default case is `%s`", async (fallback) => {
+    for (const [cases, step] of [
+      [INNER, "Set(from = 0, to = 2)"],
+      [OUTER, "Turn(n = 2)"],
+    ] as const) {
+      const correct = await replay({ ...FILES, ...LIMITS, driver: writeDriver(cases + fallback) }, context);
+      expect(correct.text).toMatch(/^conforms/);
+      const driver = writeDriver(cases.replaceAll("return set", "return bug = true, set") + fallback);
+      const wrong = await replay({ ...FILES, ...LIMITS, driver }, context);
+      expect(wrong.exitCode).toBe(1);
+      expect(wrong.text).toContain(step);
+      expect((await replay({ ...FILES, ...LIMITS, driver, path: step }, context)).exitCode).toBe(1);
+    }
+  });
+
+  it.each([
+    ["ignores the name", "return set(args.from, args.to);", "driver", 0],
+    [
+      "has both names, and a bug in the inner one",
+      `if (action === "Set") return "no"; ${OUTER}`,
+      "driver",
+      1,
+    ],
+    ["declares an outer name", OUTER, '{ ...driver, chooses: ["Turn"] }', 0],
+    ["cannot be used after stop", INNER, "{ ...driver, stop() { isStopped = true; } }", 0],
+    ["returns promises", OUTER, "{ ...driver, perform: (step) => Promise.resolve(driver.perform(step)) }", 0],
+  ])("is replayed with a driver that %s", async (_, perform, exported, exitCode) => {
+    const result = await replay({ ...FILES, ...LIMITS, driver: writeDriver(perform, exported) }, context);
+    expect(result.exitCode, result.text).toBe(exitCode);
+  });
+
+  it("has the driver's names in `run` and its mutants", async () => {
+    const driver = writeDriver(OUTER, '({ mutant }) => ((bug = mutant === "stuck"), driver)');
+    const config = write(
+      "run.json",
+      JSON.stringify({ ...FILES, driver, mutants: { stuck: "stuck", harmless: "harmless" } }),
+    );
+    const mutants = [{ caughtBy: "replay" }, { caughtBy: null }];
+    expect((await run({ ...LIMITS, config }, context)).json).toMatchObject({
+      targets: [{ replay: { verdict: "conforms" }, selfTest: { mutants } }],
+    });
+  });
+
+  it("keeps the names of a graph file, unless the config file sets them", async () => {
+    const out = path.join(root, "Dial.graph.json");
+    const config = write("outer.json", JSON.stringify({ ...FILES, actionNames: "outer" }));
+    for (const [options, actions] of [
+      [FILES, "Set"],
+      [{ config }, "Reset,Turn"],
+      [FILES, "Reset,Turn"],
+    ] as const) {
+      const { json } = await graph({ ...options, ...LIMITS, out }, context);
+      expect(json).toMatchObject({ edges: 4, checks: { branches: { verdict: "known" } } });
+      expect((await readGraphHeader(out))?.actions.join()).toBe(actions);
+    }
+  });
+});

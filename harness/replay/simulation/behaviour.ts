@@ -1,0 +1,101 @@
+import type { EvaluationError } from "../../spec/evaluationError.ts";
+import { sameValue } from "../../spec/value.ts";
+import type { SpecState } from "../driver.ts";
+import type { GraphLabel } from "../graph/stateGraph.ts";
+
+/** An action with values for its arguments. */
+export interface Step {
+  /** Identifies the step, regardless of its disjunct and its internal choices. */
+  readonly key: string;
+  /** The number of the model's label, which has only the constant arguments. */
+  readonly label: number;
+  /** The step as reports name it. */
+  readonly named: GraphLabel;
+  /** The step as the driver receives it, including the action's internal choices. */
+  readonly requested: GraphLabel;
+}
+
+export interface BehaviourState {
+  readonly values: SpecState;
+  readonly fingerprint: number;
+  /** The names of the invariants that are false. */
+  readonly violated: readonly string[];
+  /** The known transitions, including those that leave the constraints. A behaviour takes one of them. */
+  readonly outgoing: readonly Transition[];
+  /** Whether `outgoing` is complete, so that all other steps are disabled. */
+  readonly isExpanded: boolean;
+}
+
+export interface Transition {
+  readonly step: Step;
+  readonly target: BehaviourState;
+  /** The branches of the action that the step takes, as numbered by `planCoverage`. */
+  readonly branches: readonly number[];
+  /** Whether the transition violates the constraints. This is only computed for an open action. */
+  readonly isOutside?: boolean;
+  /** If the behaviour follows a list of steps: how many of them are used up after this transition. */
+  readonly progress?: number;
+}
+
+/**
+ * Why a behaviour is not longer: it has the requested length, the spec enables no step, every enabled step
+ * leaves the constraints, TLC cannot evaluate the spec, the driver cannot load the state after a known
+ * deviation, the implementation differs from the spec, or the test was stopped.
+ */
+export type BehaviourEnd =
+  "complete" | "terminal" | "constraint" | "error" | "deviation" | "failure" | "stopped";
+
+/** A finite behaviour of the spec, or a part of one. */
+export interface Behaviour {
+  readonly start: BehaviourState;
+  readonly transitions: readonly Transition[];
+  readonly end: BehaviourEnd;
+  /** The first error in evaluating an action in one of the states. The other actions are unaffected. */
+  readonly error?: EvaluationError;
+}
+
+/** Returns the state after a number of steps, or after all of them. */
+export const stateAt = ({ start, transitions }: Behaviour, position = transitions.length): BehaviourState =>
+  transitions[position - 1]?.target ?? start;
+
+export const statesOf = ({ start, transitions }: Behaviour): readonly BehaviourState[] => [
+  start,
+  ...transitions.map(({ target }) => target),
+];
+
+export const prefixOf = (
+  behaviour: Behaviour,
+  length: number,
+  end: BehaviourEnd = "complete",
+): Behaviour => ({
+  ...behaviour,
+  transitions: behaviour.transitions.slice(0, length),
+  end,
+});
+
+/** Appends a part that starts in the last state, and that has its own description of that state. */
+export const append = (prefix: Behaviour, part: Behaviour): Behaviour => {
+  const last = prefix.transitions.at(-1);
+  if (last === undefined) return part;
+  return {
+    start: prefix.start,
+    transitions: prefix.transitions.with(-1, { ...last, target: part.start }).concat(part.transitions),
+    end: part.end,
+    error: prefix.error ?? part.error,
+  };
+};
+
+/** A step for the generator to take. Without an action, any step with exactly these changes will do. */
+export interface RequestedStep extends Partial<Pick<GraphLabel, "action" | "args">> {
+  /** The new values of the variables that change. They select among the outcomes of the action. */
+  readonly changes: SpecState;
+}
+
+export const requestedSteps = (behaviour: Behaviour): readonly Required<RequestedStep>[] =>
+  behaviour.transitions.map(({ step: { requested }, target }, position) => {
+    const before = stateAt(behaviour, position).values;
+    const changes = [...target.values].filter(
+      ([name, value]) => !sameValue(before.get(name) ?? value, value),
+    );
+    return { action: requested.action, args: requested.args, changes: new Map(changes) };
+  });

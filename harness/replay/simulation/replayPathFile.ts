@@ -1,0 +1,80 @@
+import type { ReplayDriver } from "../driver.ts";
+import type { PathReport } from "../pathText.ts";
+import { replayPath } from "../replayPath.ts";
+import { decideVerdict } from "../replayVerdict.ts";
+import type { ResolvedPath } from "./resolvePathFile.ts";
+
+/** The JSON document of `tla-conformance replay --path FILE`. */
+export interface PathFileReport extends PathReport {
+  readonly file: string;
+  /** Present if the file is a counterexample of the spec. */
+  readonly violation?: ViolationReport;
+}
+
+export interface ViolationReport {
+  readonly property: string;
+  /**
+   * Whether the implementation took every step, differed from the spec, or left the counterexample in an
+   * allowed way: by a known deviation, or by choosing another outcome.
+   */
+  readonly outcome: "reproduced" | "departs" | "undecided";
+  /** The first step that the implementation did not take as requested; 0 is the initial state. */
+  readonly step?: number;
+  readonly isLasso: boolean;
+  /** The variables on which the property may depend, but which were not compared in the last state. */
+  readonly uncompared: readonly string[];
+}
+
+/** Runs a saved path against an implementation. `command` repeats this. */
+export const replayPathFile = <World>(
+  resolved: ResolvedPath,
+  driver: ReplayDriver<World>,
+  command: string,
+): PathFileReport => {
+  const {
+    saved,
+    model: { spec },
+    graph,
+    path,
+  } = resolved;
+  const result = replayPath({ graph, driver }, path);
+  const { steps, left, failuresTotal } = result;
+  const failures = result.failures.map((failure) => ({ ...failure, command }));
+  const report = { ...result, failures, file: saved.file, spec: { file: spec.specFile, cfg: spec.cfgFile } };
+  if (saved.violates === undefined) {
+    // Any allowed outcome of the last step shows that the failure is gone.
+    const isComplete = left === 0 && steps.slice(0, -1).every(({ outcome }) => outcome !== "unobserved");
+    return {
+      ...report,
+      verdict: decideVerdict({ failures: failuresTotal, tested: steps.length, isComplete }),
+    };
+  }
+  const violation = describeViolation(saved.violates, resolved, result);
+  // As in trace validation, an execution that violates a property diverges.
+  const failureCount = failuresTotal + Number(violation.outcome === "reproduced");
+  return {
+    ...report,
+    violation,
+    verdict: decideVerdict({ failures: failureCount, tested: steps.length, isComplete: false }),
+  };
+};
+
+const describeViolation = (
+  property: string,
+  { saved, model }: ResolvedPath,
+  { steps }: PathReport,
+): ViolationReport => {
+  const step = steps.findIndex(({ outcome }) => outcome !== "same");
+  const parts = model.invariants.filter(({ name }) => name === property);
+  const relevant = model.variables.filter(
+    (name) => parts.length === 0 || parts.some(({ variables }) => variables.includes(name)),
+  );
+  const compared = new Set(steps.at(-1)?.leaves.map(({ path }) => path.replace(/\W.*/s, "")));
+  const details = {
+    property,
+    isLasso: saved.isLasso === true,
+    uncompared: relevant.filter((name) => !compared.has(name)),
+  };
+  if (step < 0) return { ...details, outcome: "reproduced" };
+  return { ...details, step, outcome: steps[step]?.outcome === "different" ? "departs" : "undecided" };
+};

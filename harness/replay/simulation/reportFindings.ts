@@ -1,0 +1,118 @@
+import { pluralize } from "../../text.ts";
+import type { TlcSession } from "../../tlc/job.ts";
+import type { ReplayDriver } from "../driver.ts";
+import { labelsAlong, statesAlong } from "../pathText.ts";
+import type { ReplayFailure } from "../replayReport.ts";
+import { reproduceInNewProcess } from "../reproduce.ts";
+import { behaviourPath } from "./behaviourGraph.ts";
+import { shrinkFailure, shrinkViolation, type Findings, type SimulationFinding } from "./findings.ts";
+import type { BehaviourGenerator } from "./generator.ts";
+import { executionToPath, type SavedPath } from "./pathFile.ts";
+import type { Execution } from "./runBehaviour.ts";
+import { SHRINK_SECONDS } from "./simulate.ts";
+
+export interface SimulationFailure extends ReplayFailure {
+  /** What similar failures have in common. */
+  readonly kind: string;
+  /** The number of the behaviour that failed. */
+  readonly behaviour: number;
+  /** The file in which the shortest path was saved. */
+  readonly file?: string;
+}
+
+/** The shrunk findings of a simulation. They are part of the blob format. */
+export interface ReportedFindings {
+  readonly failures: readonly SimulationFailure[];
+  /** For each violated invariant, the command that runs its counterexample against the implementation. */
+  readonly violations: Readonly<Record<string, string>>;
+}
+
+export interface FindingsContext extends Pick<TlcSession, "signal" | "progress"> {
+  readonly generator: BehaviourGenerator;
+  readonly seed: number;
+  /** Writes a path to a file, and returns the command that runs it. */
+  readonly save: (path: SavedPath) => Promise<{ readonly file: string; readonly command: string }>;
+  /** Returns the command that repeats the simulation up to a behaviour. */
+  readonly repeatCommand: (behaviour: number) => string;
+}
+
+/** Shrinks and saves the findings of a simulation, shortest first. The driver may be unusable afterward. */
+export const reportFindings = async <World>(
+  findings: Findings,
+  driver: ReplayDriver<World>,
+  context: FindingsContext,
+): Promise<ReportedFindings> => {
+  const { generator, signal, progress, save } = context;
+  const deadline = performance.now() + 1000 * SHRINK_SECONDS;
+  /** Each finding may use half of the remaining time. */
+  const nextShrinkContext = () => {
+    const end = (performance.now() + deadline) / 2;
+    return { generator, isStopped: () => signal?.aborted === true || performance.now() > end };
+  };
+  const lengthOf = ({ execution }: SimulationFinding): number => execution.behaviour.transitions.length;
+  const shrunk: ShrunkFinding[] = [];
+  for (const [kind, finding] of [...findings.failures].sort(
+    ([, left], [, right]) => lengthOf(left) - lengthOf(right),
+  )) {
+    progress(`behaviour ${finding.number} fails after ${pluralize(lengthOf(finding), "step")}; shrinking it`);
+    shrunk.push({
+      ...finding,
+      kind,
+      shortest: await shrinkFailure(finding.execution, driver, nextShrinkContext()),
+    });
+  }
+  const violations: Record<string, string> = {};
+  for (const [name, { execution }] of findings.violations) {
+    const shortest = await shrinkViolation(execution, name, nextShrinkContext());
+    violations[name] = (await save({ ...executionToPath(shortest), violates: name })).command;
+  }
+  const confirmAll = <Copy>(fresh: ReplayDriver<Copy>) =>
+    shrunk.map((finding) => confirm(finding, fresh, generator));
+  const confirmed = shrunk.length === 0 ? [] : (driver.withCopy?.(confirmAll) ?? confirmAll(driver));
+  const failures = await Promise.all(
+    shrunk.map((finding, index) => toFailure(finding, confirmed[index], context)),
+  );
+  return { failures, violations };
+};
+
+interface ShrunkFinding extends SimulationFinding {
+  readonly kind: string;
+  readonly shortest: Execution;
+}
+
+/** Returns the shortest execution that does not pass in a new process, as the saved path will run in one. */
+const confirm = <World>(
+  { shortest, execution }: ShrunkFinding,
+  driver: ReplayDriver<World>,
+  { model }: BehaviourGenerator,
+): Execution | undefined =>
+  [...new Set([shortest, execution])].find(({ behaviour, disabledStep }) => {
+    const { graph, path } = behaviourPath(behaviour, disabledStep, model.labels);
+    return reproduceInNewProcess({ graph, driver }, path)?.length !== 0;
+  });
+
+const toFailure = async (
+  { execution, kind, number, count }: ShrunkFinding,
+  confirmed: Execution | undefined,
+  { generator, seed, save, repeatCommand }: FindingsContext,
+): Promise<SimulationFailure> => {
+  const describe = ({ behaviour, disabledStep, reasons }: Execution) => {
+    const { graph, path } = behaviourPath(behaviour, disabledStep, generator.model.labels);
+    return { labels: labelsAlong(graph, path), counterexample: statesAlong(graph, path), why: reasons };
+  };
+  const { labels, ...shown } = describe(confirmed ?? execution);
+  const path = describe(execution).labels;
+  const failure = {
+    path,
+    step: path.length,
+    ...shown,
+    count,
+    examples: [labels],
+    seed,
+    kind,
+    behaviour: number,
+  };
+  return confirmed === undefined
+    ? { ...failure, shortest: null, passesAlone: true, command: repeatCommand(number) }
+    : { ...failure, shortest: labels, ...(await save(executionToPath(confirmed))) };
+};

@@ -1,0 +1,92 @@
+import { failure, success, type Result } from "../../../traces/problem.ts";
+import { sameValue } from "../../spec/value.ts";
+import { actionText, type StateGraph } from "../graph/stateGraph.ts";
+import { evaluationProblem } from "../graph/tlcStage.ts";
+import type { TestPath } from "../testPath.ts";
+import { stateAt, type Behaviour, type Step } from "./behaviour.ts";
+import { behaviourPath } from "./behaviourGraph.ts";
+import type { BehaviourGenerator } from "./generator.ts";
+import { parseValues, type PathFile, type SavedPath } from "./pathFile.ts";
+import type { SimulationModel } from "./simulationModel.ts";
+
+/** A saved path as a behaviour of the current spec. */
+export interface ResolvedPath {
+  readonly saved: PathFile;
+  readonly model: SimulationModel;
+  readonly graph: StateGraph;
+  readonly path: TestPath;
+}
+
+/**
+ * Has TLC take the steps of a file. The expected states come from the spec as it is now, so a regression test
+ * survives changes to the spec. A counterexample must have exactly its saved states. Problems: RPL011, INC050.
+ */
+export const resolvePathFile = async (
+  { model, follow }: BehaviourGenerator,
+  saved: PathFile,
+): Promise<Result<ResolvedPath>> => {
+  const isCounterexample = saved.violates !== undefined;
+  const unknown = isCounterexample ? undefined : findUnknownStep(saved, model);
+  if (unknown !== undefined) return outdated(saved, `the spec has no action ${stepText(unknown)}`);
+  const steps = saved.steps.map(({ action, args, changes }) => ({
+    ...(!isCounterexample && { action, args: Object.fromEntries(parseValues(args)) }),
+    changes: parseValues(changes),
+  }));
+  const behaviour = await follow({ from: parseValues(saved.initial), steps, openActions: model.actions });
+  const { length } = behaviour.transitions;
+  const [blocked, { outgoing, isExpanded }] = [saved.steps[length], stateAt(behaviour)];
+  if (behaviour.error && !isExpanded && (blocked ?? saved.disabled))
+    return failure(evaluationProblem(behaviour.error, model.spec));
+  if (blocked) return outdated(saved, `the spec does not allow step ${length + 1}, ${stepText(blocked)}`);
+  const disabledStep = saved.disabled && toStep(saved.disabled, model);
+  if (disabledStep && outgoing.some(({ step }) => step.key === disabledStep.key))
+    return outdated(saved, `the spec now enables ${disabledStep.key}, which the path expects to be rejected`);
+  if (isCounterexample && !isStillViolated(saved, behaviour, model))
+    return outdated(saved, `it is no longer a counterexample to ${saved.violates}`);
+  return success({ saved, model, ...behaviourPath(behaviour, disabledStep, model.labels) });
+};
+
+type SavedStep = SavedPath["steps"][number];
+
+const stepText = ({ action, args }: SavedStep): string =>
+  actionText({ action, args: Object.fromEntries(parseValues(args)) });
+
+/** Returns the disjunct that has the action and parameters of a step. Internal choices may be omitted. */
+const findDisjunct = ({ action, args = {} }: SavedStep, { disjuncts }: SimulationModel): number =>
+  disjuncts.findIndex(
+    ({ label, parameters }) =>
+      label.action === action &&
+      Object.keys(args).every((name) => parameters.includes(name)) &&
+      parameters.every((name) => name in args || label.own?.includes(name)),
+  );
+
+const findUnknownStep = ({ steps, disabled }: SavedPath, model: SimulationModel): SavedStep | undefined =>
+  steps.concat(disabled ?? []).find((step) => findDisjunct(step, model) < 0);
+
+const toStep = (step: SavedStep, model: SimulationModel): Step | undefined => {
+  const [disjunct, args] = [findDisjunct(step, model), parseValues(step.args)];
+  const values = model.disjuncts[disjunct]?.parameters.flatMap((name) => args.get(name) ?? []);
+  return values && model.createStep(disjunct, values);
+};
+
+/** Checks the initial state, and the violation if it concerns an invariant or a deadlock. */
+const isStillViolated = (
+  { initial, violates = "" }: SavedPath,
+  behaviour: Behaviour,
+  { spec }: SimulationModel,
+): boolean => {
+  const { violated, outgoing } = stateAt(behaviour);
+  const hasSameStart = [...parseValues(initial)].every(([name, value]) =>
+    sameValue(behaviour.start.values.get(name) ?? value, value),
+  );
+  if (spec.cfg.invariants.includes(violates)) return hasSameStart && violated.includes(violates);
+  return hasSameStart && (violates !== "deadlock" || outgoing.length === 0);
+};
+
+const outdated = ({ file }: PathFile, reason: string): Result<never> =>
+  failure({
+    code: "RPL011",
+    file,
+    message: `the saved path does not match the model: ${reason}`,
+    repair: "If the spec or the cfg was changed on purpose, edit or delete the file.",
+  });

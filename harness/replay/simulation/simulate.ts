@@ -76,7 +76,7 @@ export const simulate = async (
       const behaviour =
         generated === null || isStopped() ? null : await consumer.run(generated, number, isStopped);
       wasStopped = (behaviour === null || behaviour.end === "stopped") && isStopped();
-      if (behaviour === null) break;
+      if (behaviour === null || (wasStopped && behaviour.transitions.length === 0)) break;
       tally.add(behaviour, number);
       [count, steps] = [count + 1, steps + behaviour.transitions.length];
       if (behaviour.error && problems.length === 0)

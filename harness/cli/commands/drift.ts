@@ -1,6 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { glob } from "tinyglobby";
 import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
@@ -15,9 +13,10 @@ import { pluralize, joinNames, problemLines, suggestName } from "../../text.ts";
 import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements, isAcknowledged, warningLines } from "../../warnings.ts";
 import type { Project } from "../config/project.ts";
-import { changesSince, listGitFiles, NON_SOURCE_GLOBS, type Changes } from "../drift/git.ts";
+import { changesSince, type Changes } from "../drift/git.ts";
 import { findLinks, type Link } from "../drift/links.ts";
 import { findMentions, findRecorderWrappers, type Mention } from "../drift/mentions.ts";
+import { CLIENT_FILE, listProjectFiles, readSource } from "../drift/sourceFiles.ts";
 import { selectProjects, openSpec } from "../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { openSession, type Session } from "../session/session.ts";
@@ -135,22 +134,21 @@ const listActionNames = (spec: LoadedSpec): readonly string[] => [
 const displayPath = (directory: string, file: string): string =>
   path.relative(process.cwd(), path.join(directory, file));
 
-/**
- * Matches the files that are not implementation code: tests, data, documentation, specs and the client
- * libraries.
- */
+/** Matches the files that are not implementation code: tests, data, documentation and specs. */
 const NON_SOURCE_FILES =
-  /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|Tests?\.\w+$|(?:^|\/)test_|\.(?:tla|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$|(?:^|\/)(?:tla\.(?:go|rs|py|hpp)|Tla\.java)$/i;
-const [MAX_FILES, MAX_FILE_BYTES] = [50_000, 1 << 20];
+  /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|Tests?\.\w+$|(?:^|\/)test_|\.(?:tla|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$/i;
+const MAX_FILES = 50_000;
 
 const findSourceFiles = async (directory: string): Promise<readonly string[]> => {
-  const allFiles =
-    (await listGitFiles(directory)) ?? (await glob("**/*", { cwd: directory, ignore: NON_SOURCE_GLOBS }));
+  const allFiles = await listProjectFiles(directory);
   // A subdirectory with its own config file is a separate project.
   const nestedProjects = allFiles.flatMap((file) => /^(.+\/)conformance\.config\.\w+$/.exec(file)?.[1] ?? []);
-  const files = [...new Set(allFiles)]
+  const files = allFiles
     .filter(
-      (file) => !NON_SOURCE_FILES.test(file) && !nestedProjects.some((prefix) => file.startsWith(prefix)),
+      (file) =>
+        !NON_SOURCE_FILES.test(file) &&
+        !CLIENT_FILE.test(file) &&
+        !nestedProjects.some((prefix) => file.startsWith(prefix)),
     )
     .sort();
   if (files.length <= MAX_FILES) return files;
@@ -210,13 +208,6 @@ const driverPath = ({ driver }: Project): string | null =>
 
 /** Matches a driver in a language other than JavaScript. */
 const DRIVER_CALL = /\btla(?:\.|::)[dD]river?\b|\bTla\.drive\b/;
-
-const readSource = (file: string): string => {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (stats?.isFile() !== true || stats.size > MAX_FILE_BYTES) return "";
-  const text = readFileSync(file, "utf8");
-  return text.includes("\0") ? "" : text;
-};
 
 /** Warns about actions that have neither a link nor a declaration with the same name. */
 const unlinkedActionWarnings = (

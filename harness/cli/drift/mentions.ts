@@ -169,7 +169,7 @@ const matchAction = (word: string, candidateActions: ReadonlyMap<string, string>
 
 /** Matches the functions and keywords that only store a string in a collection or compare it. */
 const COLLECTION_CALLS =
-  /^(?:const|var|if|elif|while|switch|match|case|return|of|entry|ofEntries|asList|put|insert|emplace|add|append|push|push_back|set|Set|Map|List|dict|tuple|frozenset|Literal|from|into|equals|\p{Lu}[\p{Lu}\p{N}_]*)$/u;
+  /^(?:const|var|if|elif|while|switch|match|case|return|in|of|entry|ofEntries|asList|put|insert|emplace|add|append|push|push_back|set|Set|Map|List|dict|tuple|frozenset|Literal|from|into|equals|strcmp|\p{Lu}[\p{Lu}\p{N}_]*)$/u;
 
 const classifyLiteral = (
   code: string,
@@ -272,7 +272,7 @@ interface StringLiteral {
  * Replaces comments and the contents of string literals with spaces, preserving all offsets. Also returns the
  * string literals.
  */
-const maskCommentsAndStrings = (file: string, text: string) => {
+export const maskCommentsAndStrings = (file: string, text: string) => {
   const strings: StringLiteral[] = [];
   const code = text.replace(commentOrStringPattern(file), (token: string, index: number) => {
     const quote = token[0] ?? "";

@@ -90,6 +90,14 @@ describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () =
     expect(result.exitCode, result.text).toBe(exitCode);
   });
 
+  it("creates the driver once, and sends it only actions of the spec", async () => {
+    const calls: string[] = [];
+    Object.assign(globalThis, { calls });
+    const driver = writeDriver(`calls.push(action); ${OUTER}`, '() => (calls.push("created"), driver)');
+    expect((await replay({ ...FILES, ...LIMITS, driver }, context)).exitCode).toBe(0);
+    expect(calls.filter((call) => call !== "Turn" && call !== "Reset")).toEqual(["created"]);
+  });
+
   it("has the driver's names in `run` and its mutants", async () => {
     const driver = writeDriver(OUTER, '({ mutant }) => ((bug = mutant === "stuck"), driver)');
     const config = write(

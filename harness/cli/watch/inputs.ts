@@ -113,7 +113,7 @@ const projectSources = ({ specFile, cfgFile, libraries, models, driver }: Projec
  * Returns the files and directories that a command refers to, including those in a class path, in a shell
  * command or after `-m`.
  */
-const referencedPaths = ({ command, directory }: SpawnOptions): readonly string[] => {
+export const referencedPaths = ({ command, directory }: SpawnOptions): readonly string[] => {
   const tokens = new Set(command.flatMap((arg) => [arg, ...arg.split(/[\s:;]+/)]));
   const module = command.find((_, index) => command[index - 1] === "-m");
   const locations = [...tokens].map((arg) => path.resolve(directory, arg));

@@ -38,7 +38,7 @@ export const buildModelGraphs = async (
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
     const loadedSpec = orFail(await openSpec(source, modelSession));
-    const spec = await specForDriver(loadedSpec, project, modelSession, runExclusively);
+    const spec = await specForDriver(loadedSpec, project, modelSession);
     const builtGraph = orFail(await buildGraph(spec, modelSession, createGraphRequest(spec, modelSession)));
     // An incomplete graph cannot show that an action is disabled.
     failOn(...builtGraph.problems);

@@ -55,7 +55,7 @@ const replayPaths = async (
   const [{ specFile, cfgFile }] = paths;
   session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
   const loaded = orFail(await openSpec({ specFile, cfgFile, libraries: project.libraries }, session));
-  const spec = await specForDriver(loaded, project, session, runExclusively);
+  const spec = await specForDriver(loaded, project, session);
   const resolved = orFail(
     await withGenerator(spec, session, (generator) =>
       Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),

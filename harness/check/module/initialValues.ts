@@ -1,3 +1,4 @@
+import { isCompleteValue } from "../../../traces/format/itf.ts";
 import { ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
 import { occurrencesOf } from "../../spec/actionContext.ts";
 import { collectReachable, isConjunction, type Expression } from "../../spec/expression.ts";
@@ -5,6 +6,9 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { membershipOf, type Membership } from "../../spec/membership.ts";
 import { bodyScope, resolveCall, printExpression, substitutionScope } from "../../spec/printExpression.ts";
 import { STATE_CHECK, type Segment } from "../input/composition.ts";
+import type { EvaluationError } from "../../spec/evaluationError.ts";
+import { formatEvaluationError } from "../../spec/runModule.ts";
+import { setsInitialState } from "../input/loggedStart.ts";
 import type { ValueEncoder } from "./valueEncoder.ts";
 import { tuple } from "./tlaText.ts";
 import { initialAction } from "../../spec/behaviour.ts";
@@ -23,6 +27,8 @@ interface InitialChoice extends Membership {
   readonly conjunct: Expression;
   /** Whether the rest of Init is known not to mention the variable. */
   readonly isIndependent: boolean;
+  /** Whether the variable is known to have no value yet, so that TLC enumerates the set. */
+  readonly isEnumerated: boolean;
 }
 
 /** What the first event of a trace represents: an ordinary step, the initial state, possibly either, or a logged start. */
@@ -69,8 +75,15 @@ export const encodeInitialValues = (
 export const hasInitialValues = ({ initialValues }: Pick<InitialTables, "initialValues">): boolean =>
   initialValues.some((encodedValues) => encodedValues !== `<<${FIRST_EVENT.step}>>`);
 
-/** Returns the predicate for the states in which trace number Conf_tid may start. */
-export const initialPredicateText = (spec: LoadedSpec, tables: InitialTables): string => {
+/**
+ * Returns the predicate for the states in which trace number Conf_tid may start. `onInitialStart` is evaluated if a
+ * logged start replaces nothing, because an initial state has the logged values.
+ */
+export const initialPredicateText = (
+  spec: LoadedSpec,
+  tables: InitialTables,
+  onInitialStart = "TRUE",
+): string => {
   const init = specInitText(spec, tables);
   if (!tables.initialValues.some((text) => text.startsWith(`<<${FIRST_EVENT.start},`))) return init;
   const action = initialAction(spec);
@@ -82,7 +95,7 @@ export const initialPredicateText = (spec: LoadedSpec, tables: InitialTables): s
   );
   const shortcuts =
     choices.length === 0 ? [] : [[`${sizeText(choices)} = Conf_Many`, ...conjuncts, action].join(" /\\ ")];
-  const start = startPredicateText(spec, "Conf_f[3]", [...shortcuts, action]);
+  const start = startPredicateText(spec, "Conf_f[3]", [...shortcuts, action], onInitialStart);
   return `(IF Conf_First[Conf_tid][1] = ${FIRST_EVENT.start} THEN \\E Conf_f \\in {Conf_First[Conf_tid]} : ${start} ELSE ${init})`;
 };
 
@@ -104,7 +117,8 @@ const candidatesText = ({ set, test }: InitialChoice, index: number, fallback: s
 const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
   const init = `(${spec.behaviour.init})`;
   const choices = initialChoices(spec, tables.constants);
-  if (choices.length === 0 || !hasInitialValues(tables)) return init;
+  const wholeInit = [...choices.flatMap(overflowTest), init].join(" /\\ ");
+  if (choices.length === 0 || !hasInitialValues(tables)) return wholeInit;
   const size = sizeText(choices);
   const choiceConjuncts = choices.map(
     (choice, index) => `${choice.variable} \\in ${candidatesText(choice, index, choice.sample)}`,
@@ -115,14 +129,23 @@ const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
   return [
     "(\\E Conf_f \\in {Conf_First[Conf_tid]} :",
     `    LET Conf_Chosen == ${[...choiceConjuncts, init].join(" /\\ ")} IN`,
-    `    IF Conf_f[1] = ${FIRST_EVENT.step} \\/ ${size} # Conf_Many THEN ${init}`,
+    `    IF Conf_f[1] = ${FIRST_EVENT.step} \\/ ${size} # Conf_Many THEN ${wholeInit}`,
     `    ELSE IF Conf_f[1] = ${FIRST_EVENT.initial} THEN Conf_Chosen`,
     // TLC evaluates the first disjunct before the second. If the event's state is an initial state, no other
     // initial state is needed.
     `    ELSE (${["Conf_Chosen", ...stateMatches, "Conf_SetRegister(Conf_Begun[Conf_tid], 1)"].join(" /\\ ")})`,
-    `      \\/ (Conf_Register(Conf_Begun[Conf_tid]) = 0 /\\ ${choices.some(isInfinite) ? "Conf_Chosen" : init}))`,
+    `      \\/ (Conf_Register(Conf_Begun[Conf_tid]) = 0 /\\ ${choices.some(isInfinite) ? "Conf_Chosen" : wholeInit}))`,
   ].join("\n");
 };
+
+/**
+ * Returns a conjunct that fails at once if Init enumerates more than 2^31 functions or subsets, which would never
+ * finish. TLC computes the size of such a set without enumerating it, and reports an overflow.
+ */
+const overflowTest = ({ expression, set, isEnumerated }: InitialChoice): readonly string[] =>
+  isEnumerated && expression.kind === "apply" && ["$SetOfFcns", "SUBSET"].includes(expression.operator.name)
+    ? [`(\\E Conf_size \\in {Conf_SizeOf(${set})} : TRUE)`]
+    : [];
 
 const isInfinite = ({ size }: InitialChoice): boolean => size.includes("Conf_Many");
 
@@ -143,35 +166,96 @@ export const unknownInitialStateReason = (
     : undefined;
 };
 
+/** Matches TLC's errors for too many initial states. Their location is not that of the cause. */
+const TOO_MANY = /Too many possible next states|Overflow when computing the number/;
+const NOT_ENUMERABLE = /not enumerable|non-enumerable|too many elements|compute the number of elements/;
+
+/** Returns the reason why TLC could not compute the initial states of a trace. */
+export const initialStatesFailure = (error: EvaluationError, trace: Segment, spec: LoadedSpec): string => {
+  const isTooMany = TOO_MANY.test(error.message);
+  const advice = isTooMany || NOT_ENUMERABLE.test(error.message) ? openValuesAdvice(trace, spec) : undefined;
+  const parts = [isTooMany && advice !== undefined ? [] : formatEvaluationError(error), advice ?? []];
+  return `TLC cannot compute the initial states: ${parts.flat().join("; ")}`;
+};
+
+/** Names the variables whose initial values neither Init nor the log determines, if there are any. */
+const openValuesAdvice = ({ events }: Segment, spec: LoadedSpec): string | undefined => {
+  const logged = events
+    .filter((located) => setsInitialState(located, spec))
+    .flatMap(({ event }) => Object.entries(event.state ?? {}))
+    .flatMap(([name, value]) => (isCompleteValue(value) ? name : []));
+  const choices = initialChoices(spec).map(({ variable }) => variable);
+  const conjuncts = initConjunctsOf(spec);
+  const open = spec.model.variables
+    .map(({ name }) => name)
+    .filter((name) => !(logged.includes(name) && choices.includes(name)))
+    .filter((name) => !conjuncts.some(({ variable, operator }) => variable === name && operator === "="));
+  if (open.length === 0) return undefined;
+  const hidden = open.find((name) => !choices.includes(name));
+  return (
+    `Init allows too many values for ${open.join(", ")}. ` +
+    `Give the complete initial ${open.length === 1 ? "value" : "values"} in an Init event, or with start in the config file (docs/trace-specs.md#an-init-that-chooses-the-future)` +
+    (hidden === undefined ? "" : `; this needs a conjunct of Init such as ${hidden} \\in [S -> T]`)
+  );
+};
+
+type SpecInit = Pick<LoadedSpec, "behaviour" | "model">;
+
+/** A conjunct of Init. `variable` is set if it has the form `variable = e` or `variable \in S`. */
+interface InitConjunct {
+  readonly expression: Expression;
+  readonly scope: Scope;
+  readonly operator?: string;
+  readonly variable?: string;
+}
+
+/** Returns the conjuncts of Init in the order of evaluation, including those of the definitions that it uses. */
+const initConjunctsOf = ({ behaviour, model }: SpecInit): readonly InitConjunct[] => {
+  const flatten = (expression: Expression, scope: Scope): readonly InitConjunct[] => {
+    if (expression.kind === "substitution")
+      return flatten(expression.body, substitutionScope(expression, scope));
+    if (expression.kind !== "apply") return [{ expression, scope }];
+    const { operator, operands } = expression;
+    if (isConjunction(expression)) return operands.flatMap((operand) => flatten(operand, scope));
+    if (["=", "\\in"].includes(operator.name) && operands[0] !== undefined) {
+      const [target] = operands;
+      const text = ifPrintable(() => printExpression(target, scope), "").replace(/^\(+|\)+$/gu, "");
+      const variable = model.variables.find(({ name }) => name === text)?.name;
+      return [{ expression, scope, operator: operator.name, variable }];
+    }
+    const call = operator.kind === "defined" ? resolveCall(expression, scope) : undefined;
+    if (call === undefined || call.definition.recursive || operands.length > 0)
+      return [{ expression, scope }];
+    return flatten(call.definition.body, bodyScope(call.definition, call.argumentTexts, scope));
+  };
+  return ifPrintable(() => behaviour.initConjuncts.flatMap((part) => flatten(part, rootScope(model))), []);
+};
+
 export const initialChoices = (
-  { behaviour, model }: Pick<LoadedSpec, "behaviour" | "model">,
+  { behaviour, model }: SpecInit,
   constants: ReadonlySet<string> = new Set(),
 ): readonly InitialChoice[] => {
-  const variables = new Set(model.variables.map(({ name }) => name));
   const isOnlyMention = (target: Expression, variable: string): boolean =>
     collectReachable(behaviour.initConjuncts, model).expressions.every(
       (expression) =>
         (expression.kind === "apply" && expression.operator.name === variable) === (expression === target),
     );
-  const choicesIn = (expression: Expression, scope: Scope): readonly InitialChoice[] => {
-    if (expression.kind === "substitution")
-      return choicesIn(expression.body, substitutionScope(expression, scope));
-    if (expression.kind !== "apply") return [];
-    const { operator, operands } = expression;
-    if (isConjunction(expression)) return operands.flatMap((operand) => choicesIn(operand, scope));
-    const [target, set] = operands;
-    if (operator.name === "\\in" && target !== undefined && set?.level === 0) {
-      const variable = printExpression(target, scope).replace(/^\(+|\)+$/gu, "");
-      const membership = variables.has(variable) ? membershipOf("Conf_v", set, scope, constants) : null;
-      if (membership === null) return [];
-      const isIndependent = isOnlyMention(target, variable);
-      return [
-        { ...membership, variable, set: printExpression(set, scope), conjunct: expression, isIndependent },
-      ];
-    }
-    const call = operator.kind === "defined" ? resolveCall(expression, scope) : undefined;
-    if (call === undefined || call.definition.recursive || operands.length > 0) return [];
-    return choicesIn(call.definition.body, bodyScope(call.definition, call.argumentTexts, scope));
+  const conjuncts = initConjunctsOf({ behaviour, model });
+  const choiceIn = ({ expression, scope, operator, variable }: InitConjunct, index: number) => {
+    if (operator !== "\\in" || variable === undefined || expression.kind !== "apply") return [];
+    const [target, set] = expression.operands;
+    if (target === undefined || set?.level !== 0) return [];
+    const membership = membershipOf("Conf_v", set, scope, constants);
+    if (membership === null) return [];
+    const isIndependent = isOnlyMention(target, variable);
+    const isEnumerated =
+      isIndependent ||
+      conjuncts.slice(0, index).every((earlier) => (earlier.variable ?? variable) !== variable);
+    return {
+      ...{ ...membership, variable, isIndependent, isEnumerated },
+      set: printExpression(set, scope),
+      conjunct: expression,
+    };
   };
-  return ifPrintable(() => behaviour.initConjuncts.flatMap((part) => choicesIn(part, rootScope(model))), []);
+  return ifPrintable(() => conjuncts.flatMap(choiceIn), []);
 };

@@ -55,7 +55,8 @@ export const encodeStartParts = (
 
 /**
  * Returns the predicate for a logged start, whose encoded parts are `parts`. `initActions` are actions that lead to
- * initial states, of which the first that is enabled is used.
+ * initial states, of which the first that is enabled is used. `onInitialStart` is evaluated if one of these states has
+ * all the logged parts.
  *
  * TLC cannot assign a variable twice, so the initial states are first collected in a register, as a side effect of
  * evaluating ENABLED. An initial state is dropped if another one agrees with the log in the same parts and more. A
@@ -65,6 +66,7 @@ export const startPredicateText = (
   { model }: LoadedSpec,
   parts: string,
   initActions: readonly string[],
+  onInitialStart: string,
 ): string => {
   const register = "Conf_Begun[Conf_tid]";
   const state = tuple(model.variables.map(({ name }) => `${name}'`));
@@ -91,6 +93,7 @@ export const startPredicateText = (
     `IN (${[`Conf_SetRegister(${register}, <<>>)`, ...collect].join(" /\\ ")}) = TRUE /\\`,
     `  \\E Conf_states \\in {Conf_Register(${register})} :`,
     "  \\E Conf_differences \\in {{Conf_Differing(Conf_states[Conf_n]) : Conf_n \\in DOMAIN Conf_states}} :",
+    `  (IF {} \\in Conf_differences THEN ${onInitialStart} ELSE TRUE) /\\`,
     "  \\E Conf_n \\in DOMAIN Conf_states : \\E Conf_ps \\in {Conf_Differing(Conf_states[Conf_n])} :",
     "    (\\A Conf_qs \\in Conf_differences : Conf_qs \\subseteq Conf_ps => Conf_qs = Conf_ps) = TRUE /\\",
     `    \\E Conf_i \\in DOMAIN ${parts}[3] : \\E Conf_s \\in {Conf_Replaced(Conf_states[Conf_n], 0, Conf_ps, ${parts}[3][Conf_i])} :`,

@@ -1,5 +1,5 @@
 import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
-import type { TimelineEntry } from "../../traces/logs/logEvent.ts";
+import type { RecordCounts, TimelineEntry } from "../../traces/logs/logEvent.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/deadline.ts";
 import type { Verdict } from "../verdict.ts";
@@ -63,6 +63,8 @@ export interface TraceReport {
   readonly verdict: Verdict;
   readonly events: number;
   readonly matched: number;
+  /** The records of the run's logs. Absent for a trace file, in which every line is an event. */
+  readonly records?: RecordCounts;
   readonly divergence?: Divergence;
   /**
    * The next event of each other process of a merged run, at the point where no interleaving can continue.

@@ -25,6 +25,7 @@ import {
 } from "./lines.ts";
 import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatPending } from "./obligationText.ts";
+import { formatRecordCounts } from "./recordsText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 
 /**
@@ -32,7 +33,11 @@ import { formatWitnesses } from "./witnessText.ts";
  * frontier states.
  */
 export const formatCheckReport = (report: CheckReport, verbose: boolean): string => {
-  const { traces, errors, warnings, coverage, explain: explainCommand } = report;
+  const { errors, warnings, coverage, explain: explainCommand } = report;
+  // The summary has the counts of a single log.
+  const traces = report.traces.map((trace) =>
+    report.traces.length > 1 ? trace : { ...trace, records: undefined },
+  );
   return joinLines(
     traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...formatTimeline(trace), ""] : [])),
     verbose
@@ -83,7 +88,8 @@ const formatSpecResult = (
   const matchedPrefix = verdict === "conforms" ? "" : `${matched} of `;
   return [
     `${verdict.padEnd(12)} ${name}: ${matchedPrefix}${pluralize(events, "event")}`,
-    ...formatTrace(trace, { verbose: false, explain: explainCommand }).slice(1),
+    ...formatRecordCounts([trace], "  "),
+    ...formatTrace({ ...trace, records: undefined }, { verbose: false, explain: explainCommand }).slice(1),
   ];
 };
 
@@ -183,8 +189,9 @@ export const formatTrace = (
   const { file, verdict, events, matched, expected, divergence, waiting: blockedEvents = [] } = trace;
   const heading = `${verdict.padEnd(12)} ${file}: ${matched} of ${pluralize(events, "event")} matched`;
   const pending = formatPending(trace, verbose);
+  const records = formatRecordCounts([trace], "  ");
   if (verdict === "conforms" && verbose)
-    return flattenLines(heading, pending, formatSilentSteps(trace), formatSearch(trace));
+    return flattenLines(heading, pending, records, formatSilentSteps(trace), formatSearch(trace));
   if (verdict === "conforms") return flattenLines(pending.length > 0 && heading, pending);
   const command = buildExplainCommand(trace, explainCommand);
   const expectationText = expected?.met
@@ -200,6 +207,7 @@ export const formatTrace = (
       formatDivergence(file, divergence, { verbose, command }),
     (verbose || !isExplainedByAnomaly(divergence)) && formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
+    records,
     verbose && formatSilentSteps(trace),
     verbose && formatSearch(trace),
     expected && `  ${expectationText}: ${expected.mistake}`,
@@ -244,6 +252,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${pluralize(sum("events"), "event")} matched ` +
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
     formatListLine("events matched by", actionCounts.sort()),
+    formatRecordCounts(traces),
     report.silentSteps !== undefined &&
       `silent: ${pluralize(report.silentSteps, "step")} in addition to ${pluralize(sum("matched"), "matched event")}` +
         (silentCounts.length === 0 ? "" : `: ${silentCounts.sort().join(", ")}`),

@@ -1,3 +1,4 @@
+import { sumRecordCounts } from "../../traces/logs/recordCounts.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { CheckReport } from "../check/checkReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
@@ -9,6 +10,7 @@ import { formatDriftSummary } from "./driftText.ts";
 import { formatModelReport } from "./modelText.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
 import { overallVerdict } from "../verdict.ts";
+import { describeRecordCounts } from "./recordsText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
 import type { DriftReport, MutantReport, ProjectReport, RunReport, WitnessTally } from "./report.ts";
@@ -89,6 +91,7 @@ const projectSection = (project: ProjectReport): Section => {
     model.models.length > 0 && modelRow(model),
     failures.length > 0 && ["recording", "FAILED", pluralize(failures.length, "failure")],
     check !== null && validationRow(check),
+    ...recordsRows(check?.traces ?? []),
     hasNoTraces && ["trace validation", "skipped", "the config file sets neither traces nor record"],
     ...replays.map(replayRow),
     regressions.length > 0 && regressionRow(regressions),
@@ -129,6 +132,18 @@ const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
     ...(coverage ? [`${coverage.actionsTaken} of ${coverage.actionsTotal} actions covered`] : []),
   ];
   return ["trace validation", verdict ?? "not checked", details.join("; ")];
+};
+
+const recordsRows = (traces: CheckReport["traces"]): readonly Row[] => {
+  const counts = sumRecordCounts(traces.map(({ records }) => records));
+  if (counts === undefined) return [];
+  return [
+    [
+      "log records",
+      counts.skipped === 0 ? "all mapped" : `${counts.skipped} skipped`,
+      describeRecordCounts(counts),
+    ],
+  ];
 };
 
 const regressionRow = (regressions: readonly PathFileReport[]): Row => {

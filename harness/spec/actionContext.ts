@@ -24,7 +24,7 @@ import {
 } from "./printExpression.ts";
 import { freshName, unqualifiedName, bindExpressions, type Scope } from "./scope.ts";
 import { definingModule } from "./specModel.ts";
-import type { FromLog, FromRecords, FromRun } from "../../traces/logs/logEvent.ts";
+import type { FromLog, LogConverter, FromRecords, FromRun } from "../../traces/logs/logEvent.ts";
 import type { Result } from "../../traces/problem.ts";
 
 /**
@@ -430,7 +430,7 @@ export interface Declarations {
   /** Whether the files in each directory are the logs of a single run. */
   readonly merge?: boolean;
   /** Converts the records of a log that is not in the trace format. */
-  readonly fromLog?: FromLog;
+  readonly fromLog?: LogConverter;
   /** Builds the events of a run from the records that `fromLog` returned for all its logs. */
   readonly fromRun?: FromRun;
   /** Set if the variables of a run's Init events replace those of the spec's initial states. */

@@ -47,7 +47,7 @@ const configTypes = (): string => {
   return [
     `// ${notice("configDefinition.ts")}`,
     'import type { ActionOf, SpecTypes } from "../../../traces/recorder/specTypes.ts";',
-    'import type { LogFunction, RecordFunction, RecordsFunction, RunFunction } from "./configFunctions.ts";\n',
+    'import type { LogFunction, RecordFunction, RecordsFunction, RunFunction, SkipFunction } from "./configFunctions.ts";\n',
     ...Object.entries($defs).map(([name, rule]) => typeDeclaration(name, rule, options)),
   ].join("\n");
 };

@@ -1,4 +1,4 @@
-import type { RelatedLines, TimelineEntry } from "../logs/logEvent.ts";
+import type { RecordCounts, RelatedLines, TimelineEntry } from "../logs/logEvent.ts";
 import type { TraceEvent, TraceHeader } from "./traceTypes.ts";
 
 /** One run of an implementation: the header, and the events in file order. */
@@ -24,6 +24,8 @@ export interface Trace {
   readonly story?: readonly TimelineEntry[];
   /** The choices in the file that match no parameter in the spec, such as `pay.amount`. */
   readonly unused?: readonly string[];
+  /** For a trace that was converted from logs, the counts of their records. */
+  readonly records?: RecordCounts | undefined;
 }
 
 /**

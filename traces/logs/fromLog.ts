@@ -1,8 +1,20 @@
 import { endOfValue, isObject, scanJson } from "../format/jsonValue.ts";
+import { takeEntryNotes, type EntryNote } from "../histories/entryNotes.ts";
 import type { FromLog, ReturnedEvent, LogPlace } from "./logEvent.ts";
 import type { LogRecord } from "./logRecords.ts";
 import { describeValue, hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
 import { callUserFunction } from "./callUserFunction.ts";
+
+/** The result of one call of `fromLog`. */
+export interface Conversion {
+  /** The record, or the part of it that was converted. */
+  readonly value: unknown;
+  readonly events: readonly ReturnedEvent[];
+  /** The entries that a history reader found in the value. */
+  readonly notes: readonly EntryNote[];
+}
+
+type Conversions = readonly Conversion[] | string;
 
 /**
  * Converts a record with `fromLog`. If the whole record yields no step, converts its parts instead. Returns
@@ -12,35 +24,43 @@ export const convertRecord = (
   { value, text, parts, parseError }: LogRecord,
   fromLog: FromLog,
   position: LogPlace,
-): readonly ReturnedEvent[] | string => {
-  const convert = (part: unknown, isLast = position.isLast): readonly ReturnedEvent[] | string => {
+): Conversions => {
+  const convert = (part: unknown, unguarded: unknown, isLast = position.isLast): Conversions => {
     const result = callUserFunction(
       fromLog,
       part,
       isLast === position.isLast ? position : { ...position, isLast },
     );
-    return result.ok ? toEvents(result.value) : result.reason;
+    const events = result.ok ? toEvents(result.value) : result.reason;
+    const notes = takeEntryNotes(position.earlier);
+    return typeof events === "string" ? events : [{ value: unguarded, events, notes }];
   };
   const guarded = guardDuplicateKeys(value, text);
-  const recordEvents = convert(guarded);
-  if (parseError !== undefined) return typeof recordEvents === "string" ? [] : recordEvents;
-  if (parts === undefined) return recordEvents;
+  const whole = convert(guarded, value);
+  if (parseError !== undefined) return typeof whole === "string" ? [{ value, events: [], notes: [] }] : whole;
+  if (parts === undefined) return whole;
   const isList = Array.isArray(value) && parts.length > 0 && parts.every(isObject);
   // A step that `fromLog` returns for any last record does not show that it understands arrays.
-  if (hasStep(recordEvents) && !(isList && position.isLast && !hasStep(convert(guarded, false))))
-    return recordEvents;
-  const events: ReturnedEvent[] = [];
+  if (hasStep(whole) && !(isList && position.isLast && !hasStep(convert(guarded, value, false))))
+    return whole;
+  const conversions: Conversion[] = [];
   for (const [index, part] of (Array.isArray(guarded) ? (guarded as unknown[]) : parts).entries()) {
-    const partEvents = convert(part, position.isLast && index === parts.length - 1);
-    if (typeof partEvents === "string")
-      return hasStep(events) || (isList && !hasStep(recordEvents)) ? partEvents : recordEvents;
-    events.push(...partEvents);
+    const converted = convert(part, parts[index], position.isLast && index === parts.length - 1);
+    if (typeof converted === "string")
+      return hasStep(conversions) || (isList && !hasStep(whole)) ? converted : whole;
+    conversions.push(...converted);
   }
-  return hasStep(recordEvents) && !hasStep(events) ? recordEvents : events;
+  if (hasStep(conversions)) return conversions;
+  if (hasStep(whole)) return whole;
+  // An array of scalars is a single record, such as a row of a table.
+  return parts.some(isObject)
+    ? conversions
+    : [{ value, events: conversions.flatMap(({ events }) => events), notes: [] }];
 };
 
-const hasStep = (events: readonly ReturnedEvent[] | string): boolean =>
-  typeof events !== "string" && events.some((event) => isStep(event) && !hasOnlyUndefinedValues(event));
+const hasStep = (conversions: Conversions): boolean =>
+  typeof conversions !== "string" &&
+  conversions.some(({ events }) => events.some((event) => isStep(event) && !hasOnlyUndefinedValues(event)));
 
 const toEvents = (returned: unknown): readonly ReturnedEvent[] | string => {
   const events = (Array.isArray(returned) ? (returned as readonly unknown[]) : [returned]).filter(Boolean);
@@ -70,6 +90,16 @@ export const withoutNulls = <Event extends ReturnedEvent>(event: Event): Event =
 export const isStep = ({ action, args, state, before }: ReturnedEvent): boolean =>
   action !== undefined ||
   (args === undefined && Object.values({ ...before, ...state }).some((value) => value !== undefined));
+
+/**
+ * Returns whether an event contributes to a trace. An `id`, `needs` or `run` alone does not count, and neither
+ * does an action that a lookup failed to find, because `fromLog` often returns those for every record.
+ */
+export const isMapped = (event: ReturnedEvent): boolean =>
+  isStep(event) ||
+  event.lost === true ||
+  (!("action" in event) && event.constants !== undefined) ||
+  (event.step !== undefined && (event.args ?? event.began ?? event.ended ?? event.sent) !== undefined);
 
 export type SortKey = readonly (number | bigint)[];
 

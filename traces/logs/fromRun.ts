@@ -1,7 +1,7 @@
-import { withoutNulls } from "./fromLog.ts";
+import { isMapped, withoutNulls } from "./fromLog.ts";
 import { groupBy } from "../groupBy.ts";
 import { withDeferredResults, runExclusively } from "./deferredResults.ts";
-import type { FromLog, FromRun, LogLine, TimelineEntry } from "./logEvent.ts";
+import type { FromLog, FromRun, LogConverter, LogLine, RunEvent, TimelineEntry } from "./logEvent.ts";
 import { parseLogRecords } from "./logRecords.ts";
 import {
   collectConstants,
@@ -20,12 +20,14 @@ import type { Trace } from "../format/trace.ts";
 import { longNumerals } from "../format/exactJson.ts";
 import { checkEvent, describeValue, hasFields } from "./eventFields.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
+import { takeEntryNotes } from "../histories/entryNotes.ts";
+import { createRecordCounter, type RecordCounter } from "./recordCounts.ts";
 import type { RecordListener, RunRecords } from "./runRecords.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
 export interface RunConverters {
   readonly spec: string;
-  readonly fromLog: FromLog;
+  readonly fromLog: LogConverter;
   readonly fromRun: FromRun;
 }
 
@@ -47,10 +49,10 @@ export const readRunLogs = async (
   runRecords?: RunRecords,
 ): Promise<Result<RunTraces>> => {
   const logs: Result<readonly LogLine[]>[] = [];
-  const texts: RecordTexts = new Map();
+  const reading: Reading = { texts: new Map(), counter: createRecordCounter(fromLog), kept: [] };
   // Read the logs one at a time, because each may take 256 MiB.
   for (const log of groupRotatedFiles(files.toSorted()).logs)
-    logs.push(await runExclusively(() => extractRecords(log, fromLog, texts, runRecords?.addLog())));
+    logs.push(await runExclusively(() => extractRecords(log, fromLog, reading, runRecords?.addLog())));
   const records = allOf(logs);
   if (!records.ok) return records;
   const [file = ""] = files;
@@ -59,6 +61,9 @@ export const readRunLogs = async (
   const run = parseRunResult(result.value);
   if (typeof run === "string") return failure(converterProblem("fromRun", run, { file }));
   const { events, timeline } = run;
+  countKeptRecords(events, reading);
+  const skipProblems = reading.counter.takeProblems();
+  if (skipProblems.length > 0) return failure(...skipProblems);
   // A timeline without events means that `fromRun` recognized the logs but found nothing to validate.
   if (events.length === 0 && timeline !== undefined) return success({ traces: [] });
   if (events.length === 0)
@@ -68,8 +73,38 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const traces = buildNodeTraces(run, { spec, firstFile: file, texts });
-  return traces.ok ? success({ traces: traces.value, story: timeline, records: runRecords }) : traces;
+  const traces = buildNodeTraces(run, { spec, firstFile: file, texts: reading.texts });
+  return traces.ok
+    ? success({ traces: reading.counter.attachTo(traces.value), story: timeline, records: runRecords })
+    : traces;
+};
+
+/** What is collected while the logs of a run are read. */
+interface Reading {
+  readonly texts: RecordTexts;
+  readonly counter: RecordCounter;
+  /** The records for which `fromLog` returned something. They are counted once `fromRun` has returned. */
+  readonly kept: (LogLine & { readonly value: unknown })[];
+}
+
+/**
+ * Counts a record that `fromLog` kept as mapped if an event cites its line. An event without a location may stem
+ * from any record, so if no event has one, all count as mapped.
+ */
+const countKeptRecords = (events: readonly RunEvent[], { counter, kept }: Reading): void => {
+  const located = events.map(withoutNulls).filter(({ line }) => typeof line === "number");
+  const eventsByLine = new Map(
+    located
+      .filter(isMapped)
+      .flatMap((event) =>
+        [event.line, ...(event.also ?? [])].map((line) => [`${event.file}:${line}`, event]),
+      ),
+  );
+  for (const { value, file, line } of kept) {
+    const event = eventsByLine.get(`${file}:${line}`);
+    const isUsed = event !== undefined || (located.length === 0 && events.length > 0);
+    counter.add(value, isUsed, { file, line, run: event?.run?.toString() });
+  }
 };
 
 /** The text of the records that contain long numbers, by `file:line`. */
@@ -79,7 +114,7 @@ type RecordTexts = Map<string, string>;
 const extractRecords = async (
   log: readonly string[],
   fromLog: FromLog,
-  texts: RecordTexts,
+  { texts, counter, kept }: Reading,
   onRecord: RecordListener | undefined,
 ): Promise<Result<readonly LogLine[]>> => {
   const records: LogLine[] = [];
@@ -106,6 +141,10 @@ const extractRecords = async (
             line,
           }),
         );
+      const notes = takeEntryNotes(earlierRecords);
+      if (notes.length > 0) counter.addEntries(notes, { file, line });
+      else if (parts.length === 0) counter.add(value, false, { file, line });
+      else kept.push({ value, file, line });
       for (const part of parts) records.push({ ...part, file, line });
       if (parts.length > 0 && longNumerals(recordText).length > 0) texts.set(`${file}:${line}`, recordText);
       if (fromLog.length > 1) earlierRecords.push(value);
@@ -114,6 +153,7 @@ const extractRecords = async (
   const file = log.at(-1) ?? "";
   const pending = callUserFunction(takePendingOperations, earlierRecords);
   if (!pending.ok) return failure(converterProblem("fromLog", pending.reason, { file }));
+  counter.addEntries(takeEntryNotes(earlierRecords), { file, line: 1 });
   return success([...records, ...pending.value.map(({ line, event }) => ({ ...event, file, line }))]);
 };
 

@@ -130,6 +130,27 @@ export type FromLog<Spec extends SpecTypes = SpecTypes> = (
   place: LogPlace,
 ) => ReturnedEvent<Spec> | readonly ReturnedEvent<Spec>[] | null | undefined | false;
 
+/** The `fromLog` of a config file, together with the records for which it may return no event. */
+export type LogConverter = FromLog & {
+  /** Patterns for the kinds of these records, or a predicate. If absent, any record may be skipped. */
+  readonly maySkip?: readonly string[] | ((record: unknown) => unknown) | undefined;
+};
+
+/** How many records of a run's logs were read, and how many of them contributed to its trace. */
+export interface RecordCounts {
+  readonly read: number;
+  readonly mapped: number;
+  readonly skipped: number;
+  /** The most frequent kinds of skipped records, most frequent first. */
+  readonly skippedKinds: readonly SkippedKind[];
+}
+
+/** The skipped records that have the same message apart from ids and numbers, and the location of the first. */
+export interface SkippedKind extends LogLine {
+  readonly kind: string;
+  readonly count: number;
+}
+
 /** Computes values by name, such as those of the spec's constants, from the records of all logs of a run. */
 export type FromRecords = (
   records: readonly unknown[],

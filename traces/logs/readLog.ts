@@ -1,9 +1,9 @@
 import { traceProblem } from "../format/codes.ts";
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
-import { convertRecord, isStep, withoutNulls } from "./fromLog.ts";
+import { convertRecord, isMapped, isStep, withoutNulls, type Conversion } from "./fromLog.ts";
 import { isObject } from "../format/jsonValue.ts";
 import { createRepeatCounter } from "../format/repeatedProblems.ts";
-import type { FromLog, LogEvent, LogPlace } from "./logEvent.ts";
+import type { LogConverter, LogEvent, LogPlace } from "./logEvent.ts";
 import {
   containsObject,
   isObjectTail,
@@ -21,6 +21,8 @@ import { findEncodingError } from "../files/textEncoding.ts";
 import { joinContainerLines, type PartialLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./eventFields.ts";
+import { takeEntryNotes } from "../histories/entryNotes.ts";
+import { createRecordCounter, type RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { RecordListener } from "./runRecords.ts";
 
 /** Returns whether a text starts with a trace header. */
@@ -29,9 +31,11 @@ export const isTraceStart = (text: string): boolean => /^\s*\{[^\n]*"format"\s*:
 export interface LogOptions {
   readonly file: string;
   readonly spec: string;
-  readonly fromLog: FromLog;
+  readonly fromLog: LogConverter;
   readonly earlierFiles?: EarlierFiles;
   readonly onRecord?: RecordListener | undefined;
+  /** A counter that several files or batches of lines share. The traces then have no counts of their own. */
+  readonly counter?: RecordCounter | undefined;
 }
 
 /** The state carried over from the earlier files of a rotated log. Reading a file updates it. */
@@ -44,7 +48,7 @@ export interface EarlierFiles {
 /**
  * Reads the log of any program and returns one trace per run. The log may contain JSON lines, a JSON document
  * or lines of text, and `fromLog` converts each record. Reports the problems of a trace with the log's line
- * numbers, CFG073 if `fromLog` throws, and CFG074 if it returns no event.
+ * numbers, CFG073 if `fromLog` throws, CFG074 if it returns no event, and CFG095 for a record that must not be skipped.
  */
 export const readLog = async (
   file: string,
@@ -52,8 +56,11 @@ export const readLog = async (
 ): Promise<Result<readonly Trace[]>> => {
   const text = await readLogText(file);
   if (!text.ok) return text;
-  const traces = await convertText(text.value, createLogState({ ...options, file }, false));
-  return !traces.ok || traces.value.length > 0 ? traces : failure(noEventsProblem(file, text.value));
+  const log = createLogState({ ...options, file }, false);
+  const traces = await convertText(text.value, log);
+  if (!traces.ok) return traces;
+  if (traces.value.length === 0) return failure(noEventsProblem(file, text.value));
+  return options.counter === undefined ? success(log.counter.attachTo(traces.value)) : traces;
 };
 
 const noEventsProblem = (file: string, text: string): Problem =>
@@ -83,6 +90,9 @@ export const createLogReader = (options: LogOptions) => {
 const createLogState = (options: LogOptions, isGrowing: boolean) => ({
   ...options,
   isGrowing,
+  counter: options.counter ?? createRecordCounter(options.fromLog),
+  /** The run that the latest event named. */
+  run: options.earlierFiles?.runEntries.at(-1)?.event?.run?.toString(),
   earlierRecords: [] as unknown[],
   /** The ids of the log's events. */
   ids: options.earlierFiles?.ids ?? new Set<string>(),
@@ -164,22 +174,53 @@ export const findUnterminatedLine = async (file: string): Promise<number | undef
 const convertRecords = async (text: string, log: LogState): Promise<Result<readonly CandidateEntry[]>> => {
   const candidates: CandidateEntry[] = [];
   const invalid = createRepeatCounter();
+  const doubtfulRecords: { value: unknown; place: RecordPlace; entries: readonly CandidateEntry[] }[] = [];
   for (const [record, position] of recordsWithPositions(text, log)) {
     const { file, line } = position;
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
-    const events = result instanceof Promise ? await result : result;
-    if (typeof events === "string")
-      return failure(...invalid.problems(), recordProblem({ file, line }, events, log.earlierRecords));
+    const conversions = result instanceof Promise ? await result : result;
+    if (typeof conversions === "string")
+      return failure(...invalid.problems(), recordProblem({ file, line }, conversions, log.earlierRecords));
     const checkedEvents: LogEvent[] = [];
-    for (const event of events) {
+    for (const event of conversions.flatMap(({ events }) => events)) {
       const checked = checkEvent(event, { callback: "fromLog", file, line, text: record.text });
       if (checked.ok) checkedEvents.push(checked.value);
       else for (const problem of checked.problems) invalid.add(problem);
     }
     log.onRecord?.(record, checkedEvents);
-    candidates.push(...candidatesIn(record, checkedEvents, log.forms));
+    const entries = candidatesIn(record, checkedEvents, log.forms);
+    candidates.push(...entries);
+    const isDoubtful =
+      entries.some(({ gapReason, isRelevant }) => (gapReason ?? isRelevant) !== undefined) &&
+      conversions.every(({ notes }) => notes.length === 0);
+    if (isDoubtful) doubtfulRecords.push({ value: record.value, place: placeOf(line, log), entries });
+    else for (const conversion of conversions) countConversion(conversion, line, log);
+  }
+  // Only the rest of the log shows whether a damaged record is an event, a gap or neither (stage 3).
+  for (const { value, place, entries } of doubtfulRecords) {
+    const kept = entries.filter(({ isRelevant }) => isRelevant?.(log.forms) !== false);
+    log.counter.add(
+      value,
+      kept.some(({ event }) => event === undefined || isMapped(event)),
+      place,
+    );
   }
   return invalid.problems().length > 0 ? failure(...invalid.problems()) : success(candidates);
+};
+
+const placeOf = (line: number, { file, run, isGrowing }: LogState): RecordPlace => ({
+  ...{ file, line },
+  // A growing log may name any number of runs, so its records are counted together.
+  run: isGrowing ? undefined : run,
+});
+
+const countConversion = ({ value, events, notes }: Conversion, line: number, log: LogState): void => {
+  const previousRun = log.run;
+  const named = events.findLast(({ run }) => run !== undefined);
+  if (named !== undefined) log.run = String(named.run);
+  const startsRun = named !== undefined && !("action" in named) && log.run !== previousRun;
+  if (notes.length > 0) log.counter.addEntries(notes, placeOf(line, log));
+  else log.counter.add(value, startsRun || events.some(isMapped), placeOf(line, log));
 };
 
 const convertText = async (text: string, log: LogState): Promise<Result<readonly Trace[]>> => {
@@ -189,6 +230,9 @@ const convertText = async (text: string, log: LogState): Promise<Result<readonly
   log.linesRead += text.split("\n").length - 1;
   const pending = log.isGrowing ? success([]) : pendingOperationsIn(log);
   if (!pending.ok) return pending;
+  log.counter.addEntries(takeEntryNotes(log.earlierRecords), placeOf(1, log));
+  const skipProblems = log.counter.takeProblems();
+  if (skipProblems.length > 0) return failure(...skipProblems);
   const entries = [...candidates, ...pending.value]
     .flatMap(({ isRelevant, ...entry }) => (isRelevant?.(log.forms) === false ? [] : entry))
     .toSorted((left, right) => (pending.value.length === 0 ? 0 : left.location.line - right.location.line));

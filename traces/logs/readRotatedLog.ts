@@ -1,6 +1,8 @@
 import type { FromLog } from "./logEvent.ts";
 import { parseLogRecords } from "./logRecords.ts";
 import { onEndOfLog, takePendingOperations } from "../histories/pendingOperations.ts";
+import { entryNotesOf, takeEntryNotes } from "../histories/entryNotes.ts";
+import { createRecordCounter } from "./recordCounts.ts";
 import { allOf, success, type Result } from "../problem.ts";
 import { readLog, readLogText, type EarlierFiles, type LogOptions } from "./readLog.ts";
 import type { Trace } from "../format/trace.ts";
@@ -16,9 +18,10 @@ export const readRotatedLog = async (
   const log = files.at(-1) ?? "";
   const { adaptForNextFile } = createRotationAdapter(log, await findLastNonEmptyFile(files));
   const earlierFiles: EarlierFiles = { ids: new Set(), runEntries: [] };
+  const options = { spec, earlierFiles, onRecord, counter: createRecordCounter(fromLog) };
   const results: Result<readonly Trace[]>[] = [];
   for (const file of files)
-    results.push(await readLog(file, { spec, fromLog: adaptForNextFile(fromLog), earlierFiles, onRecord }));
+    results.push(await readLog(file, { ...options, fromLog: adaptForNextFile(fromLog) }));
   const nonEmpty = results.filter(
     (result) => result.ok || result.problems.some(({ code }) => code !== "CFG074"),
   );
@@ -30,7 +33,7 @@ export const readRotatedLog = async (
   const placeholders = [...new Map(traces.map((trace) => [trace.run, trace])).values()].flatMap(
     ({ file, header, run }) => (file === log ? [] : { file: log, header, run, events: [] }),
   );
-  return success([...traces, ...placeholders]);
+  return success(options.counter.attachTo([...traces, ...placeholders]));
 };
 
 /** Returns the newest file that has records. Right after a rotation, the current file is empty. */
@@ -57,18 +60,25 @@ export const createRotationAdapter = (log: string, lastFile = log) => {
     latest = undefined;
     let copiedCount = 0;
     return (record, position) => {
+      const forwardNotes = <T>(result: T): T => {
+        entryNotesOf(position.earlier).push(...takeEntryNotes(earlierRecords));
+        return result;
+      };
       // An operation's response may be in the next file, so pending operations are collected only in the last
       // one. Their lines may refer to another file.
       if (latest === undefined && position.file === lastFile)
         onEndOfLog(position.earlier, () =>
-          takePendingOperations(earlierRecords).map(({ event }) => ({ line: latest?.line ?? 1, event })),
+          forwardNotes(takePendingOperations(earlierRecords)).map(({ event }) => ({
+            line: latest?.line ?? 1,
+            event,
+          })),
         );
       // The parts of a record are passed after the record itself, with the same earlier records.
       if (latest === undefined || copiedCount !== position.earlier.length)
         latest = { line: position.line, record };
       earlierRecords.push(...position.earlier.slice(copiedCount));
       copiedCount = position.earlier.length;
-      return fromLog(record, { ...position, file: log, earlier: earlierRecords });
+      return forwardNotes(fromLog(record, { ...position, file: log, earlier: earlierRecords }));
     };
   };
   return { adaptForNextFile };

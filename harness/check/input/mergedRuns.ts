@@ -29,6 +29,7 @@ import { areLogs } from "./logFiles.ts";
 import { toTraceList, readAsLog, type RunFiles } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
@@ -276,8 +277,9 @@ const mergeByRunName = (
       return failure(traceProblem("TRC011", { file }, "expected events, found headers only"));
     }
     const file = name === undefined ? runName(run) : `${runName(run)} (${name})`;
+    const counts = sumRecordCounts(logTraces.map((trace) => trace.records));
     return withRunSetup(
-      { ...merged.value, file, ...(timeline && { story: timeline }) },
+      { ...merged.value, file, ...(counts && { records: counts }), ...(timeline && { story: timeline }) },
       records?.of(name),
       spec,
     );

@@ -224,9 +224,10 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
   const { file, header, events, gap, unused } = trace;
   // After a mid-run start, events are validated in line order.
   const order = midRunStart === undefined ? trace.order : undefined;
+  const { records } = loggedTrace;
   const collector = createStatsCollector(header.constants);
   for (const located of events) collector.addLoggedEvent(located, spec.declarations);
-  const stats = { ...collector.stats(), ...(unused && { unused }) };
+  const stats = { ...collector.stats(), ...(unused && { unused }), ...(records && { records }) };
   const counts = { events: events.length, bytes: events.length * EVENT_BYTES };
   return success<TraceSource>({
     file,

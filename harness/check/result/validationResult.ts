@@ -4,7 +4,8 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
-import type { ActionCount, CheckReport } from "../checkReport.ts";
+import type { ActionCount, CheckReport, TraceReport } from "../checkReport.ts";
+import type { TraceStats } from "../input/traceStats.ts";
 import { loggableOperators } from "../../spec/loggableOperators.ts";
 import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
@@ -118,7 +119,7 @@ export const buildCheckReport = ({
   return {
     command: "check",
     verdict: verdict !== "diverges" && isInterrupted ? "inconclusive" : verdict,
-    traces: traces.map(({ file, outcome }) => ({ file, ...outcome.report })),
+    traces: traces.map(toTraceReport),
     actions: countActions(traces),
     ...silent,
     ...(coverage && { coverage }),
@@ -134,6 +135,11 @@ export const buildCheckReport = ({
       spec.acknowledge,
     ),
   };
+};
+
+const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => {
+  const { records }: TraceStats & Pick<TraceReport, "records"> = facts;
+  return { file, ...report, ...(records && { records }) };
 };
 
 /**

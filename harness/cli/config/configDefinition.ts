@@ -138,6 +138,12 @@ export const System = Schema.Struct({
     }),
     "Converts the records of an existing log to events: a function, or a program in any language (docs/existing-logs.md). Applies to files in `traces` or on the command line that are not in the trace format.",
   ),
+  maySkip: optional(
+    Schema.Union([Schema.Array(Schema.String), functionOf("SkipFunction")]).annotate({
+      "x-expected": 'a list of kinds such as ["statistics", "connected to *"], or a function',
+    }),
+    "The log records that may give no event: their kinds as reports name them, with `*` for any text, or a function. Any other skipped record is an error. Default: any record may be skipped.",
+  ),
   fromRun: optional(
     functionOf("RunFunction<Spec>"),
     "For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run, and returns the run's events and a timeline for readers who do not know the spec.",

@@ -9,6 +9,11 @@ export type LogFunction<Spec extends SpecTypes> = {
   fromLog(record: object, place: LogPlace): ReturnType<FromLog<Spec>>;
 }["fromLog"];
 
+/** Returns whether a record that gives no event may be skipped. */
+export type SkipFunction = {
+  maySkip(record: object): boolean;
+}["maySkip"];
+
 /** Converts the records that `fromLog` kept from all logs of a run to events. */
 export type RunFunction<Spec extends SpecTypes> = {
   fromRun(records: readonly object[]): ReturnType<FromRun<Spec>>;

@@ -1,6 +1,12 @@
 // Generated from configDefinition.ts by `npm run schemas`. Do not edit.
 import type { ActionOf, SpecTypes } from "../../../traces/recorder/specTypes.ts";
-import type { LogFunction, RecordFunction, RecordsFunction, RunFunction } from "./configFunctions.ts";
+import type {
+  LogFunction,
+  RecordFunction,
+  RecordsFunction,
+  RunFunction,
+  SkipFunction,
+} from "./configFunctions.ts";
 
 /** The expected result of model checking: all invariants and properties hold, or a specific one is violated. */
 export type ModelConfig =
@@ -79,6 +85,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
     | {
         readonly command: readonly string[];
       };
+  /**
+   * The log records that may give no event: their kinds as reports name them, with `*` for any text, or a
+   * function. Any other skipped record is an error. Default: any record may be skipped.
+   */
+  readonly maySkip?: readonly string[] | SkipFunction;
   /**
    * For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run,
    * and returns the run's events and a timeline for readers who do not know the spec.

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { FromLog } from "../../../traces/logs/logEvent.ts";
+import type { FromLog, LogConverter } from "../../../traces/logs/logEvent.ts";
 import { isObject, findJsonError } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import {
@@ -66,6 +66,8 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
       file,
       'a function for constants or start needs fromLog. A trace file has its constants in the header, and its start in an Init event (start: "logged")',
     );
+  if (systems.some(({ maySkip, fromLog }) => maySkip !== undefined && !fromLog))
+    return invalid(file, "maySkip needs fromLog, because no line of a trace file is skipped");
   const [first = {}] = systems;
   return success({
     projects: systems.flatMap((system) =>
@@ -177,6 +179,7 @@ const sharedSettings = (
     skew,
     merge,
     fromLog,
+    maySkip,
     fromRun,
     values,
     constants,
@@ -190,6 +193,11 @@ const sharedSettings = (
         eventSteps.map((step: StepConfig) => (typeof step === "string" ? { action: step } : step)),
       ] as const,
   );
+  // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
+  const converter =
+    typeof fromLog === "object"
+      ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
+      : fromLog && withExactNumbers(fromLog as FromLog);
   return {
     libraries: libraries.map((name) => path.resolve(path.dirname(file), name)),
     acknowledge,
@@ -199,11 +207,7 @@ const sharedSettings = (
       constantsOf: constants && withExactNumbers(constants),
       start: start && "logged",
       startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
-      // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
-      fromLog:
-        typeof fromLog === "object"
-          ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
-          : fromLog && withExactNumbers(fromLog as FromLog),
+      fromLog: converter && Object.assign(converter, { maySkip: maySkip as LogConverter["maySkip"] }),
       compose: new Map(steps),
       ...{ complete, deadlines, definitions },
     },

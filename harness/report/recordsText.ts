@@ -1,0 +1,23 @@
+import { excerpt } from "../../traces/format/jsonValue.ts";
+import type { RecordCounts } from "../../traces/logs/logEvent.ts";
+import { sumRecordCounts } from "../../traces/logs/recordCounts.ts";
+import type { TraceReport } from "../check/checkReport.ts";
+
+/** The number of skipped kinds in text. The JSON report has more. */
+const MAX_KINDS = 3;
+
+/** Formats the total of the records of some runs, or no line if none of them comes from a log. */
+export const formatRecordCounts = (traces: readonly TraceReport[], indent = ""): readonly string[] => {
+  const counts = sumRecordCounts(traces.map(({ records }) => records));
+  return counts === undefined ? [] : [`${indent}records: ${describeRecordCounts(counts)}`];
+};
+
+export const describeRecordCounts = ({ read, mapped, skipped, skippedKinds }: RecordCounts): string => {
+  const listed = skippedKinds.slice(0, MAX_KINDS);
+  const otherCount = listed.reduce((rest, { count }) => rest - count, skipped);
+  const kinds = [
+    ...listed.map(({ kind, count }) => `${count} ${excerpt(kind)}`),
+    ...(otherCount > 0 ? [`${otherCount} of other kinds`] : []),
+  ];
+  return `${read} read, ${mapped} mapped, ${skipped} skipped${skipped === 0 ? "" : ` (${kinds.join(", ")})`}`;
+};

@@ -1,0 +1,24 @@
+// An invocation yields no event of its own, and only its response shows whether the operation is skipped. A history
+// reader therefore tells the log, which is identified by its `earlier` array, how to count its entries.
+
+/** An entry of a history that contributes to no event. */
+export interface SkippedEntry {
+  /** The outcome of the entry's operation and its `:f`, such as `fail write`. */
+  readonly kind: string;
+  readonly entry: { readonly line: number };
+}
+
+/** `read` is noted for every entry. An entry counts as mapped unless it is also noted as skipped. */
+export type EntryNote = "read" | SkippedEntry;
+
+/** A global symbol, because the config file may have imported another copy of this module. */
+const KEY = Symbol.for("tla-conformance.entryNotes");
+
+/** Returns the notes that the log reader has not counted yet. The history reader appends to them. */
+export const entryNotesOf = (earlierRecords: readonly unknown[]): EntryNote[] => {
+  if (!(KEY in earlierRecords)) Object.defineProperty(earlierRecords, KEY, { value: [] });
+  return Reflect.get(earlierRecords, KEY) as EntryNote[];
+};
+
+export const takeEntryNotes = (earlierRecords: readonly unknown[]): readonly EntryNote[] =>
+  entryNotesOf(earlierRecords).splice(0);

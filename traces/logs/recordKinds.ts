@@ -1,0 +1,75 @@
+import { isObject } from "../format/jsonValue.ts";
+
+// The kind of a record is its message with `*` in place of ids and numbers. A kind is also a pattern that matches
+// the message, so a user can copy it from a report into `maySkip`.
+
+/** The fields that say what a JSON record is about, in order of preference. */
+const FIELDS = "event action op fields msg message MESSAGE type kind name log body".split(" ");
+
+/** Only the start of a message is examined, which bounds the time spent on each record. */
+const MAX_MESSAGE_LENGTH = 1000;
+const MAX_KIND_LENGTH = 55;
+
+/** Returns the message of a record. For an object that has none, returns the names of its fields. */
+export const messageOf = (record: unknown): string => {
+  const message =
+    findMessage(record, 0) ??
+    (isObject(record) ? `{${Object.keys(record).join(", ")}}` : Array.isArray(record) ? "[]" : "null");
+  return message.slice(0, MAX_MESSAGE_LENGTH).replaceAll(/\s+/g, " ").trim();
+};
+
+const findMessage = (value: unknown, depth: number): string | undefined => {
+  if (typeof value === "string") return findEmbeddedMessage(value, depth) ?? value;
+  if (["number", "bigint", "boolean"].includes(typeof value)) return String(value);
+  if (!isObject(value) || depth > 3) return undefined;
+  for (const field of FIELDS) {
+    const message = findMessage(value[field], depth + 1);
+    if (message !== undefined && message !== "") return message;
+  }
+  return undefined;
+};
+
+/** Finds the message in a line of logfmt, or in JSON that follows a prefix such as that of a container. */
+const findEmbeddedMessage = (text: string, depth: number): string | undefined => {
+  const start = text.indexOf('{"');
+  if (start >= 0 && text.trimEnd().endsWith("}")) {
+    try {
+      return findMessage(JSON.parse(text.slice(start)), depth + 1);
+    } catch {
+      return undefined;
+    }
+  }
+  const [, quoted, word] = LOGFMT_MESSAGE.exec(text.slice(0, MAX_MESSAGE_LENGTH)) ?? [];
+  return quoted ?? word;
+};
+
+const LOGFMT_MESSAGE = /^\w+=(?:.* )?(?:msg|message|event)=(?:"((?:[^"\\]|\\.)*)"|(\S+))/;
+
+/** Returns the kind of a message. A short name such as `Phase1a`, or a small code, is its own kind. */
+export const kindOf = (message: string): string => {
+  if (message.length <= 32 && /^[\w.:-]*$/.test(message) && !/\d{4}/.test(message)) return message;
+  const kind = message
+    .replaceAll(/\w+/g, (word) => (isId(word) ? "*" : word.replaceAll(/\d+/g, "*")))
+    .replaceAll(/\*(?:(?:[-+:.,/_ T]|-[a-f]{4}-)*\*)+(?:Z\b)?/g, "*");
+  return kind.length > MAX_KIND_LENGTH ? `${kind.slice(0, MAX_KIND_LENGTH - 1)}*` : kind;
+};
+
+/** Recognizes hexadecimal numbers, and long words in which letters and digits alternate. */
+const isId = (word: string): boolean =>
+  /^(?:0x)?(?=.*\d)[\da-f]{4,}$/i.test(word) ||
+  (word.length >= 12 && /^[^T]*\d[a-z]+\d|\d[a-z]+\d+[a-y]/i.test(word));
+
+/** Returns whether a whole message matches a pattern in which `*` stands for any text. */
+export const matchesKind = (message: string, pattern: string): boolean => {
+  const [first = "", ...parts] = pattern.split("*");
+  const last = parts.pop();
+  if (last === undefined) return message === first;
+  if (!message.startsWith(first)) return false;
+  let position = first.length;
+  for (const part of parts) {
+    const index = message.indexOf(part, position);
+    if (index < 0) return false;
+    position = index + part.length;
+  }
+  return message.slice(position).endsWith(last);
+};

@@ -101,7 +101,7 @@ export interface TraceReport {
   /** Why the verdict is inconclusive. `cause` is machine-readable, and `reason` is a message. */
   readonly cause?: InconclusiveCause;
   readonly reason?: string;
-  /** If the cause is `silent-bound`, why the event does not match within that bound. */
+  /** If the cause is `silent-bound` or `value-mapping`, why the event does not match. */
   readonly mismatch?: Divergence;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
@@ -146,6 +146,8 @@ export interface WitnessReport {
   readonly command?: string;
   /** The claims that TLC's acceptance of the module does not prove. */
   readonly notCovered?: readonly string[];
+  /** Present if `values` in the config file replaced or rounded values. It is also one of `notCovered`. */
+  readonly mappedValues?: string;
   /** Why no module was generated. */
   readonly reason?: string;
 }
@@ -182,7 +184,8 @@ export type InconclusiveCause =
   | "open-initial-state"
   | "open-state"
   | "state-too-large"
-  | "tool-failure";
+  | "tool-failure"
+  | "value-mapping";
 
 /** An event of a trace and its location. */
 interface EventLocation {
@@ -257,6 +260,8 @@ export interface Divergence extends EventLocation {
   readonly summary: string;
   /** The constants whose values in the cfg exclude a value that the event logs. */
   readonly limitingConstants?: readonly string[];
+  /** Names a logged value whose type is not the spec's, such as "3" for 3, and says how to correct it. */
+  readonly typeHint?: string;
 }
 
 /** A small set of operations that shows why a history is not linearizable. */

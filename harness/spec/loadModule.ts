@@ -4,7 +4,8 @@ import { Worker } from "node:worker_threads";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
-import { errorCode } from "../files.ts";
+import { cacheDirectory, errorCode } from "../files.ts";
+import { trustedFiles } from "../searchUpwards.ts";
 import { errorToString } from "../text.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
@@ -63,9 +64,13 @@ const importModule = async (file: string): Promise<unknown> => {
  */
 const importTypeScript = async (file: string): Promise<unknown> => {
   const { createJiti } = await import("jiti");
-  const createLoader = (tsconfigPaths: boolean) => createJiti(pathToFileURL(file).href, { tsconfigPaths });
+  // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
+  const fsCache = path.join(cacheDirectory(process.env), "jiti");
+  const [tsconfig] = trustedFiles(path.dirname(file), ["tsconfig.json"]);
+  const createLoader = (tsconfigPaths: string | false) =>
+    createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
   try {
-    return await createLoader(true).import(file);
+    return await createLoader(tsconfig ?? false).import(file);
   } catch (error) {
     // A tsconfig.json may extend the tsconfig of a package that is not installed.
     if (/tsconfig.*\bnot found/.test(errorToString(error))) return createLoader(false).import(file);

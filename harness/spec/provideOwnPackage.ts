@@ -1,14 +1,21 @@
 import Module, { createRequire } from "node:module";
+import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { packageFile, realPath, tryOrNull } from "../files.ts";
+import { packageFile, packageRoot, realPath, tryOrNull } from "../files.ts";
+import { searchUpwards } from "../searchUpwards.ts";
 
 /**
  * Lets a user's module, and everything that it loads in this thread, import `tla-conformance` although the
  * project has not installed it, as with the GitHub action and the standalone executable. An import that fails
- * is resolved again from inside this package, so an installed copy always takes precedence.
+ * is resolved again from inside this package, so an installed copy always takes precedence. Throws if that
+ * copy is not trusted.
  */
 export const provideOwnPackage = (file: string, source: string): void => {
-  if (isProvided || !mayImportPackages(source)) return;
+  if (!mayImportPackages(source)) return;
+  const [installed] = searchUpwards(path.dirname(realPath(file)), ["node_modules/tla-conformance"]);
+  if (installed?.distrust !== undefined && realPath(installed.file) !== packageRoot())
+    throw new Error(`${installed.file} must not be imported, because ${installed.distrust}`);
+  if (isProvided) return;
   if (tryOrNull(() => createRequire(realPath(file)).resolve("tla-conformance/package.json")) !== null) return;
   isProvided = true;
   const manifestUrl = pathToFileURL(packageFile("package.json")).href;

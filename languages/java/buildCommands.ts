@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { readFileOrEmpty } from "../language.ts";
-import { ancestorsOf } from "../repository.ts";
+import { filesInRepository } from "../repository.ts";
 import { findBuildRoot, GRADLE_SCRIPTS, GRADLE_SETTINGS } from "./gradle.ts";
 import { findAggregators } from "./maven.ts";
 
@@ -19,9 +19,9 @@ const buildTool = (
   directory: string,
   platform: NodeJS.Platform,
 ): readonly string[] => {
-  const wrapper = ancestorsOf(directory)
-    .map((ancestor) => path.join(ancestor, platform === "win32" ? WINDOWS_WRAPPERS[name] : `${name}w`))
-    .find((file) => existsSync(file));
+  const [wrapper] = filesInRepository(directory, [
+    platform === "win32" ? WINDOWS_WRAPPERS[name] : `${name}w`,
+  ]);
   if (wrapper === undefined) return [name];
   const parts = path.relative(directory, wrapper).split(path.sep);
   if (parts.length === 1) parts.unshift(".");

@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
+import { trustedFiles } from "../../harness/searchUpwards.ts";
 import { readFileOrEmpty } from "../language.ts";
 import {
   JUNIT_4,
@@ -22,15 +22,8 @@ export const readBuildScript = (directory: string): string =>
     .replace(/(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g, "");
 
 /** Returns the root of the build: the nearest directory with a settings file. */
-export const findBuildRoot = (directory: string): string => {
-  for (
-    let ancestor = path.resolve(directory);
-    ancestor !== path.dirname(ancestor);
-    ancestor = path.dirname(ancestor)
-  )
-    if (GRADLE_SETTINGS.some((file) => existsSync(path.join(ancestor, file)))) return ancestor;
-  return path.resolve(directory);
-};
+export const findBuildRoot = (directory: string): string =>
+  trustedFiles(directory, GRADLE_SETTINGS).map((file) => path.dirname(file))[0] ?? path.resolve(directory);
 
 /** Returns the directories of all projects in the build that contains the current directory. */
 export const gradleModules = (): readonly string[] => {

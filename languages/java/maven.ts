@@ -1,5 +1,6 @@
 import os from "node:os";
 import path from "node:path";
+import { trustedFiles } from "../../harness/searchUpwards.ts";
 import { readFileOrEmpty } from "../language.ts";
 import {
   JUNIT_4,
@@ -58,11 +59,9 @@ const parseArtifactId = (pom: string): string | undefined =>
  */
 export const findAggregators = (module: string): readonly string[] => {
   const directories: string[] = [];
-  for (let child = ".", directory = ".."; path.resolve(module, child) !== path.resolve(module, directory);) {
-    const aggregatedModule = path.resolve(module, directories.at(-1) ?? ".");
-    if (modulesOf(path.resolve(module, directory)).includes(aggregatedModule)) directories.push(directory);
-    [child, directory] = [directory, `${directory}/..`];
-  }
+  for (const directory of trustedFiles(module, ["pom.xml"]).map((file) => path.dirname(file)))
+    if (modulesOf(directory).includes(path.resolve(module, directories.at(-1) ?? ".")))
+      directories.push(path.relative(module, directory).replaceAll(path.sep, "/"));
   return directories;
 };
 

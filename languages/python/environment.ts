@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { ancestorsOf } from "../repository.ts";
+import { filesInRepository } from "../repository.ts";
 import { findPython } from "./interpreter.ts";
 
 /** How to start Python so that it finds the project's dependencies. */
@@ -34,9 +34,7 @@ const MANAGERS = [
 export const detectEnvironment = (): PythonEnvironment => {
   // The members of a uv workspace share the lock file at its root.
   const manager = MANAGERS.find(({ name, lockFile }) =>
-    (name === "uv" ? ancestorsOf(".") : ["."]).some((directory) =>
-      existsSync(path.join(directory, lockFile)),
-    ),
+    name === "uv" ? filesInRepository(".", [lockFile]).length > 0 : existsSync(lockFile),
   );
   if (manager !== undefined) {
     const run = [manager.name, "run", "python"];

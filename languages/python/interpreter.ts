@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { pathDirectories } from "../../harness/files.ts";
-import { ancestorsOf } from "../repository.ts";
+import { filesInRepository } from "../repository.ts";
 
 /**
  * Returns the Python of a project: that of the active virtual environment, else that of the nearest one in
@@ -11,7 +11,7 @@ export const findPython = (directory: string, env = process.env, platform = proc
   const executable = platform === "win32" ? "Scripts/python.exe" : "bin/python";
   const environments = [
     ...(env["VIRTUAL_ENV"] === undefined ? [] : [env["VIRTUAL_ENV"]]),
-    ...ancestorsOf(directory).flatMap((ancestor) => ENVIRONMENTS.map((name) => path.join(ancestor, name))),
+    ...filesInRepository(directory, ENVIRONMENTS),
   ];
   return (
     environments

@@ -10,7 +10,7 @@ import {
   USES_CLIENT,
 } from "../freeName.ts";
 import { readFileOrEmpty, type Language } from "../language.ts";
-import { ancestorsOf } from "../repository.ts";
+import { filesInRepository } from "../repository.ts";
 import { generateTypes } from "./types.ts";
 
 export const rust: Language = {
@@ -84,9 +84,9 @@ const TARGET_KINDS = ["test", "example"];
 /** The examples of a whole workspace are built into one directory, so their names must differ. */
 const isTargetTaken = (name: string): boolean => {
   if (isGenerated(`tests/${name}/driver.rs`, USES_CLIENT)) return false;
-  const workspace = ancestorsOf(".").find((directory) =>
-    /^\s*\[workspace\b/m.test(readFileOrEmpty(path.join(directory, "Cargo.toml"))),
-  );
+  const workspace = filesInRepository(".", ["Cargo.toml"])
+    .map((file) => path.dirname(file))
+    .find((directory) => /^\s*\[workspace\b/m.test(readFileOrEmpty(path.join(directory, "Cargo.toml"))));
   return (
     isFile(name) ||
     TARGET_KINDS.some((kind) => namesIn(`[[${kind}]]`).includes(name)) ||

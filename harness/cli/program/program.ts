@@ -3,6 +3,7 @@ import { existsSync, writeSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import { addCommands, EXAMPLES } from "./commands.ts";
+import { ignoredConfigMessages } from "../config/findConfig.ts";
 import { INTERRUPTED, isInterrupted } from "../session/command.ts";
 import { adaptToInstallation } from "../session/installation.ts";
 import { interruptSignal, isForcedExit } from "./interrupt.ts";
@@ -86,6 +87,8 @@ const createAction: Parameters<typeof addCommands>[1] =
     const args = actionArgs.slice(0, -1);
     const options = args.at(-1) as CommonOptions;
     const run: RunCommand = async (context) => (await load())(...([...args, context] as never[]));
+    if (options.config === undefined)
+      for (const message of ignoredConfigMessages(process.cwd())) writeLineSync(2, message);
     await (options.watch === true ? runWatching(options, run) : runOnce(options, run));
   };
 

@@ -24,6 +24,7 @@ import {
   replaceFiles,
   sha256OfFile,
 } from "../../files.ts";
+import { trustedFiles } from "../../searchUpwards.ts";
 import { groupItems } from "../../collections.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fileOfModule } from "../../spec/modules.ts";
@@ -176,11 +177,10 @@ export const suiteSources = (
 };
 
 /** Finds the outermost Git repository, since a spec may be in a submodule whose libraries are next to it. */
-const outermostRepository = (directory: string): string | undefined => {
-  const parent = path.dirname(directory);
-  const outer = parent === directory ? undefined : outermostRepository(parent);
-  return outer ?? (existsSync(path.join(directory, ".git")) ? directory : undefined);
-};
+const outermostRepository = (directory: string): string | undefined =>
+  trustedFiles(directory, [".git"])
+    .map((file) => path.dirname(file))
+    .at(-1);
 
 /**
  * Returns the source of a suite's runner. It imports the driver by relative path, and this package by name if
@@ -207,12 +207,9 @@ const importSpecifier = (file: string, directory: string): string =>
   allowsTypeScript(path.resolve(directory)) ? file : file.replace(/\.(m?)ts$/, ".$1js");
 
 const allowsTypeScript = (directory: string): boolean => {
-  const config = path.join(directory, "tsconfig.json");
-  if (existsSync(config))
-    return /"(allowImportingTsExtensions|rewriteRelativeImportExtensions)"\s*:\s*true/.test(
-      readFileSync(config, "utf8"),
-    );
-  return path.dirname(directory) !== directory && allowsTypeScript(path.dirname(directory));
+  const [config] = trustedFiles(directory, ["tsconfig.json"]);
+  const text = config === undefined ? "" : readFileSync(config, "utf8");
+  return /"(allowImportingTsExtensions|rewriteRelativeImportExtensions)"\s*:\s*true/.test(text);
 };
 
 /** Returns the path of a file relative to a directory, such as `./driver.ts` or `../../spec/Queue.tla`. */

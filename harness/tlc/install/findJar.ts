@@ -1,6 +1,7 @@
 import type { Result } from "../../../traces/problem.ts";
+import { ignoredFileMessages } from "../../searchUpwards.ts";
 import { openJarAt, type Jar } from "../jar.ts";
-import { findLockFile, openLockedJar } from "./lockFile.ts";
+import { findLockFile, LOCK_FILE_NAME, openLockedJar } from "./lockFile.ts";
 import { findRelease, type JarCache } from "./releases.ts";
 
 /**
@@ -13,6 +14,9 @@ export const findJar = async (
 ): Promise<Result<Jar>> => {
   if (tla2tools !== undefined) return openJarAt(tla2tools, "option");
   const fromEnvironment = cache.env["TLA2TOOLS_JAR"] ?? "";
+  if (projectDirectory !== undefined)
+    for (const message of ignoredFileMessages(projectDirectory, [LOCK_FILE_NAME]))
+      cache.progress(`${message}\n`);
   const lockFile = projectDirectory === undefined ? undefined : findLockFile(projectDirectory);
   if (lockFile === undefined)
     return fromEnvironment === "" ? findRelease(cache) : openJarAt(fromEnvironment, "environment");

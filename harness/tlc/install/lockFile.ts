@@ -1,9 +1,9 @@
-import { existsSync, statSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { makeDirectory, replaceFile, sha256OfFile, tryOrNull } from "../../files.ts";
+import { makeDirectory, replaceFile, sha256OfFile } from "../../files.ts";
+import { trustedFiles } from "../../searchUpwards.ts";
 import { PROXY_HINT } from "../advice.ts";
 import { digestOf, sha256 } from "../cache/store.ts";
 import { describeError, MAX_JAR_BYTES, openJarAt, type Jar } from "../jar.ts";
@@ -25,18 +25,9 @@ export interface Pin {
 
 export type Pins = Readonly<Record<LockedJar, Pin>>;
 
-const STICKY_BIT = 0o1000;
-
-/**
- * Returns the lock file in a directory or its nearest parent that has one. The search stops below a shared
- * directory such as /tmp, where another user could choose the code that runs.
- */
-export const findLockFile = (directory: string): string | undefined => {
-  const [file, parent] = [path.join(directory, LOCK_FILE_NAME), path.dirname(directory)];
-  if (existsSync(file)) return file;
-  const isShared = ((tryOrNull(() => statSync(parent).mode) ?? 0) & STICKY_BIT) !== 0;
-  return parent === directory || isShared ? undefined : findLockFile(parent);
-};
+/** Returns the trusted lock file in a directory or its nearest parent that has one. */
+export const findLockFile = (directory: string): string | undefined =>
+  trustedFiles(directory, [LOCK_FILE_NAME])[0];
 
 /** Writes a lock file. TLC's version is only there for readers. */
 export const writeLockFile = (file: string, version: string, jars: Pins): Promise<void> =>

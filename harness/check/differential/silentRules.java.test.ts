@@ -67,6 +67,22 @@ describe.skipIf(!toolchain.ok)("the silent steps of an event", () => {
     expect(wrongState?.divergence).toMatchObject({ before: true, frontierStates: 3 });
   });
 
+  test.each([1, 100])(
+    "decide which silent actions may precede it, in segments of %i",
+    NIGHTLY,
+    async (segmentEvents) => {
+      const read = event("GetX 1", { began: 10, ended: 20, silent: [] });
+      const reports = await checkRuns(
+        {
+          "conforms: before an indeterminate read": [log(event("Positive", { began: 0 }), read)],
+          "diverges: before an operation without effect": [log(event("GetY 5", { began: 0 }), read)],
+        },
+        { declarations: { silent: ["SetX"], ...(segmentEvents === 1 && { maxSilent: 1 }) }, segmentEvents },
+      );
+      expect(wrongVerdicts(reports)).toEqual([]);
+    },
+  );
+
   const rule = fc
     .tuple(
       fc.constantFrom("IncX", "SetX 1", "SetY 1", "SetY 0", "GetX 1"),

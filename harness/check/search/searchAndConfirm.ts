@@ -72,8 +72,10 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
         search: { ...secondResult.search, mode: "exhaustive" },
         order: secondResult.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
       },
-      ...(secondResult.outcome === "accepted" && {
+      // Obligations need to be met in only one interleaving, which may be another.
+      ...((secondResult.outcome === "accepted" || secondResult.unmet !== undefined) && {
         outcome: "unknown",
+        unmet: undefined,
         cause: "open-state",
         reason: UNDETERMINED_STATE,
       }),

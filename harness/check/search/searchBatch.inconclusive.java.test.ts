@@ -162,6 +162,14 @@ describe.skipIf(!toolchain.ok)("logs with incomplete information", () => {
         "diverges: a read may come before the write": [log("IncX"), log("Positive", "PickMode", "IsStrict")],
         "open-state: one of two states allows the order": [log("IncX"), log("PickMode", "IsStrict")],
         "conforms: every order matches": [log("IncX"), log("IncY", "GetY 1")],
+        "diverges: a required silent step may come before the write": [
+          log("IncX"),
+          log(event("Ping", { silent: [event("Positive", { times: [1, 1] })] })),
+        ],
+        "conforms: each order matches with some number of silent steps": [
+          log("SetX 1"),
+          log(event("GetX 2", { silent: [event("IncX", { times: [0, 3] })] })),
+        ],
       },
       { everyOrder: true },
     );

@@ -141,6 +141,54 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
     ]);
   });
 
+  test.each([1, 100])(
+    "an event's silent steps precede it, in segments of %i",
+    NIGHTLY,
+    async (segmentEvents) => {
+      const after = (silentStep: string, time: number) =>
+        event("Look 3", { at: time, silent: [event(silentStep, { times: [1, 1] })] });
+      const reports = await check(
+        {
+          "conforms: they meet the obligation": [log(at("Ask 1", 0), after("Answer 1", 900))],
+          "diverges: they do not meet it": [log(at("Ask 1", 0), after("Answer 2", 900))],
+          "diverges: only the action meets it": [
+            log(at("Ask 1", 0), { ...after("Look 1", 900), ...event("Answer 1") }),
+          ],
+          "diverges: they trigger it": [log(after("Ask 1", 0), at("Look 1", 501))],
+        },
+        "Answered",
+        { deadlines: { Answered: { ms: 500 } } },
+        { segmentEvents },
+      );
+      expect(wrongVerdicts(reports)).toEqual([]);
+      const counted = await check(
+        { "diverges: the event counts after its silent steps": [log(after("Ask 1", 0), "Answer 1")] },
+        "Answered",
+        { deadlines: { Answered: { steps: 1 } } },
+        { segmentEvents },
+      );
+      expect(wrongVerdicts(counted)).toEqual([]);
+    },
+  );
+
+  test("with --every-order, one order that meets the obligations is enough", NIGHTLY, async () => {
+    const reports = await check(
+      {
+        "open-state: unmet only in the order that is checked again": [
+          log("Answer 1"),
+          log("Look 2", "Forget 1", "Ask 1"),
+        ],
+      },
+      "Answered",
+      { complete: true },
+      {
+        everyOrder: true,
+        module: module.replace("Answer(v) == done' = done \\cup {v}", "Answer(v) == done' \\in {{1}, {2}}"),
+      },
+    );
+    expect(wrongVerdicts(reports)).toEqual([]);
+  });
+
   test("a deadline in milliseconds needs comparable times", NIGHTLY, async () => {
     const deadlines = { Answered: { ms: 500 } };
     const now = 1_800_000_000_000;

@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
+import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { falseAssumptionProblem, toEvaluationError, formatEvaluationError } from "../../spec/runModule.ts";
@@ -169,13 +170,17 @@ const withStopReason = (result: SegmentResult, { cause, reason }: StopReason): S
       reason: `${reason}; ${slowSearchWarning.message}. ${slowSearchWarning.repair ?? ""}`.trim(),
     };
   if ((input.order?.processes.length ?? 1) < 2) return { ...result, cause, reason };
-  const advice = hasOperations(input.events)
-    ? "record fewer concurrent operations"
-    : "log message ids, vector clocks or timestamps";
   const timeoutAdvice = cause === "timeout" ? ", or set a longer --timeout" : "";
   return {
     ...result,
     cause,
-    reason: `not all interleavings were explored (${reason}): ${advice}${timeoutAdvice}`,
+    reason: `not all interleavings were explored (${reason}): ${orderingAdvice(input)}${timeoutAdvice}`,
   };
+};
+
+const orderingAdvice = ({ events }: Segment): string => {
+  if (hasOperations(events)) return "record fewer concurrent operations";
+  return events.some(({ event }) => isLate(event))
+    ? "use a smaller bound for late, or log the values that each late step reads"
+    : "log message ids, vector clocks or timestamps";
 };

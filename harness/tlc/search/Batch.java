@@ -147,6 +147,8 @@ public final class Batch {
     }
 
     if (run.reduces && !hasSilent && run.enforced == null) {
+      Search eager = new EagerEvents(run, evaluator).decide(first.best.cut.events);
+      if (eager != null) return Result.of(eager, eager);
       Partition partition = new Partition(run, evaluator.withoutProperties());
       if (partition.search()) {
         Search guided = new Search(run, evaluator, new Candidates(run, this, 0, null));

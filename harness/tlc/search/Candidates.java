@@ -13,7 +13,7 @@ import java.util.List;
 final class Candidates {
   static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
   static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
-  static final String COUNTING = "counting";
+  static final String COUNTING = "counting", EAGER = "eager";
 
   private final Run run;
   private final Batch batch;
@@ -26,6 +26,8 @@ final class Candidates {
    * does not affect the verdict.
    */
   boolean passesDeadEnds;
+  /** If this is set, it replaces the other reductions that move events. */
+  EagerEvents eagerEvents;
 
   Candidates(Run run, Batch batch, int ordering, PersistentSets persistentSets) {
     this.run = run;
@@ -45,6 +47,7 @@ final class Candidates {
     Cut cut = node.cut;
     if (cut.candidates == null) cut.candidates = sort(cut);
     if (!run.mayMoveEvents() || run.hasOneOrder() || cut.candidates.length == 0) return cut.candidates;
+    if (eagerEvents != null) return eagerEvents.movesAt(node, cut.candidates, search);
     // A read-only event changes no state, so if it is enabled now, any witness that has it later can have it now
     // instead. However, moving it joins the silent steps before and after its later position, which might exceed their
     // bound.
@@ -76,8 +79,8 @@ final class Candidates {
     if (event.is(Event.DETACHED) && node.used.get(event.process)) return false;
     if (!run.reduces) return true;
     // An indeterminate operation need not take effect, and a read-only one has no effect that another event could need.
-    // Only a bound that the user gave on the silent steps between two events could make it useful.
-    if (event.is(Event.DETACHED) && event.is(Event.READ_ONLY) && !batch.isBoundGiven) return !applied(READ_ONLY);
+    // However, it may allow silent steps that the next event does not allow, or more of them than the bound.
+    if (event.is(Event.DETACHED) && event.is(Event.READ_ONLY) && !batch.hasSilent) return !applied(READ_ONLY);
     return node.processes == null || node.processes[event.process] || !applied(PARTIAL_ORDER);
   }
 

@@ -60,6 +60,10 @@ final class Cut {
     }
   }
 
+  boolean contains(Event event) {
+    return !event.is(Event.DETACHED) && event.position < positions[event.process];
+  }
+
   /** Returns the next event of each process, if all events that happen before that event have been matched. */
   List<Event> ready(Run run) {
     List<Event> ready = new ArrayList<>();

@@ -75,6 +75,7 @@ public final class Evaluator {
   private final SearchModule module;
   private final Map<Long, State> states = new HashMap<>();
   private final Map<Long, Successors> cache = new HashMap<>();
+  private Evaluator withoutProperties;
 
   Evaluator(Batch batch, List<Property> properties) {
     this.batch = batch;
@@ -89,11 +90,13 @@ public final class Evaluator {
   }
 
   Evaluator withoutProperties() {
-    return properties.isEmpty() ? this : new Evaluator(batch, List.of());
+    if (withoutProperties == null) withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of());
+    return withoutProperties;
   }
 
   int size() {
-    return states.size() + cache.size();
+    boolean hasCopy = withoutProperties != null && withoutProperties != this;
+    return states.size() + cache.size() + (hasCopy ? withoutProperties.size() : 0);
   }
 
   /** Returns the spec's initial states, or the states in which a segment of a run begins. */

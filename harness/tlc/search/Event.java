@@ -64,6 +64,11 @@ final class Event {
     return (flags & flag) != 0;
   }
 
+  /** The number of steps after which the event has begun. Its own silent steps come before that. */
+  int stepsToBegin() {
+    return rules == null ? 1 : 2;
+  }
+
   boolean happensBefore(Event other) {
     return !is(DETACHED) && position < other.clock[process];
   }

@@ -23,6 +23,15 @@ final class Footprint {
     return false;
   }
 
+  /** Whether this may change a cell that the other accesses in any mode, in one of the variables unless they are null. */
+  boolean writesPartOf(Footprint other, boolean[] variables) {
+    for (int[] left : accesses)
+      if (left[1] != READ && (variables == null || variables[left[0]]))
+        for (int[] right : other.accesses)
+          if (left[0] == right[0] && !areDisjoint(left, right)) return true;
+    return false;
+  }
+
   private static boolean areDisjoint(int[] left, int[] right) {
     for (int i = 2; i < left.length; i += 2)
       for (int j = 2; j < right.length; j += 2)

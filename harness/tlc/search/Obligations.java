@@ -114,13 +114,14 @@ final class Obligations {
   boolean advance(Search search, Node node) {
     List<Instance> before = node.parent == null ? carriedTo(node) : node.parent.instances;
     Event event = node.label != null || node.isSkipped ? null : node.event;
+    boolean isBeginning = event != null && node.done == event.stepsToBegin();
     List<Instance> after = new ArrayList<>(before.size()), late = new ArrayList<>(0);
     for (Obligation obligation : batch.obligations) {
       if (abandoned.containsKey(obligation.number)) continue;
       List<Instance> own = new ArrayList<>();
       for (Instance instance : before) {
         if (instance.obligation != obligation) continue;
-        boolean begins = event != null && node.done == 1 && obligation.hasDeadline() && instance.isPending();
+        boolean begins = isBeginning && obligation.hasDeadline() && instance.isPending();
         if (begins && !obligation.countsSteps && event.earliest > instance.due) late.add(instance);
         own.add(begins ? aged(instance, event) : instance);
       }

@@ -121,6 +121,20 @@ final class Run {
     predecessor.successors.add(event);
   }
 
+  List<Event> concurrentWith(Event event) {
+    List<Event> concurrent = new ArrayList<>();
+    for (int process = 0; process < processes.size(); process++) {
+      List<Event> others = processes.get(process);
+      for (int position = event.clock[process]; position < others.size() && process != event.process; position++) {
+        if (event.happensBefore(others.get(position))) break;
+        concurrent.add(others.get(position));
+      }
+    }
+    for (Event other : detached)
+      if (!event.happensBefore(other)) concurrent.add(other);
+    return concurrent;
+  }
+
   /** Whether the reductions that move an event within a witness apply. Such a move can break a deadline. */
   boolean mayMoveEvents() {
     return reduces && (enforced == null || !enforced.haveDeadline());

@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -140,7 +142,7 @@ final class Search {
   private int deepest;
   /** If the run continues: the nodes in which it can end. */
   final List<Node> ends = new ArrayList<>();
-  /** If every order must match: events that were ready and not enabled. */
+  /** If every order must match: events that were ready and could not take all their steps. */
   private final List<Obstacle> mismatches = new ArrayList<>();
   private int movesAfterMismatch;
   /** The properties that have ruled out any step, and the steps near the furthest cut that they have ruled out. */
@@ -189,15 +191,18 @@ final class Search {
     long least = Long.MAX_VALUE;
     for (Obstacle mismatch : mismatches) {
       long rank = mismatch.node.depth();
-      int step = mismatch.node.stepOf(mismatch.event);
       for (Node other = mismatch.node.cut.nodes; other != null && rank < Math.min(least, LAST_RESORT);
           other = other.sibling)
-        if (other.stepOf(mismatch.event) == step && !successors(other, mismatch.event, step).isEmpty())
-          rank += LAST_RESORT;
+        if (!other.isInsideEvent() && !outcomes(other, mismatch.event).isEmpty()) rank += LAST_RESORT;
       if (rank < least) earliest = mismatch;
       least = Math.min(least, rank);
     }
     return earliest;
+  }
+
+  /** The cuts after the first. */
+  Set<Cut> cuts() {
+    return cuts.keySet();
   }
 
   /** The events on the path to the best node. */
@@ -251,6 +256,9 @@ final class Search {
   private Event[] firstMoves(Node node) {
     if (node.isInsideEvent()) return new Event[] {node.event};
     Event[] moves = candidates.at(node, this);
+    if (run.everyOrder)
+      for (Event event : moves)
+        if (outcomes(node, event).isEmpty()) mismatches.add(new Obstacle(node, event, null));
     if (!isGuided(node)) return moves;
     Event[] guided = new Event[moves.length + 1];
     guided[0] = guide.get(node.guided);
@@ -325,7 +333,24 @@ final class Search {
     }
     if (!children.isEmpty() && node.stage == EVENTS)
       node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
-    if (children.isEmpty() && run.everyOrder) mismatches.add(new Obstacle(node, event, null));
+  }
+
+  /** Returns the states after all steps of a ready event, including the silent steps of its rules. */
+  Set<State> outcomes(Node before, Event event) {
+    Set<State> states = new LinkedHashSet<>();
+    Set<List<Object>> seen = new HashSet<>();
+    List<Node> open = new ArrayList<>();
+    take(before, event, open);
+    while (!open.isEmpty()) {
+      Node node = open.remove(open.size() - 1);
+      if (!node.isInsideEvent()) states.add(node.state);
+      else if (seen.add(List.of(node.state, node.done, Arrays.toString(node.ruleCounts)))) {
+        batch.watch(this);
+        take(node, event, open);
+        if (node.ruleCounts != null) takeByRules(node, open);
+      }
+    }
+    return states;
   }
 
   private boolean isBlocked(Node node) {
@@ -489,6 +514,8 @@ final class Search {
       if (node.isInsideEvent() || !run.enforced.mayEnd(this, node)) return true;
       if (status == Status.OPEN && ends.isEmpty()) best = node;
     }
+    // These silent steps precede a skipped operation. The next segment takes them, if its first event allows them.
+    if (run.continues && node.silent > 0) return false;
     if (run.continues || run.everyOrder) ends.add(node);
     else status = Status.WITNESS;
     return false;

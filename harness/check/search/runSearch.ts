@@ -97,13 +97,20 @@ export const runSearch = async (
   const input = serializeSearchInput({ ...request, wantsStates: session.wantsWitness === true }, spec);
   await writeFile(path.join(runDir, SEARCH_INPUT), input);
 
-  const { outputs, onUserLine, stalled, latest, close } = createOutputReader(runs, session, stallTimeoutMs);
+  const reader = createOutputReader(runs, session, stallTimeoutMs);
+  const { outputs, initialStarts, onUserLine, stalled, latest, close } = reader;
   const signal = AbortSignal.any([stalled, ...(session.signal ? [session.signal] : [])]);
   const limits = { signal, timeoutSeconds: timeoutSeconds && timeoutSeconds + GRACE_SECONDS };
   const job = { ...files, onUserLine, isLongRun: session.isLong };
   const run = await runGenerated(job, spec, { ...session, ...limits }).finally(close);
+  // Runs with the same logged start share one evaluation of the initial states.
+  const { initialValues } = batch.tables;
+  const initial = new Set(initialStarts.map((number) => initialValues[number - 1]));
   return {
-    ...{ runs, outputs, outcome: outcomeOf(run, spec) },
+    ...{ runs, outcome: outcomeOf(run, spec) },
+    outputs: outputs.map((output) =>
+      Object.assign(output, { isStartInitial: initial.has(initialValues[output.run]) }),
+    ),
     progress: latest().run === outputs.length ? latest() : undefined,
     isStalled: stalled.aborted && session.signal?.aborted !== true,
   };
@@ -118,13 +125,16 @@ const createOutputReader = (
   stallTimeoutMs: number,
 ) => {
   const outputs: SearchOutput[] = [];
+  /** The numbers of the runs whose logged start is an initial state, as printed by Conf_Init. */
+  const initialStarts: number[] = [];
   const stall = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let latest: SearchProgress = { run: -1, matched: 0, moves: 0 };
   let lastReportTime = performance.now();
   const close = (): void => clearTimeout(timer);
   const onUserLine = (line: string): void => {
-    const message = JSON.parse(JSON.parse(line) as string) as SearchOutput | SearchProgress;
+    const message = JSON.parse(JSON.parse(line) as string) as SearchOutput | SearchProgress | number;
+    if (typeof message === "number") return void initialStarts.push(message);
     if ("end" in message) {
       outputs.push(message);
       close();
@@ -142,5 +152,5 @@ const createOutputReader = (
       `searching ${run.segment.file}: ${message.matched} of ${run.events.length} events matched so far`,
     );
   };
-  return { outputs, onUserLine, stalled: stall.signal, latest: () => latest, close };
+  return { outputs, initialStarts, onUserLine, stalled: stall.signal, latest: () => latest, close };
 };

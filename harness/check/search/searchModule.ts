@@ -95,7 +95,7 @@ export const writeSearchModule = async (
       // TLC requires an initial predicate and a next-state action that use a variable. TLC's own model
       // checker finds no states in this module.
       "VARIABLE Conf_unused",
-      `Conf_Init == \\E Conf_tid \\in {Conf_given} : Conf_tid /= 0 /\\ Conf_unused = 0 /\\ ${initialPredicateText(spec, tables)}`,
+      `Conf_Init == \\E Conf_tid \\in {Conf_given} : Conf_tid /= 0 /\\ Conf_unused = 0 /\\ ${initialPredicateText(spec, tables, "Conf_Print(Conf_tid)")}`,
       "Conf_Next == FALSE /\\ Conf_unused' = 0",
       ...stepLines(spec, tables, hasSilentRules(tables) ? withLabels(steps, spec) : steps),
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),

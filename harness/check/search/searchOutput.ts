@@ -8,7 +8,7 @@ import {
 import type { SearchReport, BlockedEvent } from "../checkReport.ts";
 import { toWaitingEvent } from "./waitingEvent.ts";
 import { groupSteps, type Segment } from "../input/composition.ts";
-import { unknownInitialStateReason } from "../module/initialValues.ts";
+import { initialStatesFailure, unknownInitialStateReason } from "../module/initialValues.ts";
 import { parseStep } from "../module/moduleMessages.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
@@ -79,6 +79,8 @@ export interface SearchOutput {
   /** Present if the cfg has obligations and the events match. */
   readonly obligations?: ObligationOutput;
   readonly anomaly?: AnomalyOutput;
+  /** Added by runSearch.ts: whether the logged start is an initial state of the spec. */
+  readonly isStartInitial?: boolean;
 }
 
 /** Asks why a history was refuted, instead of whether it matches. */
@@ -239,6 +241,7 @@ const pathResult = (
       order,
       outcome: "unknown",
       hitSilentBound: output.isBounded === true,
+      isStartInitial: output.isStartInitial,
       canAllStutter: false,
       finalStates: [],
     },
@@ -284,11 +287,7 @@ const withFailure = (result: SegmentResult, failure: SearchFailure, spec: Loaded
   const { input, order, matched, frontier } = result;
   const evaluationError = readEvaluationFailure(failure, spec);
   if (failure.event === undefined)
-    return {
-      ...result,
-      cause: "evaluation",
-      reason: `TLC cannot compute the initial states: ${formatEvaluationError(evaluationError)}`,
-    };
+    return { ...result, cause: "evaluation", reason: initialStatesFailure(evaluationError, input, spec) };
   const position = order.findIndex(({ index }) => index === failure.event);
   const event = (groupSteps(result.trace.events)[position]?.offset ?? 0) + (failure.step ?? 0) + 1;
   // If the rest of the search was complete, analyzing this one step can still decide the trace.

@@ -36,6 +36,8 @@ export interface SegmentResult {
   readonly hitSilentBound: boolean;
   /** With `everyOrder`, whether the next step is disabled in some state that this interleaving leads to. */
   readonly hasMismatchingInterleaving?: boolean;
+  /** Whether the logged start is an initial state of the spec, so that nothing is assumed. */
+  readonly isStartInitial?: boolean;
   /** Describes an event that is missing from all logs and that might make the rejected run match. */
   readonly missingEvent?: string;
   readonly cause?: InconclusiveCause;

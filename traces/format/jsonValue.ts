@@ -171,8 +171,23 @@ export const endOfString = (text: string, start: number): number => {
   return end;
 };
 
+/**
+ * Splits a text so that the parts at odd indexes are its quoted strings. A regular expression for a string would run
+ * out of stack on a long one.
+ */
+export const splitAtStrings = (text: string): readonly string[] => {
+  const parts: string[] = [];
+  for (let index = 0; ;) {
+    const start = text.indexOf('"', index);
+    const end = start < 0 ? -1 : endOfString(text, start);
+    if (end < 0) return [...parts, text.slice(index)];
+    parts.push(text.slice(index, start), text.slice(start, end + 1));
+    index = end + 1;
+  }
+};
+
 /** Returns whether an odd number of backslashes precedes the index. */
-const isEscaped = (text: string, index: number): boolean => {
+export const isEscaped = (text: string, index: number): boolean => {
   let before = index - 1;
   while (text.charCodeAt(before) === BACKSLASH) before--;
   return (index - before) % 2 === 0;

@@ -1,3 +1,4 @@
+import { isEscaped } from "../format/jsonValue.ts";
 import { parseAtom } from "./ednAtoms.ts";
 import { ednMap, ednSet, ednTagged, unreadableValue, type EdnElement } from "./ednValues.ts";
 
@@ -14,10 +15,11 @@ export interface ParsedEdn {
 export const parseEdn = (text: string, from: number, depth = 0): ParsedEdn | undefined => {
   if (depth > MAX_DEPTH) return undefined;
   const start = skipWhitespace(text, from, depth);
-  const token = tokenAt(TOKEN, text, start);
+  const token = nextToken(text, start);
   if (token === undefined) return undefined;
   const end = start + token.length;
-  if (OPENING.test(token)) return parseCollection(text, start, token, depth);
+  if (OPENING.test(token))
+    return depth < MAX_DEPTH ? parseCollection(text, start, token, depth) : skipCollection(text, start);
   if (token.startsWith("^")) {
     // Metadata is not part of the value that follows it.
     const metadata = parseEdn(text, start + 1, depth + 1);
@@ -62,16 +64,46 @@ const MAP = /[\ufeff \t,[(]*(?:#_\s*)?(?:#[a-zA-Z][\w./-]*\s*)?\{(?!\s*"[^"\n]*"
 const SEPARATOR = /[\ufeff \t\r,[\]()]*(?:;[^\n]*)?/y;
 const SPACE = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
 
-/** Matches a string. A string may span lines, but a truncated one must not swallow the records after it. */
-const STRING = /#?"[^"\\\n]*(?:(?:\\.|\n(?![ \t]*(?:#[\w.]+)?\{:))[^"\\\n]*)*"/;
 /** Matches the start of a collection, including that of a map with a namespace, `#:name{`. */
 const BRACKET = /#?\{|[[(]|#:[^\s,;"{}[\]()]+\s*\{/;
 const OPENING = new RegExp(`^(?:${BRACKET.source})$`);
-const TOKEN = new RegExp(`${STRING.source}|${BRACKET.source}|\\\\\\S\\w*|(?!#")[^\\s,;"{}[\\]()]+`, "y");
+const TOKEN = new RegExp(`#?"|${BRACKET.source}|\\\\\\S\\w*|[^\\s,;"{}[\\]()]+`, "y");
 
 const tokenAt = (pattern: RegExp, text: string, index: number): string | undefined => {
   pattern.lastIndex = index;
   return pattern.exec(text)?.[0];
+};
+
+/** A string may span lines, but a truncated one must not swallow the records after it. */
+const RECORD_START = /\n[ \t]*(?:#[\w.]+)?\{:/y;
+const STRING_DELIMITER = /["\n]|\\[^]/g;
+
+/** Strings are scanned in a loop, because a regular expression runs out of stack on millions of escapes. */
+const nextToken = (text: string, start: number): string | undefined => {
+  const token = tokenAt(TOKEN, text, start);
+  if (token !== '"' && token !== '#"') return token;
+  STRING_DELIMITER.lastIndex = start + token.length;
+  while (STRING_DELIMITER.test(text)) {
+    const end = STRING_DELIMITER.lastIndex;
+    if (text.charAt(end - 1) === "\n" && tokenAt(RECORD_START, text, end - 1) !== undefined) return undefined;
+    if (text.charAt(end - 1) === '"' && !isEscaped(text, end - 1)) return text.slice(start, end);
+  }
+  return undefined;
+};
+
+/** Finds the end of a collection that is too deeply nested to parse. */
+const skipCollection = (text: string, start: number): ParsedEdn | undefined => {
+  let [end, open] = [start, 0];
+  do {
+    end += tokenAt(SPACE, text, end)?.length ?? 0;
+    const isClosing = /[}\])]/.test(text.charAt(end));
+    const token = isClosing ? text.charAt(end) : nextToken(text, end);
+    if (token === undefined) return undefined;
+    open += isClosing ? -1 : Number(OPENING.test(token));
+    end += token.length;
+  } while (open > 0);
+  const reason = `it is nested more than ${MAX_DEPTH} levels deep`;
+  return { value: unreadableValue(text.slice(start, end), reason), end };
 };
 
 /** Returns the index after any whitespace, comments and values discarded with `#_`. */

@@ -20,6 +20,7 @@ const LITERALS = new Map<string, unknown>([
 const parseNumber = (token: string): unknown => {
   const [, sign, digits] = /^([-+]?)(\d+|0[xX][\da-fA-F]+)N?$/.exec(token) ?? [];
   if (digits === undefined) return DECIMAL.test(token) ? parseDecimal(token) : token;
+  if (digits.length > MAX_DIGITS) return unreadableValue(token, `it has more than ${MAX_DIGITS} digits`);
   if (/^0+[1-7][0-7]+$/.test(digits))
     return unreadableValue(token, "with a leading zero, it may be octal or decimal");
   const magnitude = Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
@@ -28,6 +29,8 @@ const parseNumber = (token: string): unknown => {
 
 const DECIMAL = /^[-+]?(\d+)(?:\.(\d*))?(?:[eE]([-+]?\d+))?M?$/;
 const MAX_EXPONENT = 1000;
+/** Converting a longer number would take seconds. */
+const MAX_DIGITS = 100_000;
 
 /** Parses a double, or a decimal of arbitrary precision, which ends in M. */
 const parseDecimal = (token: string): unknown => {
@@ -37,7 +40,7 @@ const parseDecimal = (token: string): unknown => {
   const [exact, rounded] = [significantDigits(token), significantDigits(String(number))];
   const isExact = exact.digits === rounded.digits && exact.exponent === rounded.exponent;
   if (isExact && (isDouble || Math.abs(number) <= Number.MAX_SAFE_INTEGER)) return number;
-  if (exact.exponent < 0 || exact.exponent > MAX_EXPONENT)
+  if (exact.exponent < 0 || exact.exponent > MAX_EXPONENT || exact.digits.length > MAX_DIGITS)
     return unreadableValue(token, `JavaScript would round it to ${number}`);
   return BigInt(`${number < 0 ? "-" : ""}${exact.digits}${"0".repeat(exact.exponent)}`);
 };

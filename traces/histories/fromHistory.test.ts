@@ -328,3 +328,50 @@ it.each([
   const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
   expect(runs.ok && runs.value[0]?.events.map((located) => located.isUntimed)).toEqual([isUntimed]);
 });
+
+describe("the fields of an operation", () => {
+  it.each([
+    ["both entries", ":key :x", ":key :x", { key: "x", first: "x" }],
+    ["the invocation", ":key :x", ":key nil", { key: "x", first: "x" }],
+    ["the response", "", ":key :y", { key: "y" }],
+    ["entries that differ", ":key :x", ":key :y", { key: "y", first: "x" }],
+  ])("come from %s", async (_, invocationField, responseField, args) => {
+    const fromLog = fromHistory({
+      get: ({ fields, invocation }) => ({
+        action: "Get",
+        args: { key: fields["key"], first: invocation["key"] },
+      }),
+    });
+    const lines = [
+      `{:process 0 :type :invoke :f :get ${invocationField}}`,
+      `{:process 0 :type :ok :f :get :unused 1e-999 ${responseField}}`,
+    ];
+    const [run] = await readRunsFromLines(lines, fromLog);
+    expect(run?.events.map((event) => event.args)).toEqual([args]);
+  });
+});
+
+it.each([
+  [
+    "a list of operations",
+    "INFO jepsen.core - Test:\n{:name 1,\n :gen\n ({:type :invoke, :f :read}\n  {:type :invoke, :f :read})}",
+  ],
+  [
+    "operations with a process",
+    "{:name 1,\n :gen\n [{:type :invoke, :process 1, :f :read}\n  {:type :ok, :process 5, :f :cas}]}",
+  ],
+  [
+    "a map that starts after the prefix",
+    'INFO Test: {:name 1,\n :x {"a" :b}\n :gen\n {:type :invoke, :process 1, :f :read}}',
+  ],
+  ["a map without commas", "INFO Test: {:gen ({:type :invoke :f :read :value nil})}"],
+  ["an operation at the start of a line", "INFO jepsen.core - Generator:\n{:type :invoke, :f :read}"],
+])("ignores what Jepsen's log prints before the history: %s", async (_, printed) => {
+  const lines = [printed, ...TEXT_LINES.map((line) => `INFO jepsen.util - ${line}`), "{:type :ok, :f :read}"];
+  expect(await readRunsFromLines(lines)).toEqual([{ events: EXPECTED_EVENTS }]);
+});
+
+it("counts the entries of dropped operations as skipped records", async () => {
+  const runs = await readLog(writeHistory(EDN_LINES), { spec: "Register", fromLog: fromRegisterHistory });
+  expect(runs.ok && runs.value[0]?.records).toMatchObject({ read: 10, mapped: 7, skipped: 3 });
+});

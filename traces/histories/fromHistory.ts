@@ -1,7 +1,9 @@
 import { excerpt } from "../format/jsonValue.ts";
 import { restoreEdnValues } from "./ednValues.ts";
+import { entryNotesOf } from "./entryNotes.ts";
+import { createAttemptLog } from "./failedOperations.ts";
 import { historyError } from "./historyError.ts";
-import { createEntryParser, type HistoryEntry } from "./historyEntries.ts";
+import { createEntryParser, type HistoryEntry, type TimedEntry } from "./historyEntries.ts";
 import type { FromLog, LogEvent, LogPlace } from "../logs/logEvent.ts";
 import { markAsUntimed, onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
 
@@ -21,6 +23,10 @@ export interface HistoryCall {
   readonly answer: unknown;
   /** The `:error` of the response, if any. */
   readonly error: unknown;
+  /** All fields of the operation, such as `key` for `:key`. Those of the response take precedence, unless they are nil. */
+  readonly fields: Readonly<Record<string, unknown>>;
+  /** The fields of the invocation alone. */
+  readonly invocation: Readonly<Record<string, unknown>>;
 }
 
 /** Converts an operation to an event without timestamps. Returns nothing to ignore the operation. */
@@ -47,18 +53,14 @@ export const fromHistory = (handlers: Handlers, failureHandlers: Handlers = {}):
   return (record: unknown, { earlier: earlierRecords, line }: LogPlace): readonly LogEvent[] => {
     let history = logs.get(earlierRecords);
     if (history === undefined) {
-      history = createHistoryReader(handlers, failureHandlers, createClock(earlierRecords));
+      const converter = createOperationConverter(handlers, failureHandlers, earlierRecords);
+      history = createHistoryReader(converter, earlierRecords);
       logs.set(earlierRecords, history);
       onEndOfLog(earlierRecords, history.takePending);
     }
     return history.read(record, line);
   };
 };
-
-interface TimedEntry extends HistoryEntry {
-  readonly line: number;
-  readonly time: number;
-}
 
 const NANOSECOND = 1e-6;
 
@@ -104,17 +106,24 @@ const printable = (name: string): string => (/^[!-~]{1,60}$/.test(name) ? name :
 const toProcessNumber = (process: string): number | undefined =>
   /^-?\d+$/.test(process) && Number.isSafeInteger(Number(process)) ? Number(process) : undefined;
 
+/** The fields are read on demand, because reading a field that a JSON record has twice throws. */
+const mergeFields = (invocation: HistoryEntry, response: HistoryEntry | undefined): HistoryCall["fields"] => {
+  const [first, last] = [invocation.fields, response?.fields ?? {}];
+  const fields = {};
+  for (const name of new Set([...Object.keys(first), ...Object.keys(last)]))
+    Object.defineProperty(fields, name, { enumerable: true, get: () => last[name] ?? first[name] });
+  return fields;
+};
+
 const LOST: LogEvent = { lost: true };
 
-const createHistoryReader = (
+/** Creates the functions that pass the operations of one history to the handlers. */
+const createOperationConverter = (
   handlers: Handlers,
   failureHandlers: Handlers,
-  timeOf: ReturnType<typeof createClock>,
+  earlierRecords: readonly unknown[],
 ) => {
-  const parseEntries = createEntryParser();
-  const pending = new Map<string, TimedEntry>();
-  /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
-  let isIntact = true;
+  const attempts = createAttemptLog(earlierRecords);
   const hasHandler = (f: string): boolean => Object.hasOwn(handlers, f) || Object.hasOwn(failureHandlers, f);
   const toEvents = (invocation: TimedEntry, response?: TimedEntry): readonly LogEvent[] => {
     const { process, f, value: input, time: began } = invocation;
@@ -130,19 +139,47 @@ const createHistoryReader = (
       processNumber: toProcessNumber(process),
       ...{ input, output, asked: input, answer: output },
       error: response?.error,
+      invocation: invocation.fields,
+      get fields() {
+        return mergeFields(invocation, response);
+      },
     });
-    return event
-      ? [{ node: process, ...toEvent(event, f), began, ...(isDeterminate && { ended: response.time }) }]
-      : [];
+    const observation = attempts.end(invocation, isDeterminate ? response : undefined);
+    if (event) {
+      const completion = isDeterminate && { ended: response.time, ...observation };
+      return [{ node: process, ...toEvent(event, f), began, ...completion }];
+    }
+    for (const entry of response ? [invocation, response] : [invocation])
+      entryNotesOf(earlierRecords).push({ kind: `${response?.type ?? "info"} ${f}`, entry });
+    return [];
   };
+  return { hasHandler, begin: attempts.begin, toEvents };
+};
+
+const createHistoryReader = (
+  { hasHandler, begin, toEvents }: ReturnType<typeof createOperationConverter>,
+  earlierRecords: readonly unknown[],
+) => {
+  const timeOf = createClock(earlierRecords);
+  const notes = entryNotesOf(earlierRecords);
+  const parseEntries = createEntryParser();
+  const pending = new Map<string, TimedEntry>();
+  /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
+  let isIntact = true;
   const add = (entry: HistoryEntry, line: number): readonly LogEvent[] => {
     const { process, type, f } = entry;
     const invocation = pending.get(process);
+    notes.push("read");
     // Nemesis entries are not client operations.
-    if (invocation === undefined && (type === "info" || (process === "nemesis" && !hasHandler(f)))) return [];
+    if (invocation === undefined && (type === "info" || (process === "nemesis" && !hasHandler(f)))) {
+      const skipped = { ...entry, line };
+      notes.push({ kind: `${process === "nemesis" ? process : type} ${f}`, entry: skipped });
+      return [];
+    }
     const timedEntry: TimedEntry = { ...entry, line, time: timeOf(entry) };
     if (type === "invoke") pending.set(process, timedEntry);
     else pending.delete(process);
+    if (type === "invoke") begin(timedEntry);
     if (type === "invoke" && invocation === undefined) return [];
     if (type !== "invoke" && invocation?.f === f) return toEvents(invocation, timedEntry);
     if (!isIntact) return [...(invocation ? toEvents(invocation) : []), LOST];

@@ -11,6 +11,14 @@ export interface HistoryEntry {
   readonly error: unknown;
   /** The entry's `:time`, converted from nanoseconds to milliseconds. */
   readonly time: number | undefined;
+  /** The whole record. */
+  readonly fields: Readonly<Record<string, unknown>>;
+}
+
+/** An entry with its line, and a time that is consistent with the order of the entries. */
+export interface TimedEntry extends HistoryEntry {
+  readonly line: number;
+  readonly time: number;
 }
 
 /**
@@ -31,8 +39,15 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
   let format: "maps" | "text" | undefined;
   /** Whether an unreadable map preceded the first entry. */
   let hasTruncatedMap = false;
+  /** Whether the records so far look like Jepsen's log. A map without a process is then printed data. */
+  let isLog = false;
+  /** Whether a map that is no entry, such as the test, was left open before the first entry. */
+  let isInPrintedMap = false;
   const parseMaps = (values: readonly unknown[]): readonly ParseResult[] => {
-    const entries = values.flatMap(toEntry);
+    const isPrinted = (value: unknown): boolean => isObject(value) && !("process" in value);
+    const entries = values.flatMap((value) =>
+      isLog && format !== "maps" && isPrinted(value) ? [] : toEntry(value),
+    );
     if (entries.length === 0 || format !== undefined) return entries;
     format = "maps";
     return hasTruncatedMap ? ["lost", ...entries] : entries;
@@ -51,6 +66,11 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
   };
   return (record) => {
     if (typeof record !== "string") return parseJsonRecord(record);
+    if (format === undefined) {
+      if (isInPrintedMap && /^\s/.test(record) && !ENTRY_START.test(record)) return [];
+      isInPrintedMap ||= opensPrintedMap(record);
+      isLog ||= !isEdnMapAt(record, 0) && LOG_LINE.test(record);
+    }
     if (isEdnMapAt(record, 0)) {
       if (format === "text" && /^\s/.test(record)) return [];
       const { values, end } = parseEdnLine(record, 0);
@@ -60,11 +80,25 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
     const textEntry = parseTextEntry(record);
     if (textEntry !== undefined) {
       if (textEntry !== "lost") format ??= "text";
+      isLog ||= format === "text";
       return [textEntry];
     }
     if (/"\s*:|\{\s*"|\0/.test(record) && !MAP_FIELD.test(record)) return ["maybeLost"];
     return MAP_FIELD.test(record) || MAP_FRAGMENT.test(record) ? handleTruncated(record) : [];
   };
+};
+
+/** Matches the level of a line in Jepsen's log. */
+const LOG_LINE = /(?:^|\s)(?:INFO|WARN|ERROR|DEBUG)\s/;
+
+/** Returns whether a line starts a map that is not an entry, and does not finish it. */
+const opensPrintedMap = (line: string): boolean => {
+  const start = line.search(/\{:[a-zA-Z]/);
+  return (
+    start >= 0 &&
+    !/^\{:(?:process|type|f|value|index|time)(?![\w-])/.test(line.slice(start)) &&
+    parseEdn(line, start) === undefined
+  );
 };
 
 /** In Clojure, a missing `:value` is nil. An undefined result would let the spec choose any value. */
@@ -79,7 +113,7 @@ const MAP_FRAGMENT = /^[^{]*\}[\s\])]*$|^[\s[(]*#[a-z][\w.]*$/;
  * Matches `0  :invoke  :read  nil`, as in history.txt, or after a prefix in Jepsen's log. An error may
  * follow.
  */
-const TEXT_ENTRY = /(?:^|\s)(?!:type\s):?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/s;
+const TEXT_ENTRY = /(?:^|\s)(?![^\s{]*\{|:type\s):?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/s;
 const ENTRY_START = /^\s*:?[\w-]+\s+:(?:invoke|ok|fail|info)\b/;
 const TRUNCATED_TEXT_ENTRY = /(?:^|\s)\d+\s+:(?:invoke|ok|fail|info)\b|(?:^\d+\s+|\s\d+\t):\w*$/;
 
@@ -112,6 +146,7 @@ const toEntry = (record: unknown): readonly HistoryEntry[] => {
         value,
         error: error ?? undefined,
         time: toMilliseconds(time),
+        fields: record,
       },
     ];
   if (type === "info" || [isName(process), isName(f), hasType].filter(Boolean).length < 2) return [];

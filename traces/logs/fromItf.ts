@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ItfValue } from "../format/itf.ts";
-import { canonicalText, excerpt, isObject, findJsonError, scanJson } from "../format/jsonValue.ts";
+import {
+  canonicalText,
+  excerpt,
+  isObject,
+  findJsonError,
+  scanJson,
+  splitAtStrings,
+} from "../format/jsonValue.ts";
 import { parseItfType, type ItfType } from "./itfTypes.ts";
 import { convertItfValue, type ItfConventions } from "./itfValues.ts";
 import type { LogEvent } from "./logEvent.ts";
@@ -52,7 +59,10 @@ export const readItf = async (file: string, spec: ItfSpec): Promise<Result<Trace
     run = convertItf(parseItfText(text.value), spec);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    return failure(invalidItfProblem(file, findJsonError(text.value)?.message ?? reason));
+    const syntaxError = findJsonError(text.value);
+    // Like the events, a value is located at the start of the document.
+    const line = text.value.slice(0, syntaxError?.index ?? 0).split("\n").length;
+    return failure({ ...invalidItfProblem(file, syntaxError?.message ?? reason), line });
   }
   const events = [{ constants: run.constants }, ...run.events];
   const traces = buildTraces(
@@ -75,13 +85,16 @@ export const parseItfText = (text: string): unknown => {
   if (depth > MAX_DEPTH) throw new Error(`the values are nested more than ${MAX_DEPTH} levels deep`);
   const duplicate = duplicateKeys.find((key) => key !== "#meta");
   if (duplicate !== undefined) throw new Error(`an object has the field ${excerpt(duplicate)} twice`);
-  const exactText = text.replace(STRING_OR_NUMBER, (token) =>
-    /^-?\d{16,}$/.test(token) ? `{"#bigint":"${token}"}` : token,
-  );
+  const exactText = splitAtStrings(text)
+    .map((part, index) => (index % 2 === 0 ? part.replace(NUMBER, tagLongInteger) : part))
+    .join("");
   return exactText === text ? document : JSON.parse(exactText);
 };
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const NUMBER = /-?\d[\d.eE+-]*/g;
+
+const tagLongInteger = (numeral: string): string =>
+  /^-?\d{16}\d*$/.test(numeral) ? `{"#bigint":"${numeral}"}` : numeral;
 
 const invalidItfProblem = (file: string, message: string): Problem => ({
   code: "TRC026",

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { describeFailedSource } from "../../../traces/histories/failedOperations.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Divergence } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
@@ -146,13 +147,27 @@ const addLikelyCauses = async (
       ...result,
       explanation: {
         ...explanation,
-        divergence: { ...explanation.divergence, looksLike: likelyCauses },
+        divergence: { ...explanation.divergence, looksLike: withFailedSource(likelyCauses, result) },
         isComplete,
         likelyCauseFailure: tlcFailure?.reason,
       },
     };
   });
   return { explained, runs };
+};
+
+/** If an operation observed what only a failed operation wrote, that replaces the suggestion to remove it. */
+const withFailedSource = (
+  causes: Divergence["looksLike"],
+  { trace, matched }: SegmentResult,
+): Divergence["looksLike"] => {
+  const step = trace.events[matched];
+  const text = step && describeFailedSource(step);
+  if (step === undefined || text === undefined) return causes;
+  return [
+    { kind: "missing", event: step.event.seq, line: step.line, text, rest: 0, whole: false },
+    ...(causes ?? []).filter(({ kind }) => kind !== "extra"),
+  ];
 };
 
 /** Returns the suffix of a long trace that is relevant to the unmatched step. */

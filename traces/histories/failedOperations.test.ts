@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import {
+  describeFailedSource,
+  unsuccessfulHistory,
+  withoutUnsuccessfulHistories,
+} from "./failedOperations.ts";
+import { fromHistory } from "./fromHistory.ts";
+
+const handler = () => ({ action: "Step" });
+const fromLog = fromHistory({ write: handler, cas: handler, txn: handler, read: handler });
+
+const convert = (history: string) => {
+  const earlier: unknown[] = [];
+  const events = history
+    .split("; ")
+    .flatMap((entry, index) => fromLog(entry, { file: "h", line: index + 1, earlier, isLast: false }) || []);
+  return { events, earlier };
+};
+
+const operation = (f: string, input: string, type: string, output = input): string => {
+  const process = type === "ok" && f !== "write" ? 9 : 0;
+  return `${process} :invoke :${f} ${input}; ${process} :${type} :${f} ${output}`;
+};
+const write = (value: string, type: string): string => operation("write", value, type);
+const read = (output: string, input = "nil"): string => operation("read", input, "ok", output);
+
+describe("the failed operation that explains what process 9 observed", () => {
+  it.each<readonly [string, readonly string[], number | undefined]>([
+    ["a write", [write("1", "ok"), write("6", "fail"), read("6")], 4],
+    ["a write that fails after the read", ["0 :invoke :write 6", read("6"), "0 :fail :write 6"], 4],
+    ["the latest of two writes", [write("6", "fail"), write("6", "fail"), read("6")], 4],
+    ["an element of a set", [write("1", "ok"), write('"a"', "fail"), read('#{1 "a"}')], 4],
+    [
+      "a value that another key has too",
+      [write("[:x 6]", "fail"), write("[:y 6]", "ok"), read("[:x 6]", "[:x nil]")],
+      2,
+    ],
+    ["a transaction", [operation("txn", "[[:append 3 6]]", "fail"), read("[[:r 3 [6]]]", "[[:r 3 nil]]")], 2],
+    ["the expected value of a compare-and-set", [write("6", "fail"), operation("cas", "[6 7]", "ok")], 2],
+    ["none if a write succeeded", [write("6", "ok"), write("6", "fail"), read("6")], undefined],
+    ["none if a write is indeterminate", [write("6", "info"), write("6", "fail"), read("6")], undefined],
+    ["none if the write began later", [read("6"), write("6", "fail")], undefined],
+    ["none for another value", [write("[:x 5 1e-999]", "fail"), read("[:x 6]", "[:x nil]")], undefined],
+  ])("is %s", (_, entries, line) => {
+    const reader = convert(entries.join("; ")).events.find(({ node }) => node === "9") ?? {};
+    expect(describeFailedSource(reader)?.match(/failed at line (\d+)/)?.[1]).toBe(line?.toString());
+  });
+});
+
+it("gives a gap for a history in which no operation succeeded, unless the run has other logs", () => {
+  const traceOf = (history: string) =>
+    unsuccessfulHistory(convert(history).earlier, { file: "h", spec: "S" });
+  expect(traceOf("no history")).toBeUndefined();
+  expect(traceOf(`${write("1", "ok")}; ${write("2", "fail")}`)).toBeUndefined();
+  const failed = [traceOf(write("1", "fail")) ?? []].flat();
+  expect(withoutUnsuccessfulHistories(failed)).toMatchObject([{ events: [], gap: { line: 1 } }]);
+  const others = failed.map((trace) => ({ ...trace, gap: undefined }));
+  expect(withoutUnsuccessfulHistories([...failed, ...others])).toEqual(others);
+});

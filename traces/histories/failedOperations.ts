@@ -1,0 +1,137 @@
+import { excerpt } from "../format/jsonValue.ts";
+import type { Trace } from "../format/trace.ts";
+import { TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
+import type { TimedEntry } from "./historyEntries.ts";
+
+// An operation that completes with `:fail` yields no event. What the history reader knows about such operations
+// still explains two results: a history without events, and a read of a value that nothing else wrote.
+
+/** An invoked operation. `failure` is set when its response is read. */
+interface Attempt {
+  readonly f: string;
+  /** The `:value` and the `:key` of the invocation. */
+  readonly input: unknown;
+  readonly key: unknown;
+  readonly began: number;
+  failure?: { readonly line: number; readonly error: unknown };
+}
+
+/** A completed operation, with the operations that were invoked around the same time. */
+interface Observation {
+  readonly attempt: Attempt;
+  readonly output: unknown;
+  readonly ended: number;
+  readonly attempts: readonly Attempt[];
+}
+
+// The symbols are global, because the config file may have imported another copy of this module.
+const OBSERVATION = Symbol.for("tla-conformance.observation");
+const HAS_SUCCESS = Symbol.for("tla-conformance.hasSuccess");
+
+/** The number of consecutive operations that an observation refers to. It bounds the memory of a live check. */
+const MAX_ATTEMPTS = 100_000;
+
+/** Creates the record of the operations of a log, which is identified by its array of earlier records. */
+export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
+  let attempts: Attempt[] = [];
+  const pending = new Map<TimedEntry, Attempt>();
+  const begin = (invocation: TimedEntry): void => {
+    const { f, value: input, fields, time: began } = invocation;
+    // Reading the field itself would throw if a JSON record has it twice.
+    const attempt: Attempt = { f, input, key: Object.getOwnPropertyDescriptor(fields, "key")?.value, began };
+    if (attempts.length === MAX_ATTEMPTS) attempts = attempts.slice(MAX_ATTEMPTS / 2);
+    attempts.push(attempt);
+    pending.set(invocation, attempt);
+  };
+  /** Returns the fields to add to the event. A symbol is copied with the event, but is neither validated nor written. */
+  const end = (invocation: TimedEntry, response: TimedEntry | undefined): object => {
+    const attempt = pending.get(invocation);
+    pending.delete(invocation);
+    const isSuccess = response?.type === "ok";
+    if (Reflect.get(earlierRecords, HAS_SUCCESS) !== true)
+      Reflect.set(earlierRecords, HAS_SUCCESS, isSuccess);
+    if (attempt === undefined || response === undefined) return {};
+    if (!isSuccess) attempt.failure = { line: response.line, error: response.error };
+    const observation: Observation = { attempt, output: response.value, ended: response.time, attempts };
+    return { [OBSERVATION]: observation };
+  };
+  return { begin, end };
+};
+
+/** Returns the fields that carry the observation of an event over to another object. */
+export const copyObservation = (event: object = {}): object | false =>
+  OBSERVATION in event && { [OBSERVATION]: event[OBSERVATION] };
+
+/**
+ * Describes the latest failed operation whose input has a value that an operation observed, and that is in the
+ * input of no operation that may have taken effect. This is a hint, and proves nothing.
+ */
+export const describeFailedSource = (located: object): string | undefined => {
+  if (!(OBSERVATION in located)) return undefined;
+  const { attempt: reader, output, ended, attempts } = located[OBSERVATION] as Observation;
+  const asked = atomsIn([reader.input, reader.key]);
+  const results = [...atomsIn(output)].filter((atom) => !asked.has(atom));
+  // An operation without a result of its own, such as a compare-and-set, observes a value in its input.
+  const observed = new Set(results.length > 0 ? results : asked);
+  const earlier = attempts
+    .filter((attempt) => attempt !== reader && attempt.began < ended)
+    .map((attempt) => ({ ...attempt, atoms: [...atomsIn([attempt.input, attempt.key])] }));
+  const writersByAtom = new Map<unknown, (readonly unknown[])[]>();
+  for (const { failure, atoms } of earlier)
+    for (const atom of failure === undefined ? atoms : []) {
+      if (!writersByAtom.has(atom)) writersByAtom.set(atom, []);
+      writersByAtom.get(atom)?.push(atoms);
+    }
+  for (const { f, failure, atoms } of earlier.toReversed()) {
+    if (failure === undefined) continue;
+    const keys = results.length > 0 ? atoms.filter((atom) => asked.has(atom)) : [];
+    const isWritten = (atom: unknown): boolean =>
+      writersByAtom.get(atom)?.some((other) => keys.every((key) => other.includes(key))) === true;
+    const value = atoms.find((atom) => observed.has(atom) && !isWritten(atom));
+    if (value === undefined) continue;
+    const error = typeof failure.error === "string" ? ` with the error ${excerpt(failure.error)}` : "";
+    return `the operation ${excerpt(f)} that failed at line ${failure.line}${error} took effect: no successful operation has the value ${excerpt(value)}. If its outcome is unknown, as after a timeout, record it as :info, not :fail`;
+  }
+  return undefined;
+};
+
+/** Returns the numbers and strings in a value. Parts that cannot be read are left out. */
+const atomsIn = (value: unknown): ReadonlySet<unknown> => {
+  const [parts, atoms] = [new Set([value]), new Set<unknown>()];
+  // The set grows during the iteration.
+  for (const part of parts) {
+    if (["number", "bigint", "string"].includes(typeof part)) atoms.add(part);
+    if (typeof part !== "object" || part === null) continue;
+    try {
+      const members = Symbol.iterator in part ? (part as Iterable<unknown>) : Object.entries(part);
+      for (const member of members) parts.add(member);
+    } catch {
+      continue;
+    }
+  }
+  return atoms;
+};
+
+const NO_SUCCESS =
+  "no operation of this history succeeded, so there is nothing to check: see the errors of the operations";
+
+/**
+ * Returns the trace of a log without events, if it is a history in which no operation succeeded. The trace has only
+ * a gap, so it is inconclusive.
+ */
+export const unsuccessfulHistory = (
+  earlierRecords: readonly unknown[],
+  { file, spec }: { readonly file: string; readonly spec: string },
+): Trace | undefined =>
+  Reflect.get(earlierRecords, HAS_SUCCESS) === false
+    ? {
+        ...{ file, header: { format: TRACE_FORMAT, version: TRACE_VERSION, spec }, events: [] },
+        gap: { line: 1, reason: NO_SUCCESS, skipped: 0, logsInvocations: true },
+      }
+    : undefined;
+
+export const isUnsuccessfulHistory = ({ gap }: Pick<Trace, "gap">): boolean => gap?.reason === NO_SUCCESS;
+
+/** A client whose operations all failed hides no event, so its gap is dropped if the run has other logs. */
+export const withoutUnsuccessfulHistories = (traces: readonly Trace[]): readonly Trace[] =>
+  traces.every(isUnsuccessfulHistory) ? traces : traces.filter((trace) => !isUnsuccessfulHistory(trace));

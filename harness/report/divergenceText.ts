@@ -120,7 +120,9 @@ const firstPerCondition = (reasons: readonly DivergenceReason[]): readonly Diver
 export const formatReasons = (divergence: Divergence, detail: DetailOptions): readonly string[] => [
   ...formatSilentBound(divergence),
   ...divergence.why.map((reason) => `    ${formatReason(reason, divergence)}`),
-  ...formatEncodingHints(divergence.why, "traceHint"),
+  ...(divergence.typeHint === undefined
+    ? formatEncodingHints(divergence.why, "traceHint")
+    : [`    try: ${divergence.typeHint}`]),
   ...formatConstantsHint(divergence),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail),
 ];

@@ -109,7 +109,10 @@ const checkSilentRule = (
     problems.push({
       code: "TRC073",
       message: `${rule.action} has times [${min}, ${max}]`,
-      repair: `Write [min, max] with min <= max <= ${MAX_RULE_STEPS}.`,
+      repair:
+        min > max
+          ? `Write [min, max] with min <= max <= ${MAX_RULE_STEPS}.`
+          : `A rule allows at most ${MAX_RULE_STEPS} steps. For more, write one action that takes their number as a parameter, in definitions in the config file (docs/trace-specs.md#one-line-for-several-steps).`,
     });
   return problems.map((problem) => ({ ...problem, ...location, message: `in silent, ${problem.message}` }));
 };

@@ -3,9 +3,11 @@ import { type LoggedValue, isPartialFunction, type ItfValue } from "../../../tra
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { splitActionNames, type Declarations } from "../../spec/actionContext.ts";
 import { STATE_CHECK, withoutRepetitions, expandEvent } from "./composition.ts";
+import { createTimeCollector, type TimeStats } from "./timeStats.ts";
 
 /**
  * Statistics on what a set of events logs, independent of the spec. They are JSON-serializable, and their
@@ -25,6 +27,11 @@ export interface EventStats {
   readonly args: Readonly<Record<string, ValueSummary>>;
   /** The values logged for each variable that some event constrains. */
   readonly variables: Readonly<Record<string, ValueSummary>>;
+  /**
+   * The number of events that log the value of a variable after an action, keyed by `Action.variable`. Absent in
+   * results that older versions stored.
+   */
+  readonly results?: Readonly<Record<string, number>>;
   /** The choices in the input files that match no parameter in the spec, as `Action.choice`. */
   readonly unused?: readonly string[];
 }
@@ -35,6 +42,10 @@ export interface EventStats {
  */
 export interface TraceStats extends EventStats {
   readonly content: string;
+  /** For a trace that was converted from logs, the counts of their records. */
+  readonly records?: RecordCounts;
+  /** Absent for a single log without times. */
+  readonly times?: TimeStats;
 }
 
 export const EMPTY_STATS: EventStats = {
@@ -47,6 +58,7 @@ export const EMPTY_STATS: EventStats = {
   actions: {},
   args: {},
   variables: {},
+  results: {},
 };
 
 /**
@@ -60,6 +72,8 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   const args = new Map<string, ValueTracker>();
   const variables = new Map<string, ValueTracker>();
   const predicates = new Map<string, ValueSummary>();
+  const results = new Map<string, number>();
+  const timeCollector = createTimeCollector();
   const add = (event: TraceEvent): void => {
     const loggedArgs = Object.entries(event.args ?? {});
     const state = [...Object.entries(event.before ?? {}), ...Object.entries(event.state ?? {})];
@@ -81,17 +95,16 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     for (const [name, value] of loggedArgs)
       for (const action of names) track(args, `${action}.${name}`, value);
     for (const [name, value] of state) track(variables, name, value);
+    countResults(results, names, event);
     // A predicate checks the variables that it reads, whose values may vary even if its arguments do not.
-    for (const name of where)
-      predicates.set(
-        name,
-        mergeSummaries(predicates.get(name), { ...EMPTY_SUMMARY, events: 1, varies: true }),
-      );
+    for (const name of where) predicates.set(name, mergeSummaries(predicates.get(name), VARYING));
     if (where.length > 0) hashInput += JSON.stringify(event.where);
     append(hashInput);
   };
   /** Adds a logged event, which may expand to several steps. */
   const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
+    const { event: logged } = located;
+    timeCollector.add(located, logged);
     const steps = expandEvent(located, declarations);
     const counted = withoutRepetitions(steps);
     // The check of a pre-state may be merged with the step that follows it.
@@ -99,11 +112,13 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     const before = first === counted[0] ? undefined : first?.checkedEvent?.before;
     for (const [index, { event }] of counted.entries()) {
       add(before !== undefined && index === 0 ? { ...event, before } : event);
-      counts.operations += isOperation(located.event) ? 1 : 0;
+      counts.operations += isOperation(logged) ? 1 : 0;
     }
   };
   const stats = (): TraceStats => ({
     traces: 1,
+    ...timeCollector.fields(),
+    results: Object.fromEntries(results),
     ...counts,
     actions: Object.fromEntries(actions),
     args: summarize(args),
@@ -111,6 +126,19 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     content: digest().slice(0, CONTENT_HASH_LENGTH),
   });
   return { add, addLoggedEvent: addLogged, stats };
+};
+
+/** Counts the variables whose values or changes an event logs. A size or an excluded value does not count. */
+const countResults = (
+  counts: Map<string, number>,
+  actions: readonly string[],
+  { state = {} }: TraceEvent,
+): void => {
+  for (const [name, value] of Object.entries(state)) {
+    if (typeof value === "object" && ("#size" in value || "#noneOf" in value)) continue;
+    for (const key of actions.map((action) => `${action}.${name}`))
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
 };
 
 /** Creates a buffered hasher, because each call to `update` costs more than hashing one event. */
@@ -149,14 +177,13 @@ export const mergeStats = (left: EventStats, right: EventStats): EventStats => (
   withoutArgs: left.withoutArgs + right.withoutArgs,
   withoutState: left.withoutState + right.withoutState,
   operations: (left.operations ?? 0) + (right.operations ?? 0),
-  actions: mergeRecords(
-    left.actions,
-    right.actions,
-    (leftCount = 0, rightCount = 0) => leftCount + rightCount,
-  ),
+  actions: mergeRecords(left.actions, right.actions, addCounts),
+  results: mergeRecords(left.results ?? {}, right.results ?? {}, addCounts),
   args: mergeRecords(left.args, right.args, mergeSummaries),
   variables: mergeRecords(left.variables, right.variables, mergeSummaries),
 });
+
+const addCounts = (left = 0, right = 0): number => left + right;
 
 const mergeRecords = <T>(
   left: Readonly<Record<string, T>>,
@@ -188,12 +215,23 @@ interface ValueSummary {
 }
 
 /**
+ * Returns the number of events that show a value to be constant. If the points of a function differ from each other,
+ * only the events count that must have logged a point for the second time in their trace.
+ */
+export const countConstantEvents = ({ events, varies, points }: ValueSummary, traces: number): number => {
+  if (varies) return 0;
+  const images = Object.values(points);
+  return new Set(images).size > 1 ? events - images.length * traces : events;
+};
+
+/**
  * The maximum number of points tracked per function. A function with more counts as varying, so it gets no
  * warning.
  */
 export const MAX_POINTS = 500;
 
 const EMPTY_SUMMARY: ValueSummary = { events: 0, varies: false, whole: null, points: {} };
+const VARYING: ValueSummary = { ...EMPTY_SUMMARY, events: 1, varies: true };
 
 /**
  * Combines two summaries. The operation is commutative and associative, and `EMPTY_SUMMARY` is its identity.

@@ -21,6 +21,8 @@ interface Context {
   readonly sources: ReadonlyMap<string, Sources>;
   /** The variables whose next value is already determined, so that `x' = e` is a test. */
   readonly assigned: Set<string>;
+  /** Receives the sources of the next value of each variable, by name. */
+  readonly onAssignment?: (variable: string, sources: Sources) => void;
 }
 
 /**
@@ -31,17 +33,31 @@ interface Context {
 export const findCheckedArguments = (
   { definition, args, binders, conditions }: ActionOccurrence,
   model: SpecModel,
+  onAssignment?: Context["onAssignment"],
 ): readonly (readonly string[])[] => {
   const sources = new Map<string, Sources>(definition.parameters.map(({ uid, name }) => [uid, [name]]));
   for (const { uid, parameter } of binders.flatMap((binder) => boundArgumentsOf(binder, args, [])))
     if (parameter !== null) sources.set(uid, [parameter]);
-  const context = { model, sources, assigned: new Set<string>() };
+  const context = { model, sources, assigned: new Set<string>(), onAssignment };
   return [...conditions.map(({ expression }) => expression), definition.body]
     .flatMap((expression) => conditionsOf(expression, context))
     .filter((names) => names.includes(STATE))
     .map((names) => [...new Set(names)].filter((name) => name !== STATE))
     .filter((names) => names.length > 0)
     .concat(args.flatMap(({ parameter, constant }) => (constant ? [] : [[parameter]])));
+};
+
+/** Returns, for each parameter, the variables whose next values are computed from it. This affects only warnings. */
+export const findStoredArguments = (
+  occurrence: ActionOccurrence,
+  model: SpecModel,
+): Readonly<Record<string, readonly string[]>> => {
+  const variables = new Map<string, readonly string[]>();
+  findCheckedArguments(occurrence, model, (variable, sources) => {
+    for (const name of new Set(sources))
+      if (name !== STATE) variables.set(name, [...(variables.get(name) ?? []), variable]);
+  });
+  return Object.fromEntries(variables);
 };
 
 const sourcesOf = (expression: Expression, { model, sources }: Context): Sources => [
@@ -59,6 +75,9 @@ const conditionsOf = (expression: Expression, context: Context): readonly Source
   const variable = assignedVariable(expression);
   if (variable !== undefined && !context.assigned.has(variable)) {
     context.assigned.add(variable);
+    const name = context.model.variables.find(({ uid }) => uid === variable)?.name;
+    if (name !== undefined && expression.operator.name === "=")
+      context.onAssignment?.(name, sourcesOf(expression, context));
     return [];
   }
   return (

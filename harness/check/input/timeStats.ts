@@ -1,0 +1,78 @@
+import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+
+/** A summary of the timestamps of one trace, which shows whether they may have been misread. */
+export interface TimeStats {
+  /** The number of events that have a time, with the range of their times. */
+  readonly count: number;
+  readonly min: number;
+  readonly max: number;
+  /** The first time that is unlikely to be in milliseconds. */
+  readonly unlikely?: number;
+  /** The largest amount by which `at` decreases within a log. */
+  readonly stepBack: number;
+  /** The largest `late` in milliseconds. */
+  readonly late: number;
+  /** Whether the events come from several logs or nodes. */
+  readonly isDistributed: boolean;
+  /** One of several logs that has no times, and that no recorder wrote. */
+  readonly untimedLog?: string;
+  /** The number of operations, and of those that have each of the two times. */
+  readonly operations: { readonly count: number; readonly began: number; readonly ended: number };
+}
+
+/** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
+export const isDateIn = (unit: number, time: number): boolean => time * unit >= 1e12 && time * unit < 3e12;
+
+/** In milliseconds, this is more than 300 years. */
+const MAX_TIME = 1e13;
+
+/** Creates a collector for the events of a trace, which must be added in order. */
+export const createTimeCollector = () => {
+  const totals = { count: 0, min: Infinity, max: -Infinity, stepBack: 0, late: 0 };
+  const operations = { count: 0, began: 0, ended: 0 };
+  /** For each log, whether it needs no further times, and the latest `at` of each node. */
+  const logs = new Map<string | undefined, { isTimed: boolean; latest: Map<string | undefined, number> }>();
+  let unlikely: number | undefined;
+  const add = (
+    { file, isUntimed, hasInferredTime }: Omit<LocatedEvent, "event">,
+    event: TraceEvent,
+  ): void => {
+    const { at, began, ended, node, late } = event;
+    const first = isUntimed || hasInferredTime ? undefined : (began ?? ended ?? at);
+    if (first === undefined && event.action === "Init") return;
+    const log = logs.get(file) ?? { isTimed: false, latest: new Map<string | undefined, number>() };
+    logs.set(file, log);
+    // A recorder writes times only from its first operation on.
+    log.isTimed ||= first !== undefined || event.nodeSeq !== undefined;
+    if (first === undefined) return;
+    const last = ended ?? first;
+    totals.count += 1;
+    totals.min = Math.min(totals.min, first);
+    totals.max = Math.max(totals.max, last);
+    if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
+    unlikely ??= [first, last].find((time) => time > MAX_TIME || isDateIn(1000, time));
+    const isOperation = (began ?? ended) !== undefined;
+    const latest = log.latest.get(node) ?? -Infinity;
+    log.latest.set(node, isOperation ? latest : Math.max(latest, first));
+    if (!isOperation) totals.stepBack = Math.max(totals.stepBack, latest - first);
+    operations.count += Number(isOperation);
+    operations.began += Number(began !== undefined);
+    operations.ended += Number(ended !== undefined);
+  };
+  const fields = (): { readonly times?: TimeStats } => {
+    if (totals.count === 0 && logs.size < 2) return {};
+    const untimedLog = logs.size < 2 ? undefined : [...logs].find(([, { isTimed }]) => !isTimed)?.[0];
+    const times = {
+      ...totals,
+      // JSON has no infinity.
+      ...(totals.count === 0 && { min: 0, max: 0 }),
+      ...(unlikely !== undefined && { unlikely }),
+      ...(untimedLog !== undefined && { untimedLog }),
+      isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
+      operations: { ...operations },
+    };
+    return { times };
+  };
+  return { add, fields };
+};

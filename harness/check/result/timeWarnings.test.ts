@@ -1,0 +1,68 @@
+import { expect, test } from "vitest";
+import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { createStatsCollector } from "../input/traceStats.ts";
+import { timeWarnings, type TimeSettings } from "./timeWarnings.ts";
+import type { ValidatedTrace } from "./traceOutcome.ts";
+
+type Entry = Omit<TraceEvent, "seq"> & Pick<LocatedEvent, "file">;
+
+const warningsFor = (entries: readonly Entry[], settings: TimeSettings, verdict = "conforms") => {
+  const collector = createStatsCollector();
+  for (const { file, ...event } of entries)
+    collector.addLoggedEvent({ file, line: 1, event: { seq: 1, action: "A", ...event } }, undefined);
+  const stored = JSON.stringify({ file: "run", outcome: { facts: collector.stats(), report: { verdict } } });
+  return timeWarnings([JSON.parse(stored) as ValidatedTrace], settings);
+};
+
+const NOW = 1_790_000_000_000;
+const at = (...times: readonly number[]): readonly Entry[] => times.map((time) => ({ at: time }));
+const inUnit = (unit: number): readonly Entry[] => at(NOW / unit, (NOW + 90_000) / unit);
+const inTwoLogs = (entries: readonly Entry[]) =>
+  entries.map((entry, index) => ({ ...entry, file: `log${index % 2}` }));
+const operations = (...times: readonly number[]) => times.map((time) => ({ began: time, ended: time }));
+const DEADLINE = { deadline: 500 };
+
+test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
+  ["seconds", inUnit(1000), DEADLINE, "like seconds"],
+  ["microseconds", inUnit(1e-3), DEADLINE, "like microseconds"],
+  ["nanoseconds", inUnit(1e-6), DEADLINE, "like nanoseconds"],
+  ["the digits of a date", at(20260105100000, 20260105100130), DEADLINE, "too large"],
+  ["seconds with a skew", inTwoLogs(inUnit(1000)), { skew: 5 }, "like seconds"],
+  ["logs in different units", inTwoLogs(at(NOW, NOW / 1000)), { skew: 0 }, "like seconds"],
+  ["seconds with late", inUnit(1000).map((entry) => ({ ...entry, late: { ms: 20 } })), {}, "like seconds"],
+  [
+    "a history with :time in milliseconds",
+    operations(NOW / 1e6, (NOW + 90_000) / 1e6),
+    DEADLINE,
+    "a million",
+  ],
+  ["equal times", at(2026, 2026), DEADLINE, "the same time"],
+  ["times that fromHistory separated", operations(7, 7.000001), DEADLINE, "almost the same time"],
+  ["operations at one time", operations(7, 7), {}, "the same time"],
+  ["a log without times", inTwoLogs([{ at: 1 }, {}]), { skew: 0 }, "no event of log1"],
+  ["no responses", [{ began: 1 }, { began: 2 }], {}, "no operation has a response"],
+  ["no invocations", [{ ended: 1 }, { ended: 2 }], {}, "no operation has began"],
+  ["a time of day at midnight", at(86_399_000, 90_000), DEADLINE, "goes back"],
+])("warns about %s", (_, entries, settings, text) => {
+  expect(warningsFor(entries, settings)).toMatchObject([
+    { code: "VAC015", message: expect.stringContaining(text) as string },
+  ]);
+});
+
+test.each<readonly [string, readonly Entry[], TimeSettings]>([
+  ["milliseconds", inUnit(1), DEADLINE],
+  ["a unit that nothing depends on", inUnit(1000), {}],
+  ["any unit with a skew of 0", inTwoLogs(inUnit(1e-6)), { skew: 0 }],
+  ["a skew for a single log", inUnit(1000), { skew: 5 }],
+  ["equal times that nothing depends on", at(1, 1), {}],
+  ["a recorder's log without times", inTwoLogs([{ at: 1 }, { node: "a", nodeSeq: 1 }]), { skew: 0 }],
+  ["threads whose times are slightly out of order", at(0, 1000, 990), DEADLINE],
+])("accepts %s", (_, entries, settings) => {
+  expect(warningsFor(entries, settings)).toEqual([]);
+});
+
+test("reports a wrong unit for a divergence too, and only advises if a run is shorter than the deadline", () => {
+  expect(warningsFor(inUnit(1e-3), DEADLINE, "diverges")).toHaveLength(1);
+  expect(warningsFor(at(0.25, 90.5), DEADLINE)).toMatchObject([{ code: "VAC016", advisory: true }]);
+});

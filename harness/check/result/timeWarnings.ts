@@ -1,0 +1,138 @@
+import type { Problem } from "../../../traces/problem.ts";
+import type { Declarations } from "../../spec/actionContext.ts";
+import { pluralize } from "../../text.ts";
+import { isDateIn, type TimeStats } from "../input/timeStats.ts";
+import type { ValidatedTrace } from "./traceOutcome.ts";
+
+// A time is only a number, so a wrong unit or a wrong field cannot be ruled out when a log is read. These warnings
+// report times that are implausible, if the verdict depends on them.
+
+/** The settings that are compared with timestamps, in milliseconds. */
+export interface TimeSettings {
+  /** The shortest deadline. */
+  readonly deadline?: number | undefined;
+  readonly skew?: number | undefined;
+}
+
+export const timeSettingsOf = ({ deadlines = {}, skew }: Partial<Declarations> = {}): TimeSettings => ({
+  deadline: Object.values(deadlines)
+    .flatMap(({ ms }) => ms ?? [])
+    .toSorted((left, right) => left - right)[0],
+  skew,
+});
+
+type Finding = Pick<Problem, "message" | "repair">;
+
+/** Returns one warning for each kind of implausible time, with the first trace that has it. */
+export const timeWarnings = (
+  traces: readonly ValidatedTrace[],
+  settings: TimeSettings = {},
+): readonly Problem[] => {
+  const timed = traces
+    .flatMap(({ file, outcome: { facts, report } }) =>
+      facts.times ? { file, times: facts.times, conforms: report.verdict === "conforms" } : [],
+    )
+    .toSorted((left, right) => (left.file < right.file ? -1 : 1));
+  const conforming = timed.filter(({ conforms }) => conforms);
+  const warnings = [findWrongUnit, findEqualTimes, findMissingTimes, findStepBack].flatMap((find) => {
+    // A wrong unit can also cause a divergence.
+    const [first, ...others] = (find === findWrongUnit ? timed : conforming).flatMap(({ file, times }) => {
+      const finding = find(times, { ...settings, skew: times.isDistributed ? settings.skew : undefined });
+      return finding === undefined ? [] : { file, ...finding };
+    });
+    if (first === undefined) return [];
+    const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
+    // VAC015: timestamps that the verdict depends on seem to be in another unit, are all equal, are missing or decrease
+    return { code: "VAC015", ...first, message: first.message + suffix };
+  });
+  const spans = conforming.map(({ times }) => times.max - times.min);
+  return warnings.length > 0 ? warnings : warnShortRuns(spans, settings);
+};
+
+const UNITS = { seconds: 1e3, microseconds: 1e-3, nanoseconds: 1e-6 };
+
+const usesDurations = ({ late }: TimeStats, { deadline, skew = 0 }: TimeSettings): boolean =>
+  deadline !== undefined || skew > 0 || late > 0;
+
+const CONVERT = "Convert the times to milliseconds, which deadlines, skew and late assume";
+
+const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
+  const { unlikely, min, max, operations } = times;
+  // A skew of 0 suits any unit, provided that all logs use the same.
+  const isMixed = settings.skew !== undefined && max > 100 * min;
+  if (unlikely !== undefined && (usesDurations(times, settings) || isMixed)) {
+    const [unit] = Object.entries(UNITS).find(([, length]) => isDateIn(length, unlikely)) ?? [];
+    return {
+      message: `the time ${unlikely} ${unit === undefined ? "is too large to be in milliseconds" : `looks like ${unit} since 1970`}`,
+      repair: `${CONVERT}; :time in a Jepsen history must be in nanoseconds. If they are correct, acknowledge this warning.`,
+    };
+  }
+  // fromHistory divides :time by a million.
+  const isDate = operations.count > 0 && (isDateIn(1e6, min) || isDateIn(1e9, min));
+  return isDate && max - min <= (settings.deadline ?? -1) && max - min < min / 1000
+    ? {
+        message: `the times, such as ${min}, look like dates that were divided by a million`,
+        repair: `${CONVERT}; :time in a Jepsen history must be in nanoseconds.`,
+      }
+    : undefined;
+};
+
+/** Times count as equal if they are less than this many milliseconds apart on average, as fromHistory separates equal times. */
+const MIN_INTERVAL = 1e-4;
+
+const findEqualTimes = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
+  const { count, min, max, operations } = times;
+  const interval = Math.max(MIN_INTERVAL, 4 * max * Number.EPSILON);
+  const areEqual = usesDurations(times, settings)
+    ? max - min < count * interval
+    : max === min && (operations.count > 1 || settings.skew !== undefined);
+  if (count < 2 || !areEqual) return undefined;
+  return {
+    message: `all ${count} events with a time have ${max === min ? "" : "almost "}the same time, ${min}, so their times constrain nothing`,
+    repair: "Check the field and the unit of the times, and that the clock is read for each event.",
+  };
+};
+
+const findMissingTimes = (
+  { untimedLog, operations }: TimeStats,
+  { skew }: TimeSettings,
+): Finding | undefined => {
+  const repair = "Check the names of the fields that the times are taken from.";
+  if (skew !== undefined && untimedLog !== undefined)
+    return {
+      message: `skew is set, but no event of ${untimedLog} has a time, so its events may happen at any time`,
+      repair,
+    };
+  if (operations.count < 2 || Math.min(operations.began, operations.ended) > 0) return undefined;
+  return operations.began === 0
+    ? { message: "no operation has began, so each may take effect at any time before its response", repair }
+    : {
+        message: "no operation has a response (ended), so none of them has to take effect",
+        repair: `${repair} If they all timed out, record another run.`,
+      };
+};
+
+const findStepBack = ({ stepBack }: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
+  stepBack > deadline
+    ? {
+        message: `the time goes back by ${formatMilliseconds(stepBack)} within a log, which can hide a missed deadline of ${formatMilliseconds(deadline)}`,
+        repair: "Take the times from a clock that does not restart, and include the date in a time of day.",
+      }
+    : undefined;
+
+/** Seconds since the start of a run look like milliseconds. Short runs are also normal, so this is only advice. */
+const warnShortRuns = (spans: readonly number[], { deadline }: TimeSettings): readonly Problem[] => {
+  const longest = spans.reduce((left, right) => Math.max(left, right), -Infinity);
+  if (deadline === undefined || spans.length === 0 || longest > deadline) return [];
+  return [
+    {
+      // VAC016: no conforming run lasts longer than the shortest deadline; `--strict` ignores this warning
+      code: "VAC016",
+      message: `no event could miss the deadline of ${formatMilliseconds(deadline)}, because the longest conforming run lasts ${formatMilliseconds(longest)}`,
+      repair: "If the runs took longer, convert their times to milliseconds.",
+      advisory: true,
+    },
+  ];
+};
+
+const formatMilliseconds = (duration: number): string => `${Number(duration.toFixed(3))} ms`;

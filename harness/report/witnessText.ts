@@ -23,5 +23,8 @@ export const formatWitnesses = (
         ? []
         : `no witness   ${prefix}${file}: ${reason}${itf === undefined ? "" : `; the states are in ${itf}`}`,
     ),
+    [...new Set(witnesses.flatMap(({ mappedValues }) => mappedValues ?? []))].map(
+      (note) => `not covered  ${prefix}${note}`,
+    ),
   );
 };

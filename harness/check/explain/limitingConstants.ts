@@ -6,20 +6,31 @@ import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import type { Divergence, DivergenceReason } from "../checkReport.ts";
 import { replaceAtoms, type Atom, type Site } from "../input/values/loggedAtoms.ts";
 import { planMappings } from "../input/values/mappingPlan.ts";
+import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 
-/** Adds the constants of the cfg that exclude a value of the diverging event, if there are any. */
+/**
+ * Adds the constants of the cfg that exclude a value of the diverging event, if there are any. A value of the wrong
+ * type, such as "3" for 3, gets a hint instead.
+ */
 export const withLimitingConstants = (
   divergence: Divergence,
   { trace: { file, header, events }, matched }: SegmentResult,
   spec: LoadedSpec,
 ): Divergence => {
+  // The report has its own hints for the keys of a variable.
+  const hasOtherState = divergence.why.some(({ kind }) => kind === "state");
+  const mismatch = findTypeMismatches({ file, header, events }, matched, spec).find(
+    ({ isConvertible, isKey }) => isConvertible && !(isKey && hasOtherState),
+  );
+  const hinted = mismatch ? { ...divergence, typeHint: mismatch.hint } : divergence;
+  if (mismatch?.isInEvent === true) return hinted;
   const names = new Set([
     ...divergence.why.flatMap((reason) => constantsOfDomain(reason, spec)),
     ...setsLackingValue({ file, header, events: events.slice(matched, matched + 1) }, spec),
   ]);
   const limitingConstants = [...names].filter((name) => header.constants?.[name] === undefined).sort();
-  return limitingConstants.length === 0 ? divergence : { ...divergence, limitingConstants };
+  return limitingConstants.length === 0 ? hinted : { ...hinted, limitingConstants };
 };
 
 /** Returns the constants that define a domain such as `1..N`, unless the domain also depends on the state. */

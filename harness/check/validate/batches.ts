@@ -12,6 +12,7 @@ import type { SearchOptions } from "../search/runSearch.ts";
 import type { BatchResult, SegmentResult } from "../search/segmentResult.ts";
 import type { Witness } from "../search/witness.ts";
 import type { TraceSource } from "../input/traceSource.ts";
+import { toLoggedOutcome, withTypeHint } from "../result/mappedOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTraceAccumulator, type TraceOutcome, type TraceAccumulator } from "../result/traceOutcome.ts";
 import { createTypeClashes } from "../module/analysis/typeClashes.ts";
@@ -82,9 +83,8 @@ export const validateBatches = async (
       return;
     }
     accumulators.delete(source);
-    const outcome = accumulator.outcome();
-    if (outcome.report.verdict === "conforms")
-      session.onWitness?.({ file: source.file, header: source.header, steps: segmentResult.witness ?? [] });
+    const outcome = toLoggedOutcome(withTypeHint(accumulator.outcome(), segmentResult, spec), source);
+    if (outcome.report.verdict === "conforms") session.onWitness?.(toWitness(source, segmentResult));
     onVerdict(source, outcome, segmentResult);
   };
   const validate = async (batch: Batch): Promise<void> => {
@@ -114,6 +114,11 @@ export const validateBatches = async (
   const warnings = (session.reasons ?? "all") === "all" ? slowWarnings.slice(0, MAX_SLOW_WARNINGS) : [];
   return { problems: [...batcher.changedFiles, ...problems], warnings };
 };
+
+const toWitness = ({ file, header, mapping }: TraceSource, { witness = [] }: SegmentResult): Witness => ({
+  ...{ file, header, steps: witness },
+  mappings: mapping?.changes,
+});
 
 /** The maximum number of traces that get a slow-search warning (INC071). */
 const MAX_SLOW_WARNINGS = 3;

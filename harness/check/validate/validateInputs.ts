@@ -136,8 +136,7 @@ const validateUncached = async (
   const { signal } = session;
   const inputBySource = new Map<TraceSource, TraceInput>();
   const inputWarnings: Problem[] = [];
-  const onVerdict = (source: TraceSource, mappedOutcome: TraceOutcome, lastSegment: SegmentResult): void => {
-    const outcome = source.mapping?.restore?.(mappedOutcome) ?? mappedOutcome;
+  const onVerdict = (source: TraceSource, outcome: TraceOutcome, lastSegment: SegmentResult): void => {
     const { assumptions = [] } = source;
     inputWarnings.push(...(source.mapping?.warnings ?? []), ...assumptions);
     // A cached verdict would not say what was assumed.

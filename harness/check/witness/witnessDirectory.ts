@@ -13,7 +13,12 @@ import type { Toolchain } from "../../tlc/toolchain.ts";
 import type { WitnessReport } from "../checkReport.ts";
 import type { Witness } from "../search/witness.ts";
 import { toWitnessEntries, type WitnessEntry, type Fields } from "./entries.ts";
-import { MAX_DATA_CHARACTERS, WITNESS_MARK, generateWitnessModules } from "./witnessModules.ts";
+import {
+  MAX_DATA_CHARACTERS,
+  WITNESS_MARK,
+  generateWitnessModules,
+  mappedValuesNote,
+} from "./witnessModules.ts";
 import { textOfModule } from "../../spec/modules.ts";
 
 /**
@@ -90,12 +95,14 @@ const writeFiles = async (
     await makeDirectory(directory);
     await replaceFiles(files);
   };
+  const [mappedValues] = mappedValuesNote(witness);
   const modules = generateWitnessModules(witness, entries, spec);
   if (modules === null) {
     await write([]);
     return {
       report: {
         itf,
+        mappedValues,
         reason: `the states have more than ${MAX_DATA_CHARACTERS} characters, too many for a TLA+ module`,
       },
     };
@@ -115,7 +122,11 @@ const writeFiles = async (
   ]);
   const javaArguments = plainTlcArguments(module, target);
   const command = quoteCommand([toolchain.java.path, ...javaArguments]);
-  return { report: { itf, module, data, cfg, command, notCovered }, javaArguments, isReproducible };
+  return {
+    report: { itf, module, data, cfg, command, notCovered, mappedValues },
+    javaArguments,
+    isReproducible,
+  };
 };
 
 /** Removes the files that an earlier check wrote for a run, and nothing else. */
@@ -166,7 +177,7 @@ const shortPath = (file: string): string => {
 
 /** Yields the witness in the Informal Trace Format (ITF) of Apalache and Quint, with one state per line. */
 function* itfLines(
-  { file, header }: Witness,
+  witness: Witness,
   entries: readonly WitnessEntry[],
   { model }: LoadedSpec,
 ): Generator<string> {
@@ -174,8 +185,9 @@ function* itfLines(
     description: WITNESS_MARK,
     format: "ITF",
     source: `${model.rootModule}.tla`,
-    run: file,
-    constants: header.constants,
+    run: witness.file,
+    constants: witness.header.constants,
+    notCovered: mappedValuesNote(witness)[0],
   };
   const vars = model.variables.map(({ name }) => name);
   yield `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(vars)},\n"states":[`;

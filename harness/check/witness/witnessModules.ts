@@ -93,6 +93,7 @@ export const generateWitnessModules = (
   const checks = [...parts.flatMap((part) => part.checks), ...predicateChecks(entries, spec, names)];
   const caveats = reproducibilityCaveats(context);
   const notCovered = [
+    ...mappedValuesNote(witness),
     ...start.notCovered,
     ...parts.flatMap((part) => part.notCovered),
     ...(hasEncodedText(dataText) ? [ENCODED_STRINGS] : []),
@@ -108,6 +109,14 @@ export const generateWitnessModules = (
     isReproducible: caveats.length === 0,
   };
 };
+
+/** Returns what a witness does not cover because of `values` in the config file. */
+export const mappedValuesNote = ({ mappings }: Witness): readonly string[] =>
+  mappings === undefined
+    ? []
+    : [
+        `The logged values that the config file mapped or rounded with ${mappings}. The witness has their replacements, and TLC does not check that the spec treats both alike.`,
+      ];
 
 const RESERVED_NAMES = [
   "position",
@@ -144,7 +153,7 @@ const moduleText = (name: string, lines: readonly string[]): string =>
   [`\\* ${WITNESS_MARK}`, `---- MODULE ${name} ----`, ...lines, "====", ""].join("\n");
 
 const dataModule = (
-  { entries, names }: Context,
+  { witness, entries, names }: Context,
   constants: readonly string[],
   states: readonly string[],
   start: StartCheck,
@@ -162,6 +171,7 @@ const dataModule = (
     ...commentLines(
       "Each entry contains a state, the action and arguments of the step that leads to it, and the values logged for that state. The comment above an entry shows its position and its line in the log.",
     ),
+    ...mappedValuesNote(witness).flatMap((note) => commentLines(`Not covered: ${escapeComment(note)}`)),
     `${nameFor("Behaviour")} == <<`,
     ...states,
     ">>",

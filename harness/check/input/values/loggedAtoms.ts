@@ -37,8 +37,16 @@ export interface Site {
   readonly valueClass: ValueClass | undefined;
 }
 
+/** A distinct value of a class, and the first place where it is logged. */
+export interface Sample {
+  readonly atom: Atom;
+  readonly text: string;
+  readonly site: Site;
+}
+
 export interface AtomVisitor {
   readonly replace: (atom: Atom, site: Site) => Atom;
+  readonly onBoolean?: (value: boolean, site: Site) => void;
   /** Replaces a plain array, after its elements have been replaced. */
   readonly replaceList?: (list: readonly ItfValue[], site: Site) => ItfValue;
   /** Called with each value that has parts, after their atoms have been replaced. */
@@ -97,7 +105,10 @@ export const replaceAtoms = (trace: Trace, plan: MappingPlan, visitor: AtomVisit
 type Pair = readonly [ItfValue, ItfValue];
 
 const replaceIn = (value: ItfValue, site: Site, visitor: AtomVisitor): ItfValue => {
-  if (typeof value === "boolean") return value;
+  if (typeof value === "boolean") {
+    visitor.onBoolean?.(value, site);
+    return value;
+  }
   if (isAtom(value)) return visitor.replace(value, site);
   // The excluded values belong to the place itself, not to its parts.
   if ("#noneOf" in value)

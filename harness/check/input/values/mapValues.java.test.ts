@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import fc from "fast-check";
@@ -19,9 +19,12 @@ import {
   validateRunsToReport,
   type Event,
 } from "../../fixtures/validate.ts";
+import type { Witness } from "../../search/witness.ts";
+import { writeWitness } from "../../witness/witnessDirectory.ts";
 import { readRun, toTraceSource } from "../traceSource.ts";
 import { eventFitsTlc } from "./loggedAtoms.ts";
 import { mapValues, mapWithoutStandIns } from "./mapValues.ts";
+import { findTypeMismatches } from "./typeHints.ts";
 
 const directory = mkdtempSync(path.join(os.tmpdir(), "conf-values-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -42,9 +45,9 @@ const write = (name: string, text: string): string => {
   writeFileSync(path.join(directory, name), text);
   return path.join(directory, name);
 };
-const traceText = (events: readonly Event[]): string =>
+const traceText = (events: readonly Event[], constants?: object): string =>
   [
-    { format: "tla-trace", version: 1, spec: "RealValues" },
+    { format: "tla-trace", version: 1, spec: "RealValues", ...(constants && { constants }) },
     ...events.map((event, index) => ({ seq: index + 1, ...event })),
   ]
     .map((line) => `${stringifyExactJson(line)}\n`)
@@ -59,6 +62,7 @@ const calls = (place: string, ...values: readonly unknown[]): readonly Event[] =
 };
 
 const BIG = 1541815603606036481n;
+const NOW = 1_790_000_000_000;
 const UUID = "0b9e6f3c-52d1-4a7e-9c1b-7f3a2d8e4b6";
 
 describe.skipIf(!toolchain.ok)("values in the config file", () => {
@@ -128,8 +132,17 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     [/^CFG065 .*div 2/, { half: "order" }, calls("Halve.half", BIG)],
     [/^CFG065 .*number 2000000000/, { capped: "order" }, calls("Cap.capped", BIG)],
     [/^CFG065 .*number 1\b/, { rate: "order" }, calls("Rate.rate", 0.5)],
-    [/^TRC046 .*larger unit/, { t: "offset" }, calls("Take.t", BIG, 2n * BIG)],
-    [/^TRC046 .*one length/, { token: "order" }, calls("Fence.token", "r9", "r10")],
+    [/^CFG065 .*number 2000000000/, { upTo: "offset" }, calls("Count.upTo", BIG)],
+    [
+      /^CFG065 .*number 2592000000/,
+      { "born, day": "offset" },
+      [{ action: "Age", args: { born: 0, day: BIG } }],
+    ],
+    [/^TRC046 .*"offset\/1e3"/, { t: "offset" }, calls("Take.t", BIG, BIG + 10n ** 10n)],
+    [/^TRC046 (?!.*offset\/).*placeholder/, { t: "offset" }, calls("Take.t", NOW, NOW + 1, 2n ** 63n - 1n)],
+    [/^TRC046 (?!.*offset\/).*placeholder/, { t: "offset" }, calls("Take.t", NOW, "9999-12-31T23:59:59Z")],
+    [/^TRC046 (?!.*offset\/).*placeholder/, { t: "offset" }, calls("Take.t", "0001-01-01T00:00:00Z", NOW)],
+    [/^TRC046 .*length/, { token: "order" }, calls("Fence.token", "r9", "r10")],
     [/^TRC046 .*log\[\]/, { log: "order" }, [{ state: { log: [{ rev: BIG }] } }]],
     [/^TRC049 .*ttl \* 1000/, { now: "offset" }, calls("Renew.since", 0, BIG)],
     [/^TRC047 .*rounded down/, { t: "offset/1e6" }, calls("Take.t", BIG)],
@@ -139,6 +152,60 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     expect(problems?.map(({ code, message, repair = "" }) => `${code} ${message} ${repair}`)).toEqual([
       expect.stringMatching(expected),
     ]);
+  });
+
+  const mappedArguments = async (values: Values, events: readonly Event[]): Promise<readonly unknown[]> =>
+    orFail(mapValues(await traceOf(events), specWith(values))).trace.events.flatMap(({ event }) =>
+      Object.values(event.args ?? {}),
+    );
+
+  test("replacements keep what the spec can observe", async () => {
+    expect(await mappedArguments({ peer: "id" }, calls("Greet.peer", 7, BIG))).toEqual(["7", String(BIG)]);
+    const expiries = calls("Expire.expiry", -1, 1.5);
+    expect(await mappedArguments({ expiry: "offset/0.001" }, expiries)).toEqual([-1, 1500]);
+    const [at] = await mappedArguments({ "from, at": "offset" }, calls("Beat.at", NOW + 123));
+    expect(Number(at) % 60_000).toBe((NOW + 123) % 60_000);
+    const [first, never] = await mappedArguments(
+      { token: "offset" },
+      calls("Fence.token", NOW, 2n ** 63n - 1n),
+    );
+    expect(first).toBeLessThan(Number(never));
+  });
+
+  test("a file name affects no stand-in, and is not taken for one", async () => {
+    const [trace, file] = [await traceOf(calls("Fence.token", BIG)), "run-1000000001.ndjson"];
+    const mapped = orFail(mapValues({ ...trace, file }, specWith({ token: "order" })));
+    expect(loggedIntegers(mapped.trace)).toEqual([1_000_000_001n]);
+    expect(mapped.restore?.(`${file}: 1000000001`)).toBe(`${file}: ${BIG}`);
+  });
+
+  test("a divergence is in doubt if rounding makes its value tie with another one", async () => {
+    const doubt = async (...times: readonly number[]) =>
+      orFail(mapValues(await traceOf(calls("Take.t", ...times)), specWith({ t: "offset/1000" }))).doubt?.({
+        line: 3,
+      });
+    expect(await doubt(NOW, NOW + 5_000_001)).toMatch(/exactly 5000 units apart only after rounding/);
+    expect(await doubt(NOW, NOW + 1)).toMatch(/equal only after rounding/);
+    expect(await doubt(NOW, NOW + 4_999_999)).toBeUndefined();
+    expect(await doubt(NOW + 1, NOW + 5_000_001)).toBeUndefined();
+  });
+
+  test.each<readonly [RegExp, Event]>([
+    [
+      /^Take.t at line 2 is the string "3", but the spec has a number.*Number/,
+      { action: "Take", args: { t: "3" } },
+    ],
+    [/^log\[\].size .* string "4"/, { state: { log: [{ size: "4" }] } }],
+    [
+      /^Flag.flag.on .* string "True", but the spec has a boolean/,
+      { action: "Flag", args: { flag: { on: "True" } } },
+    ],
+    [/^Name.name .* number 3, but the spec has a string/, { action: "Name", args: { name: 3 } }],
+    [/^Name.name .* boolean true, but the spec has a string/, { action: "Name", args: { name: true } }],
+    [/"values": \{ "Open.ticket": "id" \}$/, { action: "Open", args: { ticket: UUID } }],
+    [/^$/, { action: "Open", args: { ticket: "Nil" }, state: { last: 3 } }],
+  ])("names a value of another type: %s", async (expected, event) => {
+    expect(findTypeMismatches(await traceOf([event]), 0, loaded)[0]?.hint ?? "").toMatch(expected);
   });
 
   test("live checking accepts ids that become strings, and refuses ranks", async () => {
@@ -153,7 +220,19 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
   });
 
   test("TLC's verdicts are those for the logged values, which the report shows", async () => {
-    const spec = specWith({ token: "order", t: "offset", "Issue.id": "id", "log[].rev": "order" });
+    const spec = specWith({
+      token: "order",
+      t: "offset",
+      "Issue.id": "id",
+      "log[].rev": "order",
+      lo: "order",
+    });
+    const split = (gap: bigint, state?: Event["state"]): Event => ({
+      action: "Split",
+      args: { lo: BIG, hi: BIG + gap },
+      ...(state && { state }),
+    });
+    const issued = calls("Issue.id", BIG + 1n, BIG);
     const runs: readonly (readonly [verdict: string, events: readonly Event[]])[] = [
       ["diverges", calls("Take.t", BIG, BIG + 5000n)],
       ["diverges", [...calls("Issue.id", `${UUID}1`), ...calls("Use.key", `${UUID}2`)]],
@@ -164,6 +243,19 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
       ["conforms", [...calls("Issue.id", BIG), { before: { owner: { [String(BIG)]: "Nil" } } }]],
       ["conforms", calls("Fence.token", 0.25, 0.5, 1, "0xff", BIG)],
       ["conforms", [{ action: "Put", args: { rev: BIG, size: 2 }, state: { log: [{ rev: BIG, size: 4 }] } }]],
+      ["conforms", [split(10n), { before: { pick: BIG + 9n } }]],
+      ["conforms", [split(BIG)]],
+      ["diverges", [split(1n)]],
+      ["diverges", [split(BIG, { pick: BIG })]],
+      [
+        "diverges",
+        [...calls("Fence.token", -BIG), { before: { pick: BIG } }, { before: { pick: 2n * BIG } }].map(
+          (event) => ({ action: "Fence", ...event }),
+        ),
+      ],
+      ["inconclusive", [split(BIG), { action: "Fence", args: { token: 0 } }]],
+      ["conforms", [...issued, ...calls("Elect.leader", BIG)]],
+      ["inconclusive", [...issued, ...calls("Elect.leader", BIG + 1n)]],
       ["inconclusive", [...calls("Take.t", BIG), { gap: "Take: t is 0.5: TLA+ has integers only" } as Event]],
     ];
     const files = runs.map(([, events], index) => write(`${index}.ndjson`, traceText(events)));
@@ -177,5 +269,41 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     const until = String(BIG + 5000n);
     expect(traces[0]?.divergence).toMatchObject({ args: { t: { "#bigint": until } }, frontier: [{ until }] });
     expect(traces[1]?.divergence?.frontier[0]?.["owner"]).toBe(`("${UUID}1" :> Nil)`);
+    expect(traces.at(-2)).toMatchObject({ cause: "value-mapping", mismatch: { line: 4 } });
   });
+
+  test(
+    "string ids may meet a number, and the witness says that they are mapped",
+    { tags: "nightly" },
+    async () => {
+      const [first, second] = [`${UUID}1`, `${UUID}2`];
+      const constants = { Ticket: { "#set": [first, second] } };
+      const files = [first, second].map((ticket) =>
+        write(
+          `${ticket}.ndjson`,
+          traceText([...calls("Open.ticket", first), ...calls("Close.ticket", ticket)], constants),
+        ),
+      );
+      const session = { ...createTestSession(directory), includeLikelyCauses: false };
+      const witnesses: Witness[] = [];
+      const { traces } = await validateRunsToReport(files, specWith({ ticket: "id" }), {
+        ...session,
+        onWitness: (witness) => void witnesses.push(witness),
+      });
+      expect(traces).toMatchObject([{ verdict: "conforms" }, { divergence: { args: { ticket: second } } }]);
+      const target = {
+        directory,
+        project: { name: "", libraries: [] },
+        spec: loaded,
+        toolchain: session.toolchain,
+      };
+      const { report } = await writeWitness(witnesses[0] as Witness, target);
+      expect(report.notCovered).toContain(report.mappedValues);
+      for (const file of [report.itf, report.module, report.data])
+        expect(readFileSync(file ?? "", "utf8")).toContain("mapped or rounded");
+      const twice = write("twice.ndjson", traceText(calls("Open.ticket", first, second), constants));
+      const undeclared = await validateRunsToReport([twice], loaded, session);
+      expect(undeclared.traces[0]?.reason).toMatch(/"values": \{ "Open.ticket": "id" \}/);
+    },
+  );
 });

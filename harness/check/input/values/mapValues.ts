@@ -4,12 +4,21 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { atomText, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
+import { findFreeChoices } from "./choices.ts";
+import { doubtOfChoices, doubtOfRounding, type Doubt } from "./doubts.ts";
+import { atomText, replaceAtoms, type Atom, type Sample, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping, type MappingPlan } from "./mappingPlan.ts";
-import { checkNumbers, computedDistanceWarnings, findUnsoundUse } from "./mappingProblems.ts";
+import {
+  checkNumbers,
+  computedDistanceWarnings,
+  findUnsoundUse,
+  type MappedClass,
+} from "./mappingProblems.ts";
+import type { Division } from "./operatorRules.ts";
+import type { Unmappable } from "./quantities.ts";
 import { createRestorer, type Restorer } from "./restoreValues.ts";
 import { createStandIns, STAND_IN } from "./standIns.ts";
-import { translate, type Sample, type Translation } from "./translations.ts";
+import { MAX_FILLERS, translate } from "./translations.ts";
 import type { ValueClass } from "./valueClass.ts";
 
 export interface MappedTrace {
@@ -18,63 +27,98 @@ export interface MappedTrace {
   readonly warnings: readonly Problem[];
   /** Absent if TLC sees the logged values, at most with a number in place of its digits or the reverse. */
   readonly restore?: Restorer;
+  /** Present together with `restore`. */
+  readonly doubt?: Doubt;
+  /** The entries of `values` that changed a value of the run. Absent if there are none. */
+  readonly changes?: string;
 }
 
 /**
  * Applies `values` in the config file to a whole run. An entry applies to every logged value that can meet the one
  * that it names. Problems: CFG064, CFG065, TRC046.
  */
-export const mapValues = (trace: Trace, spec: LoadedSpec): Result<MappedTrace> => {
+export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false): Result<MappedTrace> => {
   if (spec.declarations?.values === undefined) return success({ trace, warnings: [] });
   const planned = planMappings(trace, spec);
   if (!planned.ok) return planned;
   const plan = planned.value;
-  const { samples, taken, largest } = collectSamples(trace, plan, spec);
-  const count = [...samples.values()].reduce((sum, { size }) => sum + size, 0);
+  const { samples, taken, logged } = collectSamples(trace, plan, spec);
+  const ranks = [...samples.values()].reduce((sum, { size }) => sum + 2 * size + MAX_FILLERS, 0);
   const offsets = [...plan.mappings.values()].filter(({ rule }) => rule.startsWith("offset")).length;
-  const standIns = createStandIns(count, offsets, taken);
-  const translations = new Map<ValueClass | undefined, Translation>();
-  const warnings: Problem[] = [];
+  const standIns = createStandIns(ranks, offsets, taken);
+  const choices = findFreeChoices(trace, plan.flow, spec);
+  const classes = new Map<ValueClass | undefined, MappedClass>();
   for (const [valueClass, mapping] of plan.mappings) {
-    const translation = translate(
-      mapping.rule,
-      [...(samples.get(valueClass)?.values() ?? [])],
-      valueClass,
-      standIns,
-    );
-    if ("reason" in translation)
-      return failure(sampleProblem("TRC046", translation.sample, mapping, translation.reason));
-    const mappedClass = { valueClass, mapping, translation, sums: plan.sums, largest };
+    const divisions = divisionsOfDifferences(valueClass, plan);
+    const translation = translate(mapping.rule, [...(samples.get(valueClass)?.values() ?? [])], {
+      ...{ valueClass, standIns, avoidsStandIns },
+      isChosen: choices.some(
+        ({ variable, element }) => variable !== undefined && element.root === valueClass,
+      ),
+      moduli: divisions.flatMap(({ quotient, divisor }) => (quotient ? [] : divisor)),
+    });
+    if ("reason" in translation) return failure(sampleProblem("TRC046", mapping, translation));
+    const mappedClass = { valueClass, mapping, translation, sums: plan.sums, divisions, logged };
     const problem = findUnsoundUse(mappedClass, spec);
     if (problem !== undefined) return failure(problem);
-    translations.set(valueClass, translation);
-    warnings.push(...computedDistanceWarnings(mappedClass, spec));
-    if (translation.rounded) warnings.push(sampleProblem("TRC047", translation.rounded, mapping, ROUNDED));
+    classes.set(valueClass, mappedClass);
   }
   const problems: Problem[] = [];
+  const changed = new Set<MappedClass>();
   const mapped = replaceAtoms(trace, plan, {
-    replace: (atom, site) =>
-      isNamedBySpec(atom, site, spec)
-        ? atom
-        : (translations.get(site.valueClass?.root)?.replacements.get(atomText(atom)) ?? atom),
+    replace: (atom, site) => {
+      const mappedClass = isNamedBySpec(atom, site, spec) ? undefined : classes.get(site.valueClass?.root);
+      const replacement = mappedClass?.translation.replacements.get(atomText(atom));
+      if (mappedClass === undefined || replacement === undefined) return atom;
+      if (replacement !== (typeof atom === "object" ? Number(atomText(atom)) : atom))
+        changed.add(mappedClass);
+      return replacement;
+    },
     onComposite: (value, site) => {
       if (problems.length === 0) problems.push(...checkComposite(value, site, plan));
     },
   });
   if (problems.length > 0) return failure(...problems);
-  const isChanged = [...translations.values()].some(({ replacements }) =>
-    [...replacements].some(([text, replacement]) => text !== String(replacement)),
+  const hasOtherDigits = [...changed].some(({ translation }) =>
+    [...translation.replacements].some(([text, replacement]) => text !== String(replacement)),
   );
+  const doubts = [...changed].flatMap((mappedClass) => [
+    doubtOfChoices(mappedClass, choices, spec),
+    doubtOfRounding(mappedClass, trace, plan),
+  ]);
   return success({
     trace: mapped,
-    warnings,
-    ...(isChanged && { restore: createRestorer(trace, mapped, standIns) }),
+    warnings: [...classes.values()].flatMap((mappedClass) => warningsOf(mappedClass, spec)),
+    ...(changed.size > 0 && { changes: [...changed].map(describeChange).join(", ") }),
+    ...(hasOtherDigits && {
+      restore: createRestorer(trace, mapped, standIns),
+      doubt: (divergence) => doubts.map((doubt) => doubt(divergence)).find((reason) => reason !== undefined),
+    }),
   });
+};
+
+const divisionsOfDifferences = (
+  valueClass: ValueClass,
+  { divisions, sums }: MappingPlan,
+): readonly Division[] =>
+  divisions.filter(({ dividend }) =>
+    sums.some(({ right, result }) => right.root === valueClass && result.root === dividend.root),
+  );
+
+const describeChange = ({ mapping, translation }: MappedClass): string =>
+  `${describeMapping(mapping)}${translation.rounded ? " (rounded)" : ""}`;
+
+const warningsOf = (mappedClass: MappedClass, spec: LoadedSpec): readonly Problem[] => {
+  const sample = mappedClass.translation.rounded?.find(({ remainder }) => remainder !== 0n);
+  return [
+    ...computedDistanceWarnings(mappedClass, spec),
+    ...(sample ? [sampleProblem("TRC047", mappedClass.mapping, { sample, reason: ROUNDED })] : []),
+  ];
 };
 
 /** Like `mapValues`, for a command that cannot work with stand-ins. `feature` names it in the problem. */
 export const mapWithoutStandIns = (trace: Trace, spec: LoadedSpec, feature: string): Result<Trace> => {
-  const mapped = mapValues(trace, spec);
+  const mapped = mapValues(trace, spec, true);
   if (!mapped.ok) return mapped;
   const problems = checkNumbers(mapped.value.trace, spec);
   if (problems.length > 0) return failure(...problems);
@@ -94,17 +138,13 @@ const ROUNDED =
 
 const sampleProblem = (
   code: "TRC046" | "TRC047",
-  { atom, text, site }: Sample,
   mapping: Mapping,
-  reason: string,
+  { sample: { atom, text, site }, reason, repair }: Unmappable,
 ): Problem => {
   const { file, line, place } = site;
   const value = typeof atom === "string" ? excerpt(text) : text;
-  return traceProblem(
-    code,
-    { file, line },
-    `with ${describeMapping(mapping)} in values, ${place} = ${value} ${reason}`,
-  );
+  const message = `with ${describeMapping(mapping)} in values, ${place} = ${value} ${reason}`;
+  return { ...traceProblem(code, { file, line }, message), ...(repair !== undefined && { repair }) };
 };
 
 /** Model values and the spec's own strings, such as "none", keep their meaning. */
@@ -116,17 +156,16 @@ interface Samples {
   readonly samples: Map<ValueClass, Map<string, Sample>>;
   /** The numbers in the run or the spec that look like stand-ins. */
   readonly taken: Set<number>;
-  /** The largest magnitude that is logged in each class that is not mapped. */
-  readonly largest: Map<ValueClass, number>;
+  /** The numbers that are logged in each class that is not mapped. */
+  readonly logged: Map<ValueClass, Set<number>>;
 }
 
 const collectSamples = (trace: Trace, plan: MappingPlan, spec: LoadedSpec): Samples => {
-  const { samples, taken, largest }: Samples = { samples: new Map(), taken: new Set(), largest: new Map() };
+  const { samples, taken, logged }: Samples = { samples: new Map(), taken: new Set(), logged: new Map() };
   const take = (text: string): void => {
     for (const number of text.match(STAND_IN) ?? []) taken.add(Number(number));
   };
-  for (const text of new Set([spec.cfg.text, trace.file, ...trace.events.map(({ file = "" }) => file)]))
-    take(text);
+  take(spec.cfg.text);
   for (const { bytes } of spec.modules.byName.values()) take(String(bytes));
   const replace = (atom: Atom, site: Site): Atom => {
     const [text, root] = [atomText(atom), site.valueClass?.root];
@@ -136,11 +175,11 @@ const collectSamples = (trace: Trace, plan: MappingPlan, spec: LoadedSpec): Samp
       const distinct = samples.get(root) ?? new Map<string, Sample>();
       if (!distinct.has(text)) samples.set(root, distinct.set(text, { atom, text, site }));
     } else if (typeof atom !== "string")
-      largest.set(root, Math.max(largest.get(root) ?? 0, Math.abs(Number(text))));
+      logged.set(root, (logged.get(root) ?? new Set<number>()).add(Number(text)));
     return atom;
   };
   replaceAtoms(trace, plan, { replace });
-  return { samples, taken, largest };
+  return { samples, taken, logged };
 };
 
 /** Rejects an entry that names a collection instead of its elements, and keys that became equal. */

@@ -5,7 +5,8 @@ import { NO_DECLARATIONS, occurrencesOf, type ActionOccurrence } from "../../../
 import type { Definition } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { suggestName } from "../../../text.ts";
-import type { Sum } from "./operatorRules.ts";
+import type { ChoiceFacts } from "./choices.ts";
+import type { Division, Sum } from "./operatorRules.ts";
 import { anyOf, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
 import { loggableOperators } from "../../../spec/loggableOperators.ts";
@@ -25,6 +26,8 @@ export interface MappingPlan {
   /** The mappings by the root of their class. */
   readonly mappings: ReadonlyMap<ValueClass, Mapping>;
   readonly sums: readonly Sum[];
+  readonly divisions: readonly Division[];
+  readonly flow: ChoiceFacts;
 }
 
 /** Resolves `values` for the names that a trace uses. Problems: CFG064. */
@@ -78,10 +81,10 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     }
     entries.push([anyOf(...classes), { place: places, rule }]);
   }
-  spreadOffsets(
-    entries.flatMap(([value, { rule }]) => (rule.startsWith("offset") ? [value] : [])),
-    flow.sums,
-  );
+  const { sums: written, sizes, divisions } = flow.arithmetic;
+  const points = entries.flatMap(([value, { rule }]) => (rule.startsWith("offset") ? [value] : []));
+  const sums = [...written, ...sizes.filter(({ left }) => left.facts.uses.has("interval"))];
+  spreadOffsets(points, sums);
   const opaque = new Map(flow.opaque.map(([value, at]) => [value.root, at]));
   for (const [value, at] of opaque)
     for (const part of value.use("other", at).parts) opaque.set(part.root, at);
@@ -94,7 +97,7 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     return failure({ code: "CFG064", message, repair: "Keep one entry: it applies to both places." });
   }
   return success({
-    ...{ mappings, sums: flow.sums, classOfName: flow.named },
+    ...{ mappings, sums, divisions, flow, classOfName: flow.named },
     classOfArgument: (action, name) => args.get(`${action}.${name}`),
   });
 };

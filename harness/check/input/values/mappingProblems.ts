@@ -5,9 +5,9 @@ import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { fileOfModule } from "../../../spec/modules.ts";
 import { atomText, eventFitsTlc, fitsTlc, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping } from "./mappingPlan.ts";
-import type { Sum } from "./operatorRules.ts";
+import type { Division, Sum } from "./operatorRules.ts";
 import type { Translation } from "./translations.ts";
-import type { ValueClass } from "./valueClass.ts";
+import { numbersOf, type ValueClass } from "./valueClass.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 
 const MAX_PROBLEMS = 10;
@@ -45,18 +45,20 @@ export const checkNumbers = (trace: Trace, spec: LoadedSpec): readonly Problem[]
 };
 
 /** Returns the weakest mapping that preserves what the spec does with a class. */
-const suggestRule = (valueClass: ValueClass | undefined): string => {
+export const suggestRule = (valueClass: ValueClass | undefined): string => {
   const uses = valueClass?.facts.uses;
   return uses?.has("distance") || uses?.has("computed") ? "offset" : uses?.has("order") ? "order" : "id";
 };
 
-interface MappedClass {
+export interface MappedClass {
   readonly valueClass: ValueClass;
   readonly mapping: Mapping;
   readonly translation: Translation;
   readonly sums: readonly Sum[];
-  /** The largest magnitude that is logged in each other class. */
-  readonly largest: ReadonlyMap<ValueClass, number>;
+  /** The divisions of a difference of two values of the class. */
+  readonly divisions: readonly Division[];
+  /** The numbers that are logged in each class that is not mapped. */
+  readonly logged: ReadonlyMap<ValueClass, ReadonlySet<number>>;
 }
 
 /** Returns a problem if the spec could tell the replacements of a class from its logged values. */
@@ -78,9 +80,17 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
           : `Use ${describeMapping({ ...mapping, rule: suggestRule(valueClass) })}.`,
     };
   }
-  const literal = relatedClasses(mapped)
-    .flatMap((root) => [...numbersOf(root), mapped.largest.get(root) ?? 0])
-    .find((number) => translation.isSafeLiteral?.(number) === false);
+  const numbersIn = ({ root }: ValueClass): readonly number[] => [
+    ...numbersOf(root),
+    ...(mapped.logged.get(root) ?? []),
+  ];
+  const related = relatedClasses(mapped);
+  const undivided = (related.length > 0 ? mapped.divisions : []).flatMap(({ quotient, divisor }) =>
+    quotient ? numbersIn(quotient).map((number) => number * divisor) : [],
+  );
+  const literal = [...related.flatMap(numbersIn), ...undivided].find(
+    (number) => translation.isSafeLiteral?.(number) === false,
+  );
   if (literal === undefined) return undefined;
   return {
     code: "CFG065",
@@ -107,21 +117,24 @@ export const computedDistanceWarnings = (mapped: MappedClass, spec: LoadedSpec):
   return [traceProblem("TRC049", { file: fileOfModule(spec.modules, at.module), line: at.line }, message)];
 };
 
-const sourceOf = (at: SourceRange, spec: LoadedSpec): string =>
+export const sourceOf = (at: SourceRange, spec: LoadedSpec): string =>
   spec.source(at).replaceAll(/\s+/g, " ").slice(0, 100);
 
-const numbersOf = ({ facts }: ValueClass): readonly number[] =>
-  [...facts.literals].filter((literal) => typeof literal === "number");
+/** Returns the classes of the amounts that the spec adds to a class, and of the differences of its values. */
+export const distanceClasses = ({ valueClass, sums }: MappedClass): readonly ValueClass[] => {
+  const related = sums
+    .map(({ left, right, result }) => [left.root, right.root, result.root])
+    .filter((roots) => roots.includes(valueClass));
+  return [...new Set(related.flat())].filter((root) => root !== valueClass);
+};
 
 /**
  * Returns a class and the classes of its distances, if it has values that are not replaced, such as an initial 0. A
  * large distance could reach from such a value to a stand-in.
  */
-const relatedClasses = ({ valueClass, translation, sums }: MappedClass): readonly ValueClass[] => {
+const relatedClasses = (mapped: MappedClass): readonly ValueClass[] => {
+  const { valueClass, translation } = mapped;
   const isKept = (value: number | string): boolean => translation.isSafeLiteral?.(Number(value)) === true;
   if (numbersOf(valueClass).length === 0 && ![...translation.replacements.values()].some(isKept)) return [];
-  const related = sums
-    .map(({ left, right, result }) => [left.root, right.root, result.root])
-    .filter((roots) => roots.includes(valueClass));
-  return [...new Set([valueClass, ...related.flat()])];
+  return [valueClass, ...distanceClasses(mapped)];
 };

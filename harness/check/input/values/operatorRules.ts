@@ -10,12 +10,27 @@ export interface Sum {
   readonly at: SourceRange;
 }
 
-interface Call {
+/** A division by a positive constant, with `\div` or `%`. */
+export interface Division {
+  readonly dividend: ValueClass;
+  readonly divisor: number;
+  /** Absent for `%`. */
+  readonly quotient?: ValueClass;
+}
+
+/** The arithmetic of a spec, which is analyzed once it is known which classes are mapped. */
+export interface Arithmetic {
+  readonly sums: Sum[];
+  readonly divisions: Division[];
+  /** The size of a set as a subtraction of its elements, which it is if the set is an interval. */
+  readonly sizes: Sum[];
+}
+
+interface Call extends Arithmetic {
   readonly operands: readonly ValueClass[];
   readonly first: ValueClass;
   readonly second: ValueClass;
   readonly at: SourceRange;
-  readonly sums: Sum[];
 }
 
 /** Records what an operator does with its operands, and returns the class of its result. */
@@ -25,7 +40,7 @@ const predicate =
   (effect?: (call: Call) => unknown): Rule =>
   (call) => {
     effect?.(call);
-    return new ValueClass();
+    return new ValueClass().use("boolean", call.at);
   };
 
 const computed = (at: SourceRange): ValueClass => new ValueClass().use("computed", at);
@@ -41,41 +56,61 @@ const arithmetic =
     if (operands.every(({ constant }) => typeof constant === "number"))
       return new ValueClass(evaluate(Number(left.constant), Number(right.constant)));
     const result = computed(at);
-    for (const operand of [...operands, result]) operand.use(sum ? "distance" : "other", at);
+    for (const operand of [...operands, result])
+      operand.use("distance", at).use(sum ? "distance" : "other", at);
     if (sum) sums.push({ ...sum, left, right, result, at });
     return result;
   };
 
+const division =
+  (evaluate: (left: number, right: number) => number, isRemainder: boolean): Rule =>
+  (call) => {
+    const { first: dividend, second, divisions } = call;
+    const result = arithmetic(evaluate)(call);
+    const divisor = Number(second.constant);
+    if (Number.isInteger(divisor) && divisor > 0)
+      divisions.push({ dividend, divisor, ...(!isRemainder && { quotient: result }) });
+    return result;
+  };
+
 const RULES: Readonly<Record<string, Rule>> = {
-  "TRUE FALSE BOOLEAN \\land \\lor \\lnot => \\equiv $ConjList $DisjList UNCHANGED ENABLED \\cdot":
-    predicate(),
+  "\\land \\lor \\lnot => \\equiv $ConjList $DisjList": predicate(({ operands, at }) =>
+    operands.map((operand) => operand.use("boolean", at)),
+  ),
+  "TRUE FALSE UNCHANGED ENABLED \\cdot": predicate(),
   "[] <> ~> -+-> $SquareAct $AngleAct $WF $SF IsFiniteSet Assert PrintT EmptyBag": predicate(),
   "= /= \\subseteq": predicate(({ first, second }) => first.join(second)),
   "\\in \\notin": predicate(({ first, second }) => first.join(second.item())),
   "< > \\leq \\geq": predicate(({ first, second, at }) => first.join(second).use("order", at)),
-  "' $Nop TLCEval \\union \\intersect \\ @@": ({ operands }) => anyOf(...operands),
-  "$IfThenElse Print": ({ operands }) => anyOf(...operands.slice(1)),
+  "TLCEval \\union \\intersect \\ @@": ({ operands }) => anyOf(...operands),
+  $IfThenElse: ({ first, operands, at }) => {
+    first.use("boolean", at);
+    return anyOf(...operands.slice(1));
+  },
+  Print: ({ second }) => anyOf(second),
+  BOOLEAN: ({ at }) => collectionOf(new ValueClass().use("boolean", at)),
   "Nat Int": ({ at }) => collectionOf(new ValueClass().use("number", at)),
   STRING: ({ at }) => collectionOf(new ValueClass().use("string", at)),
   "..": ({ operands, at }) => {
     const element = anyOf(...operands).use("number", at);
     const isFixed = operands.every(({ constant }) => constant !== undefined);
-    return collectionOf(isFixed ? element : element.use("distance", at));
+    return collectionOf(isFixed ? element : element.use("distance", at).use("interval", at));
   },
   "+": arithmetic((left, right) => left + right, { isSubtraction: false }),
   "-": arithmetic((left, right) => left - right, { isSubtraction: true }),
   "-.": arithmetic((operand) => -operand),
   "*": arithmetic((left, right) => left * right),
   "^": arithmetic((left, right) => left ** right),
-  "\\div": arithmetic((left, right) => Math.floor(left / right)),
-  "%": arithmetic((left, right) => left - right * Math.floor(left / right)),
+  "\\div": division((left, right) => Math.floor(left / right), false),
+  "%": division((left, right) => left - right * Math.floor(left / right), true),
   SUBSET: ({ first }) => collectionOf(asSet(first)),
   $SetEnumerate: ({ operands }) => collectionOf(anyOf(...operands)),
   "UNION RandomElement": ({ first }) => first.item(),
   "DOMAIN BagToSet": ({ first }) => collectionOf(first.key()),
-  Cardinality: ({ first, at }) => {
-    asSet(first);
-    return computed(at);
+  Cardinality: ({ first, at, sizes }) => {
+    const [element, result] = [asSet(first).item(), computed(at)];
+    sizes.push({ isSubtraction: true, left: element, right: element, result, at });
+    return result;
   },
   $Tuple: ({ operands }) => {
     const tuple = tupleOf(operands);

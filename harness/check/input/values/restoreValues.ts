@@ -19,8 +19,16 @@ export const createRestorer = (original: Trace, mapped: Trace, { originalOf }: S
     });
     return original.events[index ?? -1]?.event.args;
   };
+  const files = [...new Set([original.file, ...original.events.flatMap(({ file }) => file ?? [])])];
+  const filesWithNumber = files.filter((file) => file.match(STAND_IN) !== null);
+  const isInFileName = (text: string, offset: number): boolean =>
+    filesWithNumber.some((file) => {
+      const start = text.lastIndexOf(file, offset);
+      return start >= 0 && offset < start + file.length;
+    });
   const restoreText = (text: string): string =>
-    text.replace(STAND_IN, (standIn) => {
+    text.replace(STAND_IN, (standIn, offset: number) => {
+      if (isInFileName(text, offset)) return standIn;
       const atom = originalOf(Number(standIn));
       return typeof atom === "string" ? quote(atom) : atomText(atom ?? standIn);
     });

@@ -17,9 +17,15 @@ export interface StandIns {
   readonly nextRank: (original: Atom, sign: number) => number;
   /**
    * Reserves stand-ins for the multiples of `unit` from `min` to `max`, and returns the amount to subtract from
-   * them. Returns undefined if they are more than `maxSpan` apart.
+   * them. Returns undefined if they are more than `maxSpan` apart. If there is room, the amount is a multiple of all
+   * `moduli`.
    */
-  readonly reserveOffset: (min: bigint, max: bigint, unit: Decimal) => bigint | undefined;
+  readonly reserveOffset: (
+    min: bigint,
+    max: bigint,
+    unit: Decimal,
+    moduli: readonly number[],
+  ) => bigint | undefined;
   readonly maxSpan: number;
   readonly remember: (standIn: number, original: Atom) => void;
   /** Returns undefined for a number that is not a stand-in. */
@@ -46,10 +52,12 @@ export const createStandIns = (ranks: number, offsets: number, taken: ReadonlySe
       originals.set(sign * lastRank, original);
       return sign * lastRank;
     },
-    reserveOffset: (min, max, unit) => {
+    reserveOffset: (min, max, unit, moduli) => {
       if (max - min > maxSpan) return undefined;
       const middle = (min < 0n ? -1 : 1) * Math.floor(firstOffset + (ranges.length + 0.5) * width);
-      const shift = (min + max) / 2n - BigInt(middle);
+      const centered = (min + max) / 2n - BigInt(middle);
+      const period = moduli.reduce(leastCommonMultiple, 1);
+      const shift = centered - (period < (width - maxSpan) / 4 ? centered % BigInt(period) : 0n);
       ranges.push({ middle, shift, unit });
       return shift;
     },
@@ -63,7 +71,13 @@ export const createStandIns = (ranks: number, offsets: number, taken: ReadonlySe
   };
 };
 
-const toAtom = (number: Decimal): Atom => {
+const leastCommonMultiple = (left: number, right: number): number => {
+  let [divisor, rest] = [left, right];
+  while (rest > 0) [divisor, rest] = [rest, divisor % rest];
+  return (left / divisor) * right;
+};
+
+export const toAtom = (number: Decimal): Atom => {
   const text = formatDecimal(number);
   if (String(Number(text)) === text && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER) return Number(text);
   return number.exponent < 0 ? text : { "#bigint": text };

@@ -3,12 +3,15 @@ import type { SourceRange } from "../../../tlc/messages.ts";
 /**
  * Something that the spec does with a value, other than testing it for equality:
  * - `order`: compares it, as in `a < b`.
- * - `distance`: adds to it, subtracts from it, or counts up to it.
+ * - `distance`: computes with it, or counts up to it.
+ * - `interval`: makes it an element of an interval whose bounds are not fixed.
  * - `other`: anything else, such as `a % 2` or `ToString(a)`.
  * - `computed`: produces it from other values, as in `Len(s)`.
- * - `number`, `string`: takes it from a set such as `Nat` or `STRING`.
+ * - `number`, `string`, `boolean`: takes it from a set such as `Nat` or `STRING`, or otherwise requires this type.
  */
-export type Use = "order" | "distance" | "other" | "computed" | "number" | "string";
+export type Use = "order" | "distance" | "interval" | "other" | "computed" | AtomType;
+
+export type AtomType = "number" | "string" | "boolean";
 
 interface Facts {
   /** The first location of each kind of use. */
@@ -111,6 +114,21 @@ const mergeFacts = (facts: Facts, { uses, literals, fields, item, key }: Facts):
     facts.key?.facts.literals.add(name);
   }
   return pairs;
+};
+
+/** Returns the numbers that the spec or the cfg puts in a class. */
+export const numbersOf = ({ facts }: ValueClass): readonly number[] =>
+  [...facts.literals].filter((literal) => typeof literal === "number");
+
+/** Returns the types that the spec or the cfg is known to have in a class. */
+export const typesOf = ({ facts: { uses, literals } }: ValueClass): readonly AtomType[] => {
+  const isNumeric = uses.has("order") || uses.has("distance") || uses.has("computed");
+  return (["number", "string", "boolean"] as const).filter(
+    (type) =>
+      uses.has(type) ||
+      (type === "number" && isNumeric) ||
+      [...literals].some((literal) => typeof literal === type),
+  );
 };
 
 /** Returns the class of a value that is any of the given ones. */

@@ -1,19 +1,22 @@
 import { memoize } from "../../../collections.ts";
 import {
+  collectReachable,
   fieldsOf,
   isDisjunction,
   subexpressionsOf,
+  symbolsUsedBy,
+  uidsOf,
   type Application,
   type Definition,
   type Expression,
   type OperatorRef,
 } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { globalDefinition } from "../../../spec/specModel.ts";
+import { definingModule, globalDefinition } from "../../../spec/specModel.ts";
 import { childValues, type TlaValue } from "../../../spec/value.ts";
 import { tryParseTlaValue } from "../../../spec/valueParser.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
-import { OPERATOR_RULES, type Sum } from "./operatorRules.ts";
+import { OPERATOR_RULES, type Arithmetic } from "./operatorRules.ts";
 import { anyOf, collectionOf, imageOf, recordOf, tupleOf, ValueClass } from "./valueClass.ts";
 
 /** An operand: a value if it is called without operands, and otherwise an operator. */
@@ -29,6 +32,19 @@ const extend = (scope: Scope, entries: Iterable<readonly [string, Operand]>): Sc
 const ROOT: Scope = () => undefined;
 const fresh = (): ValueClass => new ValueClass();
 
+/** `x' \in a..b`, `x \in a..b`, or a CHOOSE that may have several candidates. */
+export interface Choice {
+  readonly expression: Expression;
+  readonly element: ValueClass;
+  /** The variable that is taken from the interval. Absent for a CHOOSE. */
+  readonly variable?: VariableReference;
+}
+
+interface VariableReference {
+  readonly name: string;
+  readonly isPrimed: boolean;
+}
+
 /** Definitions are expanded at each call, so that a helper does not join the classes of its callers. */
 const MAX_CALLS = 100_000;
 
@@ -38,7 +54,10 @@ const MAX_CALLS = 100_000;
  * as doing anything with its operands.
  */
 export class ValueFlow {
-  readonly sums: Sum[] = [];
+  readonly arithmetic: Arithmetic = { sums: [], divisions: [], sizes: [] };
+  readonly choices: Choice[] = [];
+  /** The formulas that have been analyzed. */
+  readonly formulas: Expression[] = [];
   /** The values that the spec uses in an unknown way, including all their parts. */
   readonly opaque: (readonly [ValueClass, SourceRange])[] = [];
   /** Returns the class of a variable, a constant or an action's parameter, by UID. */
@@ -46,6 +65,8 @@ export class ValueFlow {
   readonly #spec: LoadedSpec;
   readonly #loggedConstants: readonly string[];
   readonly #parameters: ReadonlySet<string>;
+  /** The particular expressions that denote a variable, to which TLC can assign a value. */
+  readonly #variables = new WeakMap<ValueClass, VariableReference>();
   #calls = 0;
 
   /** `loggedConstants` are set by the trace instead of the cfg. `parameters` are the UIDs of those of the actions. */
@@ -53,8 +74,11 @@ export class ValueFlow {
     this.#spec = spec;
     this.#loggedConstants = loggedConstants;
     this.#parameters = parameters;
-    const { behaviour, cfg } = spec;
-    for (const formula of [...behaviour.initConjuncts, behaviour.next]) this.#infer(formula, ROOT);
+    const { behaviour, cfg, model } = spec;
+    for (const { uid, name } of model.variables)
+      this.#variables.set(this.symbol(uid), { name, isPrimed: false });
+    this.formulas.push(...behaviour.initConjuncts, behaviour.next);
+    for (const formula of this.formulas) this.#infer(formula, ROOT);
     for (const name of [...cfg.invariants, ...cfg.properties]) this.named(name);
   }
 
@@ -64,6 +88,7 @@ export class ValueFlow {
     readonly result: ValueClass;
   } = memoize(
     (definition: Definition) => {
+      this.formulas.push(definition.body);
       const operands = new Map(definition.parameters.map(({ name }) => [name, fresh()]));
       return {
         operands,
@@ -90,6 +115,7 @@ export class ValueFlow {
         operands.size > 1 ? tupleOf([...operands.values()]) : anyOf(...operands.values()),
       );
     }
+    if (symbol !== undefined && "body" in symbol) this.formulas.push(symbol.body);
     return (
       symbol &&
       this.#call(
@@ -148,7 +174,8 @@ export class ValueFlow {
         : this.#infer(expression, scope);
   }
 
-  #apply({ operator, operands, at }: Application, scope: Scope): ValueClass {
+  #apply(expression: Application, scope: Scope): ValueClass {
+    const { operator, operands, at } = expression;
     const infer = (part?: Expression, inner = scope): ValueClass =>
       part ? this.#infer(part, inner) : fresh();
     const [first, second] = operands;
@@ -176,9 +203,15 @@ export class ValueFlow {
     }
     // Membership in an interval only compares, whereas the interval's size depends on the distance of its bounds.
     if (/^\\(?:not)?in$/.test(operator.name) && second?.kind === "apply" && second.operator.name === "..") {
-      anyOf(infer(first), ...second.operands.map((bound) => infer(bound))).use("order", at);
+      const [element, bounds] = [infer(first), second.operands.map((bound) => infer(bound))];
+      const variable = this.#variables.get(element);
+      if (variable && operator.name === "\\in" && bounds.some(({ constant }) => constant === undefined))
+        this.choices.push({ expression, element, variable });
+      anyOf(element, ...bounds).use("order", at);
       return fresh();
     }
+    if (operator.name === "'" || operator.name === "$Nop")
+      return this.#copy(infer(first), fresh(), operator.name === "'");
     return this.#call(
       operator,
       operands.map((operand) => this.#operand(operand, scope)),
@@ -218,14 +251,30 @@ export class ValueFlow {
     const itself = name === "$RecursiveFcnSpec" && bound[0]?.domain === null ? elements.splice(0, 1) : [];
     const element = elements.length > 1 ? tupleOf(elements) : anyOf(...elements);
     if (name.includes("Fcn")) return collectionOf(result, element).join(...itself);
+    if (name === "$BoundedChoose" && body && !this.#hasEquation(body))
+      this.choices.push({ expression, element });
     if (name.endsWith("Choose")) return element;
     if (name === "$SubsetOf") return collectionOf(element);
     return name === "$SetOfAll" ? collectionOf(result) : fresh();
   }
 
+  /** A CHOOSE with an equation, such as `m.id = id`, is taken to look up the only element that satisfies it. */
+  #hasEquation(condition: Expression): boolean {
+    const { expressions } = collectReachable([condition], this.#spec.model);
+    return expressions.some((part) => part.kind === "apply" && part.operator.name === "=");
+  }
+
+  /** Makes `copy` denote the same value, and the same variable if `value` denotes one. */
+  #copy(value: ValueClass, copy: ValueClass, addsPrime = false): ValueClass {
+    const variable = this.#variables.get(value);
+    if (variable !== undefined && this.#variables.get(copy)?.isPrimed !== true)
+      this.#variables.set(copy, { ...variable, isPrimed: variable.isPrimed || addsPrime });
+    return copy.join(value);
+  }
+
   #bind(uid: string, value: ValueClass): Operand {
     // The copy has no `constant`, because a recursive call may pass another value.
-    const bound = (this.#parameters.has(uid) ? this.symbol(uid) : fresh()).join(value);
+    const bound = this.#copy(value, this.#parameters.has(uid) ? this.symbol(uid) : fresh());
     return () => bound;
   }
 
@@ -245,9 +294,22 @@ export class ValueFlow {
       return classOfValue(tryParseTlaValue(assigned.text));
     if (definition === undefined && kind !== "builtin") return this.symbol(uid);
     if (definition !== undefined && definition.body.kind !== "opaque")
-      return this.#expand(definition, operands, scope);
+      return this.#isStub(definition)
+        ? this.#unknown(operands, at)
+        : this.#expand(definition, operands, scope);
     return this.#callStandard(name.replace(/^(?:\w+!)+/, ""), operands, at);
   }
+
+  /** An operator of a library that ignores a parameter is implemented in Java, like `ToJson`. */
+  readonly #isStub: (definition: Definition) => boolean = memoize(
+    (definition: Definition) => {
+      const { model, modules } = this.#spec;
+      if (modules.byName.get(definingModule(definition))?.file.includes(".jar!/") !== true) return false;
+      const used = symbolsUsedBy(definition.body, model);
+      return definition.parameters.some(({ uid }) => !used.has(uid));
+    },
+    ({ uid }) => uid,
+  );
 
   #callStandard(name: string, operands: readonly Operand[], at: SourceRange): ValueClass {
     if (name === "SelectSeq" || name === "SortSeq") {
@@ -259,16 +321,15 @@ export class ValueFlow {
     if (rule === undefined) return this.#unknown(operands, at);
     const values = operands.map((operand) => operand());
     const [first = fresh(), second = fresh()] = values;
-    return rule({ operands: values, first, second, at, sums: this.sums });
+    return rule({ operands: values, first, second, at, ...this.arithmetic });
   }
 
   #expand({ uid, parameters, body, at }: Definition, operands: readonly Operand[], scope: Scope): ValueClass {
     if ((this.#calls += 1) > MAX_CALLS) {
-      const variables = this.#calls === MAX_CALLS + 1 ? this.#spec.model.variables : [];
-      return this.#unknown(
-        [...operands, ...variables.map((variable) => () => this.symbol(variable.uid))],
-        at,
-      );
+      const { variables, constants } = this.#spec.model;
+      const isFirst = this.#calls === MAX_CALLS + 1;
+      const uids = isFirst ? [...uidsOf([...variables, ...constants]), ...this.#parameters] : [];
+      return this.#unknown([...operands, ...uids.map((symbol) => () => this.symbol(symbol))], at);
     }
     const symbols = parameters.map((parameter, index) => {
       const operand = operands[index] ?? (() => this.#unknown([], at));

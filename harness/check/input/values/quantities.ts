@@ -1,0 +1,132 @@
+import { compareDecimals, decimal, parseDecimal, type Decimal } from "../../../../traces/format/decimal.ts";
+import { excerpt } from "../../../../traces/format/jsonValue.ts";
+import { compare } from "../../../../traces/ordering/times.ts";
+import type { Sample } from "./loggedAtoms.ts";
+import { findDisagreement, findUnknownOrder, type UnknownOrder } from "./textOrder.ts";
+
+/** A logged value and the number that it denotes. */
+export interface Quantity extends Sample {
+  readonly number: Decimal;
+}
+
+export interface Unmappable {
+  readonly sample: Sample;
+  readonly reason: string;
+  readonly repair?: string;
+}
+
+const CONVERT =
+  'Convert the values in the program or in fromLog: to numbers, to RFC 3339 times with a zone, or to hexadecimal with the prefix "0x".';
+
+/**
+ * Reads the values of a class as numbers, in ascending order. All values are read in the same way, and are refused if
+ * another plausible reading would order them differently. With `allowsText`, other strings are numbered alphabetically.
+ */
+export const readQuantities = (
+  samples: readonly Sample[],
+  allowsText: boolean,
+): readonly Quantity[] | Unmappable => {
+  const quantities = samples.flatMap((sample) => {
+    const number = parseNumber(sample.text) ?? parseTime(sample.text)?.number;
+    return number === undefined ? [] : [{ ...sample, number }];
+  });
+  const sample =
+    quantities.length < samples.length && samples.find(({ text }, index) => text !== quantities[index]?.text);
+  if (sample && !allowsText) return { sample, reason: "is neither a number nor a time", repair: CONVERT };
+  const result = sample ? numberTexts(samples) : (findAmbiguity(quantities) ?? quantities);
+  if (!("pair" in result)) return result.toSorted(byNumber);
+  const [other, text] = result.pair;
+  return {
+    sample: samples.find((candidate) => candidate.text === text) as Sample,
+    reason: `cannot be ordered with ${excerpt(other)}: ${result.reason}`,
+    repair: CONVERT,
+  };
+};
+
+const byNumber = (left: Quantity, right: Quantity): number => compareDecimals(left.number, right.number);
+
+const parseNumber = (text: string): Decimal | undefined => {
+  if (/^0x[\da-f]{1,128}$/i.test(text)) return decimal(BigInt(text));
+  // No program writes a number with an exponent like "001e5" or "0e12", but hexadecimal looks so.
+  return /^0\d*e\d+$/i.test(text) ? undefined : parseDecimal(text);
+};
+
+const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+/** The dates of web servers' logs, HTTP and email, such as `31/Jan/2026` and `Sat, 31 Jan 2026`. */
+const NAMED_DATE = /^(?:[a-z]{3}, )?(\d\d?)[ /-]([a-z]{3})[ /-](\d{4})/i;
+const TIME =
+  /^(\d{4}[/-]\d\d[/-]\d\d)(?:[T :](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,18}))?)? ?(?:(Z|UTC|GMT)|([+-]\d\d):?(\d\d)?(?: [A-Z]{3,5})?)?)?$/i;
+
+/** Parses a time as milliseconds since 1970. */
+const parseTime = (text: string): { readonly number: Decimal; readonly hasZone: boolean } | undefined => {
+  const pad = (part: number | string): string => String(part).padStart(2, "0");
+  const yearFirst = text.replace(
+    NAMED_DATE,
+    (_, day: string, month: string, year: string) =>
+      `${year}-${pad(MONTHS.indexOf(month.toLowerCase()) + 1)}-${pad(day)}`,
+  );
+  const [, day, clock = "00:00", seconds = ":00", fraction = "", utc, hours, minutes = "00"] =
+    TIME.exec(yearFirst) ?? [];
+  if (day === undefined) return undefined;
+  const zone = hours === undefined ? "Z" : `${hours}:${minutes}`;
+  const milliseconds = Date.parse(`${day.replaceAll("/", "-")}T${clock}${seconds}${zone}`);
+  if (Number.isNaN(milliseconds)) return undefined;
+  return {
+    number: decimal(BigInt(milliseconds) * 10n ** 15n + BigInt(fraction.padEnd(18, "0")), -15),
+    hasZone: (utc ?? hours) !== undefined,
+  };
+};
+
+/** Other readings of strings that are also decimal numbers. Each gives the digits of a key to sort by. */
+const OTHER_READINGS: Readonly<Record<string, readonly [format: RegExp, keyOf: (text: string) => bigint]>> = {
+  hexadecimal: [/^\d+(?:e\d+)?$/i, (text) => BigInt(`0x${text}`)],
+  versions: [
+    /^\d{1,9}(?:\.(?:0|[1-9]\d{0,8}))?$/,
+    (text) => BigInt(text.replace(/\.(\d+)$|$/, (_, minor: string = "") => minor.padStart(9, "0"))),
+  ],
+};
+
+const findAmbiguity = (quantities: readonly Quantity[]): UnknownOrder | undefined => {
+  const strings = quantities.filter(({ atom }) => typeof atom === "string");
+  for (const [name, [format, keyOf]] of Object.entries(OTHER_READINGS)) {
+    if (!strings.every(({ text }) => format.test(text))) continue;
+    const pair = findDisagreement(strings, byNumber, (left, right) =>
+      compare(keyOf(left.text), keyOf(right.text)),
+    );
+    if (pair) return { pair: [pair[0].text, pair[1].text], reason: `they may be decimal numbers or ${name}` };
+  }
+  const time = strings.find(({ text }) => parseTime(text) !== undefined);
+  if (time === undefined) return undefined;
+  const { hasZone } = parseTime(time.text) ?? {};
+  for (const { text } of quantities) {
+    const other = parseTime(text);
+    if (other === undefined ? !fitsAmongTimes(Number(text)) : other.hasZone !== hasZone)
+      return {
+        pair: [time.text, text],
+        reason: other ? "only one of them has a time zone" : "the number is not in milliseconds since 1970",
+      };
+  }
+  return undefined;
+};
+
+/** Accepts milliseconds since 1970, and placeholders such as 0 or the largest 64-bit integer. */
+const fitsAmongTimes = (number: number): boolean =>
+  number < 1e6 || (1e11 <= number && number < 1e14) || number > 9e18;
+
+/** The numbers of texts are fractions, because nothing is known about the values between two texts. */
+const numberTexts = (samples: readonly Sample[]): readonly Quantity[] | UnknownOrder => {
+  const texts = samples.filter(({ atom }) => typeof atom === "string");
+  const numbers = samples.filter(({ atom }) => typeof atom !== "string");
+  // A placeholder for "none" precedes all texts.
+  const number = numbers.find(({ atom }) => atom !== 0 && atom !== -1);
+  if (number !== undefined)
+    return { pair: [texts[0]?.text ?? "", number.text], reason: "only one of them is a number" };
+  return (
+    findUnknownOrder(texts.map(({ text }) => text)) ?? [
+      ...numbers.map((sample) => ({ ...sample, number: decimal(BigInt(sample.text)) })),
+      ...texts
+        .toSorted((left, right) => compare(left.text, right.text))
+        .map((sample, index) => ({ ...sample, number: decimal(10n ** 30n + BigInt(10 * index + 5), -1) })),
+    ]
+  );
+};

@@ -18,6 +18,8 @@ export interface CheckReport {
   readonly silentSteps?: number;
   /** Present only if coverage was requested. */
   readonly coverage?: CoverageReport;
+  /** Present only if the config file sets `mustReach`. */
+  readonly mustReach?: readonly RequirementReport[];
   readonly warnings: readonly Problem[];
   /** The shard that this report covers, such as `2/5`. */
   readonly shard?: string;
@@ -34,6 +36,15 @@ export interface CheckReport {
   readonly runDir: string;
   /** The number of files with and without a cached verdict. Absent if no cache is used. */
   readonly cache?: { readonly hits: number; readonly misses: number };
+}
+
+/** A state predicate or action that some run must reach. */
+export interface RequirementReport {
+  readonly name: string;
+  /** A conforming run that cannot be matched without reaching it, or null if none was found. */
+  readonly reachedBy: string | null;
+  /** Why one of the runs may reach it although `reachedBy` is null. */
+  readonly undecided?: string;
 }
 
 /** The paths of a spec and its cfg file. */
@@ -106,10 +117,16 @@ export interface TraceReport {
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
   /**
-   * The divergence that the header expects. Present only for negative traces. `mistake` describes the error
-   * in the trace, and `met` is whether the trace diverged as expected.
+   * The divergence that the header or `mustReject` expects. Present only for negative traces. `mistake`
+   * describes the error in the trace, and `met` is whether the trace diverged as expected. Only `mustReject`
+   * sets `file`.
    */
-  readonly expected?: { readonly line: number; readonly mistake: string; readonly met: boolean };
+  readonly expected?: {
+    readonly file?: string;
+    readonly line: number;
+    readonly mistake: string;
+    readonly met: boolean;
+  };
   /** Present for a conforming run if `--witness` is set. */
   readonly witness?: WitnessReport;
 }

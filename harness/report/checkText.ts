@@ -1,5 +1,11 @@
 import { fromItf, canonicalText } from "../spec/value.ts";
-import type { CheckReport, SilentReport, TraceReport, DivergenceReason } from "../check/checkReport.ts";
+import type {
+  CheckReport,
+  RequirementReport,
+  SilentReport,
+  TraceReport,
+  DivergenceReason,
+} from "../check/checkReport.ts";
 import type { MultiSpecReport } from "./report.ts";
 import { distinctProblems } from "../../traces/problem.ts";
 import { groupItems } from "../collections.ts";
@@ -194,9 +200,6 @@ export const formatTrace = (
     return flattenLines(heading, pending, records, formatSilentSteps(trace), formatSearch(trace));
   if (verdict === "conforms") return flattenLines(pending.length > 0 && heading, pending);
   const command = buildExplainCommand(trace, explainCommand);
-  const expectationText = expected?.met
-    ? "as expected by the trace header"
-    : `the trace header expects a divergence at line ${expected?.line ?? 0}`;
   return flattenLines(
     heading,
     formatInconclusiveReason(trace),
@@ -210,8 +213,20 @@ export const formatTrace = (
     records,
     verbose && formatSilentSteps(trace),
     verbose && formatSearch(trace),
-    expected && `  ${expectationText}: ${expected.mistake}`,
+    expected && `  ${describeExpectation(expected)}`,
   );
+};
+
+/** Describes where a negative trace must be rejected, and whether it was. */
+export const describeExpectation = ({
+  file,
+  line,
+  mistake,
+  met,
+}: NonNullable<TraceReport["expected"]>): string => {
+  const [source, location] =
+    file === undefined ? ["the trace header", `line ${line}`] : ["the config file", `${file}:${line}`];
+  return `${met ? `as expected by ${source}` : `${source} expects a divergence at ${location}`}: ${mistake}`;
 };
 
 /**
@@ -231,6 +246,9 @@ const formatStrictResult = (warningCount: number): string =>
   warningCount === 0
     ? "strict: no warnings"
     : `strict: ${pluralize(warningCount, "warning")} treated as ${warningCount === 1 ? "a failure" : "failures"}`;
+
+export const describeRequirement = ({ name, reachedBy }: RequirementReport): string =>
+  `${name} (${reachedBy === null ? "not reached" : toDisplayPath(reachedBy)})`;
 
 const formatSummary = (report: CheckReport): readonly string[] => {
   const { traces, actions, cache = { hits: 0, misses: 0 } } = report;
@@ -253,6 +271,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
     formatListLine("events matched by", actionCounts.sort()),
     formatRecordCounts(traces),
+    formatListLine("must reach", report.mustReach?.map(describeRequirement) ?? []),
     report.silentSteps !== undefined &&
       `silent: ${pluralize(report.silentSteps, "step")} in addition to ${pluralize(sum("matched"), "matched event")}` +
         (silentCounts.length === 0 ? "" : `: ${silentCounts.sort().join(", ")}`),

@@ -1,5 +1,5 @@
 import type { Problem } from "../../traces/problem.ts";
-import type { CheckReport, TraceReport } from "../check/checkReport.ts";
+import type { CheckReport, RequirementReport, TraceReport } from "../check/checkReport.ts";
 import type { CoverageDocument } from "../check/result/coverageFiles.ts";
 import type { CoverageReport } from "../check/result/coverageReport.ts";
 import type { MutateReport, Tally } from "../check/mutate/mutate.ts";
@@ -105,6 +105,8 @@ export interface ProjectReport {
   readonly model: ModelReport;
   /** The results for the traces that must conform. */
   readonly check: CheckReport | null;
+  /** Present only if the config file sets `mustReach`. */
+  readonly mustReach?: readonly RequirementReport[] | undefined;
   /** One report per replayed state graph, named after its cfg file. */
   readonly replays: readonly (ReplayReport & { readonly name: string })[];
   /** The first element of `replays`. */
@@ -122,10 +124,14 @@ export interface ProjectReport {
 /** Evidence that the checks are able to fail. */
 export interface SelfTestReport {
   /**
-   * The negative traces, whose headers specify where they must be rejected. `refused` counts those that were
-   * rejected as expected.
+   * The negative traces, for which the header or `mustReject` specifies where they must be rejected. `refused`
+   * counts those that were rejected as expected, and `missed` describes the others, if there are any.
    */
-  readonly badTraces: { readonly total: number; readonly refused: number } | null;
+  readonly badTraces: {
+    readonly total: number;
+    readonly refused: number;
+    readonly missed?: readonly string[];
+  } | null;
   /** The mutations applied to conforming traces. */
   readonly mistakes: Tally | null;
   /** The mutants of the implementation that were tested. */

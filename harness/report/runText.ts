@@ -1,11 +1,11 @@
 import { sumRecordCounts } from "../../traces/logs/recordCounts.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { CheckReport } from "../check/checkReport.ts";
+import type { CheckReport, RequirementReport } from "../check/checkReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import { formatSeconds, formatTable, pluralize } from "../text.ts";
 import { formatErrors } from "./lines.ts";
 import { isAcknowledged, warningLines } from "../warnings.ts";
-import { formatCheckReport } from "./checkText.ts";
+import { describeRequirement, formatCheckReport } from "./checkText.ts";
 import { formatDriftSummary } from "./driftText.ts";
 import { formatModelReport } from "./modelText.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
@@ -85,12 +85,13 @@ const driftSection = (drift: DriftReport): Section => {
 };
 
 const projectSection = (project: ProjectReport): Section => {
-  const { name, model, check, failures, replays, regressions = [], notDeclared } = project;
+  const { name, model, check, failures, replays, regressions = [], notDeclared, mustReach } = project;
   const hasNoTraces = notDeclared.includes("traces") && notDeclared.includes("record");
   const rows: readonly (Row | false)[] = [
     model.models.length > 0 && modelRow(model),
     failures.length > 0 && ["recording", "FAILED", pluralize(failures.length, "failure")],
     check !== null && validationRow(check),
+    mustReach !== undefined && requirementsRow(mustReach),
     ...recordsRows(check?.traces ?? []),
     hasNoTraces && ["trace validation", "skipped", "the config file sets neither traces nor record"],
     ...replays.map(replayRow),
@@ -132,6 +133,15 @@ const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
     ...(coverage ? [`${coverage.actionsTaken} of ${coverage.actionsTotal} actions covered`] : []),
   ];
   return ["trace validation", verdict ?? "not checked", details.join("; ")];
+};
+
+const requirementsRow = (requirements: readonly RequirementReport[]): Row => {
+  const { length } = requirements.filter(({ reachedBy }) => reachedBy === null);
+  return [
+    "must reach",
+    length === 0 ? "reached" : `${length} MISSING`,
+    requirements.map(describeRequirement).join(", "),
+  ];
 };
 
 const recordsRows = (traces: CheckReport["traces"]): readonly Row[] => {
@@ -230,6 +240,7 @@ const failureLines = (project: ProjectReport, verbose: boolean): readonly string
           ? report.failures.flatMap(formatReplayFailure)
           : [formatPathReport(report)]),
       ]),
+    ...(selfTest.badTraces?.missed ?? []).map((text) => `${name}: ${text}`),
     ...(selfTest.mutants ?? [])
       .filter(({ caughtBy: killedBy }) => verbose || (killedBy === null && skippedModelCount === 0))
       .map(

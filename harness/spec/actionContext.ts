@@ -427,6 +427,10 @@ export interface Declarations {
   readonly complete?: boolean;
   /** The deadlines of liveness properties, by their names in the cfg. */
   readonly deadlines?: Readonly<Record<string, Deadline>>;
+  /** The state predicates and actions that some conforming run of a command must reach. */
+  readonly mustReach?: readonly string[] | undefined;
+  /** Set if the spec is restricted to the behaviours that avoid this predicate or action (avoidance.ts). */
+  readonly avoids?: string;
   /** Whether the files in each directory are the logs of a single run. */
   readonly merge?: boolean;
   /** Converts the records of a log that is not in the trace format. */

@@ -5,6 +5,7 @@ import {
   type CompositionStep,
   type Declarations,
 } from "../../spec/actionContext.ts";
+import { statePredicatesOf } from "../../spec/avoidance.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
 import { suggestName } from "../../text.ts";
@@ -64,7 +65,11 @@ export const applyDeclarations = (
     compose.set(event, withDefaultArguments(steps, spec));
   }
   problems.push(
-    ...[...checkDeadlines(declarations, spec), ...checkInit(declarations, spec)].map((problem) => ({
+    ...[
+      ...checkDeadlines(declarations, spec),
+      ...checkInit(declarations, spec),
+      ...checkMustReach(declarations, spec),
+    ].map((problem) => ({
       ...problem,
       ...location,
     })),
@@ -78,6 +83,23 @@ const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[
   const message = "start cannot be used, because the definitions in the initial predicate cannot be inlined";
   return [{ code: "CFG086", message, repair: "Define the start in TLA+, and name it as INIT in the cfg." }];
 };
+
+const checkMustReach = ({ mustReach = [] }: Declarations, spec: LoadedSpec): readonly Problem[] =>
+  mustReach.flatMap((name) => {
+    const names = new Set([
+      ...spec.shape.occurrences.map((action) => action.name),
+      ...statePredicatesOf(spec).keys(),
+    ]);
+    if (names.has(name)) return [];
+    return {
+      // CFG097: a name in `mustReach` is neither an action nor a state predicate without parameters
+      code: "CFG097",
+      message: `mustReach names ${name}, which is neither an action in the next-state relation nor a state predicate without parameters`,
+      repair: spec.model.exported.has(name)
+        ? "Define a state predicate without parameters in `definitions`, and name that instead."
+        : suggestName(name, [...names]),
+    };
+  });
 
 const checkDeadlines = ({ deadlines = {} }: Declarations, spec: LoadedSpec): readonly Problem[] =>
   Object.entries(deadlines).flatMap(([property, { steps, ms }]) => {

@@ -163,6 +163,13 @@ export const matchesRunName = (run: string | MergedRun, name: string): boolean =
   return name === baseName || name.startsWith(`${baseName} (`);
 };
 
+/** Returns a function that finds the run to which a name in a report refers. */
+export const createRunLookup = <Run extends string | MergedRun>(runs: readonly Run[]) => {
+  const runsByName = new Map(runs.map((run) => [typeof run === "string" ? run : runName(run), run]));
+  return (name: string): Run | undefined =>
+    runsByName.get(name) ?? runs.find((run) => matchesRunName(run, name));
+};
+
 /**
  * Returns the paths to pass to a command to read this run again, or undefined if the run's name is that path.
  * The directory is used only if it contains exactly the run's files, since a glob may have selected a subset.

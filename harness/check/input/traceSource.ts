@@ -20,6 +20,7 @@ import type { RunTraces } from "../../../traces/logs/fromRun.ts";
 import { fileSize } from "../../files.ts";
 import { unfoldNext } from "../../spec/actions.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts";
+import { avoiding } from "../../spec/avoidance.ts";
 import { itfConventions } from "../../spec/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
@@ -339,8 +340,14 @@ const isTraceByName = (file: string, { declarations = NO_DECLARATIONS }: Spec): 
 export const withItfChoices = async (files: readonly string[], spec: LoadedSpec): Promise<LoadedSpec> => {
   for (const file of files)
     if (isItfFile(file) || (!file.endsWith(".ndjson") && isItfStart((await readTextPrefix(file)) ?? "")))
-      return { ...spec, shape: unfoldNext(spec.behaviour.next, spec.model, true) };
+      return withChoices(spec);
   return spec;
+};
+
+const withChoices = (spec: LoadedSpec): LoadedSpec => {
+  const unfolded = { ...spec, shape: unfoldNext(spec.behaviour.next, spec.model, true) };
+  const { avoids } = spec.declarations ?? NO_DECLARATIONS;
+  return avoids === undefined ? unfolded : avoiding(avoids, unfolded);
 };
 
 export const toTraceList = (run: Result<Trace>): Result<readonly Trace[]> =>

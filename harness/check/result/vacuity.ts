@@ -35,7 +35,7 @@ export interface VacuityInput {
   readonly silentSteps?: number;
   /** The actions of the silent steps. */
   readonly silentActions?: ReadonlySet<string>;
-  /** The negative traces that conform. No other field counts them. */
+  /** The traces that conform although their headers expect a divergence. No other field counts them. */
   readonly unexpectedPasses?: readonly string[];
   /** The number of negative traces, whether or not they diverge. */
   readonly negativeCount?: number;
@@ -76,7 +76,9 @@ export const collectVacuityInput = (
         : new Map(coverage.actions.map(({ action, taken }) => [action, taken])),
     silentSteps: silent.reduce((sum, { steps }) => sum + steps, 0),
     silentActions: new Set(silent.flatMap(({ taken }) => taken.map(({ action }) => action))),
-    unexpectedPasses: allConformingTraces.filter(({ outcome }) => outcome.expected).map(({ file }) => file),
+    unexpectedPasses: allConformingTraces
+      .filter(({ outcome }) => outcome.expected && outcome.report.expected?.file === undefined)
+      .map(({ file }) => file),
     negativeCount: traces.length - positiveTraces.length,
   };
 };

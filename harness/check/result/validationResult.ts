@@ -11,6 +11,7 @@ import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
+import { combineRequirements, unmetRequirementProblems } from "./requirements.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments } from "../module/analysis/checkedArguments.ts";
@@ -29,7 +30,7 @@ export interface ValidationResult {
   /** The fields of the report that are not derived from the traces. */
   readonly report: Pick<
     CheckReport,
-    "durationMs" | "warnings" | "errors" | "tlc" | "spec" | "explain" | "runDir" | "cache"
+    "durationMs" | "warnings" | "errors" | "tlc" | "spec" | "explain" | "runDir" | "cache" | "mustReach"
   >;
 }
 
@@ -99,13 +100,12 @@ const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"]
 
 /**
  * Builds the report of a check from the results of the individual traces, adding totals and warnings about
- * the whole set.
+ * the whole set. A shard does not fail for `mustReach`, because another shard may have the evidence.
  */
-export const buildCheckReport = ({
-  spec,
-  traces,
-  report: { warnings, ...report },
-}: ValidationResult): CheckReport => {
+export const buildCheckReport = (
+  { spec, traces, report: { warnings, ...report } }: ValidationResult,
+  { isShard = false } = {},
+): CheckReport => {
   const coverageCounts = traces.flatMap(({ outcome }) => outcome.coverage ?? []);
   const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   const coverage = spec.coverage && sumCoverage(spec.coverage, coverageCounts);
@@ -113,17 +113,25 @@ export const buildCheckReport = ({
     silentSteps: sum(traces.map(({ outcome }) => outcome.silentSteps)),
   };
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
+  const unmet = isShard || verdict === null ? [] : unmetRequirementProblems(report.mustReach);
+  const acceptedNegatives = traces.flatMap(acceptedNegativeProblems);
   // An interrupted check has not validated every trace.
-  const isInterrupted = report.errors.some(({ code }) => code === "INC061");
+  const isIncomplete = unmet.length > 0 || report.errors.some(({ code }) => code === "INC061");
   const cycles = traces.map(({ file, outcome }) => ({ file, cycles: outcome.circles }));
   return {
     command: "check",
-    verdict: verdict !== "diverges" && isInterrupted ? "inconclusive" : verdict,
+    verdict:
+      verdict === "diverges" || acceptedNegatives.length > 0
+        ? "diverges"
+        : isIncomplete
+          ? "inconclusive"
+          : verdict,
     traces: traces.map(toTraceReport),
     actions: countActions(traces),
     ...silent,
     ...(coverage && { coverage }),
     ...report,
+    errors: [...report.errors, ...unmet, ...acceptedNegatives],
     warnings: applyAcknowledgements(
       [
         ...spec.warnings,
@@ -135,6 +143,21 @@ export const buildCheckReport = ({
       spec.acknowledge,
     ),
   };
+};
+
+/** A run in `mustReject` that conforms is an error. For a header's `expect`, it is the warning VAC012. */
+const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): readonly Problem[] => {
+  const { file, line } = report.expected ?? {};
+  if (file === undefined || report.verdict !== "conforms") return [];
+  return [
+    {
+      // VAC014: a run conforms, although `mustReject` in the config file requires a divergence
+      code: "VAC014",
+      ...{ file, line },
+      message: "this line must be rejected according to mustReject, but the run conforms",
+      repair: "Find out whether the line is skipped, or why the spec allows the faulty behaviour.",
+    },
+  ];
 };
 
 const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => {
@@ -195,6 +218,7 @@ export const combineResults = (
     items.toSorted((left, right) => indexOf(left) - indexOf(right));
   const reports = partialResults.map(({ report }) => report);
   const caches = reports.flatMap(({ cache }) => cache ?? []);
+  const mustReach = combineRequirements(reports.flatMap((report) => report.mustReach ?? []));
   return {
     spec: first.spec,
     traces: sortByTrace(partialResults.flatMap(({ traces }) => traces)),
@@ -204,6 +228,7 @@ export const combineResults = (
       warnings: distinctProblems(reports.flatMap(({ warnings }) => warnings.filter(shouldKeepWarning))),
       errors: sortByTrace(distinctProblems(reports.flatMap(({ errors }) => errors))),
       tlc: { ...first.report.tlc, runs: sum(reports.map(({ tlc }) => tlc.runs)) },
+      ...(mustReach.length > 0 && { mustReach }),
       ...(caches.length > 0 && {
         cache: { hits: sum(caches.map(({ hits }) => hits)), misses: sum(caches.map(({ misses }) => misses)) },
       }),

@@ -17,7 +17,7 @@ import { defineCommand, commandError, failOn, orFail } from "../session/command.
 import type { CommandResult, CommonOptions, ShardFindings } from "../session/options.ts";
 import { toReplayResult } from "./replay/replay.ts";
 import { toSimulationResult } from "./replay/simulate.ts";
-import { summarizeRun, toRunResult } from "./run/run.ts";
+import { missingEvidenceProblems, summarizeRun, toRunResult } from "./run/run.ts";
 import { unitName } from "./run/workUnits.ts";
 
 /**
@@ -152,7 +152,10 @@ const combineRunReports = (
     const projectShardReports = shardReports.flatMap((shardReport) => shardReport.targets[index] ?? []);
     return combineProjectReports(projectReport, projectShardReports, units);
   });
-  const errors = distinctProblems(shardReports.flatMap((shardReport) => shardReport.errors));
+  const errors = distinctProblems([
+    ...shardReports.flatMap((shardReport) => shardReport.errors),
+    ...missingEvidenceProblems(projectReports),
+  ]);
   const { verdict, warnings } = summarizeRun(projectReports, errors);
   const cacheWarnings = shardReports.flatMap((shardReport) =>
     shardReport.warnings.filter(({ code }) => code.startsWith("CAC")),
@@ -194,6 +197,7 @@ const combineProjectReports = (
       runDir,
     }),
     check: firstNonNull(shardReports.map(({ check }) => check)),
+    mustReach: shardReports.find(({ mustReach }) => mustReach !== undefined)?.mustReach,
     failures: shardReports.flatMap(({ failures }) => failures),
     replays,
     replay: replays[0] ?? null,

@@ -110,6 +110,22 @@ const AcknowledgedWarning = Schema.Struct({
   description: "A warning that has been reviewed and accepted.",
 });
 
+const NegativeRun = Schema.Struct({
+  file: required(
+    Name,
+    "The log that has the line. If the logs of a directory are merged, it stands for their run.",
+  ),
+  line: required(
+    Schema.Int.check(Schema.isGreaterThanOrEqualTo(1)),
+    "The line at which the run must be rejected.",
+  ),
+  run: optional(Name, "The name of the run, if the log contains several."),
+  reason: optional(Name, "What is wrong with the run."),
+}).annotate({
+  identifier: "NegativeRunConfig",
+  description: "A log that is kept as a negative test.",
+});
+
 const ValueMapping = Schema.String.check(
   Schema.isPattern(/^(?:id|order|offset(?:\/(?:0\.0{0,20})?[1-9]\d{0,20}(?:e-?\d{1,2})?)?)$/u),
 ).annotate({ "x-expected": '"id", "order", "offset", or an offset with a unit, such as "offset/1e6"' });
@@ -128,6 +144,14 @@ export const System = Schema.Struct({
     'The cfg files to model check, each with its expected result. Default: `cfg`, with the result "holds".',
   ),
   traces: optional(Names, "Recorded traces: files, directories, or glob patterns such as `traces/*.ndjson`."),
+  mustReject: optional(
+    Schema.Array(NegativeRun),
+    "Negative tests: logs that `run` validates in addition to `traces`, each with the line at which it must be rejected.",
+  ),
+  mustReach: optional(
+    Names,
+    "State predicates and actions, each of which some conforming run must reach. Otherwise `check` and `run` are inconclusive (docs/results.md).",
+  ),
   record: optional(
     Schema.Union([Name, functionOf("RecordFunction")]).annotate({ "x-expected": "a function or a command" }),
     "Records new traces: a function, or a shell command that runs in the directory of the config file. A command receives the request in CONFORMANCE_SEED, CONFORMANCE_FOLDER, CONFORMANCE_ALL and CONFORMANCE_MUTANT.",

@@ -32,6 +32,18 @@ export type ModelConfig =
       readonly slow?: boolean;
     };
 
+/** A log that is kept as a negative test. */
+export interface NegativeRunConfig {
+  /** The log that has the line. If the logs of a directory are merged, it stands for their run. */
+  readonly file: string;
+  /** The line at which the run must be rejected. */
+  readonly line: number;
+  /** The name of the run, if the log contains several. */
+  readonly run?: string;
+  /** What is wrong with the run. */
+  readonly reason?: string;
+}
+
 /** A warning that has been reviewed and accepted. */
 export interface AcknowledgedWarning {
   /** The code of the warning, such as VAC002. */
@@ -71,6 +83,16 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly models?: Readonly<Record<string, ModelConfig>>;
   /** Recorded traces: files, directories, or glob patterns such as `traces/*.ndjson`. */
   readonly traces?: readonly string[];
+  /**
+   * Negative tests: logs that `run` validates in addition to `traces`, each with the line at which it must be
+   * rejected.
+   */
+  readonly mustReject?: readonly NegativeRunConfig[];
+  /**
+   * State predicates and actions, each of which some conforming run must reach. Otherwise `check` and `run` are
+   * inconclusive (docs/results.md).
+   */
+  readonly mustReach?: readonly string[];
   /**
    * Records new traces: a function, or a shell command that runs in the directory of the config file. A command
    * receives the request in CONFORMANCE_SEED, CONFORMANCE_FOLDER, CONFORMANCE_ALL and CONFORMANCE_MUTANT.

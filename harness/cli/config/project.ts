@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { DeclarationSource } from "../../check/input/applyDeclarations.ts";
+import type { NegativeRun } from "../../check/validate/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
 import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
 import type { Declarations } from "../../spec/actionContext.ts";
@@ -19,6 +20,8 @@ export interface Project {
   readonly models: readonly ProjectModel[];
   /** Files, directories or glob patterns. */
   readonly traces: readonly string[];
+  /** The logs that are negative tests. */
+  readonly mustReject?: readonly NegativeRun[] | undefined;
   readonly record: RecordFunction | string | null;
   readonly driver: DriverReference | null;
   /** The naming of the steps that the driver receives. If absent, it is detected. */

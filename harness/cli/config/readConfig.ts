@@ -152,6 +152,7 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
       };
     }),
     traces: (system.traces ?? []).map(resolve),
+    mustReject: system.mustReject?.map((entry) => ({ ...entry, file: resolve(entry.file) })),
     record: system.record ?? null,
     driver:
       typeof driver === "object" ? { ...driver, directory: resolve("") } : driver ? resolve(driver) : null,
@@ -180,6 +181,7 @@ const sharedSettings = (
     merge,
     fromLog,
     maySkip,
+    mustReach,
     fromRun,
     values,
     constants,
@@ -208,6 +210,7 @@ const sharedSettings = (
       start: start && "logged",
       startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
       fromLog: converter && Object.assign(converter, { maySkip: maySkip as LogConverter["maySkip"] }),
+      mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       ...{ complete, deadlines, definitions },
     },

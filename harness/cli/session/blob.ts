@@ -55,7 +55,7 @@ const remove = (file: string): Promise<void> => rm(file, { force: true }).catch(
 
 /** The options that control how a result is computed or where it is written, but do not affect the result. */
 const RESULT_NEUTRAL_OPTIONS: ReadonlySet<string> = new Set([
-  ...["shard", "reporter", "json", "outDir", "coverageOut", "lcov", "witness", "verbose"],
+  ...["shard", "reporter", "json", "outDir", "coverageOut", "lcov", "witness", "verbose", "isExplaining"],
   ...["jobs", "timeout", "memory", "cache", "tla2tools"],
 ]);
 

@@ -134,9 +134,7 @@ const DivergenceDetails = ({
     <LikelyCauses divergence={divergence} />
     <EnabledActions divergence={divergence} />
     <FrontierState divergence={divergence} />
-    {trace.expected === undefined ? null : (
-      <p class="note">Expected error (from the trace header): {trace.expected.mistake}</p>
-    )}
+    {trace.expected === undefined ? null : <p class="note">Expected error: {trace.expected.mistake}</p>}
   </>
 );
 

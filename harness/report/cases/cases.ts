@@ -92,7 +92,9 @@ const listSelfTestFailures = (
   skippedModelCount: number,
 ): readonly string[] => [
   ...(negativeTraces !== null && negativeTraces.refused < negativeTraces.total
-    ? [`${negativeTraces.total - negativeTraces.refused} of the negative traces were not rejected`]
+    ? (negativeTraces.missed ?? [
+        `${negativeTraces.total - negativeTraces.refused} of the negative traces were not rejected`,
+      ])
     : []),
   ...(mutants ?? []).flatMap(({ name, description, caughtBy: killedBy }) =>
     // If some checks were skipped, one of them might have detected the mutant.

@@ -36,6 +36,7 @@ import {
   type CommonOptions,
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { addEvidence, markNegativeRuns } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actionContext.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {
@@ -49,6 +50,8 @@ export interface CheckOptions extends CommonOptions, CoverageOptions {
   readonly follow?: boolean;
   /** The directory to write the witnesses of conforming runs to. */
   readonly witness?: string;
+  /** Set by `explain`, which concerns single runs and therefore ignores `mustReach`. */
+  readonly isExplaining?: boolean;
 }
 
 type CheckResult = CommandResult<CheckReport | MultiSpecReport | FailedReport<"check">>;
@@ -63,7 +66,7 @@ type CheckCommand = (
  * Runs `tla-conformance explain TRACE ...`, which is `check` with all details, including the frontier states.
  */
 export const explain: CheckCommand = (traces, options, context) =>
-  check(traces, { ...options, verbose: true }, context);
+  check(traces, { ...options, verbose: true, isExplaining: true }, context);
 
 /** Runs `tla-conformance check TRACE|DIR ...`. */
 export const check: CheckCommand = defineCommand("check", async (paths, options, context) => {
@@ -97,13 +100,15 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const { prefetcher, runs, traces, files } = input;
   const verdicts = cache?.verdicts(spec, { coverage });
   const runSession = { ...session, prefetcher, coverage, everyOrder, verdicts, showProgress: true };
-  const { reordered, ...validation } = await (options.witness === undefined
+  const { reordered, ...runResults } = await (options.witness === undefined
     ? validateTraces(runs, spec, runSession)
     : (await import("./witnesses.ts")).validateWithWitnesses(
         runs,
         { directory: options.witness, project, spec, toolchain: session.toolchain },
         runSession,
       ));
+  const marked = await markNegativeRuns(runResults, project, runs);
+  const validation = options.isExplaining === true ? marked : await addEvidence(marked, runs, spec, session);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
@@ -122,7 +127,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
-  const report = buildCheckReport(validated);
+  const report = buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 });
   const traceOf = async (file: string): Promise<Trace | null> =>
     reordered.get(file) ?? rereadRun(file, runs, { spec });
   const specStates = async ({ file, matched }: TraceReport): Promise<Behaviour | null> => {
@@ -131,15 +136,13 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     return trace && computeSpecStates(trace, { specNames: spec, session, matched });
   };
   if (blobRequest === undefined) return { ...toCheckResult(report, options), traceOf, specStates };
-  const cfg = await hashFiles([spec.cfgFile]);
-  const inputDigests = { ...specDigests(spec), cfg, traces: await hashFiles(files) };
   const strict = options.strict === true;
   return {
     ...toCheckResult(blobRequest.shard.of === 1 ? report : toShardReport(report, blobRequest.shard), options),
     ...{ traceOf, specStates },
     shardResult: {
       ...blobRequest,
-      input: inputDigests,
+      input: { ...specDigests(spec), cfg: await hashFiles([spec.cfgFile]), traces: await hashFiles(files) },
       found: { kind: "check", part: validated, traces, strict },
     },
   };
@@ -182,7 +185,11 @@ const checkLive: CheckCommand = async (paths, options, context) => {
         { ...options, follow: false, ...(system === undefined && { merge: true }) },
         checkContext,
       );
-    return revalidateOnChange(logs, validate, context, needsRunRecords(spec.declarations) ? ["CFG074"] : []);
+    return revalidateOnChange(logs, validate, context, [
+      "INC062",
+      "VAC014",
+      ...(needsRunRecords(spec.declarations) ? ["CFG074"] : []),
+    ]);
   }
   const { validateLive } = await import("../../../check/validate/live/validateLive.ts");
   const { liveMergeWarnings, unreadRotationWarnings } = await importLogFiles();
@@ -194,7 +201,12 @@ const checkLive: CheckCommand = async (paths, options, context) => {
     ...(await unreadRotationWarnings(files)),
   ];
   for (const { message } of warnings) context.progress(message);
-  const report = buildCheckReport(await validateLive(() => expandGlobs(logs), spec, session));
+  const { withLoggedEvidence } = await import("../../../check/validate/findEvidence.ts");
+  const liveResult = await validateLive(() => expandGlobs(logs), spec, session);
+  const marked = await markNegativeRuns(liveResult, project, [
+    { directory: liveResult.traces[0]?.file, files },
+  ]);
+  const report = buildCheckReport(withLoggedEvidence(marked, spec));
   return toCheckResult(
     { ...report, warnings: applyAcknowledgements([...warnings, ...report.warnings], project.acknowledge) },
     options,

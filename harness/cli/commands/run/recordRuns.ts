@@ -19,15 +19,17 @@ import { runExclusively } from "./projectSession.ts";
 /** Runs to validate. Each is the path of one file, or several logs to merge. */
 export type Runs = readonly (string | MergedRun)[];
 
-/** Returns whether the config file declares that the files in each directory form one run. */
-export const mergesLogs = ({ declarations }: LoadedSpec): boolean => declarations?.merge === true;
+/** Returns whether the files in each directory form one run. `fromRun` always needs them together. */
+export const mergesLogs = ({ declarations }: LoadedSpec): boolean =>
+  declarations?.merge === true || declarations?.fromRun !== undefined;
 
 /** Groups files into runs: one per log, or one per directory if the system merges its logs. */
 export const groupIntoRuns = async (
   files: readonly string[],
   spec: LoadedSpec,
 ): Promise<{ runs: Runs; warnings: readonly Problem[] }> => {
-  const { merge, fromLog } = spec.declarations ?? {};
+  const { fromLog } = spec.declarations ?? {};
+  const merge = mergesLogs(spec) || spec.declarations?.merge;
   if (merge === false || (merge === undefined && fromLog === undefined)) return { runs: files, warnings: [] };
   const { runs, warnings } =
     merge === true ? { runs: await groupByDirectory(files), warnings: [] } : await groupRotatedLogs(files);

@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
+import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
 import { listModuleFiles } from "../../../report/html/page.ts";
 import type { ProjectReport, RunReport } from "../../../report/report.ts";
 import { formatRunReport, projectWarnings } from "../../../report/runText.ts";
@@ -56,6 +57,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const interrupted = await isInterrupted(context.signal);
   if (interrupted && !errors.some(({ code }) => code === INTERRUPTED.code)) errors.push(INTERRUPTED);
   const shardName = shard.of === 1 ? undefined : formatShard(shard);
+  if (shardName === undefined && !interrupted) errors.push(...missingEvidenceProblems(projectReports));
   const { verdict, warnings } = summarizeRun(projectReports, errors, shardName);
   const checksReport: RunReport = {
     command: "run",
@@ -123,6 +125,10 @@ export const toRunResult = (report: RunReport, verbose: boolean): CommandResult 
   };
 };
 
+/** Returns the errors for `mustReach`, given the reports of the whole run rather than of a shard. */
+export const missingEvidenceProblems = (projectReports: readonly ProjectReport[]): readonly Problem[] =>
+  projectReports.flatMap(({ name, mustReach }) => unmetRequirementProblems(mustReach, name));
+
 /** Derives the overall verdict and the warnings from the reports of the individual systems. */
 export const summarizeRun = (
   projectReports: readonly ProjectReport[],
@@ -175,7 +181,8 @@ const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verd
 
 /** Hashes the files that the config file refers to, and the modules of its specs. */
 const hashProjectFiles = async (projects: readonly Project[]): Promise<string> => {
-  const files = projects.flatMap(({ file, specFile, cfgFile, models, driver, types }) => [
+  const files = projects.flatMap(({ file, specFile, cfgFile, models, driver, types, mustReject = [] }) => [
+    ...mustReject.map((entry) => entry.file),
     ...[file, specFile, cfgFile, typeof driver === "string" ? driver : null, types].flatMap(
       (name) => name ?? [],
     ),

@@ -12,7 +12,13 @@ import { buildModelGraphs, replayGraphs } from "./replayModels.ts";
 import { replayRegressions } from "./replayRegressions.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
 import { NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
-import { selectModels, selectReplayModels, unitName, type ProjectTask } from "./workUnits.ts";
+import {
+  hasRunsToValidate,
+  selectModels,
+  selectReplayModels,
+  unitName,
+  type ProjectTask,
+} from "./workUnits.ts";
 
 interface ProjectOptions extends RunSettings {
   /** Returns whether a unit of work belongs to this shard. */
@@ -67,6 +73,7 @@ export const runProject = async (
       name: project.name,
       model,
       check,
+      mustReach: validation.mustReach ?? listUnreached(project, hasTask("traces")),
       failures,
       replays: replays.reports,
       replay: replays.reports[0] ?? null,
@@ -87,6 +94,12 @@ export const runProject = async (
     ].flat(),
   };
 };
+
+/** Returns the requirements of a system whose runs were not validated, unless another shard validates them. */
+const listUnreached = (project: Project, isInShard: boolean): ProjectReport["mustReach"] =>
+  isInShard || !hasRunsToValidate(project)
+    ? project.declarations.mustReach?.map((name) => ({ name, reachedBy: null }))
+    : undefined;
 
 const listUnsetKeys = ({ traces, record, driver, mutants }: Project): ProjectReport["notDeclared"] => [
   ...(traces.length === 0 ? (["traces"] as const) : []),

@@ -1,12 +1,21 @@
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
 import { matchesRunName } from "../../../check/input/mergedRuns.ts";
 import { OPERATORS } from "../../../check/mutate/mutant.ts";
 import { mutate, type Tally } from "../../../check/mutate/mutate.ts";
-import { buildCheckReport } from "../../../check/result/validationResult.ts";
+import {
+  buildCheckReport,
+  isDiverging,
+  type ValidationResult,
+} from "../../../check/result/validationResult.ts";
+import { listRotatedFiles } from "../../../check/validate/live/liveLogs.ts";
+import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
+import { toDisplayPath } from "../../../report/cases/displayPath.ts";
+import { describeExpectation } from "../../../report/checkText.ts";
 import { validateTraces } from "../../../check/validate/validateTraces.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
@@ -18,13 +27,15 @@ import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { addEvidence, markNegativeRuns } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
-import { defaultRecordRequest, groupIntoRuns, recordRuns, type Runs } from "./recordRuns.ts";
+import { defaultRecordRequest, groupIntoRuns, mergesLogs, recordRuns, type Runs } from "./recordRuns.ts";
+import { hasRunsToValidate } from "./workUnits.ts";
 
 export interface ProjectValidation
   extends
-    Pick<ProjectReport, "check" | "failures">,
+    Pick<ProjectReport, "check" | "failures" | "mustReach">,
     Pick<SelfTestReport, "badTraces" | "mistakes" | "witnesses"> {
   /** The loaded spec, or null if there was nothing to validate. */
   readonly spec: LoadedSpec | null;
@@ -55,7 +66,7 @@ export const validateProject = async (
   settings: RunSettings,
   session: Session,
 ): Promise<ProjectValidation> => {
-  if (isAborted(session) || (project.traces.length === 0 && project.record === null)) return NOT_VALIDATED;
+  if (isAborted(session) || !hasRunsToValidate(project)) return NOT_VALIDATED;
   const loaded = await openSpecForTraces(project, session);
   if (!loaded.ok) return { ...NOT_VALIDATED, problems: loaded.problems };
   const spec = loaded.value;
@@ -63,25 +74,26 @@ export const validateProject = async (
   if (files.length === 0) return { ...NOT_VALIDATED, spec, problems, failures };
   const { runs, warnings: groupingWarnings } = await groupIntoRuns(files, spec);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
-  const validation = await validateTraces(runs, spec, {
+  const quickResult = await validateTraces(runs, spec, {
     ...session,
     ...VERDICTS_ONLY,
     coverage: true,
     showProgress: true,
   });
-  const report = buildCheckReport(validation);
-  const positive = report.traces.filter(({ expected }) => expected === undefined);
-  const expectations = report.traces.flatMap(({ expected }) => expected ?? []);
-  const { traces, reordered } = await explainDivergences(
-    positive,
+  const { explained, reordered } = await explainDivergences(
+    quickResult,
     runs,
     spec,
     inSubdirectory(session, "reasons"),
   );
-  const verdict = overallVerdict(positive.map((trace) => trace.verdict));
+  const validation = await addEvidence(await markNegativeRuns(explained, project, runs), runs, spec, session);
+  // `run` itself reports unmet requirements and accepted negative traces.
+  const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
+  const traces = report.traces.filter(({ expected }) => expected === undefined);
+  const verdict = overallVerdict(traces.map((trace) => trace.verdict));
   const warnings = applyAcknowledgements([...groupingWarnings, ...report.warnings], project.acknowledge);
   const readInOrder = async (run: string): Promise<string | Trace> =>
-    validation.reordered.get(run) ??
+    quickResult.reordered.get(run) ??
     (runs.includes(run) ? run : await rereadRun(run, runs, { spec, maxBytes: Infinity })) ??
     run;
   const sample =
@@ -92,18 +104,33 @@ export const validateProject = async (
         )
       : undefined;
   const explain = commandForProject("explain", project);
-  const rejected = expectations.filter(({ met }) => met).length;
   return {
     witnesses: sample?.tally,
     check: traces.length === 0 ? null : { ...report, traces, verdict, explain, warnings },
-    badTraces: expectations.length === 0 ? null : { total: expectations.length, refused: rejected },
+    mustReach,
+    badTraces: tallyNegativeTraces(report.traces),
     mistakes: await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes")),
     failures,
     spec,
-    problems: [...problems, ...report.errors, ...(sample?.problems ?? [])],
+    problems: distinctProblems([...problems, ...report.errors, ...(sample?.problems ?? [])]),
     traceOf: async (name) =>
-      reordered.get(name) ?? validation.reordered.get(name) ?? (await rereadRun(name, runs, { spec })),
+      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await rereadRun(name, runs, { spec })),
   };
+};
+
+const tallyNegativeTraces = (traces: readonly TraceReport[]): SelfTestReport["badTraces"] => {
+  const total = traces.filter(({ expected }) => expected !== undefined).length;
+  const missed = traces.flatMap(({ file, verdict, divergence, reason, expected }) => {
+    if (expected === undefined || expected.met) return [];
+    const result =
+      divergence !== undefined
+        ? `is rejected at ${toDisplayPath(divergence.file ?? file)}:${divergence.line}`
+        : verdict === "conforms"
+          ? "conforms"
+          : `is inconclusive (${reason ?? ""})`;
+    return `the negative trace ${toDisplayPath(file)} ${result}, but ${describeExpectation(expected)}`;
+  });
+  return total === 0 ? null : { total, refused: total - missed.length, ...(missed.length > 0 && { missed }) };
 };
 
 /** Finds the stored traces and records new ones. */
@@ -120,31 +147,60 @@ const collectTraceFiles = async (
     project.record === null
       ? { files: [], failures: [], problems: [] }
       : await recordRuns(project, { ...defaultRecordRequest(session), all, seed, folder: directory }, spec);
+  const negative = await findNegativeLogs(project, stored.ok ? stored.value : [], spec);
   return {
-    files: [...(stored.ok ? stored.value : []), ...recorded.files],
+    files: [...(stored.ok ? stored.value : []), ...negative.files, ...recorded.files],
     failures: recorded.failures,
-    problems: [...(stored.ok ? [] : stored.problems), ...recorded.problems],
+    problems: [...(stored.ok ? [] : stored.problems), ...negative.problems, ...recorded.problems],
   };
+};
+
+/** Finds the files of the runs in `mustReject` that `traces` does not include. */
+const findNegativeLogs = async (
+  { mustReject = [] }: Project,
+  stored: readonly string[],
+  spec: LoadedSpec,
+) => {
+  const files = new Set<string>();
+  for (const { file } of mustReject.filter(
+    (entry) => existsSync(entry.file) && !stored.includes(entry.file),
+  )) {
+    const others = mergesLogs(spec)
+      ? await findTraces([path.dirname(file)])
+      : success(
+          spec.declarations?.merge === false ? [] : (await listRotatedFiles(file)).map((part) => part.file),
+        );
+    for (const name of [...(others.ok ? others.value : []), file])
+      if (path.dirname(name) === path.dirname(file) && !stored.includes(name)) files.add(name);
+  }
+  return { files, problems: missingLogProblems(mustReject) };
 };
 
 /** Expands files, directories and glob patterns. A pattern that matches nothing is an error, like a missing file. */
 export const findTraceFiles = async (patterns: readonly string[]): Promise<Result<readonly string[]>> =>
   patterns.length === 0 ? success([]) : findTraces(await expandGlobs(patterns));
 
-/** Validates the unexpectedly diverging traces again, this time with full explanations. */
+/**
+ * Validates the diverging traces again, this time with full explanations, unless their headers expect a divergence.
+ * The logs in `mustReject` are included, because the explanation determines which concurrent events are rejected.
+ */
 const explainDivergences = async (
-  traces: readonly TraceReport[],
+  result: ValidationResult,
   runs: Runs,
   spec: LoadedSpec,
   session: Session,
 ) => {
-  const diverging = traces.filter(({ verdict }) => verdict === "diverges");
-  if (diverging.length === 0) return { traces, reordered: new Map<string, Trace>() };
+  const diverging = result.traces.filter((trace) => isDiverging(trace) && !trace.outcome.expected);
+  if (diverging.length === 0) return { explained: result, reordered: new Map<string, Trace>() };
   session.progress(`explaining ${pluralize(diverging.length, "divergence")}`);
   const divergingRuns = runs.filter((run) => diverging.some(({ file }) => matchesRunName(run, file)));
   const { reordered, ...validation } = await validateTraces(divergingRuns, spec, session);
-  const explained = new Map(buildCheckReport(validation).traces.map((trace) => [trace.file, trace]));
-  return { traces: traces.map((trace) => explained.get(trace.file) ?? trace), reordered };
+  const reports = new Map(validation.traces.map(({ file, outcome }) => [file, outcome.report]));
+  const traces = result.traces.map(({ file, outcome }) => ({
+    file,
+    outcome: { ...outcome, report: reports.get(file) ?? outcome.report },
+  }));
+  return { explained: { ...result, traces }, reordered };
 };
 
 // A small sample is enough to show whether validation detects any mutation at all.

@@ -19,7 +19,7 @@ export const unitName = {
  */
 export const listWorkUnits = (projects: readonly Project[], all: boolean): readonly WorkItem[] => {
   const units = projects.flatMap((project) => {
-    const { name, traces, record, mutants, types } = project;
+    const { name, mutants, types } = project;
     const models = selectModels(project, all);
     const taskUnit = (task: ProjectTask, size: number): WorkItem => ({
       name: unitName.task(name, task),
@@ -31,7 +31,7 @@ export const listWorkUnits = (projects: readonly Project[], all: boolean): reado
         name: unitName.replay(name, model.name),
         size: 30,
       })),
-      ...(traces.length === 0 && record === null ? [] : [taskUnit("traces", 30)]),
+      ...(hasRunsToValidate(project) ? [taskUnit("traces", 30)] : []),
       ...(Object.keys(mutants).length === 0 ? [] : [taskUnit("mutants", 30)]),
       ...(listRegressionFiles(project).length === 0 ? [] : [taskUnit("regressions", 5)]),
       ...(types === null ? [] : [taskUnit("types", 5)]),
@@ -40,6 +40,9 @@ export const listWorkUnits = (projects: readonly Project[], all: boolean): reado
   // Cfg files in different directories can have the same name. They then form one unit.
   return [...new Map(units.map((unit) => [unit.name, unit])).values()];
 };
+
+export const hasRunsToValidate = ({ traces, record, mustReject = [] }: Project): boolean =>
+  traces.length + mustReject.length > 0 || record !== null;
 
 /** Returns the models to check. Slow models are included only with `--all`. */
 export const selectModels = ({ models }: Project, all: boolean): readonly ProjectModel[] =>

@@ -1,0 +1,26 @@
+import { groupBy } from "../../../traces/groupBy.ts";
+import type { Problem } from "../../../traces/problem.ts";
+import type { RequirementReport } from "../checkReport.ts";
+
+/** Combines what several shards found. A requirement is met if it is met in any shard. */
+export const combineRequirements = (reports: readonly RequirementReport[]): readonly RequirementReport[] =>
+  [...groupBy(reports, ({ name }) => name).values()].map(
+    (group) =>
+      group.find(({ reachedBy }) => reachedBy !== null) ??
+      group.find(({ undecided }) => undecided !== undefined) ??
+      group[0],
+  );
+
+/** Returns an error for each name in `mustReach` that no run reaches. Call it only with the results of all shards. */
+export const unmetRequirementProblems = (
+  requirements: readonly RequirementReport[] = [],
+  system?: string,
+): readonly Problem[] =>
+  requirements
+    .filter(({ reachedBy }) => reachedBy === null)
+    .map(({ name, undecided }) => ({
+      // INC062: no conforming run reaches a state or takes an action that `mustReach` in the config file requires
+      code: "INC062",
+      message: `no conforming run${system === undefined ? "" : ` of ${system}`} ${undecided === undefined ? "reaches" : "is known to reach"} ${name}, which mustReach requires${undecided === undefined ? "" : `: ${undecided}`}`,
+      repair: `Add a test that reaches ${name}. If a run already does, log enough that it cannot be matched without ${name} (docs/results.md).`,
+    }));

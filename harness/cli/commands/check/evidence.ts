@@ -1,0 +1,35 @@
+import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import type { ValidationResult } from "../../../check/result/validationResult.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { Project } from "../../config/project.ts";
+import type { Session } from "../../session/session.ts";
+
+// Applies `mustReject` and `mustReach` for `check` and `run`. The code is imported lazily, because a fully cached
+// check without these keys does not need it.
+
+type Runs = readonly (string | MergedRun)[];
+
+export const markNegativeRuns = async (
+  result: ValidationResult,
+  { mustReject }: Project,
+  runs: Runs,
+): Promise<ValidationResult> =>
+  mustReject === undefined
+    ? result
+    : (await import("../../../check/validate/negativeRuns.ts")).withNegativeRuns(result, mustReject, runs);
+
+/** Call it after `markNegativeRuns`, because a negative run is no evidence. */
+export const addEvidence = async (
+  result: ValidationResult,
+  runs: Runs,
+  spec: LoadedSpec,
+  session: Session,
+): Promise<ValidationResult> => {
+  if (spec.declarations?.mustReach === undefined) return result;
+  const { withEvidence } = await import("../../../check/validate/findEvidence.ts");
+  return withEvidence(result, runs, spec, {
+    ...session,
+    verdictsFor: (restricted) =>
+      session.cache?.verdicts(restricted, { coverage: false, reasons: "conforms" }),
+  });
+};

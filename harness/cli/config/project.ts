@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import path from "node:path";
 import type { DeclarationSource } from "../../check/input/applyDeclarations.ts";
 import type { NegativeRun } from "../../check/validate/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
@@ -51,15 +49,4 @@ export interface ProjectModel extends ModelCheckRequest {
   readonly slow: boolean;
 }
 
-/** The names of a config file, in order of precedence. */
-const CONFIG_NAMES = ["ts", "mts", "js", "mjs", "json", "cjs"].map(
-  (extension) => `conformance.config.${extension}`,
-);
-
-/** Returns the config file in `directory` or in its nearest ancestor that has one, or null. */
-export const findConfig = (directory: string): string | null => {
-  const file = CONFIG_NAMES.map((name) => path.join(directory, name)).find((file) => existsSync(file));
-  if (file !== undefined) return file;
-  const parent = path.dirname(directory);
-  return parent === directory ? null : findConfig(parent);
-};
+export { findConfig } from "./findConfig.ts";

@@ -1,5 +1,5 @@
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
-import { endOfValue, isObject } from "../format/jsonValue.ts";
+import { endOfString, endOfValue, isObject, splitAtStrings } from "../format/jsonValue.ts";
 import { parseExactJson } from "../format/exactJson.ts";
 
 /** One record of a log. */
@@ -86,7 +86,7 @@ interface ParsedRecords {
 }
 
 /** Matches the start of a JSON object, possibly inside an array. `{ a: 1 }` and `[main]` are plain text. */
-const OBJECT_START = /\s*[[,]?\s*(?=\{\s*["}])/y;
+const OBJECT_START = /\s*(?:[[,]\s*)?(?=\{\s*["}])/y;
 /** Matches what may follow an object: another object, or the end of the line. */
 const OBJECT_END = /[ \t]*[\],]*[ \t]*(?:(?=\{)|[\r\n]+|$)/y;
 
@@ -158,7 +158,9 @@ const tryParseJson = (text: string): { readonly value: unknown } | undefined => 
   try {
     return { value: parseExactJson(text) };
   } catch {
-    const sanitized = text.replace(NON_FINITE, replaceNonFinite);
+    const sanitized = splitAtStrings(text)
+      .map((part, index) => (index % 2 === 0 ? part.replace(NON_FINITE, "null") : part))
+      .join("");
     return sanitized === text ? undefined : tryParseJson(sanitized);
   }
 };
@@ -166,9 +168,8 @@ const tryParseJson = (text: string): { readonly value: unknown } | undefined => 
 const VALUE_START = /^\s*(?:\{\s*["}]|[["]|-?(?:\d+(?:[\s.eE]|$)|Infinity)|true|false|null|NaN)/;
 const VALUE_END = /[}\]"\d\s]$|(?:true|false|null|NaN|Infinity)$/;
 
-/** Matches NaN and Infinity outside strings. Python writes them, but neither JSON nor TLA+ has them. */
-const NON_FINITE = /"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b/g;
-const replaceNonFinite = (match: string): string => (match.startsWith('"') ? match : "null");
+/** Matches NaN and Infinity. Python writes them, but neither JSON nor TLA+ has them. */
+const NON_FINITE = /-?\b(?:NaN|Infinity)\b/g;
 
 /**
  * Returns the parse error of an unterminated JSON object embedded in a text, or undefined if there is none.
@@ -194,7 +195,9 @@ export const isObjectTail = (text: string): boolean => {
   if (!/\}[\s,\]]*$/.test(text) || !/"\s*[:,}\]]|^[\w.-]+\}/.test(text)) return false;
   // The text may start inside a string.
   return [text, `"${text}`].every((candidate) => {
-    const withoutStrings = candidate.replace(/"(?:[^"\\]|\\.)*"/g, "");
+    const withoutStrings = splitAtStrings(candidate)
+      .filter((_, index) => index % 2 === 0)
+      .join("");
     return (withoutStrings.match(/\}/g) ?? []).length > (withoutStrings.match(/\{/g) ?? []).length;
   });
 };
@@ -208,10 +211,12 @@ const OBJECT = /\{\s*"/;
  * C++ print sets as `{"a", "b"}`, which is complete although it is not JSON.
  */
 const endOfBrackets = (text: string, start: number): number | undefined => {
-  const delimiter = /"(?:[^"\\]|\\.)*"|["{}[\]]/g;
+  const delimiter = /["{}[\]]/g;
   delimiter.lastIndex = start;
   let depth = 0;
-  for (let match = delimiter.exec(text); match !== null && match[0] !== '"'; match = delimiter.exec(text)) {
+  for (let match = delimiter.exec(text); match !== null; match = delimiter.exec(text)) {
+    if (match[0] === '"') delimiter.lastIndex = endOfString(text, match.index) + 1;
+    if (delimiter.lastIndex === 0) return undefined;
     if (/^[{[]/.test(match[0])) depth += 1;
     if (/^[}\]]/.test(match[0])) depth -= 1;
     if (depth === 0) return delimiter.lastIndex;

@@ -21,6 +21,7 @@ import { findEncodingError } from "../files/textEncoding.ts";
 import { joinContainerLines, type PartialLines } from "./containerLines.ts";
 import type { Trace } from "../format/trace.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./eventFields.ts";
+import { unsuccessfulHistory } from "../histories/failedOperations.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { createRecordCounter, type RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { RecordListener } from "./runRecords.ts";
@@ -59,8 +60,10 @@ export const readLog = async (
   const log = createLogState({ ...options, file }, false);
   const traces = await convertText(text.value, log);
   if (!traces.ok) return traces;
-  if (traces.value.length === 0) return failure(noEventsProblem(file, text.value));
-  return options.counter === undefined ? success(log.counter.attachTo(traces.value)) : traces;
+  const runs =
+    traces.value.length > 0 ? traces.value : [unsuccessfulHistory(log.earlierRecords, log) ?? []].flat();
+  if (runs.length === 0) return failure(noEventsProblem(file, text.value));
+  return success(options.counter === undefined ? log.counter.attachTo(runs) : runs);
 };
 
 const noEventsProblem = (file: string, text: string): Problem =>
@@ -99,6 +102,8 @@ const createLogState = (options: LogOptions, isGrowing: boolean) => ({
   forms: new Set<EventForm>(),
   partialLines: new Map() as PartialLines,
   linesRead: 0,
+  /** The line of the record that is being converted. */
+  line: 1,
 });
 
 type LogState = ReturnType<typeof createLogState>;
@@ -177,6 +182,7 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
   const doubtfulRecords: { value: unknown; place: RecordPlace; entries: readonly CandidateEntry[] }[] = [];
   for (const [record, position] of recordsWithPositions(text, log)) {
     const { file, line } = position;
+    log.line = line;
     const result = withDeferredResults(log.fromLog, (fromLog) => convertRecord(record, fromLog, position));
     const conversions = result instanceof Promise ? await result : result;
     if (typeof conversions === "string")
@@ -224,7 +230,17 @@ const countConversion = ({ value, events, notes }: Conversion, line: number, log
 };
 
 const convertText = async (text: string, log: LogState): Promise<Result<readonly Trace[]>> => {
-  const result = await runExclusively(() => convertRecords(text, log));
+  const result = await runExclusively(() =>
+    convertRecords(text, log).catch((error: unknown) => {
+      // A stack overflow.
+      if (!(error instanceof RangeError)) throw error;
+      const location = { file: log.file, line: log.line };
+      return failure({
+        ...recordProblem(location, "it is too long or too deeply nested", []),
+        repair: undefined,
+      });
+    }),
+  );
   if (!result.ok) return result;
   const candidates = result.value;
   log.linesRead += text.split("\n").length - 1;

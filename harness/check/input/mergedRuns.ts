@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
+import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOperations.ts";
 import { readRotatedLog } from "../../../traces/logs/readRotatedLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
@@ -211,7 +212,7 @@ const readAndMerge = async (run: MergedRun, spec: LoadedSpec): Promise<Result<re
     ...trace,
     header: { ...trace.header, spec: spec.model.rootModule },
   });
-  const traces = runTraces.value.traces
+  const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
     .map((trace) => (prefetched ? withSpecName(trace) : trace))
     .map((trace) => (spec.declarations?.fromRun === undefined ? trace : withListsAsSets(trace, spec)));
   return mergeByRunName(run, { ...runTraces.value, traces }, spec);

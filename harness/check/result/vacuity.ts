@@ -1,7 +1,7 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { joinNames } from "../../text.ts";
 import type { ActionArgument, ActionOccurrence } from "../../spec/actionContext.ts";
-import { mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
+import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
@@ -108,6 +108,8 @@ type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
   readonly args: readonly Pick<ActionArgument, "parameter">[];
   /** The groups of parameters that the action compares with the state (see checkedArguments.ts). */
   readonly checkedArguments?: readonly (readonly string[])[];
+  /** For each parameter, the variables whose next values are computed from it. */
+  readonly storedArguments?: Readonly<Record<string, readonly string[]>>;
 };
 
 /**
@@ -282,14 +284,14 @@ const mayHaveMatched = (
   );
 };
 
-const findConstantNames = (valueStats: EventStats["args"]): readonly string[] =>
+const findConstantNames = (valueStats: EventStats["args"], traces: number): readonly string[] =>
   Object.entries(valueStats)
-    .filter(([, { events, varies }]) => events >= MIN_EVENTS_FOR_CONSTANT && !varies)
+    .filter(([, summary]) => countConstantEvents(summary, traces) >= MIN_EVENTS_FOR_CONSTANT)
     .map(([name]) => name)
     .sort();
 
 const warnConstantVariables = ({ stats }: VacuityInput): readonly Problem[] => {
-  const variables = findConstantNames(stats.variables);
+  const variables = findConstantNames(stats.variables, stats.traces);
   if (variables.length === 0) return [];
   return createWarning(
     // VAC004: variables with the same value in every event that logs them (at least 10 events)
@@ -301,7 +303,7 @@ const warnConstantVariables = ({ stats }: VacuityInput): readonly Problem[] => {
 };
 
 const warnConstantArguments = ({ stats }: VacuityInput): readonly Problem[] => {
-  const args = findConstantNames(stats.args);
+  const args = findConstantNames(stats.args, stats.traces);
   if (args.length === 0) return [];
   return createWarning(
     // VAC005: arguments with the same value in every event of their action (at least 10 events)
@@ -345,12 +347,19 @@ const warnMostlySilent = ({ stats, silentSteps = 0 }: VacuityInput): readonly Pr
 
 /**
  * Warns about arguments that are never logged and so may have any value. Only actions named by some event are
- * considered.
+ * considered. An argument shows in the state if all those events log a variable that the action computes from it.
  */
 const warnUnloggedArguments = ({ stats }: VacuityInput, { shape }: SpecShape): readonly Problem[] => {
   const parameters = shape.occurrences
     .filter(({ name }) => (stats.actions[name] ?? 0) > 0)
-    .flatMap(({ name, args }) => args.map(({ parameter }) => `${name}.${parameter}`));
+    .flatMap(({ name, args, storedArguments = {} }) => {
+      const isLogged = (variable: string): boolean =>
+        stats.results?.[`${name}.${variable}`] === stats.actions[name];
+      const shown = Object.keys(storedArguments).filter((parameter) =>
+        storedArguments[parameter]?.some(isLogged),
+      );
+      return args.flatMap(({ parameter }) => (shown.includes(parameter) ? [] : `${name}.${parameter}`));
+    });
   const unloggedArguments = [...new Set(parameters)].filter((name) => stats.args[name] === undefined);
   if (unloggedArguments.length === 0) return [];
   return createWarning(

@@ -13,8 +13,9 @@ import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { combineRequirements, unmetRequirementProblems } from "./requirements.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
+import { timeSettingsOf, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
-import { findCheckedArguments } from "../module/analysis/checkedArguments.ts";
+import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { compareByFile, collectVacuityInput, collectVacuityWarnings, type SpecShape } from "./vacuity.ts";
 
 /** Returns whether a trace diverges. */
@@ -62,6 +63,8 @@ export interface SpecSummary extends SpecShape {
   readonly warnings: readonly Problem[];
   /** Whether any actions are declared silent. */
   readonly isSilent: boolean;
+  /** Absent in results that older versions stored. */
+  readonly times?: TimeSettings;
   /** The empty coverage report, if coverage was requested. */
   readonly coverage?: CoverageReport;
   /** The warnings that the config file acknowledges. */
@@ -72,6 +75,7 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
   specFile: spec.specFile,
   warnings: collectSpecWarnings(spec),
   isSilent: planSilentSteps(spec) !== undefined,
+  times: timeSettingsOf(spec.declarations),
   shape: {
     occurrences: spec.shape.occurrences.map((occurrence) => ({
       name: occurrence.name,
@@ -79,6 +83,7 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
       leaf: occurrence.leaf,
       args: occurrence.args.map(({ parameter }) => ({ parameter })),
       checkedArguments: findCheckedArguments(occurrence, spec.model),
+      storedArguments: findStoredArguments(occurrence, spec.model),
     })),
   },
   model: { variables: summarizeVariables(spec) },
@@ -137,6 +142,7 @@ export const buildCheckReport = (
         ...spec.warnings,
         ...cycleWarnings(cycles.filter((trace) => trace.cycles.length > 0).toSorted(compareByFile)),
         ...collectVacuityWarnings(collectVacuityInput(traces, coverage), spec),
+        ...timeWarnings(traces, spec.times),
         ...createLikelyCauseWarnings(failureReasons, spec),
         ...warnings,
       ],

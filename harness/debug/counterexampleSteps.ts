@@ -31,7 +31,7 @@ export const addActionArguments = async (
   const loadResult = await loadSpec({ ...session, specFile, cfgFile, libraries, runDir });
   if (!loadResult.ok) return model;
   // Drop the properties, because the last state violates one of them and would not match.
-  const cfg = { ...loadResult.value.cfg, invariants: [], properties: [] };
+  const cfg = { ...loadResult.value.cfg, invariants: [], properties: [], specification: null };
   const spec = { ...loadResult.value, cfg };
   const { header, events } = toBehaviour(counterexample, spec.model.rootModule, "");
   const names = new Set(spec.shape.occurrences.map((occurrence) => occurrence.name));

@@ -8,8 +8,9 @@ import {
   type SpecModel,
   isConjunction,
 } from "./expression.ts";
+import { translateRestrictions } from "./monitors.ts";
 import { printExpression } from "./printExpression.ts";
-import { classifyFormulas } from "./properties.ts";
+import { classifyFormulas, restrictionsOf, wrapInFrames } from "./properties.ts";
 import { bind, ifPrintable, rootScope } from "./scope.ts";
 import { globalDefinition } from "./specModel.ts";
 
@@ -28,6 +29,11 @@ export interface Behaviour {
   readonly unsubscripted: readonly string[];
 }
 
+interface SpecWithCfg {
+  readonly cfg: Cfg;
+  readonly model: SpecModel;
+}
+
 /**
  * Finds the initial predicate and the next-state relation, either from INIT and NEXT or from the
  * SPECIFICATION formula (`Init /\ [][Next]_v /\ fairness`). Fails with CFG010 if the cfg names neither,
@@ -43,7 +49,7 @@ export const findBehaviour = (cfg: Cfg, model: SpecModel): Result<Behaviour> => 
     return failure(...missing.map((name) => undefinedNameProblem(cfg, name)));
   }
   const behaviour = toBehaviour([makeCall(init)], makeCall(next), model);
-  // CFG012: the SPECIFICATION is not of the form Init /\ [][Next]_vars, with or without fairness
+  // CFG012: the SPECIFICATION is not of the form Init /\ [][Next]_vars, or has a further conjunct that cannot be checked
   if (behaviour === null)
     return failure(
       behaviourProblem(
@@ -64,6 +70,13 @@ const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<Beh
     return failure(
       behaviourProblem(cfg, "CFG012", `names ${name}, which is not of the form Init /\\ [][Next]_vars`),
     );
+  const [unsupported] = translateRestrictions(cfg, model).unsupported;
+  if (unsupported !== undefined) {
+    const { module, line } = unsupported.at;
+    return failure(
+      restrictionProblem(cfg, `whose form cannot be checked, in line ${line} of module ${module}`),
+    );
+  }
   const init = initial.flatMap(({ expression }) => conjunctsOf(expression));
   const behaviour = toBehaviour(init, boxAction.expression, model);
   const subscriptSymbols = symbolsUsedBy(boxAction.subscript, model);
@@ -75,23 +88,54 @@ const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<Beh
     : success({ ...behaviour, unsubscripted });
 };
 
+/** Returns the restrictions of the SPECIFICATION as expressions, for static analysis. */
+export const restrictionExpressions = ({ cfg, model }: SpecWithCfg): readonly Expression[] => {
+  const { state, temporal } = restrictionsOf(cfg, model);
+  return [
+    ...state.map(({ expression }) => expression),
+    ...temporal.map(({ part }) => wrapInFrames(part.expression, part.frames, model)),
+  ];
+};
+
 /**
- * Warns about conjuncts of the form `[]P` in the SPECIFICATION. TLC 1.7
- * silently explores the behaviours that they exclude (tlaplus#525), and trace validation accepts them.
+ * Returns the text that makes a generated module obey the conjuncts `[]P` of the SPECIFICATION: a definition, and
+ * the conjuncts to add to the initial predicate and to the end of each step. All are empty if there are none.
  */
-export const ignoredConjunctProblems = (
-  { file, specification }: Cfg,
-  model: SpecModel,
-): readonly Problem[] => {
-  const definition = specification === null ? undefined : globalDefinition(specification, model);
-  if (definition === undefined) return [];
-  const { state } = classifyFormulas([[definition.name, makeCall(definition)]], model);
-  if (state.length === 0) return [];
-  const message = `${definition.name} has a conjunct of the form []P, which is not enforced: a trace or a counterexample may violate it`;
+export const stateRestriction = ({
+  cfg,
+  model,
+}: SpecWithCfg): Readonly<Record<"lines" | "initially" | "afterStep", readonly string[]>> => {
+  const texts = restrictionsOf(cfg, model).state.map(({ text }) => `(${text})`);
+  if (texts.length === 0) return { lines: [], initially: [], afterStep: [] };
+  return {
+    lines: [`Conf_Allowed == IF ${texts.join(" /\\ ")} THEN TRUE ELSE FALSE`],
+    initially: ["Conf_Allowed = TRUE"],
+    afterStep: ["Conf_Allowed' = TRUE"],
+  };
+};
+
+/** Rejects a SPECIFICATION whose steps depend on earlier states, because a state graph cannot represent it. */
+export const historyDependenceProblems = ({ cfg, model }: SpecWithCfg): readonly Problem[] =>
+  translateRestrictions(cfg, model).needsMonitor
+    ? [restrictionProblem(cfg, "that depends on earlier states, which only trace validation can check")]
+    : [];
+
+const restrictionProblem = ({ file, specification }: Cfg, description: string): Problem => ({
+  code: "CFG012",
+  file,
+  message: `the SPECIFICATION ${specification ?? ""} has a temporal conjunct ${description}`,
+  repair: "Express the conjunct in Init and Next, with a history variable if necessary, or remove it.",
+});
+
+/** Warns about the restrictions of the SPECIFICATION, which TLC 1.7 silently ignores (tlaplus#525). */
+export const ignoredConjunctProblems = (cfg: Cfg, model: SpecModel): readonly Problem[] => {
+  const { needsMonitor, unsupported } = translateRestrictions(cfg, model);
+  if (restrictionsOf(cfg, model).state.length + unsupported.length === 0 && !needsMonitor) return [];
+  const message = `${cfg.specification ?? ""} has a conjunct such as []P, which TLC does not enforce: a counterexample may violate it`;
   const repair =
     "Remove the conjunct. To restrict the behaviours, add P to Init and P' to Next; to check P, list it as an INVARIANT.";
-  // CFG045: the SPECIFICATION has a conjunct []P, which is not enforced
-  return [{ code: "CFG045", file, message, repair }];
+  // CFG045: the SPECIFICATION has a conjunct such as []P, which model checking does not enforce
+  return [{ code: "CFG045", file: cfg.file, message, repair }];
 };
 
 const conjunctsOf = (expression: Expression): readonly Expression[] =>

@@ -32,9 +32,11 @@ const problemsOf = (body: string, modules = "Base") =>
   });
 
 describe.skipIf(!toolchain.ok)("with every build of TLC", () => {
-  it("reads modules and a cfg from one file, and warns about []P but not about fairness", async () => {
-    expect(await problemsOf("Spec == Safe /\\ WF_x(x' = 1) /\\ []<>(x = 1)")).toBe("");
-    expect(await problemsOf("Spec == Safe /\\ [](x = 0)")).toMatch(/^CFG045/);
+  it("reads modules and a cfg from one file, and rejects only the conjuncts that cannot be checked", async () => {
+    expect(await problemsOf("Spec == Safe /\\ WF_x(x' = 1) /\\ (\\A n : []<>(x = n)) /\\ [](x = 0)")).toBe(
+      "",
+    );
+    expect(await problemsOf("Spec == Safe /\\ ((x = 0) -+-> [](x = 1))")).toMatch(/^CFG012 Express/);
   });
 
   it.each(["Spec ≜ Safe", "Spec == Safe /\\ ¬FALSE", "Spec == Safe /\\ ⟨1, 1⟩ ∈ {1} × {1}"])(

@@ -2,7 +2,12 @@ import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { ActionNames } from "./actionNames.ts";
 import { unfoldNext } from "./actions.ts";
-import { findBehaviour, ignoredConjunctProblems, type Behaviour } from "./behaviour.ts";
+import {
+  findBehaviour,
+  ignoredConjunctProblems,
+  restrictionExpressions,
+  type Behaviour,
+} from "./behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
 import { withSourceHints } from "./sourceHints.ts";
@@ -146,7 +151,6 @@ const analyzeSpec = (parsed: ParsedSpec): Result<LoadedSpec> => {
     warnings: [
       ...modules.warnings,
       ...unknownConstantProblems(parsed),
-      ...ignoredConjunctProblems(cfg, model),
       ...staleTranslationProblems(model.staleTranslationWarnings ?? [], modules),
       ...unassignedProblems(resolved),
       ...impurity.warnings,
@@ -477,7 +481,8 @@ const impureProblems = ({ modules, cfg, model, behaviour: { initConjuncts, next 
   );
   const errors: Problem[] = [];
   const warnings: Problem[] = [];
-  for (const { name, dependsOn, call } of findImpureCalls([...initConjuncts, next, ...properties], model)) {
+  const formulas = [...initConjuncts, next, ...properties, ...restrictionExpressions({ cfg, model })];
+  for (const { name, dependsOn, call } of findImpureCalls(formulas, model)) {
     // SPC022: the spec depends on randomness, the time or TLC's search, so a trace that does not match is inconclusive
     const base = { code: "SPC022", ...sourceLocation(modules, call.at) };
     if (dependsOn === "registers") {

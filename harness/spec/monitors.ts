@@ -98,10 +98,22 @@ export interface UncheckedParts {
 }
 
 export const uncheckedPartsOf = (cfg: Cfg, model: SpecModel): UncheckedParts => {
-  const translations = translateProperties(cfg, model);
+  const translations = translateProperties({ ...cfg, specification: null }, model);
   return {
     liveness: [...propertiesOf(cfg, model).liveness, ...translations.flatMap(({ liveness }) => liveness)],
     unsupported: translations.flatMap(({ unsupported }) => unsupported),
+  };
+};
+
+/** Returns whether the SPECIFICATION needs a monitor, and its parts that a monitor cannot check. */
+export const translateRestrictions = (
+  cfg: Cfg,
+  model: SpecModel,
+): Pick<UncheckedParts, "unsupported"> & { readonly needsMonitor: boolean } => {
+  const [translation] = translateProperties({ ...cfg, invariants: [], properties: [] }, model);
+  return {
+    unsupported: translation?.unsupported ?? [],
+    needsMonitor: (translation?.formula ?? TRUE) !== TRUE,
   };
 };
 

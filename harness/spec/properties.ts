@@ -62,7 +62,7 @@ export interface Properties {
 /**
  * Returns the invariants and properties of a cfg. The conjuncts `P`, `[]P` and `[][A]_v` of a property become
  * conditions, even if they are nested in definitions, instances, LET, `\A x \in S` or negations. A complete
- * specification is a conjunction of such parts.
+ * specification is a conjunction of such parts. The restrictions of the SPECIFICATION count as a property.
  */
 export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
   const invariants = lookUp(cfg.invariants, model).map((definition) => ({
@@ -71,8 +71,25 @@ export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
     expression: definition.body,
   }));
   const parts = classifyFormulas(propertyFormulas(cfg, model), model);
-  return { ...parts, state: [...invariants, ...parts.state] };
+  const { state, temporal } = restrictionsOf(cfg, model);
+  return {
+    ...parts,
+    state: [...invariants, ...parts.state, ...state],
+    temporal: [...parts.temporal, ...temporal],
+  };
 };
+
+/** Returns the conjuncts of the SPECIFICATION other than `Init`, `[][Next]_v` and liveness. */
+export const restrictionsOf = (
+  { specification }: Pick<Cfg, "specification">,
+  model: SpecModel,
+): Pick<Properties, "state" | "temporal"> =>
+  classifyFormulas(
+    lookUp(specification === null ? [] : [specification], model).map(
+      (definition) => [definition.name, makeCall(definition)] as const,
+    ),
+    model,
+  );
 
 const lookUp = (names: readonly string[], model: SpecModel): readonly Definition[] =>
   names.flatMap((name) => globalDefinition(name, model) ?? []);
@@ -323,6 +340,8 @@ const CONNECTIVES: Readonly<Record<string, readonly [Connective, Connective]>> =
   "=>": ["or", "and"],
   $BoundedForall: ["forall", "exists"],
   $BoundedExists: ["exists", "forall"],
+  $UnboundedForall: ["forall", "exists"],
+  $UnboundedExists: ["exists", "forall"],
   "[]": ["always", "eventually"],
   "<>": ["eventually", "always"],
 };

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { checkRuns, log, wrongVerdicts } from "../fixtures/runs.ts";
 import { validateFixture, toolchain, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 
 const set = (v: number) => ({ action: "Set", args: { v }, state: { x: v } });
@@ -212,5 +213,36 @@ describe.skipIf(!toolchain.ok)("every form of a property", { tags: "nightly" }, 
       "PROPERTY P19: WF_n(Next)",
       "PROPERTY P28: WF_f(Put(s, 0))",
     ]);
+  });
+});
+
+describe.skipIf(!toolchain.ok)("the further conjuncts of the SPECIFICATION", () => {
+  const module = String.raw`EXTENDS Naturals
+VARIABLE x
+---- MODULE Inner ----
+VARIABLE y
+Avoids(n) == [](y # n)
+====
+Doubled == INSTANCE Inner WITH y <- 2 * x
+Set(v) == x' = v
+Next == \E v \in 0..9 : Set(v)
+Rules == (\A n \in {2, 4} : Doubled!Avoids(n)) /\ ~<>(x = 3)
+Spec == x = 0 /\ [](x = 4 => [](x # 5)) /\ [][Next]_x /\ Rules /\ WF_x(Next) /\ [](x = 6 => [][x' > x]_x)`;
+
+  test("are checked like properties", async () => {
+    const reports = await checkRuns(
+      {
+        "conforms: all hold": [log("Set 5", "Set 4", "Set 6", "Set 9")],
+        "diverges: in an instance": [log("Set 2")],
+        "diverges: negated": [log("Set 3")],
+        "diverges: nested": [log("Set 4", "Set 0", "Set 5")],
+        "diverges: a nested action": [log("Set 6", "Set 0")],
+        "diverges: in every order": [log("Set 1", "Set 0"), log("Set 7")],
+      },
+      { module, cfg: "SPECIFICATION Spec", reasons: "all" },
+    );
+    expect(wrongVerdicts(reports)).toEqual([]);
+    for (const { divergence } of Object.values(reports).slice(1))
+      expect(divergence?.why).toMatchObject([{ kind: "law", name: "Spec" }]);
   });
 });

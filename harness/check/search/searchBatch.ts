@@ -75,10 +75,9 @@ export const searchBatch = async (
           spec,
         );
         if (result.evaluationError !== undefined) failedResults.push(result);
-        results.set(
-          searchedRun.segment,
-          output === undefined || output === limitOutput ? withStopReason(result, stop) : result,
-        );
+        const isStopped =
+          output === undefined || output === limitOutput || followsFailedAssumption(result, stop);
+        results.set(searchedRun.segment, isStopped ? withStopReason(result, stop) : result);
       }
     }
     if (learnTypeClashes(failedResults, results, session))
@@ -89,6 +88,10 @@ export const searchBatch = async (
   const orderedResults = segments.flatMap((segment) => results.get(segment) ?? []);
   return { results: orderedResults, deferred, runs: tlcRuns, problems: [] };
 };
+
+/** TLC continues after an ASSUME that it cannot evaluate. That error has a location, and comes first. */
+const followsFailedAssumption = ({ cause, evaluationError }: SegmentResult, stop: StopReason): boolean =>
+  stop.cause === "evaluation" && cause === "evaluation" && evaluationError === undefined;
 
 /** Returns the session for restarting a stalled search as a long one, with the time that remains. */
 const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession => ({

@@ -1,6 +1,7 @@
 import { leafOccurrences, occurrenceText } from "../../spec/actionContext.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { propertiesOf } from "../../spec/properties.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { runGenerated } from "../../spec/runModule.ts";
 import { stateTuple, writeModule } from "../../spec/writeModule.ts";
@@ -131,7 +132,7 @@ const searchLines = (
     ),
     `Conf_Next == ${steps.map((_, index) => `${STEP_PREFIX}${index + 1}`).join(" \\/ ")}`,
     "Conf_StateHolds == TRUE",
-    ...spec.cfg.invariants.map((name) => `  /\\ (${name})`),
+    ...propertiesOf(spec.cfg, spec.model).state.map(({ text }) => `  /\\ (${text})`),
     `Conf_NotAtTarget == ~ (FALSE ${targets.map((state) => `\\/ (${isTarget(state)})`).join(" ")})`,
   ];
 };

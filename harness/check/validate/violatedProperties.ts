@@ -43,6 +43,17 @@ export const withViolatedProperties = async (
 const violatedNames = (outcome: TraceOutcome | undefined): readonly string[] =>
   outcome?.report.verdict === "diverges" ? (outcome.violated ?? []) : [];
 
+const withOnlyProperties = (spec: LoadedSpec, isEnabled: (name: string) => boolean): LoadedSpec => {
+  const { invariants, properties, specification } = spec.cfg;
+  const cfg = {
+    ...spec.cfg,
+    invariants: invariants.filter(isEnabled),
+    properties: properties.filter(isEnabled),
+    specification: specification !== null && isEnabled(specification) ? specification : null,
+  };
+  return { ...spec, cfg };
+};
+
 const findViolations = async (
   run: Trace,
   initialOutcome: TraceOutcome,
@@ -52,22 +63,12 @@ const findViolations = async (
   const { runDir, timeoutSeconds = Infinity } = session;
   let searchCount = 0;
   const validateWith = async (isEnabled: (name: string) => boolean, reasons: "all" | "conforms") => {
-    const { invariants, properties } = spec.cfg;
-    const cfg = {
-      ...spec.cfg,
-      invariants: invariants.filter(isEnabled),
-      properties: properties.filter(isEnabled),
-    };
-    const { traces, orders } = await validateInputs(
-      [run],
-      { ...spec, cfg },
-      {
-        ...{ ...session, reasons, coverage: false, onWitness: undefined, progress: () => undefined },
-        counter: undefined,
-        runDir: path.join(runDir, String((searchCount += 1))),
-        timeoutSeconds: Math.min(timeoutSeconds, EXTRA_SEARCH_SECONDS),
-      },
-    );
+    const { traces, orders } = await validateInputs([run], withOnlyProperties(spec, isEnabled), {
+      ...{ ...session, reasons, coverage: false, onWitness: undefined, progress: () => undefined },
+      counter: undefined,
+      runDir: path.join(runDir, String((searchCount += 1))),
+      timeoutSeconds: Math.min(timeoutSeconds, EXTRA_SEARCH_SECONDS),
+    });
     return { outcome: traces[0]?.outcome, order: orders.get(run) };
   };
   // Disable the properties that reject steps, until no remaining property does.

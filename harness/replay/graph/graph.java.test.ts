@@ -48,7 +48,8 @@ const buildTinySpec = async (lines: {
   const steps = ["Up == x < Top /\\ x' = x + 1", "Choose(n) == x' = n", lines.next, "===="];
   const [spec, cfg] = [path.join(root, "Tiny.tla"), path.join(root, "Tiny.cfg")];
   await writeFile(spec, [...module, ...steps, ""].join("\n"));
-  await writeFile(cfg, `CONSTANT Top = 3\nINIT Init\nNEXT Next\n${lines.cfg ?? ""}`);
+  const behaviour = lines.next.includes("Spec ==") ? "SPECIFICATION Spec" : "INIT Init\nNEXT Next";
+  await writeFile(cfg, `CONSTANT Top = 3\n${behaviour}\n${lines.cfg ?? ""}`);
   return build(spec, cfg);
 };
 
@@ -164,6 +165,17 @@ describe.skipIf(!toolchain.ok)("buildGraph", () => {
   it("rejects constants that violate an assumption", async () => {
     expect(codes(await buildTinySpec({ next: "ASSUME Top > 5\nNext == Up" }))).toEqual(["SPC052"]);
   });
+
+  it(
+    "obeys a conjunct []P of the SPECIFICATION, and rejects one with a history",
+    { tags: "nightly" },
+    async () => {
+      const next = "Spec == x \\in {0, 2} /\\ [][Up]_x /\\ ";
+      const restricted = await buildTinySpec({ next: `${next}[](x # 2)` });
+      expect(restricted.ok && restricted.value.report).toMatchObject({ states: 2, edges: 1 });
+      expect(codes(await buildTinySpec({ next: `${next}[](x = 1 => [](x < 3))` }))).toEqual(["CFG012"]);
+    },
+  );
 
   it("rejects a model without states", { tags: "nightly" }, async () => {
     const result = await buildTinySpec({ next: "Never == FALSE\nNext == Up", cfg: "CONSTRAINT Never\n" });

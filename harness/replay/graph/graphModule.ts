@@ -1,3 +1,4 @@
+import { stateRestriction } from "../../spec/behaviour.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { conjunction, stateTuple, writeModule, type GeneratedFiles } from "../../spec/writeModule.ts";
 import { findImpureCalls } from "../../spec/actionContext.ts";
@@ -36,8 +37,10 @@ export const writeGraphModule = async (
   const { stateConstraints, actionConstraints } = splitConstraints(spec);
   const unchanged = `UNCHANGED ${stateTuple(spec)}`;
   const meanings = new Map<string, EdgeMeaning>();
+  const { initially, afterStep, ...restriction } = stateRestriction(spec);
   const lines = [
-    `Conf_Init == ${spec.behaviour.init}`,
+    ...restriction.lines,
+    `Conf_Init == ${[spec.behaviour.init, ...initially].join(" /\\ ")}`,
     `Conf_Bound == ${conjunction(stateConstraints)}`,
     `Conf_Inside == ${conjunction(actionConstraints)}`,
   ];
@@ -50,10 +53,16 @@ export const writeGraphModule = async (
     const printConjuncts = hasPrintedArgs(label) ? [chosenArgsPrint(index, instance)] : [];
     const last = actionConstraints.length === 0 ? printConjuncts : ["Conf_Inside", ...printConjuncts];
     // The guard before the call also stops TLC from naming the edge after the operator that is called.
-    const step = instanceText(instance, names, { beforeAction: ["Conf_Bound"], afterAction: last });
+    const step = instanceText(instance, names, {
+      beforeAction: ["Conf_Bound"],
+      afterAction: [...afterStep, ...last],
+    });
     define(`Conf_a${index + 1}`, step, { kind: "step", label });
     if (actionConstraints.length === 0) continue;
-    const outside = instanceText(instance, names, { beforeAction: ["TRUE"], afterAction: ["~ Conf_Inside"] });
+    const outside = instanceText(instance, names, {
+      beforeAction: ["TRUE"],
+      afterAction: [...afterStep, "~ Conf_Inside"],
+    });
     const cut = `Conf_Bound /\\ (ENABLED (${outside})) /\\ ${unchanged}`;
     define(`Conf_x${index + 1}`, cut, { kind: "cut", label });
   }

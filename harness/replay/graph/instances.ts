@@ -8,6 +8,7 @@ import {
   type Binder,
 } from "../../spec/actionContext.ts";
 import { unfoldNamed } from "../../spec/actionNames.ts";
+import { historyDependenceProblems } from "../../spec/behaviour.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames, type ModelValueNames } from "../../spec/moduleText.ts";
 import { printValue, type TlaValue } from "../../spec/value.ts";
@@ -38,6 +39,8 @@ export const findInstances = async (
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<Result<readonly ActionInstance[]>> => {
+  const refusals = historyDependenceProblems(spec);
+  if (refusals.length > 0) return failure(...refusals);
   const skipped = new Set<ActionOccurrence>();
   for (;;) {
     const files = await writeInstanceModule(spec, skipped, path.join(session.runDir, "instances"));

@@ -51,7 +51,10 @@ export const createSimulationModel = (spec: LoadedSpec, instances: readonly Acti
     createStep,
     actions: [...new Set(leafOccurrences(spec).map(({ name }) => name))],
     variables: spec.model.variables.map(({ name }) => name),
-    invariants: searchProperties(spec).filter(({ kind }) => kind === "state"),
+    // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
+    invariants: searchProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
+      ({ kind }) => kind === "state",
+    ),
     coverage: planCoverage({
       ...spec,
       shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) },

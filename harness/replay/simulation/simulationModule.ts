@@ -1,6 +1,7 @@
 import { isImpure } from "../../check/module/analysis/variablesRead.ts";
 import { createBranchRecorder } from "../../check/module/branchRecorder.ts";
 import { encodeList, encodeProperty } from "../../check/search/searchInput.ts";
+import { stateRestriction } from "../../spec/behaviour.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
 import { conjunction, writeModule, type GeneratedFiles } from "../../spec/writeModule.ts";
 import type { SimulationModel } from "./simulationModel.ts";
@@ -17,17 +18,22 @@ export const writeSimulationModule = async (
 ): Promise<SimulationModule> => {
   const { constraints, actionConstraints } = spec.cfg;
   const recorder = createBranchRecorder(spec, coverage);
+  const { initially, afterStep, ...restriction } = stateRestriction(spec);
   const lines = [
+    ...restriction.lines,
     "VARIABLE Conf_args",
     ...recorder.lines,
     "Conf_given == 1",
-    `Conf_Init == Conf_given /= 0 /\\ Conf_args = 0 /\\ (${spec.behaviour.init})`,
+    `Conf_Init == Conf_given /= 0 /\\ Conf_args = 0 /\\ ${conjunction([spec.behaviour.init, ...initially])}`,
     "Conf_Next == FALSE /\\ Conf_args' = 0",
     `Conf_SpecNext == ${spec.behaviour.nextText}`,
     `Conf_Bound == ${conjunction(constraints)}`,
     `Conf_Inside == ${conjunction(actionConstraints)}`,
     ...disjuncts.map(({ occurrence }, index) => {
-      const afterAction = [`Conf_args' = <<${occurrence.args.map(({ text }) => text).join(", ")}>>`];
+      const afterAction = [
+        ...afterStep,
+        `Conf_args' = <<${occurrence.args.map(({ text }) => text).join(", ")}>>`,
+      ];
       return `Conf_Disjunct${index} == ${recorder.steps.forOccurrence(occurrence, { beforeAction: [], afterAction })}`;
     }),
     ...invariants.flatMap(({ define }, index) => define(`Conf_Property${index}`)),

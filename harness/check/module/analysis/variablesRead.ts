@@ -1,5 +1,6 @@
 import path from "node:path";
 import { memoizeByIdentity } from "../../../collections.ts";
+import { restrictionExpressions } from "../../../spec/behaviour.ts";
 import { makeCall, subexpressionsOf, type Definition, type Expression } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { unqualifiedName } from "../../../spec/scope.ts";
@@ -29,6 +30,7 @@ export const isImpure = memoizeByIdentity((spec: LoadedSpec): boolean => {
   const roots = [
     ...behaviour.initConjuncts,
     behaviour.next,
+    ...restrictionExpressions(spec),
     ...properties.map((property) => makeCall(property)),
   ];
   return dependenciesOf(roots, spec).isImpure;

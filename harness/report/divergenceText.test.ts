@@ -121,7 +121,9 @@ describe("formatDivergence", () => {
     expect(output[0]).toContain(
       'event 3, Go(by = S1, how = "fast", all = {"S2", S1}) is not allowed by the spec',
     );
-    expect(output).toContain('    Go(by = S1, how = "fast", all = {"S2", S1})');
+    expect(output).toContain(
+      '    Go(by = S1, how = "fast", all = {"S2", S1}), but not as the event describes it',
+    );
   });
 
   test("prints the false conjunct of a state or action property, and the domain of an argument", () => {

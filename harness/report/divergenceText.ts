@@ -227,9 +227,13 @@ export const formatEvidence = ({ rest: matchedAfterCount, whole: reachesEnd }: L
 const formatEnabledActions = (divergence: Divergence): readonly string[] => {
   const { enabled, forbidden: violatingSteps = [], incomplete = [] } = divergence;
   const modelValues = new Set(divergence.modelValues);
-  const eventStep = divergence.why.some(({ kind }) => kind === "state") ? formatEventStep(divergence) : null;
+  // The event's own step is enabled only if its state or one of its predicates rules the event out.
+  const eventStep = formatEventStep(divergence);
+  const objection = divergence.why.some(({ kind }) => kind === "state")
+    ? ", but with a different next state"
+    : ", but not as the event describes it";
   const lines = formatActions(enabled, modelValues).map(
-    (line) => `    ${line}${line === eventStep ? ", but with a different next state" : ""}`,
+    (line) => `    ${line}${line === eventStep ? objection : ""}`,
   );
   const omittedCount = lines.length - MAX_ENABLED;
   const isIncomplete = incomplete.some(({ what: part }) => part === "enabled");
@@ -262,11 +266,13 @@ const INCOMPLETE_LABELS: Readonly<Record<IncompletePart["what"], string>> = {
   enabled: "all enabled actions",
 };
 
-const formatFrontierSize = ({ frontierStates: count, incomplete = [] }: Divergence): Lines => {
+const formatFrontierSize = ({ frontierStates: count, incomplete = [], enabled }: Divergence): Lines => {
   const isPartial = incomplete.some(({ what: part }) => part === "states");
   if (isPartial && count === 0) return [];
   const states = `${isPartial ? "at least " : ""}${pluralize(count, "state")}`;
-  return `  ${states} of the spec ${count === 1 ? "matches" : "match"} the trace before this event`;
+  const suffix =
+    count > 1 && enabled.length > 1 ? "; each enabled action is enabled in at least one of them" : "";
+  return `  ${states} of the spec ${count === 1 ? "matches" : "match"} the trace before this event${suffix}`;
 };
 
 /**

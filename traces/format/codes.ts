@@ -294,7 +294,7 @@ export const TRACE_CODES = {
   TRC073: code(
     "invalid silent rule",
     "a rule in an event's `silent` names a composed event, or has invalid `times`",
-    "Name an action of the spec, with min <= max <= 1000.",
+    "Name an action of the spec, with min <= max <= 1000. For more steps, define one action that takes their number (docs/trace-specs.md).",
   ),
   TRC090: code(
     "more problems",

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import { toSilentCycle, planSilentSteps, type SilentPlan } from "./silentSteps.ts";
+import type { Divergence } from "../checkReport.ts";
+import { toSilentCycle, withRequiredSteps, planSilentSteps, type SilentPlan } from "./silentSteps.ts";
 
 const occurrence = (name: string, path: readonly string[], parameters: readonly string[] = []) =>
   ({
@@ -43,4 +44,17 @@ test("a cycle lists each of its actions once, in sorted order", () => {
     before: 4,
     actions: ["Copy", "Lose"],
   });
+});
+
+test("lists no enabled actions if the silent steps that an event requires cannot be taken", () => {
+  const divergence = {
+    action: "Flush",
+    why: [],
+    enabled: [{ action: "Flush", args: {} }],
+  } as unknown as Divergence;
+  expect(withRequiredSteps(divergence, [{ action: "Send", times: [7, 7] }])).toMatchObject({
+    enabled: [],
+    incomplete: [{ what: "enabled" }],
+  });
+  expect(withRequiredSteps(divergence, [{ action: "Send", times: [0, 7] }])).toBe(divergence);
 });

@@ -136,7 +136,10 @@ export const applySilentBound = (
   };
 };
 
-/** Adds a reason to a divergence that occurs before an event's action, if the event requires silent steps. */
+/**
+ * Adds a reason to a divergence that occurs before an event's action, if the event requires silent steps. The event may
+ * happen in none of the states that were reached, so the actions that are enabled there would only mislead.
+ */
 export const withRequiredSteps = (divergence: Divergence, rules: readonly SilentRule[] = []): Divergence => {
   const required = rules.flatMap(({ action, times: [min] }) => (min > 0 ? `at least ${min} ${action}` : []));
   if (required.length === 0) return divergence;
@@ -146,6 +149,11 @@ export const withRequiredSteps = (divergence: Divergence, rules: readonly Silent
     ...divergence,
     summary: message,
     why: [{ kind: "disabled", action: divergence.action ?? "", message }, ...differences],
+    ...{ enabled: [], forbidden: undefined },
+    incomplete: [
+      ...(divergence.incomplete ?? []).filter(({ what }) => what !== "enabled"),
+      { what: "enabled", reason: "they depend on the state after the required silent steps" },
+    ],
   };
 };
 

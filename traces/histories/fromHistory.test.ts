@@ -375,3 +375,33 @@ it("counts the entries of dropped operations as skipped records", async () => {
   const runs = await readLog(writeHistory(EDN_LINES), { spec: "Register", fromLog: fromRegisterHistory });
   expect(runs.ok && runs.value[0]?.records).toMatchObject({ read: 10, mapped: 7, skipped: 3 });
 });
+
+describe("a very long or deep token", () => {
+  const long = `"${"x".repeat(12e6)}"`;
+  const deep = "[".repeat(20_000) + "]".repeat(20_000);
+  it.each([
+    ["a string in EDN", `{:process 0 :type :invoke :f :write :value 1 :note ${long}}`],
+    ["a deep value in EDN", `{:process 0 :type :invoke :f :write :value 1 :note ${deep}}`],
+    ["a string in JSON with NaN", `{"process":0,"type":"invoke","f":"write","value":1,"note":[${long},NaN]}`],
+  ])("is read: %s", async (_, line) => {
+    expect(await readRunsFromLines([line])).toEqual([
+      { events: [{ ...EXPECTED_EVENTS[0], args: { v: 1 } }] },
+    ]);
+  });
+
+  it.each([
+    `{:process 0 :type :ok :f :read :value ${deep}}`,
+    `{"process":0,"type":"ok","f":"read","value":1,"x":1,"x":${deep}}`,
+  ])("is refused with its line if it cannot be read (%#)", async (line) => {
+    const file = writeHistory(["0 :invoke :read nil", line, "done"]);
+    expect(await readLog(file, { spec: "Register", fromLog: fromRegisterHistory })).toMatchObject({
+      problems: [{ file, line: 2 }],
+    });
+  });
+});
+
+it("reads a history in which every operation failed as a gap", async () => {
+  expect(await readRunsFromLines(["0 :invoke :write 1", "0 :fail :write 1"])).toEqual([
+    { events: [], gap: 1 },
+  ]);
+});

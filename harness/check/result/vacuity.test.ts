@@ -203,3 +203,25 @@ test.each<readonly [string, Omit<TraceEvent, "seq">, boolean]>([
     isReported ? ["VAC006"] : [],
   );
 });
+
+test.each([
+  ["once at each key", 12, false],
+  ["repeatedly at two keys", 2, true],
+])("VAC004 for different values that are logged %s", (_, keys, isReported) => {
+  const events = Array.from({ length: 12 }, (_, index) => ({
+    state: { sent: { "#at": [[index % keys, index % 2]] } } as const,
+  }));
+  const trace = statsOf(...events);
+  expect(codes({ stats: mergeStats(trace, trace) }).includes("VAC004")).toBe(isReported);
+});
+
+test.each<readonly [string, readonly TraceEvent["state"][], boolean]>([
+  ["is always logged", [{ sent: 1 }, { sent: { "#added": [2] } }], false],
+  ["is sometimes logged", [{ sent: 1 }, { up: true }], true],
+  ["is logged by its size", [{ sent: { "#size": 1 } }], true],
+])("VAC011 for an argument that is stored in a variable which %s", (_, states, isReported) => {
+  const stats = statsOf(...states.map((state) => ({ action: "Send", state })));
+  const occurrences = [{ ...occurrence("Send", ["to"]), storedArguments: { to: ["sent"] } }];
+  const warnings = collectVacuityWarnings(inputWith({ stats }), { ...spec, shape: { occurrences } });
+  expect(warnings.some(({ code }) => code === "VAC011")).toBe(isReported);
+});

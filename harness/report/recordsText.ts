@@ -1,4 +1,4 @@
-import { excerpt } from "../../traces/format/jsonValue.ts";
+import { jsonText } from "../../traces/format/jsonValue.ts";
 import type { RecordCounts } from "../../traces/logs/logEvent.ts";
 import { sumRecordCounts } from "../../traces/logs/recordCounts.ts";
 import type { TraceReport } from "../check/checkReport.ts";
@@ -16,7 +16,7 @@ export const describeRecordCounts = ({ read, mapped, skipped, skippedKinds }: Re
   const listed = skippedKinds.slice(0, MAX_KINDS);
   const otherCount = listed.reduce((rest, { count }) => rest - count, skipped);
   const kinds = [
-    ...listed.map(({ kind, count }) => `${count} ${excerpt(kind)}`),
+    ...listed.map(({ kind, count }) => `${count} ${jsonText(kind)}`),
     ...(otherCount > 0 ? [`${otherCount} of other kinds`] : []),
   ];
   return `${read} read, ${mapped} mapped, ${skipped} skipped${skipped === 0 ? "" : ` (${kinds.join(", ")})`}`;

@@ -150,7 +150,11 @@ describe("kinds", () => {
     ['time=12:00:01 level=INFO msg="lock taken" client=c1', "lock taken"],
     ["2026-12-20T10:00:00.120Z INFO c12 connected from 10.0.0.7:4100", "* INFO c* connected from *"],
     ["request 3f2b8c1e-abcd-4c1d-9e2f-0a1b2c3d4e5f done", "request * done"],
-    [`long ${"line ".repeat(500)}`, `long ${"line ".repeat(10).trim()}*`],
+    [`long ${"line ".repeat(500)}`, `long ${"line ".repeat(23).trim()}*`],
+    [
+      "[20DEC2026_10:00:00.120] (4100) WARN elector.cpp:88 lost the quorum",
+      "* WARN elector.cpp:* lost the quorum",
+    ],
   ])("gives %j a kind that matches it", (record, kind) => {
     expect(kindOf(messageOf(record))).toBe(kind);
     expect(matchesKind(messageOf(record), kind)).toBe(true);

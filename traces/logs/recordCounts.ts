@@ -1,4 +1,4 @@
-import { excerpt } from "../format/jsonValue.ts";
+import { jsonText } from "../format/jsonValue.ts";
 import { createRepeatCounter } from "../format/repeatedProblems.ts";
 import type { Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
@@ -95,7 +95,7 @@ const checkSkipped = (
   return {
     // CFG095: a log record gives no event, and `maySkip` in the config file does not allow that
     code: "CFG095",
-    message: `a record of the kind ${excerpt(kind)} gives no event, and maySkip does not allow that`,
+    message: `a record of the kind ${jsonText(kind)} gives no event, and maySkip does not allow that`,
     repair: `If the record is a step of the spec, convert it to an event. Otherwise ${isFunction ? "return true for it from" : "add its kind to"} maySkip in the config file.`,
   };
 };

@@ -8,7 +8,7 @@ const FIELDS = "event action op fields msg message MESSAGE type kind name log bo
 
 /** Only the start of a message is examined, which bounds the time spent on each record. */
 const MAX_MESSAGE_LENGTH = 1000;
-const MAX_KIND_LENGTH = 55;
+const MAX_KIND_LENGTH = 120;
 
 /** Returns the message of a record. For an object that has none, returns the names of its fields. */
 export const messageOf = (record: unknown): string => {
@@ -50,7 +50,9 @@ export const kindOf = (message: string): string => {
   if (message.length <= 32 && /^[\w.:-]*$/.test(message) && !/\d{4}/.test(message)) return message;
   const kind = message
     .replaceAll(/\w+/g, (word) => (isId(word) ? "*" : word.replaceAll(/\d+/g, "*")))
-    .replaceAll(/\*(?:(?:[-+:.,/_ T]|-[a-f]{4}-)*\*)+(?:Z\b)?/g, "*");
+    .replaceAll(/\*(?:(?:[-+:.,/_ T]|-[a-f]{4}-)*\*)+(?:Z\b)?/g, "*")
+    // The time, process and thread with which a line begins.
+    .replace(/^[^\p{L}*]*\*\P{L}* /u, "* ");
   return kind.length > MAX_KIND_LENGTH ? `${kind.slice(0, MAX_KIND_LENGTH - 1)}*` : kind;
 };
 

@@ -38,6 +38,10 @@ describe("withNegativeRuns", () => {
     expect(summarize(resultOf({ [name]: report }), [{ file: A, line: 4 }], [name])).toEqual(expected);
   });
 
+  it("rejects an entry whose log gives no run", () => {
+    expect(summarize(resultOf({}), [{ file: A, line: 4 }], [A])).toEqual(["CFG096"]);
+  });
+
   it("compares the file in a merged run, and accepts any event that is blocked by the spec", () => {
     const waiting = [
       { file: B, line: 2 },

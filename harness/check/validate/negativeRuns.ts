@@ -40,8 +40,9 @@ export const withNegativeRuns = (
     if (run === undefined) return [];
     const baseName = typeof run === "string" ? run : runName(run);
     const traces = result.traces.filter(({ file }) => runOf(file) === run);
-    // The error that prevented a verdict has been reported.
-    if (traces.length === 0) return [];
+    // If there are errors, one of them has probably prevented the verdict.
+    if (traces.length === 0)
+      return result.report.errors.length > 0 ? [] : [entryProblem(entry, "it has no events to validate")];
     const [trace, ...others] = traces.filter(
       ({ file }) => entry.run === undefined || file === `${baseName} (${entry.run})`,
     );

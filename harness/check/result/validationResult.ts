@@ -5,7 +5,6 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import type { ActionCount, CheckReport, TraceReport } from "../checkReport.ts";
-import type { TraceStats } from "../input/traceStats.ts";
 import { loggableOperators } from "../../spec/loggableOperators.ts";
 import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
@@ -166,10 +165,11 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
   ];
 };
 
-const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => {
-  const { records }: TraceStats & Pick<TraceReport, "records"> = facts;
-  return { file, ...report, ...(records && { records }) };
-};
+const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => ({
+  file,
+  ...report,
+  ...(facts.records && { records: facts.records }),
+});
 
 /**
  * Counts how many events (or steps of composed events) each action matched, over the matched prefixes of all

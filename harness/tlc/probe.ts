@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { packageFile, type Environment } from "../files.ts";
+import { joinNames } from "../text.ts";
 import { NEWER_TLC_FIX } from "./advice.ts";
 import { RELEASES } from "./install/releases.ts";
 import { describeError, readJarEntry, TLC_CLASS, type Jar } from "./jar.ts";
@@ -50,8 +51,8 @@ const RELEASE_CAPABILITIES: Capabilities = {
 
 /**
  * Builds the support jar for a jar, and tests the two together. The result is cached in `directory`, and is
- * known for the pinned releases. Fails with JAR005 if TLC does not start, and with JAR008 if it has a known bug
- * despite the patches.
+ * known for the pinned releases. Fails with JAR005 if TLC does not start, with JAR008 if it has a known bug
+ * despite the patches, and with JAR009 if our classes cannot be linked with it.
  */
 export const prepareBuild = async (
   jar: Jar,
@@ -60,6 +61,7 @@ export const prepareBuild = async (
 ): Promise<Result<TlcBuild>> => {
   const support = await findSupportJar(jar, host.directory).catch(describeError);
   if (typeof support === "string") return failure(startFailedProblem(jar, support));
+  if (support.missingMembers.length > 0) return failure(incompatibleProblem(jar, support.missingMembers));
   const build = { ...jar, support };
   const file = path.join(host.directory, `${support.digest}.json`);
   const release = RELEASES.find(({ sha256 }) => sha256 === jar.sha256);
@@ -107,7 +109,11 @@ const probe = async (jar: TlcBuild, host: Host): Promise<Result<Capabilities>> =
     return failure({ code: "JAR008", file: jar.path, message, repair: NEWER_TLC_FIX });
   }
   const isRepeatable = probeValues(resident) === expected.repeat(2);
-  const supportsResidentJvm = isRepeatable && resident.status === 0 && resident.stdout.includes("</modules>");
+  const supportsResidentJvm =
+    isRepeatable &&
+    jar.support.missingForResident.length === 0 &&
+    resident.status === 0 &&
+    resident.stdout.includes("</modules>");
   return success({ version: version.trim(), noGenerateSpecTE, supportsResidentJvm });
 };
 
@@ -149,6 +155,15 @@ const runJava = (build: TlcBuild, { java, env }: Host, cwd: string, program: rea
   const args = [...shortRunJavaArguments(build, cwd), ...program];
   return runProgram({ file: java.path, args, cwd, env, timeoutSeconds: PROBE_SECONDS });
 };
+
+const incompatibleProblem = (jar: Jar, missing: readonly string[]): Problem => ({
+  // JAR009: a build of TLC lacks classes or members that tla-conformance uses
+  code: "JAR009",
+  file: jar.path,
+  message: `this build of TLC is not compatible with tla-conformance: it lacks ${joinNames(missing, 3)}`,
+  repair:
+    "Update tla-conformance, or use the included TLC: omit --tla2tools, TLA2TOOLS_JAR and tlc.lock.json.",
+});
 
 const startFailedProblem = (jar: Jar, reason: string): Problem => ({
   code: "JAR005",

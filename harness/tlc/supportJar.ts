@@ -6,6 +6,7 @@ import { makeDirectory, packageVersion, replaceFile, tryOrNull } from "../files.
 import { digestOf, sha256 } from "./cache/store.ts";
 import { JAR_MODULE_PATH, jarFiles, type Jar } from "./jar.ts";
 import { readCachedJson, writeCachedJson } from "./java.ts";
+import { findLinkageErrors, TLC_PACKAGES } from "./linkage.ts";
 import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile.ts";
 import { applyPatches, PATCHES } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
@@ -25,10 +26,14 @@ export interface SupportJar {
   readonly patchedIssues: readonly number[];
   /** The TLA+ modules in the jars of TLC and the CommunityModules. */
   readonly modules: readonly string[];
+  /** The classes and members that our classes need, but that this build of TLC lacks. */
+  readonly missingMembers: readonly string[];
+  /** The same for the resident JVM, which is optional. */
+  readonly missingForResident: readonly string[];
 }
 
 /** Part of the cache key. Increment it if the same inputs lead to a different jar. */
-const FORMAT = 1;
+const FORMAT = 2;
 
 /**
  * Returns the support jar from the cache directory, building it if necessary. Rejects if TLC's classes cannot
@@ -38,10 +43,19 @@ export const findSupportJar = async (jar: Jar, cacheDirectory: string): Promise<
   const inputs = [...jarFiles(jar).map((file) => file.sha256), sha256(await readFile(bundledJarPath()))];
   const digest = digestOf(inputs, PATCHES, packageVersion(), FORMAT);
   const file = path.join(cacheDirectory, "support", `support-${digest.slice(0, 16)}.jar`);
-  const cached = await readCachedJson(`${file}.json`, { sha256: "", patchedIssues: [0], modules: [""] });
+  const cached = await readCachedJson(`${file}.json`, {
+    sha256: "",
+    patchedIssues: [0],
+    modules: [""],
+    missingMembers: [""],
+    missingForResident: [""],
+  });
   // The JVM would silently skip a damaged jar, and run TLC without the patches.
-  if (cached?.sha256 === (await readFile(file).then(sha256, () => null)))
-    return { path: file, digest, patchedIssues: cached.patchedIssues, modules: cached.modules };
+  if (cached !== undefined) {
+    const { sha256: checksum, ...cachedContents } = cached;
+    if (checksum === (await readFile(file).then(sha256, () => null)))
+      return { path: file, digest, ...cachedContents };
+  }
   const { bytes, ...contents } = await buildSupportJar(jar);
   try {
     if (file.includes(path.delimiter)) throw new Error("a class path cannot contain this file");
@@ -54,8 +68,6 @@ export const findSupportJar = async (jar: Jar, cacheDirectory: string): Promise<
   }
 };
 
-/** The classes of TLC, SANY and the CommunityModules, as opposed to the libraries that their jars include. */
-const TLC_CLASSES = /^(?:tlc2|tla2sany|pcal|util)\/.*\.class$/;
 const MAX_CLASS_BYTES = 16 * 1024 * 1024;
 
 const buildSupportJar = async (jar: Jar) => {
@@ -66,7 +78,7 @@ const buildSupportJar = async (jar: Jar) => {
     for (const name of (await zipEntries(file))?.keys() ?? [])
       modules.push(...(JAR_MODULE_PATH.exec(name)?.slice(1) ?? []));
     const entries = await readZip(file, {
-      filter: (name) => TLC_CLASSES.test(name),
+      filter: (name) => TLC_PACKAGES.test(name) && name.endsWith(".class"),
       maxBytes: MAX_CLASS_BYTES,
     });
     for (const parsed of [...(entries?.values() ?? [])].filter(isClassFile).map(parseClassFile))
@@ -74,10 +86,42 @@ const buildSupportJar = async (jar: Jar) => {
   }
   const { classes, issues } = applyPatches(originals);
   const entries = new Map(await readZip(bundledJarPath(), { filter: () => true, maxBytes: MAX_CLASS_BYTES }));
+  const ownClasses = [...entries.values()].filter(isClassFile).map(parseClassFile);
   for (const { name, bytes } of classes) entries.set(`${name}.class`, bytes);
   entries.set(STATEFUL_CLASSES_ENTRY, Buffer.from(listStatefulClasses(originals.values())));
   const { writeZip } = await import("./writeZip.ts");
-  return { bytes: writeZip(entries), patchedIssues: issues, modules };
+  return {
+    bytes: writeZip(entries),
+    patchedIssues: issues,
+    modules,
+    ...checkLinkage(ownClasses, originals, issues),
+  };
+};
+
+const checkLinkage = (
+  ownClasses: readonly ClassFile[],
+  originals: ReadonlyMap<string, ClassFile>,
+  issues: readonly number[],
+) => {
+  // The probe reports a jar that does not contain a TLC at all.
+  if (!originals.has("tlc2/TLC")) return { missingMembers: [], missingForResident: [] };
+  const classes = new Map([...originals, ...ownClasses.map((file) => [file.name, file] as const)]);
+  // The filter for a bug that a build has fixed may use members that the fix removed.
+  const usedClasses = ownClasses.filter(({ name }) =>
+    PATCHES.every(({ issue, filter }) => filter.className !== name || issues.includes(issue)),
+  );
+  const residentClasses = new Set(["Resident"]);
+  for (const name of residentClasses)
+    for (const { owner } of classes.get(name)?.references() ?? [])
+      if (classes.has(owner) && !TLC_PACKAGES.test(owner)) residentClasses.add(owner);
+  const findMissing = (isResident: boolean): readonly string[] => [
+    ...new Set(
+      usedClasses
+        .filter(({ name }) => residentClasses.has(name) === isResident)
+        .flatMap((file) => findLinkageErrors(file, classes)),
+    ),
+  ];
+  return { missingMembers: findMissing(false), missingForResident: findMissing(true) };
 };
 
 let temporaryDirectory: string | undefined;

@@ -1,4 +1,4 @@
-// Reads and extends Java class files (chapter 4 of the JVM specification), as far as the patches need.
+// Reads and extends Java class files (chapter 4 of the JVM specification), as far as the support jar needs.
 
 /** A field or a method. */
 export interface Member {
@@ -9,20 +9,47 @@ export interface Member {
   readonly offset: number;
 }
 
+/** A class, or one of its members, that a class file uses. */
+export interface Reference {
+  readonly owner: string;
+  readonly member?: Pick<Member, "name" | "descriptor"> & { readonly kind: MemberKind };
+}
+
+type MemberKind = "field" | "method" | "interface method";
+
 export interface ClassFile {
   readonly bytes: Buffer;
   /** The internal name, such as `tlc2/TLC`. */
   readonly name: string;
+  readonly flags: number;
+  /** The superclass, followed by the interfaces. */
+  readonly supertypes: readonly string[];
+  readonly references: () => readonly Reference[];
   readonly fields: readonly Member[];
   readonly methods: readonly Member[];
   readonly poolEnd: number;
   readonly methodsStart: number;
 }
 
-export const ACCESS = { private: 0x2, visibility: 0x7, static: 0x8, final: 0x10, synthetic: 0x1000 } as const;
+export const ACCESS = {
+  public: 0x1,
+  private: 0x2,
+  protected: 0x4,
+  visibility: 0x7,
+  static: 0x8,
+  final: 0x10,
+  interface: 0x200,
+  synthetic: 0x1000,
+} as const;
 
 const POOL_COUNT_OFFSET = 8;
 const TAG = { text: 1, long: 5, double: 6, class: 7, method: 10, nameAndType: 12 } as const;
+
+const MEMBER_KINDS: Readonly<Partial<Record<number, MemberKind>>> = {
+  9: "field",
+  10: "method",
+  11: "interface method",
+};
 
 /** The size of a constant after its tag, indexed by the tag. A text also has the bytes that it counts. */
 const CONSTANT_SIZES = [0, 2, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2];
@@ -56,13 +83,34 @@ export const parseClassFile = (bytes: Buffer): ClassFile => {
       offset += 6 + bytes.readUInt32BE(offset + 2);
     return member;
   };
+  const classAt = (reference: number): string => textAt(constantAt(reference));
+  const readReference = (start: number): readonly Reference[] => {
+    const tag = bytes[start - 1] ?? 0;
+    if (tag === TAG.class) return [{ owner: textAt(start) }];
+    const kind = MEMBER_KINDS[tag];
+    if (kind === undefined) return [];
+    const signature = constantAt(start + 2);
+    return [
+      { owner: classAt(start), member: { kind, name: textAt(signature), descriptor: textAt(signature + 2) } },
+    ];
+  };
   const poolEnd = offset;
+  const interfaces = Array.from(
+    { length: bytes.readUInt16BE(poolEnd + 6) },
+    (_, index) => poolEnd + 8 + 2 * index,
+  );
   // Skip the flags, the class, its superclass and its interfaces.
-  offset += 8 + 2 * bytes.readUInt16BE(poolEnd + 6);
+  offset += 8 + 2 * interfaces.length;
   const fields = Array.from({ length: readCount() }, readMember);
   const methodsStart = offset;
   const methods = Array.from({ length: readCount() }, readMember);
-  return { bytes, name: textAt(constantAt(poolEnd + 2)), fields, methods, poolEnd, methodsStart };
+  return {
+    ...{ bytes, fields, methods, poolEnd, methodsStart },
+    name: classAt(poolEnd + 2),
+    flags: bytes.readUInt16BE(poolEnd),
+    supertypes: [poolEnd + 4, ...interfaces].map(classAt),
+    references: () => constants.flatMap(readReference),
+  };
 };
 
 /** A static method that replaces a value on its way into or out of an instance method. */

@@ -16,8 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ForkJoinWorkerThread;
 import javax.management.MBeanServerFactory;
-import tla2sany.drivers.SANY;
-import tla2sany.modanalyzer.SpecObj;
+import tla2sany.SANY;
 import tla2sany.xml.XMLExporter;
 import tlc2.TLC;
 import tlc2.TLCGlobals;
@@ -196,7 +195,7 @@ public final class Resident {
       String[] args = request.subList(2, request.size()).toArray(new String[0]);
       try {
         String program = request.get(1);
-        status = program.equals(CHECKER) ? check(args) : program.equals(PARSER) ? parse(args[0]) : export(args);
+        status = program.equals(CHECKER) ? check(args) : program.equals(PARSER) ? parse(args) : export(args);
       } catch (Exception error) {
         error.printStackTrace();
       }
@@ -218,8 +217,10 @@ public final class Resident {
       }
     }
 
-    private static int parse(String file) throws Exception {
-      return SANY.frontEndMain(new SpecObj(file, new SimpleFilenameToStream()), file, OUT);
+    /** SANY exits the JVM if the module has an error. Its other entry points differ between builds. */
+    private static int parse(String[] args) {
+      SANY.main(args);
+      return 0;
     }
 
     /** Runs TLC without its main method, which would exit the JVM. */

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import {
   suggestName,
   errorToString,
+  escapeCiCommands,
   pluralize,
   problemLines,
   formatTable,
@@ -73,4 +74,20 @@ test("userShell is cmd.exe on Windows, except in Git Bash", () => {
   expect(userShell("win32", {})).toBe("cmd");
   expect(userShell("win32", { MSYSTEM: "MINGW64" })).toBe("posix");
   expect(userShell("darwin", {})).toBe("posix");
+});
+
+test.each([
+  "::error::a",
+  "a\n::stop-commands::b",
+  "a\r \t::error::b",
+  "a ##[error]b",
+  "###vso[task.complete]",
+])("%j is escaped for CI services", (text) => {
+  expect(escapeCiCommands(text)).not.toMatch(/^\s*::|##\w*\[/m);
+  expect(JSON.parse(escapeCiCommands(JSON.stringify(text)))).toBe(text);
+});
+
+test("other colons and number signs are not escaped", () => {
+  const text = "std::vector\n  label:: x # y\n## Heading [1]";
+  expect(escapeCiCommands(text)).toBe(text);
 });

@@ -30,6 +30,18 @@ export const problemLines = (label: string, problem: Problem): readonly string[]
   return repair === undefined ? [head] : [head, `    try: ${repair}`];
 };
 
+/**
+ * Keeps text from being read as a command by a CI service. A file name or a message may contain a line break, and
+ * GitHub obeys a line that starts with `::`. Several services also obey `##[`, `##vso[` and the like anywhere in
+ * a line. The escapes are those of JSON, so a JSON document keeps its meaning.
+ */
+export const escapeCiCommands = (text: string): string =>
+  text.includes("::") || text.includes("##")
+    ? text
+        .replaceAll(/^((?:[^\S\r\n]|\u0085)*):(?=:)/gm, "$1\\u003a")
+        .replaceAll(/(?<=#)#(?=\w{0,20}\[)/g, "\\u0023")
+    : text;
+
 /** Formats rows as aligned columns. The first row is the header, and numbers are right-aligned. */
 export const formatTable = (rows: readonly (readonly (string | number)[])[]): readonly string[] => {
   const widths = (rows[0] ?? []).map((_, column) =>

@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { readFileStart, packageFile } from "../../files.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
+import { escapeCiCommands } from "../../text.ts";
 import { check, type CheckOptions } from "./index.ts";
 
 /** The environment variable that tells vitest's workers which directory to record traces in. */
@@ -96,5 +97,7 @@ const readTestName = async (file: string): Promise<string> => {
 };
 
 const printLines = (lines: readonly string[]): void => {
-  process.stdout.write(["", " tla-conformance", ...lines.map((line) => ` ${line}`), "", ""].join("\n"));
+  process.stdout.write(
+    ["", " tla-conformance", ...lines.map((line) => ` ${escapeCiCommands(line)}`), "", ""].join("\n"),
+  );
 };

@@ -19,7 +19,7 @@ import { packageFile, packageVersion } from "../../files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
-import { problemLines, suggestName, errorToString } from "../../text.ts";
+import { escapeCiCommands, problemLines, suggestName, errorToString } from "../../text.ts";
 import type { Problem } from "../../../traces/problem.ts";
 
 /**
@@ -40,7 +40,7 @@ export const runCommandLine = async (): Promise<void> => {
     .exitOverride()
     .configureOutput({
       writeOut: (text) => process.stdout.write(adaptToInstallation(text)),
-      writeErr: (text) => process.stderr.write(adaptToInstallation(text)),
+      writeErr: (text) => process.stderr.write(escapeCiCommands(adaptToInstallation(text))),
     })
     .showHelpAfterError("(run tla-conformance --help for usage)")
     .addHelpText("after", EXAMPLES);
@@ -111,7 +111,7 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
     restoreStdout();
     const { text, writeErrors } = await runReporters(result, options);
     if (options.json === true) writeErrors.forEach(writeError);
-    await print(options.json === true ? JSON.stringify(result.json, null, 2) : text);
+    await print(options.json === true ? escapeCiCommands(JSON.stringify(result.json, null, 2)) : text);
     activeOptions = null;
     process.exit(writeErrors.length > 0 ? EXIT_CODES.tool : result.exitCode);
   } finally {
@@ -251,7 +251,7 @@ export const createProgress = (output: Output) => {
   return {
     show: (text: string): void => {
       const line = `[${((performance.now() - startTime) / 1000).toFixed(1).padStart(5)} s] ${text}`;
-      if (!isTerminal) output.write(`${line.trimEnd()}\n`);
+      if (!isTerminal) output.write(`${escapeCiCommands(line.trimEnd())}\n`);
       else
         output.write(ERASE_LINE + (text.endsWith("\n") ? line : line.slice(0, (output.columns ?? 80) - 1)));
     },
@@ -379,7 +379,7 @@ const confirm = async (question: string): Promise<boolean | null> => {
 /** Writes a line synchronously, which also works in the exit handler. */
 const writeLineSync = (descriptor: number, text: string): void => {
   try {
-    writeSync(descriptor, `${text}\n`);
+    writeSync(descriptor, `${escapeCiCommands(text)}\n`);
   } catch {
     // The stream is closed, so there is nowhere to report the error.
   }

@@ -4,7 +4,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { findConfig } from "../config/project.ts";
 import { makeDirectory, replaceFile } from "../../files.ts";
 import type { Reporter } from "../../report/reporter.ts";
-import { problemLines } from "../../text.ts";
+import { escapeCiCommands, problemLines } from "../../text.ts";
 import { blobReporters, mergeHintLines } from "../session/blob.ts";
 import { errorReason, type CommandResult, type CommonOptions } from "../session/options.ts";
 import type { createReportFormatter } from "../session/reportFormats.ts";
@@ -51,15 +51,15 @@ export const writeReports = async (
     ? activeReporters
     : [...activeReporters, { name: "html", file: htmlFile } as const]) {
     const text = name === "text" ? plainText(result) : await (await getFormatter()).render(name);
-    if (file === undefined) stdoutParts.push(text.toString().trimEnd());
+    if (file === undefined) stdoutParts.push(escapeForStdout(name, text.toString().trimEnd()));
     else writeErrors.push(...(await writeReportFile(file, text)));
   }
   const summary = process.env["GITHUB_STEP_SUMMARY"];
   if (isGithub && summary !== undefined && summary !== "")
     appendFileSync(summary, (await getFormatter()).summary());
   if (htmlFile !== null && writeErrors.every(({ file }) => file !== htmlFile))
-    stdoutParts.push(`report: ${htmlFile} (open it with npx tla-conformance show)`);
-  const lines = writeErrors.flatMap((problem) => problemLines("error", problem));
+    stdoutParts.push(escapeCiCommands(`report: ${htmlFile} (open it with npx tla-conformance show)`));
+  const lines = writeErrors.flatMap((problem) => problemLines("error", problem)).map(escapeCiCommands);
   return { text: [...stdoutParts, ...lines].filter((text) => text !== "").join("\n"), writeErrors };
 };
 
@@ -79,7 +79,11 @@ const readConfiguredReporters = async (
 };
 
 const plainText = (result: CommandResult): string =>
-  `${[result.text, ...mergeHintLines(result)].join("\n")}\n`;
+  escapeCiCommands(`${[result.text, ...mergeHintLines(result)].join("\n")}\n`);
+
+/** The github format consists of commands, and escapes its own text. A page has CSS such as `::before`. */
+const escapeForStdout = (format: Reporter["name"], text: string): string =>
+  format === "github" || format === "html" ? text : escapeCiCommands(text);
 
 /**
  * Writes a report file. Returns a problem instead of throwing, so that the remaining reports are still

@@ -4,6 +4,7 @@ import path from "node:path";
 import { watch } from "chokidar";
 import { execaNode } from "execa";
 import { tryOrNull, isInside } from "../../files.ts";
+import { escapeCiCommands } from "../../text.ts";
 import { findConfig } from "../config/project.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { type CommonOptions } from "../session/options.ts";
@@ -94,7 +95,7 @@ const createChangeDebouncer = (onSettled: (files: readonly string[]) => void): (
       changes.clear();
       const names = files.slice(0, 3).map((changedFile) => path.relative(process.cwd(), changedFile));
       process.stdout.write(
-        `\n${new Date().toLocaleTimeString()}  ${names.join(", ")}${files.length > 3 ? " ..." : ""}\n`,
+        `\n${new Date().toLocaleTimeString()}  ${escapeCiCommands(names.join(", "))}${files.length > 3 ? " ..." : ""}\n`,
       );
       onSettled(files);
     }, DEBOUNCE_MS);

@@ -32,6 +32,9 @@ export interface Simulation {
 /** The time for shrinking failures, in addition to the time for finding them. */
 export const SHRINK_SECONDS = 60;
 
+/** A time budget starts with the first behaviour, which may take this much longer than the budget. */
+const WARM_UP_SECONDS = 30;
+
 /** From this many steps or seconds on, the JVM's optimizing compiler pays off. */
 const LONG_RUN = { steps: 500_000, seconds: 120 };
 
@@ -43,7 +46,8 @@ export const withSimulator = <R>(
   use: (generator: BehaviourGenerator) => Promise<R>,
 ): Promise<Result<R>> => {
   const isLongRun = seconds >= LONG_RUN.seconds || behaviours * depth >= LONG_RUN.steps;
-  const timeoutSeconds = session.timeoutSeconds && session.timeoutSeconds + seconds + SHRINK_SECONDS;
+  const timeoutSeconds =
+    session.timeoutSeconds && session.timeoutSeconds + WARM_UP_SECONDS + seconds + SHRINK_SECONDS;
   return withGenerator(spec, { ...session, isLongRun, timeoutSeconds }, use);
 };
 
@@ -64,7 +68,10 @@ export const simulate = async (
   session: GeneratorSession,
 ): Promise<Simulation> => {
   const { spec } = generator.model;
-  const deadline = performance.now() + 1000 * (request.seconds ?? session.timeoutSeconds ?? Infinity);
+  const { seconds } = request;
+  let deadline =
+    performance.now() +
+    1000 * (seconds === undefined ? (session.timeoutSeconds ?? Infinity) : seconds + WARM_UP_SECONDS);
   const isStopped = (): boolean => session.signal?.aborted === true || performance.now() >= deadline;
   const tally = createTally(generator.model, request.depth);
   const report = throttleProgress(session.progress);
@@ -73,6 +80,8 @@ export const simulate = async (
   try {
     for (const { number, walk } of requestWalks(generator, request, consumer, session.jobs)) {
       const generated = await beforeDeadline(walk, deadline);
+      if (count === 0 && generated !== null && seconds !== undefined)
+        deadline = performance.now() + 1000 * seconds;
       const behaviour =
         generated === null || isStopped() ? null : await consumer.run(generated, number, isStopped);
       wasStopped = (behaviour === null || behaviour.end === "stopped") && isStopped();

@@ -1,4 +1,6 @@
+import { randomUUID } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
+import os from "node:os";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
@@ -53,19 +55,31 @@ export const runTlc = async (job: TlcJob): Promise<TlcRun> => {
   const run = async (): Promise<TlcRun> => {
     // After Ctrl-C, no further runs are started.
     if (job.signal?.aborted === true) return { ...emptyRun(job), ended: "aborted" };
-    return withScratch((scratch) => runInScratch(scratch, job));
+    const modules = await readJobModules(job);
+    if (!canRunInResidentJvm(job, modules))
+      return withScratch((scratch) => runInJvm(job, modules, scratch, false));
+    // A resident JVM has its own directory, which it removes even if this process is killed.
+    return runInJvm(job, modules, path.join(os.tmpdir(), `tla-conformance-${randomUUID()}`), true);
   };
   return job.limiter === undefined ? run() : job.limiter(run);
 };
 
-const runInScratch = async (scratch: string, job: TlcJob): Promise<TlcRun> => {
+const runInJvm = async (
+  job: TlcJob,
+  modules: ModuleTexts,
+  scratch: string,
+  usesResidentJvm: boolean,
+): Promise<TlcRun> => {
   const startTime = performance.now();
   const { java, classArchive, outputCache } = job.toolchain;
-  const modules = await readJobModules(job);
-  const usesResidentJvm = canRunInResidentJvm(job, modules);
   const program = tlcProgram(job, scratch);
   const archive = usesResidentJvm ? undefined : await classArchive?.ensureBuilt();
-  const args = [...archiveOptions(archive), ...tlcJavaArguments(job, scratch), ...program];
+  const args = [
+    ...archiveOptions(archive),
+    `-Dtlaconformance.scratch=${scratch}`,
+    ...tlcJavaArguments(job, scratch),
+    ...program,
+  ];
   const command = [java.path, ...args];
   const cwd = path.resolve(job.workingDirectory ?? path.dirname(job.module));
   await writeFile(path.join(job.runDir, "command.txt"), commandText(command, cwd, scratch));

@@ -3,6 +3,7 @@ package conformance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import tlc2.value.impl.IntValue;
+import util.FileUtil;
 import util.ToolIO;
 
 /**
@@ -19,6 +21,13 @@ import util.ToolIO;
  * response depends only on its request, so the threads may answer in any order.
  */
 public final class SimulationServer {
+  // The JVM ends when the connection is closed. If the client was killed, nobody else removes the JVM's directory.
+  static {
+    String scratch = System.getProperty("tlaconformance.scratch");
+    if (scratch != null)
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> FileUtil.deleteDir(new File(scratch), true)));
+  }
+
   private final Socket socket;
   private final StateSpace space;
 

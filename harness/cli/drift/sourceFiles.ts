@@ -1,14 +1,24 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
 import { glob } from "tinyglobby";
+import { memoize } from "../../collections.ts";
 import { fileSize, tryOrNull } from "../../files.ts";
 import { listGitFiles, NON_SOURCE_GLOBS } from "./git.ts";
 
-/** Lists the files under a directory that belong to the project, as relative paths with forward slashes. */
-export const listProjectFiles = async (directory: string): Promise<readonly string[]> => [
-  ...new Set(
-    (await listGitFiles(directory)) ?? (await glob("**/*", { cwd: directory, ignore: NON_SOURCE_GLOBS })),
-  ),
-];
+/**
+ * Lists the files under a directory that belong to the project, as relative paths with forward slashes. A Python
+ * virtual environment may have any name, and Git does not always ignore it.
+ */
+export const listProjectFiles = async (directory: string): Promise<readonly string[]> => {
+  const files =
+    (await listGitFiles(directory)) ?? (await glob("**/*", { cwd: directory, ignore: NON_SOURCE_GLOBS }));
+  const isInEnvironment = memoize(
+    (parent: string): boolean =>
+      parent !== "." &&
+      (isInEnvironment(path.posix.dirname(parent)) || existsSync(path.join(directory, parent, "pyvenv.cfg"))),
+  );
+  return [...new Set(files)].filter((file) => !isInEnvironment(path.posix.dirname(file)));
+};
 
 const MAX_FILE_BYTES = 1 << 20;
 

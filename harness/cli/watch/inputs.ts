@@ -43,7 +43,7 @@ export const findWatchInputs = async (
   const selectedProjects = (projects.ok ? projects.value : []).map((project) =>
     driverOption?.ok === true ? { ...project, driver: driverOption.value } : project,
   );
-  const traces = args[0] === "replay" ? [] : selectedProjects.flatMap((project) => project.traces);
+  const traces = args[0] === "replay" ? [] : selectedProjects.flatMap(tracesOf);
   const { logProgramOf } = await import("../config/readConfig.ts");
   const programs = selectedProjects
     .flatMap((project) => [project.driver, logProgramOf(project)])
@@ -62,7 +62,7 @@ export const findWatchInputs = async (
     ),
     ...programs.flatMap((program) => findReferencedFiles(referencedPaths(program), program.directory)),
   ];
-  const knownInputs = [...inputs, ...selectedProjects.flatMap((project) => project.traces).map(traceInput)];
+  const knownInputs = [...inputs, ...selectedProjects.flatMap(tracesOf).map(traceInput)];
   const isData = (file: string): boolean =>
     !NON_DATA_FILES.test(file) && !knownInputs.some((input) => matchesInput(file, input));
   return [
@@ -80,6 +80,11 @@ export const findWatchInputs = async (
  * files.
  */
 const NON_DATA_FILES = /\.(?:tla|ndjson|log)$/;
+
+const tracesOf = ({ traces, mustReject = [] }: Project): readonly string[] => [
+  ...traces,
+  ...mustReject.map(({ file }) => file),
+];
 
 const sourceInput = (location: string): WatchInput => ({ location: path.resolve(location), isSource: true });
 

@@ -201,6 +201,9 @@ describe("fromHistory", () => {
         { events: EXPECTED_EVENTS.slice(0, 2), gap: 4 },
       ]);
     expect(await readRunsFromLines(["{:process 7, :ty", ...EDN_LINES])).toMatchObject([{ gap: 2 }]);
+    expect(await readRunsFromLines(["INFO {:a 1", ` ${invokeCas}`, ...EDN_LINES])).toMatchObject([
+      { gap: 3 },
+    ]);
   });
 
   describe("with a lost record", () => {

@@ -67,7 +67,11 @@ export const createEntryParser = (): ((record: unknown) => readonly ParseResult[
   return (record) => {
     if (typeof record !== "string") return parseJsonRecord(record);
     if (format === undefined) {
-      if (isInPrintedMap && /^\s/.test(record) && !ENTRY_START.test(record)) return [];
+      if (isInPrintedMap && /^\s/.test(record) && !ENTRY_START.test(record)) {
+        // If the history turns out to consist of maps, this line may have been one of them.
+        hasTruncatedMap ||= record.includes(":process");
+        return [];
+      }
       isInPrintedMap ||= opensPrintedMap(record);
       isLog ||= !isEdnMapAt(record, 0) && LOG_LINE.test(record);
     }

@@ -8,6 +8,7 @@ test.runIf(toolchain.ok)("names a constant only if it excludes a logged value", 
     { args: { q: [] }, state: { past: [{ who: { "#set": ["zoe"] } }] } },
     { args: { q: [], n: 3 } },
     { args: { g: { "#set": ["a"] }, q: [] }, state: { group: { "#set": ["b"] } } },
+    { args: { q: [], n: "1" } },
   ].map((event, index) => ({ name: String(index), events: [{ action: "Meet", ...event }] }));
   const { report } = await validateFixture(traces, "Groups", { includeLikelyCauses: false });
   expect(report.traces.map(({ divergence }) => divergence?.limitingConstants)).toEqual([
@@ -15,5 +16,7 @@ test.runIf(toolchain.ok)("names a constant only if it excludes a logged value", 
     ["Person"],
     ["Max"],
     undefined,
+    undefined,
   ]);
+  expect(report.traces.at(-1)?.divergence?.typeHint).toMatch(/^Meet.n at line 2 is the string "1"/);
 });

@@ -20,17 +20,24 @@ export const withLimitingConstants = (
 ): Divergence => {
   // The report has its own hints for the keys of a variable.
   const hasOtherState = divergence.why.some(({ kind }) => kind === "state");
-  const mismatch = findTypeMismatches({ file, header, events }, matched, spec).find(
-    ({ isConvertible, isKey }) => isConvertible && !(isKey && hasOtherState),
+  const mismatches = findTypeMismatches({ file, header, events }, matched, spec).filter(
+    ({ isMixed, isKey }) => !isMixed && !(isKey && hasOtherState),
   );
-  const hinted = mismatch ? { ...divergence, typeHint: mismatch.hint } : divergence;
-  if (mismatch?.isInEvent === true) return hinted;
+  const convertible = mismatches.find(({ isConvertible }) => isConvertible);
+  if (convertible?.isInEvent === true) return { ...divergence, typeHint: convertible.hint };
   const names = new Set([
     ...divergence.why.flatMap((reason) => constantsOfDomain(reason, spec)),
     ...setsLackingValue({ file, header, events: events.slice(matched, matched + 1) }, spec),
   ]);
   const limitingConstants = [...names].filter((name) => header.constants?.[name] === undefined).sort();
-  return limitingConstants.length === 0 ? hinted : { ...hinted, limitingConstants };
+  // An id such as a UUID is not in Nat.
+  const isOutsideDomain = limitingConstants.length === 0 && divergence.why[0]?.kind === "disabled";
+  const mismatch = convertible ?? mismatches.find(({ isInEvent }) => isInEvent && isOutsideDomain);
+  return {
+    ...divergence,
+    ...(mismatch && { typeHint: mismatch.hint }),
+    ...(limitingConstants.length > 0 && { limitingConstants }),
+  };
 };
 
 /** Returns the constants that define a domain such as `1..N`, unless the domain also depends on the state. */

@@ -11,8 +11,10 @@ export const withTypeHint = (
   spec: LoadedSpec,
 ): TraceOutcome => {
   const { report } = outcome;
-  const [mismatch] =
-    report.cause === "evaluation" ? findTypeMismatches(trace, Math.max(0, matched), spec) : [];
+  if (report.cause !== "evaluation") return outcome;
+  const isComparison = /Attempted to (?:check equality|compare)/.test(report.reason ?? "");
+  const mismatches = findTypeMismatches(trace, Math.max(0, matched), spec);
+  const mismatch = mismatches.find(({ isMixed }) => !isMixed) ?? (isComparison ? mismatches[0] : undefined);
   if (mismatch === undefined) return outcome;
   return { ...outcome, report: { ...report, reason: `${report.reason ?? ""}; ${mismatch.hint}` } };
 };

@@ -8,7 +8,7 @@ import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { Choice, ValueFlow } from "./valueFlow.ts";
 
 /** A choice that a run may make without logging its result. */
-export interface FreeChoice extends Choice {
+interface FreeChoice extends Choice {
   /** Whether the spec also tests that the choice is possible, as in `~ENABLED A`. */
   readonly isTested: boolean;
 }

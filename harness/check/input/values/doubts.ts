@@ -1,17 +1,22 @@
-import type { Trace } from "../../../../traces/format/trace.ts";
+import type { LocatedEvent, Trace } from "../../../../traces/format/trace.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import type { FreeChoice } from "./choices.ts";
+import { findFreeChoices } from "./choices.ts";
 import { atomText, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, type MappingPlan } from "./mappingPlan.ts";
 import { distanceClasses, sourceOf, type MappedClass } from "./mappingProblems.ts";
 import { numbersOf, type ValueClass } from "./valueClass.ts";
 
+type Location = Pick<LocatedEvent, "file" | "line">;
+
+const indexOf = ({ file, line }: Location, events: readonly LocatedEvent[]): number =>
+  events.findLastIndex((located) => located.line === line && located.file === file);
+
 /**
  * Returns why a mapping may have caused a verdict, or undefined if the verdict holds for the logged values. The
  * argument is the diverging event, or null if the run conforms.
  */
-export type Doubt = (divergence: Pick<Trace["events"][number], "file" | "line"> | null) => string | undefined;
+export type Doubt = (divergence: Location | null) => string | undefined;
 
 /**
  * If no gap between ranks is wider than in the log, each behaviour on ranks corresponds to one on the logged values,
@@ -22,7 +27,8 @@ export type Doubt = (divergence: Pick<Trace["events"][number], "file" | "line"> 
  */
 export const doubtOfChoices = (
   mapped: MappedClass,
-  choices: readonly FreeChoice[],
+  trace: Trace,
+  plan: MappingPlan,
   spec: LoadedSpec,
 ): Doubt => {
   const { valueClass, mapping, translation } = mapped;
@@ -30,7 +36,11 @@ export const doubtOfChoices = (
   const hasArbitraryOrder = translation.unsafeUses.includes("order") && translation.replacements.size > 1;
   return (divergence) => {
     const [isExposed, isExposedByTest] = divergence ? [isShortened, isWidened] : [isWidened, isShortened];
-    const choice = choices.find(({ variable, element, isTested }) =>
+    // Later events cannot cause a mismatch, unless they may have happened earlier.
+    const isOrdered = trace.order === undefined && trace.afterLeadingGap === undefined;
+    const end = divergence && isOrdered ? indexOf(divergence, trace.events) : -1;
+    const prefix = end < 0 ? trace : { ...trace, events: trace.events.slice(0, end + 1) };
+    const choice = findFreeChoices(prefix, plan.flow, spec).find(({ variable, element, isTested }) =>
       variable === undefined
         ? divergence !== null && hasArbitraryOrder && contains(element, valueClass)
         : element.root === valueClass && (isExposed || (isTested && isExposedByTest)),
@@ -38,10 +48,10 @@ export const doubtOfChoices = (
     if (choice === undefined) return undefined;
     const { at } = choice.expression;
     const source = `${sourceOf(at, spec)} (${at.module}.tla:${at.line})`;
-    const prefix = `${describeMapping(mapping)} in values could change the verdict (CFG065)`;
+    const cause = `${describeMapping(mapping)} in values could change the verdict (CFG065)`;
     return choice.variable === undefined
-      ? `${prefix}: ids have no order, so ${source} could pick another one. Use \\E in place of CHOOSE, or "order" if the program picks the smallest`
-      : `${prefix}: it does not preserve how many values ${source} can choose from. Log ${choice.variable.name}, or use "offset"`;
+      ? `${cause}: ids have no order, so ${source} could pick another one. Use \\E in place of CHOOSE, or "order" if the program picks the smallest`
+      : `${cause}: it does not preserve how many values ${source} can choose from. Log ${choice.variable.name}, or use "offset"`;
   };
 };
 
@@ -84,12 +94,12 @@ export const doubtOfRounding =
 
 const latestValues = (
   valueClass: ValueClass,
-  { file, line }: NonNullable<Parameters<Doubt>[0]>,
+  divergence: Location,
   trace: Trace,
   plan: MappingPlan,
 ): ReadonlySet<string> => {
   const events = [...trace.events, ...(trace.afterLeadingGap?.events ?? [])];
-  const end = events.findLastIndex((located) => located.line === line && located.file === file);
+  const end = indexOf(divergence, events);
   const texts = new Set<string>();
   const replace = (atom: Atom, site: Site): Atom => {
     if (site.valueClass?.root === valueClass) texts.add(atomText(atom));

@@ -254,6 +254,7 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
         ),
       ],
       ["inconclusive", [split(BIG), { action: "Fence", args: { token: 0 } }]],
+      ["diverges", [...calls("Fence.token", 0), split(BIG)]],
       ["conforms", [...issued, ...calls("Elect.leader", BIG)]],
       ["inconclusive", [...issued, ...calls("Elect.leader", BIG + 1n)]],
       ["inconclusive", [...calls("Take.t", BIG), { gap: "Take: t is 0.5: TLA+ has integers only" } as Event]],

@@ -83,7 +83,7 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
     [...translation.replacements].some(([text, replacement]) => text !== String(replacement)),
   );
   const doubts = [...changed].flatMap((mappedClass) => [
-    doubtOfChoices(mappedClass, choices, spec),
+    doubtOfChoices(mappedClass, trace, plan, spec),
     doubtOfRounding(mappedClass, trace, plan),
   ]);
   return success({

@@ -12,6 +12,8 @@ export interface TypeMismatch {
   readonly isInEvent: boolean;
   /** Whether it is only written as another type, like "3" for 3, as opposed to a UUID where the spec has 0. */
   readonly isConvertible: boolean;
+  /** Whether the spec has the value's type there too, which is an error only if TLC compares the two. */
+  readonly isMixed: boolean;
   readonly isKey: boolean;
   /** Names the value, and says how to correct it. */
   readonly hint: string;
@@ -59,8 +61,10 @@ export const findTypeMismatches = (
   return [...inEvent, ...atomsOf(events), ...inConstants].flatMap((logged) => {
     const { value, site } = logged;
     const types = site.valueClass ? expectedTypes(site.valueClass) : [];
-    if (types[0] === undefined || types.includes(typeOf(value))) return [];
-    const reading = readingsOf(value).find((type) => types.includes(type));
+    // With `\E id \in STRING` and 0 for "none", the spec itself has both types.
+    const isMixed = typeof value === "string" && types.includes("string") && types.includes("number");
+    if (types[0] === undefined || (types.includes(typeOf(value)) && !isMixed)) return [];
+    const reading = isMixed ? undefined : readingsOf(value).find((type) => types.includes(type));
     const text =
       typeof value === "string"
         ? excerpt(value)
@@ -70,10 +74,11 @@ export const findTypeMismatches = (
     const where = inConstants.includes(logged)
       ? ""
       : ` at ${site.file === file ? "line " : `${site.file}:`}${site.line}`;
-    const advice = reading ? CONVERSIONS[reading] : adviceForIds(site, types[0], plan.value);
+    const advice = reading ? CONVERSIONS[reading] : adviceForIds(site, types, plan.value);
     return {
       isInEvent: inEvent.includes(logged),
       isConvertible: reading !== undefined,
+      isMixed,
       isKey: site.place.endsWith("[key]"),
       hint: `${site.place}${where} is the ${typeOf(value)} ${text}, but the spec has a ${reading ?? types[0]} there. ${advice}`,
     };
@@ -99,9 +104,13 @@ const CONVERSIONS: Readonly<Record<AtomType, string>> = {
   string: "Log it in quotes, or convert it in fromLog with String(value).",
 };
 
-const adviceForIds = ({ place, valueClass }: Site, expected: AtomType, { mappings }: MappingPlan): string => {
-  if (expected !== "number") return "Convert it in the program or in fromLog.";
-  return valueClass && mappings.has(valueClass.root)
+const adviceForIds = (
+  { place, valueClass }: Site,
+  expected: readonly AtomType[],
+  { mappings }: MappingPlan,
+): string => {
+  if (!expected.includes("number")) return "Convert it in the program or in fromLog.";
+  return expected.includes("string") || (valueClass && mappings.has(valueClass.root))
     ? 'In the spec, use a model value for "none" in place of a number.'
-    : `Add this to the config file (see docs/values.md): "values": { ${describeMapping({ place, rule: suggestRule(valueClass) })} }`;
+    : `If it is an id, add this to the config file (see docs/values.md): "values": { ${describeMapping({ place, rule: suggestRule(valueClass) })} }`;
 };

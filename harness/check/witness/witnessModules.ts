@@ -4,7 +4,7 @@ import { isConjunction, isDisjunction, collectReachable, type Expression } from 
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { hasEncodedText } from "../../spec/moduleText.ts";
 import { uncheckedPartsOf } from "../../spec/monitors.ts";
-import { propertiesOf } from "../../spec/properties.ts";
+import { propertiesOf, restrictionsOf } from "../../spec/properties.ts";
 import { unqualifiedName } from "../../spec/scope.ts";
 import { definingModule } from "../../spec/specModel.ts";
 import { entriesOf, fromItf, childValues, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
@@ -332,9 +332,15 @@ const logChecks = ({ entries, names: { nameFor } }: Context): Checks => {
 const propertyChecks = ({ spec: { cfg, model }, names }: Context): Checks => {
   const checks: Check[] = [];
   const uncheckedNames: string[] = [];
-  for (const name of new Set([...cfg.invariants, ...cfg.properties])) {
+  const { state: restrictions, temporal: history } = restrictionsOf(cfg, model);
+  const restricting = [...restrictions, ...history].map(({ name }) => name);
+  for (const name of new Set([...cfg.invariants, ...cfg.properties, ...restricting])) {
     const isInvariant = cfg.invariants.includes(name);
-    const singleProperty = { invariants: isInvariant ? [name] : [], properties: isInvariant ? [] : [name] };
+    const singleProperty = {
+      invariants: isInvariant ? [name] : [],
+      properties: cfg.properties.includes(name) && !isInvariant ? [name] : [],
+      specification: name === cfg.specification ? name : null,
+    };
     const { initial, state, step, liveness, temporal } = propertiesOf({ ...cfg, ...singleProperty }, model);
     const isSupported = uncheckedPartsOf({ ...cfg, ...singleProperty }, model).unsupported.length === 0;
     const body = name.includes("!") ? undefined : model.exported.get(name)?.body;

@@ -1,4 +1,5 @@
 import { memoize } from "../../../collections.ts";
+import { restrictionExpressions } from "../../../spec/behaviour.ts";
 import {
   collectReachable,
   fieldsOf,
@@ -77,7 +78,7 @@ export class ValueFlow {
     const { behaviour, cfg, model } = spec;
     for (const { uid, name } of model.variables)
       this.#variables.set(this.symbol(uid), { name, isPrimed: false });
-    this.formulas.push(...behaviour.initConjuncts, behaviour.next);
+    this.formulas.push(...behaviour.initConjuncts, behaviour.next, ...restrictionExpressions(spec));
     for (const formula of this.formulas) this.#infer(formula, ROOT);
     for (const name of [...cfg.invariants, ...cfg.properties]) this.named(name);
   }

@@ -182,7 +182,14 @@ export interface SearchReport {
    * not.
    */
   readonly reductions: readonly (
-    "counting" | "partial-order" | "partitioning" | "read-only" | "relaxation" | "subsumption" | "symmetry"
+    | "counting"
+    | "eager"
+    | "partial-order"
+    | "partitioning"
+    | "read-only"
+    | "relaxation"
+    | "subsumption"
+    | "symmetry"
   )[];
   /** The number of times the search tried an event, or the silent steps, in some state. */
   readonly moves: number;

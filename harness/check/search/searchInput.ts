@@ -1,5 +1,7 @@
 import { createNumbering } from "../../collections.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
+import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
 import { isInitialStep, type ExpandedStep } from "../input/composition.ts";
 import {
@@ -70,6 +72,7 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
   const footprintTexts = footprints.items.map((footprint) => encodeList(footprint.map(serializeAccess)));
   return [
     Math.ceil(Math.min(2e9, 1000 * timeoutSeconds)),
+    serializeChoiceSettings(spec),
     ...[!isImpure(spec), dependsOnSearch, wantsStates, plan !== undefined, plan?.isExplicit === true].map(
       Number,
     ),
@@ -88,6 +91,14 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
     encodeLines(footprintTexts),
     encodeLines(runs),
   ].join("\n");
+};
+
+/** Returns what ChoiceSites.java needs: the names in the cfg, and the definitions that the cfg replaces by values. */
+const serializeChoiceSettings = (spec: LoadedSpec): string => {
+  const bodies = [...spec.model.definitions.values()].map(({ body }) => body);
+  if (isImpure(spec) || !mayExposeNameOrder(bodies, spec.model)) return "0";
+  const assigned = spec.cfg.constants.flatMap(({ kind, name }) => (kind === "value" ? name : []));
+  return [1, ...[spec.cfg.names, assigned].map((names) => tupleText(names.map(stringLiteral)))].join(" ");
 };
 
 /**

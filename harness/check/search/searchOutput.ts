@@ -51,6 +51,7 @@ export interface SearchOutput {
    * occurrences.
    */
   readonly cycles?: readonly (readonly [event: number, actions: readonly number[]])[];
+  readonly nameOrder?: SegmentResult["nameOrder"];
   /** The number of states visited per event, for the slow-search warning. */
   readonly width?: StateCounts;
   /** The branches of each step on the path, if coverage is measured. */
@@ -208,6 +209,9 @@ const propertyNames = (indexes: readonly number[], spec: LoadedSpec): readonly s
   ...new Set(indexes.flatMap((index) => searchProperties(spec)[index]?.name ?? [])),
 ];
 
+/** Matches the names that can be written in a cfg without escaping. */
+const PLAIN_NAME = /^[ !#-[\]-_a-~]{1,1000}$/;
+
 /** Returns the result for the matched path, with `next` as the event that follows it. */
 const pathResult = (
   output: SearchOutput,
@@ -256,6 +260,7 @@ const pathResult = (
     ),
     stuttering: (output.stuttering ?? []).filter((event) => event !== initialEvent).length,
     ...(branches && { branches }),
+    ...(output.nameOrder && { nameOrder: output.nameOrder.filter((name) => PLAIN_NAME.test(name)) }),
     ...(prefixStates && {
       prefixStates: { matched: stepCount(prefixStates.events), states: prefixStates.states },
     }),

@@ -60,6 +60,8 @@ export interface SegmentResult {
   readonly finalStates: readonly State[];
   /** The matching behaviour, if requested. It is empty if a state is too large to parse. */
   readonly witness?: readonly WitnessStep[];
+  /** An order of logged names in which plain TLC makes the same choices as the matched steps, as far as possible. */
+  readonly nameOrder?: readonly string[];
   /** The branches of the spec that the matched steps take, if requested. */
   readonly branches?: readonly EventBranches[];
   /** The warning (INC071) that lists the unlogged values, if they made the search slow. */

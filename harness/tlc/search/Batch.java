@@ -45,6 +45,9 @@ public final class Batch {
   /** The reductions that have pruned anything in the current run. */
   final Set<String> reductions = new TreeSet<>();
   final Watchdog watchdog;
+  final Choices choices = new Choices();
+  /** Whether the spec has expressions that may make open choices. */
+  final boolean mayChoose;
 
   private final Input in;
   private final List<Property> properties = new ArrayList<>();
@@ -60,6 +63,8 @@ public final class Batch {
     in = new Input(
         Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")), (RecordValue) module.constant("Conf_Names"));
     watchdog = new Watchdog(mark.replace("\"", ""), in.number());
+    mayChoose = in.flag();
+    if (mayChoose) new ChoiceSites(module.tool, choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
     isPure = in.flag();
     countsLevels = in.flag();
     wantsStates = in.flag();
@@ -99,7 +104,7 @@ public final class Batch {
   private void searchAll() {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number(); number < count; number++) {
-      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties);
+      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, true);
       run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
       unverified = null;
@@ -136,6 +141,12 @@ public final class Batch {
   private Result decide(Evaluator evaluator) {
     Search first = new Search(run, evaluator, new Candidates(run, this, 0, null));
     boolean hasAlternatives = !run.continues && !run.everyOrder && (hasSilent || !run.hasOneOrder());
+    if (mayChoose && evaluator.keepsChoices && !run.continues && !run.everyOrder
+        && first.advance(firstPassBudget) == Status.OPEN && choices.haveMattered) {
+      // States that differ only in their choices coincide in this relaxation, and its refutation is valid.
+      Result relaxed = decide(new Evaluator(this, properties, false));
+      if (relaxed.isRefutation) return relaxed;
+    }
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
       try {
         // Coverage also reports the branches that other matching states could take.

@@ -53,7 +53,7 @@ final class Candidates {
     // bound.
     for (Event event : cut.candidates)
       if (event.is(Event.READ_ONLY) && !batch.hasSilent && !event.is(Event.INDETERMINATE) && event.kinds.length == 1
-          && !search.successors(node, event, 0).isEmpty()) {
+          && search.successors(node, event, 0).contains(node.state)) {
         if (cut.candidates.length > 1 || cut.invoked != null) applied(READ_ONLY);
         node.isDecided = true;
         return new Event[] {event};

@@ -9,63 +9,110 @@ import java.util.Set;
 import tlc2.util.FP64;
 import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueVec;
 
 /** The cells of a value, as stepAccesses.ts defines them: the elements of a set, or the entries of a function. */
 final class Cells {
-  private final boolean isSet;
-  /** The key and the value of each cell, by the fingerprint of the key. An element is its own value. */
-  private final Map<Long, Value[]> entries = new LinkedHashMap<>();
+  final boolean isSet;
+  /** An element of a set is both a key and its value. */
+  final Value[] keys, values;
 
-  private Cells(boolean isSet, Value[] keys, Value[] values) {
+  Cells(boolean isSet, Value[] keys, Value[] values) {
     this.isSet = isSet;
-    for (int i = 0; i < keys.length; i++) entries.put(keys[i].fingerPrint(FP64.New()), new Value[] {keys[i], values[i]});
+    this.keys = keys;
+    this.values = values;
   }
 
-  /** Returns null for a scalar. */
+  /** Returns the cells in TLC's order, or null for a scalar. */
   static Cells of(Value value) {
     if (value instanceof Enumerable) {
-      ValueVec vector = ((SetEnumValue) value.toSetEnum()).elems;
-      Value[] elements = new Value[vector.size()];
-      for (int i = 0; i < elements.length; i++) elements[i] = vector.elementAt(i);
+      SetEnumValue set = (SetEnumValue) value.toSetEnum();
+      set.normalize();
+      Value[] elements = new Value[set.elems.size()];
+      for (int i = 0; i < elements.length; i++) elements[i] = set.elems.elementAt(i);
       return new Cells(true, elements, elements);
     }
     FcnRcdValue function = (FcnRcdValue) value.toFcnRcd();
     if (function == null) return null;
+    function.normalize();
     return new Cells(false, function.getDomainAsValues(), function.values);
+  }
+
+  /** If `keepsOrder` is set, the value is only fit for printing. */
+  Value toValue(boolean keepsOrder) {
+    return isSet ? new SetEnumValue(keys, keepsOrder) : new FcnRcdValue(keys, values, keepsOrder);
+  }
+
+  /** Returns the text of a string or a model value, and null for any other value. */
+  static String nameOf(Value value) {
+    if (value instanceof StringValue) return ((StringValue) value).val.toString();
+    return value instanceof ModelValue ? value.toString() : null;
+  }
+
+  static List<String> namesIn(Value value) {
+    if (nameOf(value) != null) return List.of(nameOf(value));
+    List<String> names = new ArrayList<>();
+    Cells cells = of(value);
+    for (int i = 0; cells != null && i < cells.keys.length; i++) {
+      names.addAll(namesIn(cells.keys[i]));
+      if (!cells.isSet) names.addAll(namesIn(cells.values[i]));
+    }
+    return names;
+  }
+
+  /** Unlike a fingerprint, this hash is the same in every TLC run, whatever its order of names. */
+  static long hash(Value value) {
+    Cells cells = of(value);
+    long hash = cells != null ? (cells.isSet ? 1 : 2) : value instanceof StringValue ? 3 : 4;
+    if (cells == null) {
+      String text = nameOf(value) == null ? value.toString() : nameOf(value);
+      for (int i = 0; i < text.length(); i++) hash = mix(hash) + text.charAt(i);
+    } else
+      for (int i = 0; i < cells.keys.length; i++)
+        hash += mix(mix(hash(cells.keys[i])) + (cells.isSet ? 0 : hash(cells.values[i])));
+    return mix(hash);
+  }
+
+  static long mix(long hash) {
+    hash = (hash ^ (hash >>> 31)) * 0x9E3779B97F4A7C15L;
+    return hash ^ (hash >>> 29);
   }
 
   /** Reverts the cells that changed from `before` to `after`. Returns null if `current` has other values in them. */
   static Value undo(Value current, Value before, Value after) {
-    Cells result = of(current), from = of(before), to = of(after);
-    if (result == null || from == null || to == null || from.isSet != result.isSet || to.isSet != result.isSet)
+    Cells cells = of(current), first = of(before), second = of(after);
+    if (cells == null || first == null || second == null || first.isSet != cells.isSet || second.isSet != cells.isSet)
       return null;
-    Set<Long> keys = new LinkedHashSet<>(from.entries.keySet());
-    keys.addAll(to.entries.keySet());
+    Map<Long, Value[]> result = cells.byKey(), from = first.byKey(), to = second.byKey();
+    Set<Long> keys = new LinkedHashSet<>(from.keySet());
+    keys.addAll(to.keySet());
     for (Long key : keys) {
-      if (from.agreesWith(to, key)) continue;
-      if (!result.agreesWith(to, key)) return null;
-      if (from.entries.containsKey(key)) result.entries.put(key, from.entries.get(key));
-      else result.entries.remove(key);
+      if (areEqual(from.get(key), to.get(key))) continue;
+      if (!areEqual(result.get(key), to.get(key))) return null;
+      if (from.containsKey(key)) result.put(key, from.get(key));
+      else result.remove(key);
     }
-    return result.toValue();
+    Cells undone = new Cells(cells.isSet, new Value[result.size()], new Value[result.size()]);
+    int index = 0;
+    for (Value[] cell : result.values()) {
+      undone.keys[index] = cell[0];
+      undone.values[index++] = cell[1];
+    }
+    return undone.toValue(false);
   }
 
-  private boolean agreesWith(Cells other, Long key) {
-    Value[] left = entries.get(key), right = other.entries.get(key);
+  /** The key and the value of each cell, by the fingerprint of the key. */
+  private Map<Long, Value[]> byKey() {
+    Map<Long, Value[]> cells = new LinkedHashMap<>();
+    for (int i = 0; i < keys.length; i++) cells.put(keys[i].fingerPrint(FP64.New()), new Value[] {keys[i], values[i]});
+    return cells;
+  }
+
+  private static boolean areEqual(Value[] left, Value[] right) {
     if (left == null || right == null) return left == right;
     return left[1] == right[1] || left[1].fingerPrint(FP64.New()) == right[1].fingerPrint(FP64.New());
-  }
-
-  private Value toValue() {
-    List<Value[]> cells = new ArrayList<>(entries.values());
-    Value[] keys = new Value[cells.size()], values = new Value[keys.length];
-    for (int i = 0; i < keys.length; i++) {
-      keys[i] = cells.get(i)[0];
-      values[i] = cells.get(i)[1];
-    }
-    return isSet ? new SetEnumValue(keys, false) : new FcnRcdValue(keys, values, false);
   }
 }

@@ -70,7 +70,7 @@ final class EagerEvents {
       if (kindOf(event) != Kind.SHARED && !followsOpenEvent(event, node.cut)) {
         Set<State> outcomes = search.outcomes(node, event);
         if (outcomes.isEmpty()) continue;
-        if (outcomes.size() == 1) {
+        if (outcomes.size() == 1 && outcomes.iterator().next().hasChoicesOf(node.state)) {
           effects.putIfAbsent(event, new ArrayList<>());
           effects.get(event).add(new State[] {node.state, outcomes.iterator().next()});
           node.isDecided = search.candidates.applied(Candidates.EAGER);

@@ -1,7 +1,9 @@
 package conformance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,20 @@ public final class Evaluator {
     /** The variables, and then the monitors. */
     Value[] values;
     long[] fingerprints;
+    /** The open choices without which the state would not have been reached, or null. */
+    Choice choices;
+
+    boolean hasChoicesOf(State other) {
+      return choices == null ? other.choices == null : other.choices != null && choices.hash == other.choices.hash;
+    }
+
+    /** The text from which the next segment starts. */
+    String toStart() {
+      if (choices == null) return toString();
+      Value[] parts = Arrays.copyOf(values, values.length + 1);
+      parts[values.length] = choices.toValue();
+      return new TupleValue(parts).toString();
+    }
 
     @Override
     public String toString() {
@@ -43,6 +59,23 @@ public final class Evaluator {
     Set<Integer> violated;
     /** If this is set, states may be missing. */
     SearchModule.Failure failure;
+    /** Whether the evaluation made an open choice. */
+    boolean hasChoice;
+
+    /** Adds a state with the label and the branches of a state of another result. */
+    void add(State state, Successors other, int index) {
+      states.add(state);
+      if (other.labels != null && labels == null) labels = new ArrayList<>();
+      if (other.labels != null) labels.add(other.labels.get(index));
+      if (other.branches != null && branches == null) branches = new ArrayList<>();
+      if (other.branches != null) branches.add(other.branches.get(index));
+    }
+
+    void addObstaclesOf(Successors other) {
+      if (other.failure != null) failure = other.failure;
+      if (other.violated != null && violated == null) violated = new LinkedHashSet<>();
+      if (other.violated != null) violated.addAll(other.violated);
+    }
   }
 
   static final class Property {
@@ -66,19 +99,25 @@ public final class Evaluator {
   private static final String[] ACTIONS = {
       "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_TakeSilently", "Conf_RelevantSilent"};
 
+  /** The combinations of open choices that one evaluation may have: the orders of seven elements. */
+  private static final int MOST_COMBINATIONS = 5_040;
+
   /** The labels of the silent steps that TLC is generating. */
   private static List<Value> labels;
   private static Value latestLabel;
 
   final Batch batch;
   final List<Property> properties;
+  /** Whether states remember their open choices. If not, only a refutation is meaningful. */
+  final boolean keepsChoices;
   private final SearchModule module;
   private final Map<Long, State> states = new HashMap<>();
   private final Map<Long, Successors> cache = new HashMap<>();
   private Evaluator withoutProperties;
 
-  Evaluator(Batch batch, List<Property> properties) {
+  Evaluator(Batch batch, List<Property> properties, boolean keepsChoices) {
     this.batch = batch;
+    this.keepsChoices = keepsChoices;
     this.properties = properties;
     module = batch.module;
   }
@@ -90,7 +129,8 @@ public final class Evaluator {
   }
 
   Evaluator withoutProperties() {
-    if (withoutProperties == null) withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of());
+    if (withoutProperties == null)
+      withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of(), keepsChoices);
     return withoutProperties;
   }
 
@@ -103,12 +143,10 @@ public final class Evaluator {
   Successors initial(int first, Value[] starts) {
     if (starts.length == 0) return evaluate(null, null, IntValue.gen(first), ~((long) first));
     Successors result = new Successors();
-    result.labels = new ArrayList<>();
     for (Value start : starts) {
-      Value[] values = ((TupleValue) start).elems;
-      TLCState state = TLCState.Empty.createEmpty();
-      for (int i = 0; i < batch.variables.length; i++) state = state.bind(batch.variables[i], values[i]);
-      if (add(result, null, state, values)) result.labels.add(start);
+      Successors restored = withAllChoices(null, null, start, ((TupleValue) start).elems);
+      result.addObstaclesOf(restored);
+      for (int i = 0; i < restored.states.size(); i++) result.add(restored.states.get(i), restored, i);
     }
     return result;
   }
@@ -130,14 +168,83 @@ public final class Evaluator {
     if (key != null) key *= 0x9E3779B97F4A7C15L;
     Successors result = key == null ? null : cache.get(key);
     if (result != null) return result;
-    result = new Successors();
+    result = withAllChoices(action, from, given, null);
+    if (key != null && batch.isPure) cache.put(key, result);
+    return result;
+  }
+
+  /** Repeats an evaluation for each combination of its open choices. `start` has the values of a given state. */
+  private Successors withAllChoices(String action, State from, Value given, Value[] start) {
+    Choice earlier = from != null ? from.choices : null;
+    if (start != null && keepsChoices) earlier = Choice.findIn(start, batch.variables.length);
+    if (!batch.mayChoose) return evaluateOnce(action, from, given, start, earlier);
+    List<Successors> results = new ArrayList<>();
+    List<Choice> combinations = new ArrayList<>();
+    batch.choices.begin(earlier);
+    try {
+      do {
+        results.add(evaluateOnce(action, from, given, start, earlier));
+        combinations.add(batch.choices.all());
+      } while (results.size() <= MOST_COMBINATIONS && batch.choices.advance());
+    } finally {
+      batch.choices.end();
+    }
+    return results.size() == 1 ? results.get(0) : merge(results, combinations);
+  }
+
+  /** A state remembers the choices that led to it, unless every combination leads to it. */
+  private Successors merge(List<Successors> results, List<Choice> combinations) {
+    Successors merged = new Successors();
+    merged.hasChoice = true;
+    if (results.size() > MOST_COMBINATIONS) {
+      merged.failure = new SearchModule.Failure(ChoiceSites.tooManyChoices(), null);
+      return merged;
+    }
+    Set<State> common = new HashSet<>(results.get(0).states);
+    for (Successors result : results) common.retainAll(new HashSet<>(result.states));
+    for (int combination = 0; combination < results.size(); combination++) {
+      Successors result = results.get(combination);
+      merged.addObstaclesOf(result);
+      for (int i = 0; i < result.states.size(); i++) {
+        State state = result.states.get(i);
+        if (!common.contains(state)) merged.add(withChoices(state, combinations.get(combination)), result, i);
+        else if (combination == 0) merged.add(state, result, i);
+      }
+    }
+    return merged;
+  }
+
+  private State withChoices(State original, Choice choices) {
+    if (!keepsChoices) return original;
+    State state = new State();
+    state.tlc = original.tlc;
+    state.values = original.values;
+    state.fingerprints = original.fingerprints;
+    state.choices = choices;
+    return intern(state);
+  }
+
+  private State intern(State state) {
+    state.id = states.size();
+    State known = states.putIfAbsent(fingerprint(state), state);
+    return known == null ? state : known;
+  }
+
+  private Successors evaluateOnce(String action, State from, Value given, Value[] start, Choice choices) {
+    Successors result = new Successors();
+    if (start != null) {
+      TLCState state = TLCState.Empty.createEmpty();
+      for (int i = 0; i < batch.variables.length; i++) state = state.bind(batch.variables[i], start[i]);
+      if (add(result, null, state, start, choices)) result.labels = List.of(given);
+      return result;
+    }
     List<Value> labelled = (labels = new ArrayList<>());
     try {
       StateVec found = module.successors(action, from == null ? null : from.tlc, given);
       if (!labelled.isEmpty()) result.labels = new ArrayList<>();
       if (batch.marks.length > 0 && from != null) result.branches = new ArrayList<>();
       for (int i = 0; i < found.size(); i++) {
-        if (!add(result, from, found.elementAt(i), null)) continue;
+        if (!add(result, from, found.elementAt(i), null, choices)) continue;
         if (result.labels != null) result.labels.add(labelled.get(i));
         if (result.branches != null) result.branches.add(branchesIn(found.elementAt(i), batch.marks));
       }
@@ -147,7 +254,6 @@ public final class Evaluator {
       labels = null;
       latestLabel = null;
     }
-    if (key != null && batch.isPure) cache.put(key, result);
     return result;
   }
 
@@ -164,17 +270,18 @@ public final class Evaluator {
    * Adds a successor to the result unless it violates a property. `start` has the values of a given state, and
    * possibly those of the monitors.
    */
-  private boolean add(Successors result, State from, TLCState tlc, Value[] start) {
+  private boolean add(Successors result, State from, TLCState tlc, Value[] start, Choice choices) {
     try {
       State to = new State();
       to.tlc = tlc;
+      to.choices = choices;
       to.values = new Value[batch.variables.length + (properties.isEmpty() ? 0 : batch.monitors)];
       to.fingerprints = new long[to.values.length];
       if (from != null && batch.countsLevels) setPredecessor(tlc, from.tlc);
       for (int i = 0; i < batch.variables.length; i++) set(to, i, valueOf(batch.variables[i], tlc), from);
-      // A state that has been seen before satisfies the invariants.
-      boolean isKnown =
-          batch.isPure && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
+      // A state that has been seen before satisfies the invariants, but perhaps only with other choices.
+      boolean isKnown = batch.isPure && !batch.choices.haveMattered
+          && to.values.length == batch.variables.length && states.containsKey(fingerprint(to));
       int monitor = batch.variables.length;
       for (Property property : properties) {
         if (property.kind == Property.STATE && isKnown) continue;
@@ -185,9 +292,7 @@ public final class Evaluator {
         result.violated.add(property.number);
         return false;
       }
-      to.id = states.size();
-      State known = states.putIfAbsent(fingerprint(to), to);
-      return result.states.add(known == null ? to : known);
+      return result.states.add(intern(to));
     } catch (SearchModule.Failure failure) {
       result.failure = failure;
     } catch (RuntimeException | StackOverflowError error) {
@@ -221,6 +326,7 @@ public final class Evaluator {
   /** Returns the 64-bit fingerprint. Like TLC, the search treats states with the same fingerprint as equal. */
   private long fingerprint(State state) {
     long hash = batch.countsLevels ? state.tlc.getLevel() : 0;
+    if (state.choices != null) hash += state.choices.hash;
     for (long fingerprint : state.fingerprints) {
       hash = (hash ^ fingerprint) * 0x9E3779B97F4A7C15L;
       hash ^= hash >>> 29;

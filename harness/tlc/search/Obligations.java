@@ -207,13 +207,17 @@ final class Obligations {
 
   private List<Instance> evaluateOrAbandon(Obligation obligation, List<Instance> before, Node node) {
     long start = System.nanoTime();
+    batch.choices.begin(node.state.choices);
     try {
       List<Instance> after = evaluate(obligation, before, node);
+      if (batch.choices.advance()) throw new IllegalStateException("it depends on a choice among logged strings");
       nanoseconds[obligation.number] += System.nanoTime() - start;
       if (isEnforced(obligation) || nanoseconds[obligation.number] < OPTIONAL_NANOSECONDS) return after;
       abandoned.put(obligation.number, "it takes too long; declare the run complete to check it anyway");
     } catch (RuntimeException | StackOverflowError error) {
       abandoned.put(obligation.number, String.valueOf(SearchModule.failure(error, null).getCause().getMessage()));
+    } finally {
+      batch.choices.end();
     }
     return List.of();
   }

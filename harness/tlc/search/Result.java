@@ -25,6 +25,7 @@ final class Result {
   private final Map<String, Object> fields = new LinkedHashMap<>();
   /** The search that has found a witness, or null. */
   Search witness;
+  boolean isRefutation;
 
   /** `decisive` has the result. `shown` searched the whole run, and has the path to report. */
   static Result of(Search decisive, Search shown) {
@@ -42,6 +43,7 @@ final class Result {
     else if (!isWitness) result.addFrontier(shown, decisive.run);
     else result.addWitness(shown);
     if (isWitness && !hasFailed) result.witness = shown;
+    result.isRefutation = !isWitness && !hasFailed && !isBounded;
     return result;
   }
 
@@ -67,7 +69,7 @@ final class Result {
   Result withPending(Obligations obligations) {
     List<Object> states = new ArrayList<>(), instances = new ArrayList<>();
     for (Node end : witness.run.continues ? witness.ends : List.<Node>of()) {
-      states.add(end.state);
+      states.add(end.state.toStart());
       instances.add(end.instances);
     }
     fields.put("ends", states);
@@ -136,6 +138,7 @@ final class Result {
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
     fields.putAll(
         object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
+    if (last.state.choices != null) fields.put("nameOrder", last.state.choices.nameOrder());
     if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
@@ -196,9 +199,9 @@ final class Result {
   }
 
   private void addWitness(Search search) {
-    Set<State> ends = new LinkedHashSet<>();
+    Set<String> ends = new LinkedHashSet<>();
     if (search.run.continues)
-      for (Node node : search.ends) ends.add(node.state);
+      for (Node node : search.ends) ends.add(node.state.toStart());
     fields.put("ends", ends);
     fields.put("isIdle", isIdle(search));
     if (!search.evaluator.batch.wantsStates) return;
@@ -296,7 +299,7 @@ final class Result {
       if (failure.query == null || failure.query.from == null) found.put("values", List.of(node.state.values));
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
       found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly",
-          search.firstFailure == node.depth()));
+          search.firstFailure == node.depth() && !search.failure.successors.hasChoice));
     }
     fields.put("failure", found);
   }

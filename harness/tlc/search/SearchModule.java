@@ -46,7 +46,7 @@ final class SearchModule {
     }
   }
 
-  private final Tool tool = (Tool) TLCGlobals.mainChecker.tool;
+  final Tool tool = (Tool) TLCGlobals.mainChecker.tool;
   private final Map<String, Action> actions = new ConcurrentHashMap<>();
 
   /** Overrides the value of a definition without parameters, in the same way as TLC stores the values of constants. */

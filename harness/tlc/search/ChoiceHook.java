@@ -1,0 +1,168 @@
+package conformance;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import tla2sany.semantic.ExprOrOpArgNode;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tlc2.module.TLC;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.Tool;
+import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.OpRcdValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import tlc2.value.impl.ValueEnumeration;
+import util.UniqueString;
+
+/**
+ * Evaluates an expression that can expose TLC's order of names. The hook replaces the operator of the expression's
+ * node, so TLC calls it like a Java override.
+ */
+final class ChoiceHook extends OpRcdValue {
+  enum Kind {
+    CHOOSE,
+    SET_TO_SEQ,
+    TO_STRING,
+    /** An expression that makes a choice for each element of a set, and whose value usually depends on none. */
+    FOLD,
+    /** A fold that TLC evaluates in Java, where it does not use CHOOSE. */
+    JAVA_FOLD,
+  }
+
+  private static final long serialVersionUID = 1;
+  private static final int MOST_CANDIDATES = 100_000;
+
+  private final Kind kind;
+  private final transient OpApplNode original;
+  private final transient ChoiceSites sites;
+  private final transient Choices choices;
+
+  private ChoiceHook(Kind kind, OpApplNode original, ChoiceSites sites) {
+    this.kind = kind;
+    this.original = original;
+    this.sites = sites;
+    choices = sites.choices;
+  }
+
+  /** Only some builds of TLC have public methods that copy a node or change its operator. */
+  static void install(OpApplNode node, Kind kind, ChoiceSites sites, int toolId) throws ReflectiveOperationException {
+    OpApplNode original = new OpApplNode(node.getOperator());
+    OpDefNode operator = new OpDefNode(UniqueString.uniqueStringOf("Conf_ChoiceHook"));
+    operator.setToolObject(toolId, new ChoiceHook(kind, original, sites));
+    for (Class<?> type = OpApplNode.class; type != Object.class; type = type.getSuperclass())
+      for (Field field : type.getDeclaredFields()) {
+        if (Modifier.isStatic(field.getModifiers())) continue;
+        field.setAccessible(true);
+        field.set(original, field.get(node));
+        if (field.getName().equals("operator")) field.set(node, operator);
+      }
+  }
+
+  @Override
+  public Value eval(
+      Tool tool, ExprOrOpArgNode[] args, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    Call call = new Call(tool, context, from, to, control, costs);
+    if (!choices.areMade()) return call.evaluate();
+    if (kind == Kind.CHOOSE) return choose(call);
+    if (kind == Kind.FOLD) return choices.fold(call);
+    if (kind == Kind.TO_STRING) return TLC.ToString(reorder(call.valueOf(args[0], context)));
+    if (kind == Kind.SET_TO_SEQ) {
+      Cells set = Cells.of(call.valueOf(args[0], context));
+      if (!sites.hasOpenOrder(set)) return call.evaluate();
+      return new TupleValue(choices.permute(Arrays.asList(set.keys)).toArray(new Value[0]));
+    }
+    OpDefNode definition = ((OpDefNode) original.getOperator()).getSource();
+    boolean isOpen = false;
+    for (int i = 0; i < args.length; i++) {
+      Value argument = call.valueOf(args[i], context);
+      isOpen |= i > 1 && definition.getParams()[i].getArity() == 0 && sites.hasOpenOrder(Cells.of(argument));
+      call.context = call.context.cons(definition.getParams()[i], argument);
+    }
+    if (!isOpen) return call.valueOf(original, context);
+    call.expression = definition.getBody();
+    return choices.fold(call);
+  }
+
+  /** An expression with everything that is needed to evaluate it. */
+  private final class Call implements Choices.Expression {
+    private final Tool tool;
+    private final TLCState from, to;
+    private final int control;
+    private final CostModel costs;
+    Context context;
+    ExprOrOpArgNode expression = original;
+
+    Call(Tool tool, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+      this.tool = tool;
+      this.context = context;
+      this.from = from;
+      this.to = to;
+      this.control = control;
+      this.costs = costs;
+    }
+
+    Value valueOf(ExprOrOpArgNode node, Context scope) {
+      return tool.eval(node, scope, from, to, control, costs);
+    }
+
+    @Override
+    public Value evaluate() {
+      return valueOf(expression, context);
+    }
+  }
+
+  private Value choose(Call call) {
+    Value first = call.evaluate();
+    if (!sites.hasLoggedName(first)) return first;
+    Value domain = call.valueOf(original.getBdedQuantBounds()[0], call.context);
+    domain.normalize();
+    ValueEnumeration elements = ((Enumerable) domain).elements(Enumerable.Ordering.NORMALIZED);
+    // TLC has already rejected the elements before the first candidate.
+    for (Value element; (element = elements.nextElement()) != null && element.compareTo(first) != 0;) continue;
+    List<Value> candidates = new ArrayList<>(List.of(first));
+    for (Value element; (element = elements.nextElement()) != null;) {
+      if (!isCandidate(element, call)) continue;
+      // A name of the spec comes first, even if a logged name is also an identifier, which TLC has read earlier.
+      if (Cells.nameOf(element) != null && !sites.hasLoggedName(element)) return element;
+      candidates.add(element);
+      if (candidates.size() > MOST_CANDIDATES) throw ChoiceSites.tooManyChoices();
+    }
+    return choices.pick(candidates);
+  }
+
+  /** An element for which the condition cannot be evaluated is no candidate. TLC might never have reached it. */
+  private boolean isCandidate(Value element, Call call) {
+    try {
+      FormalParamNode[] symbols = original.getBdedQuantSymbolLists()[0];
+      Value[] values = original.isBdedQuantATuple()[0] ? ((TupleValue) element.toTuple()).elems : new Value[] {element};
+      Context scope = call.context;
+      for (int i = 0; i < symbols.length; i++) scope = scope.cons(symbols[i], values[i]);
+      return ((BoolValue) call.valueOf(original.getArgs()[0], scope)).val;
+    } catch (RuntimeException error) {
+      // This throws an OutOfMemoryError that TLC has wrapped.
+      SearchModule.failure(error, null);
+      return false;
+    }
+  }
+
+  /** Returns a copy of a value that is printed in one of the possible orders. */
+  private Value reorder(Value value) {
+    Cells cells = sites.hasLoggedName(value) ? Cells.of(value) : null;
+    if (cells == null) return value;
+    List<Value> keys = Arrays.asList(cells.keys), order = sites.hasOpenOrder(cells) ? choices.permute(keys) : keys;
+    Cells copy = new Cells(cells.isSet, new Value[keys.size()], new Value[keys.size()]);
+    for (int i = 0; i < keys.size(); i++) {
+      copy.keys[i] = reorder(order.get(i));
+      if (!cells.isSet) copy.values[i] = reorder(cells.values[keys.indexOf(order.get(i))]);
+    }
+    return copy.toValue(true);
+  }
+}

@@ -1,5 +1,5 @@
 import { actionText, edgesFrom, atEdge, labelOf } from "./graph/stateGraph.ts";
-import { isSameAction, matchesState, projectionDifferences } from "./compare.ts";
+import { isSameAction, matchesPerformed, matchesState, projectionDifferences } from "./compare.ts";
 import type { LeafDifference } from "../spec/value.ts";
 import type {
   Deviation,
@@ -10,7 +10,14 @@ import type {
   SpecStep,
   TakenStep,
 } from "./driver.ts";
-import { checkStepResult, formatLeafValues, type ReplayEngine, type ReplayPoint } from "./checkStep.ts";
+import {
+  checkStepResult,
+  formatLeafValues,
+  possibleResults,
+  type ReplayEngine,
+  type ReplayPoint,
+} from "./checkStep.ts";
+import { isAllowedInAlternative, type Exchange } from "./hiddenChoices.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** A negative test: the implementation in some state, and a label that is disabled in that state. */
@@ -25,6 +32,8 @@ export type NegativeOutcome =
   | { readonly kind: "exempt"; readonly reason: string }
   /** The step had no effect, which the driver's `ignores` allows. */
   | { readonly kind: "ignored" }
+  /** The step may be enabled in one of the point's `alternatives`. */
+  | { readonly kind: "undecided" }
   /** The negative test failed: the implementation performed the disabled step, or crashed. */
   | { readonly kind: "forbidden"; readonly why: DifferenceReason };
 
@@ -37,6 +46,7 @@ const NO_OUTCOMES: readonly NegativeOutcome[] = [];
 export const checkDisabledStep = <World>(
   engine: ReplayEngine<World>,
   test: NegativeTest<World>,
+  onFailure?: (exchange: Exchange<World>) => void,
 ): readonly NegativeOutcome[] => {
   const { driver, graph } = engine;
   const { world, before, label } = test;
@@ -48,9 +58,14 @@ export const checkDisabledStep = <World>(
     const reason = `${text} is not enabled in the spec and must be rejected, but ${performed.reason}`;
     return [{ kind: "forbidden", why: { kind: "forbidden", reason, paths: [], failed: true } }];
   };
-  return driver.outcomes === undefined
-    ? checkResult(driver.perform(world, step))
-    : driver.outcomes(world, step).flatMap(checkResult);
+  const results = possibleResults(driver, world, step);
+  const outcomes =
+    results.length === 1 && results[0] ? checkResult(results[0]) : results.flatMap(checkResult);
+  if (outcomes.length === 0 || outcomes.every(({ kind }) => kind !== "forbidden")) return outcomes;
+  const exchange = { request: step, results };
+  if (isAllowedInAlternative(engine, test.alternatives, exchange)) return [{ kind: "undecided" }];
+  onFailure?.(exchange);
+  return outcomes;
 };
 
 const checkTakenStep = <World>(
@@ -141,15 +156,6 @@ const checkSubstitute = <World>(
   }
   return nearest ?? "unknown";
 };
-
-/**
- * Returns whether a label matches the performed action. An action reported without arguments matches any
- * arguments.
- */
-export const matchesPerformed = (label: SpecAction, performed: SpecAction): boolean =>
-  Object.keys(performed.args).length === 0
-    ? label.action === performed.action
-    : isSameAction(label, performed);
 
 const explainDisabledStep = (
   { step, changes }: DisabledStep,

@@ -12,6 +12,7 @@ import type {
   StepDifference,
   TakenStep,
 } from "./driver.ts";
+import type { Alternatives } from "./hiddenChoices.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** A state graph and the driver of the implementation under test. */
@@ -24,6 +25,8 @@ export interface ReplayEngine<World> {
 export interface ReplayPoint<World> {
   readonly world: World;
   readonly before: SpecState;
+  /** The other states in which the implementation may be, after choices that its driver does not report. */
+  readonly alternatives?: Alternatives | undefined;
 }
 
 /** The result of checking an edge of the graph against the implementation. */
@@ -32,6 +35,8 @@ export type EdgeOutcome<World> =
   | { readonly kind: "excused"; readonly deviation: Deviation }
   /** The spec allows every outcome of the implementation, but none of them reaches this edge's target. */
   | { readonly kind: "unobserved"; readonly results: readonly TakenStep<World>[] }
+  /** The response differs from this edge, but one of the point's `alternatives` may allow it. */
+  | { readonly kind: "undecided" }
   | { readonly kind: "different"; readonly reasons: readonly DifferenceReason[] };
 
 /** Returns every possible result of a step. */

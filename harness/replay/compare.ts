@@ -38,6 +38,10 @@ export const matchesState = (expected: SpecState, actual: SpecState): boolean =>
   return true;
 };
 
+/** Returns whether a projected state determines the whole state of the spec. */
+export const isCompleteProjection = (state: SpecState, actual: SpecState): boolean =>
+  actual.size === state.size && [...actual.values()].every((value) => !partialFunctions.has(value));
+
 /**
  * Returns whether two projected states are equal. A variable that appears only in the later state counts as a
  * change.
@@ -81,3 +85,12 @@ export const isSameAction = (requested: SpecAction, performed: SpecAction): bool
   }
   return true;
 };
+
+/**
+ * Returns whether a label matches the performed action. An action reported without arguments matches any
+ * arguments.
+ */
+export const matchesPerformed = (label: SpecAction, performed: SpecAction): boolean =>
+  Object.keys(performed.args).length === 0
+    ? label.action === performed.action
+    : isSameAction(label, performed);

@@ -13,13 +13,16 @@ import {
   leafToReason,
 } from "./checkStep.ts";
 import { pluralize } from "../text.ts";
-import type { EdgeStep, TakenStep } from "./driver.ts";
+import type { EdgeStep, StepResult, TakenStep } from "./driver.ts";
+import { alternativesAfter, isAllowedInAlternative, isOpenAction, type Exchange } from "./hiddenChoices.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** The result of running one edge of the state graph against the implementation. */
 export interface TakenEdge<World> {
   readonly step: EdgeStep & GraphLabel;
   readonly outcome: EdgeOutcome<World>;
+  /** The request and its results. If the edge was taken, only the result that took it. */
+  readonly exchange: Exchange<World>;
   /**
    * Returns the point from which to continue. After a difference, this loads the spec's state, or returns
    * null if the driver cannot load states.
@@ -30,20 +33,47 @@ export interface TakenEdge<World> {
 /** Runs the step of an edge against the implementation and checks the result. */
 export const takeEdge = <World>(
   engine: ReplayEngine<World>,
-  { world, before }: ReplayPoint<World>,
+  { world, before, alternatives }: ReplayPoint<World>,
   edge: number,
 ): TakenEdge<World> => {
   const { graph, driver } = engine;
   const after = graph.stateOf(atEdge(graph.to, edge));
   const step = { ...requestedStep(graph, edge), before, after };
-  const isNondeterministic = driver.outcomes !== undefined || driver.chooses?.has(step.action) === true;
-  const outcome = isNondeterministic
-    ? checkOutcomes(engine, world, step, edge)
-    : checkRequestedOutcome(engine, world, step, edge);
+  const results = possibleResults(driver, world, step);
+  const [first] = results;
+  let outcome =
+    first === undefined || isOpenAction(driver, step.action)
+      ? checkOutcomes(engine, { world, step, edge }, results)
+      : checkRequestedOutcome(engine, { world, step, edge }, first);
+  const exchange = { request: step, results: resultsOf(outcome, results) };
+  if (mayDependOnState(outcome) && isAllowedInAlternative(engine, alternatives, exchange))
+    outcome = { kind: "undecided" };
   const next = (): ReplayPoint<World> | null =>
-    outcome.kind === "same" ? { world: outcome.world, before: after } : loadPoint(driver, after);
-  return { step, outcome, next };
+    outcome.kind === "same"
+      ? {
+          world: outcome.world,
+          before: after,
+          alternatives: alternativesAfter(engine, alternatives, edge, exchange),
+        }
+      : loadPoint(driver, after);
+  return { step, outcome, exchange, next };
 };
+
+interface EdgeRequest<World> {
+  readonly world: World;
+  readonly step: EdgeStep;
+  readonly edge: number;
+}
+
+const resultsOf = <World>(outcome: EdgeOutcome<World>, results: readonly StepResult<World>[]) =>
+  outcome.kind === "same" && results.length > 1
+    ? results.filter((result) => result.kind === "taken" && result.world === outcome.world)
+    : results;
+
+/** Returns whether an outcome is a difference that another state of the spec might not have. */
+export const mayDependOnState = <World>(outcome: EdgeOutcome<World>): boolean =>
+  outcome.kind === "different" &&
+  outcome.reasons.every(({ kind }) => kind !== "failed" && kind !== "promise");
 
 /**
  * Checks that the implementation produces the requested outcome. If it produces another outcome that the spec
@@ -51,12 +81,10 @@ export const takeEdge = <World>(
  */
 const checkRequestedOutcome = <World>(
   engine: ReplayEngine<World>,
-  world: World,
-  step: EdgeStep,
-  edge: number,
+  { world, step, edge }: EdgeRequest<World>,
+  performed: StepResult<World>,
 ): EdgeOutcome<World> => {
   const { graph, driver } = engine;
-  const performed = driver.perform(world, step);
   const outcome = checkStepResult(driver, world, step, performed);
   if (outcome.kind !== "different" || performed.kind !== "taken") return outcome;
   const isAllowed =
@@ -104,12 +132,10 @@ const diffAgainstEdges = <World>(
  */
 const checkOutcomes = <World>(
   engine: ReplayEngine<World>,
-  world: World,
-  step: EdgeStep,
-  edge: number,
+  { world, step, edge }: EdgeRequest<World>,
+  outcomes: readonly StepResult<World>[],
 ): EdgeOutcome<World> => {
   const { driver } = engine;
-  const outcomes = possibleResults(driver, world, step);
   const taken = outcomes.filter((outcome) => outcome.kind === "taken");
   const first = outcomes.find((outcome) => outcome.kind === "failed") ?? outcomes[0];
   if (taken.length === 0 || first?.kind === "failed")

@@ -28,6 +28,8 @@ export const createNegativeTester = <World>(
     missed: 0,
     /** The steps that were accepted without effect, as the driver's `ignores` allows. */
     ignored: 0,
+    /** The steps that an unreported choice may have enabled. */
+    undecided: 0,
     /** The steps that were taken, counted by the reason that the driver's `exempt` returned. */
     exempt: new Map<string, number>(),
     /** The steps that were taken, counted by the deviation that excuses them. */
@@ -36,12 +38,12 @@ export const createNegativeTester = <World>(
   const counter = { shard, last: 0 };
   const forEachAssigned = createShardIterator(graph, sample, counter);
   const predict = () => createShardIterator(graph, sample, { ...counter });
-  const testStep = ({ world, before, state, path }: Visit<World>, label: number): void => {
+  const testStep = ({ world, before, alternatives, state, path }: Visit<World>, label: number): void => {
     counts.checked += 1;
-    for (const outcome of checkDisabledStep(engine, { world, before, state, label }))
+    for (const outcome of checkDisabledStep(engine, { world, before, alternatives, state, label }))
       if (outcome.kind === "excused") incrementCount(counts.excused, outcome.deviation);
       else if (outcome.kind === "exempt") incrementCount(counts.exempt, outcome.reason);
-      else if (outcome.kind === "ignored") counts.ignored += 1;
+      else if (outcome.kind === "ignored" || outcome.kind === "undecided") counts[outcome.kind] += 1;
       else onFinding({ state, edge: null, disabledStep: label, path, reasons: [outcome.why] }, counter.last);
   };
   return {

@@ -2,7 +2,9 @@ import { describe, expect, it } from "vitest";
 import { coverGraph, createLabel, indexGraph } from "./graph/stateGraph.ts";
 import { int } from "../spec/value.ts";
 import type { StepResult, ReplayDriver, SpecStep } from "./driver.ts";
+import { runRandomWalks } from "./random/randomWalks.ts";
 import { replayGraph } from "./replay.ts";
+import { replayPath } from "./replayPath.ts";
 import type { ReplayReport } from "./replayReport.ts";
 
 // In the spec, Throw leads from 0 to 1, 2 or 3, and Back leads from each of these to 0.
@@ -128,4 +130,87 @@ it("suggests `chooses` if the implementation produces an allowed outcome other t
     return failures.map(({ why }) => JSON.stringify(why).includes("add Throw to the driver's `chooses`"));
   };
   expect([hints(1), hints(7)]).toEqual([[true], [false]]);
+});
+
+describe("a choice that the driver does not report", () => {
+  // Draw picks a secret. After Wait, Show reveals it, and Peek is enabled only if it is 2.
+  const states = [
+    [0, 0],
+    [1, 1],
+    [1, 2],
+    [2, 1],
+    [2, 2],
+    [11, 1],
+    [12, 2],
+  ] as const;
+  const actions = ["Draw", "Wait", "Show", "Peek"];
+  const steps = [
+    [0, 1, 0],
+    [0, 2, 0],
+    [1, 3, 1],
+    [2, 4, 1],
+    [3, 5, 2],
+    [4, 6, 2],
+    [4, 4, 3],
+  ] as const;
+  const toState = ([n, secret]: readonly [number, number]) =>
+    new Map([
+      ["n", int(n)],
+      ["secret", int(secret)],
+    ]);
+  const secrets = indexGraph({
+    ...{ states: states.length, initial: [0], beyond: 0, cutLabels: () => [] },
+    labels: actions.map((action) => createLabel(action, {})),
+    from: Int32Array.from(steps, ([from]) => from),
+    to: Int32Array.from(steps, ([, to]) => to),
+    label: Int32Array.from(steps, ([, , label]) => label),
+    stateOf: (state) => toState(states[state] ?? [0, 0]),
+  });
+  const driverFor = (shown: number, mayPeek: boolean): ReplayDriver<number> => ({
+    initial: () => 0,
+    perform: (n, step) => {
+      const targets: Record<string, number | undefined> = {
+        Draw0: 1,
+        Wait1: 2,
+        Show2: 10 + shown,
+        Peek2: mayPeek ? 2 : undefined,
+      };
+      const next = targets[`${step.action}${n}`];
+      return next === undefined ? { kind: "refused", reason: "no" } : takenResult(next, step);
+    },
+    project: (n) => new Map([["n", int(n)]]),
+    chooses: new Set(["Draw"]),
+    deviations: [],
+  });
+  const test = (driver: ReplayDriver<number>, tested = secrets) =>
+    replayGraph(tested, coverGraph(tested), driver);
+
+  it.each([
+    [1, false],
+    [2, true],
+  ])("is no difference if the secret is %d", async (secret, mayPeek) => {
+    const driver = driverFor(secret, mayPeek);
+    expect(test(driver)).toMatchObject({
+      verdict: "inconclusive",
+      failures: [],
+      warnings: [{ code: "INC096" }],
+    });
+    expect((await runRandomWalks(secrets, driver, { walks: 50, length: 8, seed: 1 })).difference).toBeNull();
+  });
+
+  it("does not excuse what no choice explains", () => {
+    expect(test(driverFor(3, false)).verdict).toBe("diverges");
+    // Peek shows that the secret is 2.
+    const path = { start: 0, edges: [1, 3, 6, 5], disabledStep: null };
+    expect(replayPath({ graph: secrets, driver: driverFor(1, true) }, path).verdict).toBe("diverges");
+  });
+
+  it("is not the implementation's to make without `chooses`", () => {
+    expect(test({ ...driverFor(2, true), chooses: new Set() }).verdict).toBe("diverges");
+  });
+
+  it("may have left the constraint", () => {
+    const cut = { ...secrets, cutLabels: (state: number) => (state === 0 ? [0] : []) };
+    expect(test(driverFor(3, false), cut).verdict).toBe("inconclusive");
+  });
 });

@@ -86,7 +86,7 @@ function* replayTask<World>(
     deadline,
     isSharded: onShardResult !== undefined,
   });
-  const { exempt, excused, ...counts } = negativeCounts;
+  const { exempt, excused, undecided, ...counts } = negativeCounts;
   return {
     edges: {
       states: graph.states,
@@ -116,6 +116,7 @@ function* replayTask<World>(
       kinds: reportedGroups.filter(({ isForbidden }) => isForbidden),
       failures: groups.totals.disabledSteps,
     },
+    ...(undecided + coverResult.undecided > 0 && { hasHiddenChoices: true as const }),
     ...(endReason && { ended: endReason }),
     durationMs: Math.round(performance.now() - started),
   };

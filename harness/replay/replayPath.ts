@@ -4,7 +4,14 @@ import { comparedPart, projectionDifferences } from "./compare.ts";
 import type { ReplayDriver, SpecState, SpecStep } from "./driver.ts";
 import { takeEdge, type TakenEdge } from "./edge.ts";
 import { checkDisabledStep, type NegativeTest } from "./checkDisabledStep.ts";
-import { loadPoint, possibleResults, leafToReason, type ReplayEngine } from "./checkStep.ts";
+import {
+  loadPoint,
+  possibleResults,
+  leafToReason,
+  type ReplayEngine,
+  type ReplayPoint,
+} from "./checkStep.ts";
+import type { Exchange } from "./hiddenChoices.ts";
 import {
   type PathLeaf,
   type PathReport,
@@ -18,10 +25,17 @@ import { decideVerdict } from "./replayVerdict.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { lastState, type TestPath } from "./testPath.ts";
 
+/** Receives the exchange of each edge, and that of a failed negative test. */
+type ExchangeObserver<World> = (exchange: Exchange<World>) => void;
+
 /** Replays one path and reports the spec's and the implementation's values after every step. */
-export const replayPath = <World>(engine: ReplayEngine<World>, testPath: TestPath): PathReport => {
+export const replayPath = <World>(
+  engine: ReplayEngine<World>,
+  testPath: TestPath,
+  onExchange?: ExchangeObserver<World>,
+): PathReport => {
   const started = performance.now();
-  const steps = [...replaySteps(engine, testPath)];
+  const steps = [...replaySteps(engine, testPath, onExchange)];
   const [last, lateFailures] = [steps.at(-1), lateFailureReasons(engine)];
   if (last !== undefined && lateFailures.length > 0)
     steps.splice(-1, 1, { ...last, outcome: "different", why: [...last.why, ...lateFailures] });
@@ -57,7 +71,11 @@ const firstFailure = (
 };
 
 /** Generates the report for each step. Stops early if the replay cannot continue after a difference. */
-function* replaySteps<World>(engine: ReplayEngine<World>, path: TestPath): Generator<PathStep> {
+function* replaySteps<World>(
+  engine: ReplayEngine<World>,
+  path: TestPath,
+  onExchange?: ExchangeObserver<World>,
+): Generator<PathStep> {
   const { graph, driver } = engine;
   const before = graph.stateOf(path.start);
   const world = driver.initial(before);
@@ -65,15 +83,20 @@ function* replaySteps<World>(engine: ReplayEngine<World>, path: TestPath): Gener
   const reasons = projectionDifferences(before, actual).map(leafToReason);
   const outcome = reasons.length === 0 ? "same" : "different";
   yield { label: null, outcome, why: reasons, excuse: null, leaves: pairLeaves(before, actual) };
-  let point = reasons.length === 0 ? { world, before } : loadPoint(driver, before);
+  let point: ReplayPoint<World> | null = reasons.length === 0 ? { world, before } : loadPoint(driver, before);
   for (const edge of path.edges) {
     if (point === null) return;
     const taken = takeEdge(engine, point, edge);
+    onExchange?.(taken.exchange);
     yield toPathStep(driver, point.world, taken);
     point = taken.next();
   }
   if (path.disabledStep !== null && point !== null)
-    yield testDisabledStep(engine, { ...point, state: lastState(graph, path), label: path.disabledStep });
+    yield testDisabledStep(
+      engine,
+      { ...point, state: lastState(graph, path), label: path.disabledStep },
+      onExchange,
+    );
 }
 
 const toPathStep = <World>(driver: ReplayDriver<World>, world: World, taken: TakenEdge<World>): PathStep => {
@@ -83,7 +106,7 @@ const toPathStep = <World>(driver: ReplayDriver<World>, world: World, taken: Tak
     driver.project(outcome.kind === "same" ? outcome.world : worldAfter(driver, world, step));
   return {
     label: step.text,
-    outcome: outcome.kind,
+    outcome: outcome.kind === "undecided" ? "unobserved" : outcome.kind,
     why: reasons,
     excuse: outcome.kind === "excused" ? formatDeviation(outcome.deviation) : null,
     // A failed implementation has no state to report.
@@ -103,20 +126,32 @@ const worldAfter = <World>(driver: ReplayDriver<World>, world: World, step: Spec
  * Tests a disabled step. The spec's values in the report are those of the state in which the step is
  * disabled.
  */
-const testDisabledStep = <World>(engine: ReplayEngine<World>, request: NegativeTest<World>): PathStep => {
+const testDisabledStep = <World>(
+  engine: ReplayEngine<World>,
+  request: NegativeTest<World>,
+  onFailure?: ExchangeObserver<World>,
+): PathStep => {
   const { graph, driver } = engine;
   const { world, before, label } = request;
   const step = { ...labelOf(graph, label), before };
-  const outcomes = checkDisabledStep(engine, request);
+  const outcomes = checkDisabledStep(engine, request, onFailure);
   const reasons = outcomes.flatMap((outcome) => (outcome.kind === "forbidden" ? [outcome.why] : []));
   const hasFailed = reasons.some((reason) => reason.kind === "forbidden" && reason.failed === true);
+  const isUndecided = outcomes.some(({ kind }) => kind === "undecided");
   const excuses = outcomes.flatMap((outcome) => {
     if (outcome.kind === "excused") return [formatDeviation(outcome.deviation)];
     return outcome.kind === "exempt" ? [outcome.reason] : [];
   });
   return {
     label: step.text,
-    outcome: reasons.length > 0 ? "different" : outcomes.length > 0 ? "allowed" : "same",
+    outcome:
+      reasons.length > 0
+        ? "different"
+        : outcomes.length === 0
+          ? "same"
+          : isUndecided
+            ? "unobserved"
+            : "allowed",
     why: reasons,
     excuse: excuses[0] ?? null,
     leaves: hasFailed ? [] : pairLeaves(before, driver.project(worldAfter(driver, world, step))),

@@ -29,6 +29,8 @@ export interface ReplayOutcome extends Pick<ReplayReport, "edges" | "edgesCovere
   readonly failed: boolean;
   /** Set if test paths ended at known deviations because the driver cannot load states. */
   readonly endsAtDeviations?: true;
+  /** Set if there were differences that unreported choices of the implementation may explain. */
+  readonly hasHiddenChoices?: true | undefined;
 }
 
 /**
@@ -59,7 +61,7 @@ export const replayVerdict = (outcome: ReplayOutcome): Verdict => {
   return decideVerdict({
     failures: Number(failed),
     tested: edges,
-    isComplete: isComplete && hasNegativeCoverage && isCovered,
+    isComplete: isComplete && hasNegativeCoverage && isCovered && !outcome.hasHiddenChoices,
   });
 };
 
@@ -95,9 +97,16 @@ export function* replayWarnings(outcome: ReplayOutcome): Generator<Problem> {
       message: `${checked} of ${pairs} disabled actions were tested (rate ${rate}, seed ${seed}); the verdict does not cover the rest`,
       repair: "Pass --negative all to test all of them.",
     };
+  if (outcome.hasHiddenChoices) yield HIDDEN_CHOICES;
   if (unobserved.edges > 0) yield unobservedWarning(outcome);
   if (endsAtDeviations && edgesCovered !== edges) yield blockedByDeviations(edges - edgesCovered);
 }
+
+export const HIDDEN_CHOICES: Problem = {
+  code: "INC096",
+  message: "some steps could not be checked, because they depend on choices that the driver does not report",
+  repair: "Make the driver report the variables in which the implementation makes its choices.",
+};
 
 const blockedByDeviations = (edges: number): Problem => ({
   code: "INC085",

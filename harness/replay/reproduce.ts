@@ -80,7 +80,7 @@ const checkLastStep = <World>(
     const { outcome, next }: TakenEdge<World> = takeEdge(engine, point, edge);
     const isLast = disabledStep === null && index === edges.length - 1;
     if (isLast) return outcome.kind === "different" ? outcome.reasons : [];
-    point = outcome.kind === "different" || outcome.kind === "unobserved" ? null : next();
+    point = outcome.kind === "same" || outcome.kind === "excused" ? next() : null;
   }
   if (disabledStep === null) return initialReasons;
   if (point === null) return null;

@@ -25,9 +25,15 @@ export type CoverResult = ReturnType<typeof summarize>;
  * The status of an edge, which only ever increases. MISSED means that no test path that contains it got that
  * far.
  */
-const [UNTRIED, MISSED, UNOBSERVED, COVERED, FAILED] = [0, 1, 2, 3, 4];
+const [UNTRIED, MISSED, UNOBSERVED, COVERED, UNDECIDED, FAILED] = [0, 1, 2, 3, 4, 5];
 
-const STATUS_BY_OUTCOME = { unobserved: UNOBSERVED, same: COVERED, excused: COVERED, different: FAILED };
+const STATUS_BY_OUTCOME = {
+  unobserved: UNOBSERVED,
+  same: COVERED,
+  excused: COVERED,
+  undecided: UNDECIDED,
+  different: FAILED,
+};
 
 interface CoverRun<World> extends ReplayEngine<World> {
   readonly tests: readonly Int32Array[];
@@ -122,6 +128,8 @@ const summarize = <World>({
      * The edges that were requested but never taken, because the implementation chose other allowed outcomes.
      */
     unobserved,
+    /** The number of edges with a difference that an unreported choice may explain. */
+    undecided: statuses.filter((status) => status === UNDECIDED).length,
     /** The number of edges that each deviation excuses. */
     excused,
     /** The number of steps requested. A common prefix of several test paths counts once. */

@@ -12,6 +12,7 @@ export interface ReplayShardResult {
   readonly edges: EdgeFindings;
   /** The results of the negative tests. */
   readonly forbidden: NegativeFindings;
+  readonly hasHiddenChoices?: ReplayOutcome["hasHiddenChoices"];
   /** The reason why the replay ended early. */
   readonly ended?: Problem;
   readonly durationMs: number;
@@ -23,7 +24,7 @@ export interface ReplayShardResult {
  */
 interface EdgeFindings
   extends
-    Omit<ReplayOutcome, "checked" | "missed" | "failed">,
+    Omit<ReplayOutcome, "checked" | "missed" | "failed" | "hasHiddenChoices">,
     Pick<
       ReplayReport,
       "states" | "outside" | "fromState" | "tests" | "steps" | "performed" | "actions" | "compared"
@@ -47,10 +48,8 @@ interface NegativeFindings extends Pick<ReplayReport["negative"], "checked" | "e
 }
 
 /** Builds the report for a whole replay or for one shard. */
-export const buildReplayReport = (
-  { edges: edgeFindings, forbidden: negative, ended: endReason, durationMs }: ReplayShardResult,
-  shard: Shard = SINGLE_SHARD,
-): ReplayReport => {
+export const buildReplayReport = (result: ReplayShardResult, shard: Shard = SINGLE_SHARD): ReplayReport => {
+  const { edges: edgeFindings, forbidden: negative, ended: endReason, hasHiddenChoices, durationMs } = result;
   const {
     isWhole: isGraphComplete,
     pairs,
@@ -70,6 +69,7 @@ export const buildReplayReport = (
   const unused = deviations.filter(
     (deviation) =>
       isComplete &&
+      !hasHiddenChoices &&
       deviation.edges === 0 &&
       deviation.pairs === 0 &&
       (!deviation.allows || hasTestedAllDisabled),
@@ -77,7 +77,8 @@ export const buildReplayReport = (
   const groups = [...edgeGroups, ...negative.kinds].sort(compareGroups);
   const failuresTotal = failures + negative.failures + unused.length;
   const failed = failuresTotal > 0;
-  const outcome = { ...stats, isWhole: isComplete, endsAtDeviations, pairs, rate, checked, missed, failed };
+  const counts = { pairs, rate, checked, missed };
+  const outcome = { ...stats, ...counts, isWhole: isComplete, endsAtDeviations, failed, hasHiddenChoices };
   const { warnings, errors } = classifyEarlyEnd(endReason);
   return {
     command: "replay",
@@ -85,13 +86,7 @@ export const buildReplayReport = (
     ...stats,
     cover: { tests: stats.tests, steps: stats.steps },
     verdict: replayVerdict(outcome),
-    deviations: deviations.map(({ id, reason, where, edges, pairs }) => ({
-      id,
-      reason,
-      where,
-      edges,
-      pairs,
-    })),
+    deviations: deviations.map(toDeviationReport),
     failuresTotal,
     negative: { pairs, checked, rate, seed, exempt, ignored, excused: sum(excused) },
     failures: [
@@ -104,6 +99,14 @@ export const buildReplayReport = (
     durationMs,
   };
 };
+
+const toDeviationReport = ({ id, reason, where, edges, pairs }: DeviationReport): DeviationReport => ({
+  id,
+  reason,
+  where,
+  edges,
+  pairs,
+});
 
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
@@ -133,6 +136,7 @@ export const combineReplayShards = (shards: readonly ReplayShardResult[]): Repla
       kinds: combineGroups(negatives.flatMap(({ kinds }) => kinds)),
       failures: sum(negatives.map(({ failures }) => failures)),
     },
+    ...(shards.some(({ hasHiddenChoices }) => hasHiddenChoices) && { hasHiddenChoices: true as const }),
     ...(endReason && { ended: endReason }),
     durationMs: Math.max(...shards.map(({ durationMs }) => durationMs)),
   };

@@ -65,6 +65,8 @@ export interface StateGraph {
   readonly stateOf: (state: number) => ReadonlyMap<string, TlaValue>;
   /** Returns whether a state's successors are unknown. Absent in a complete graph. */
   readonly isUnexplored?: (state: number) => boolean;
+  /** Set if the graph is one behaviour, and lacks the successors of the states next to it. */
+  readonly isBehaviour?: true;
 }
 
 /** A graph without its index. */

@@ -1,7 +1,6 @@
 import { memoize } from "../../collections.ts";
-import { isSameAction, matchesState, projectionDifferences } from "../compare.ts";
+import { isSameAction, matchesPerformed, matchesState, projectionDifferences } from "../compare.ts";
 import type { ReplayDriver, SystemResponse } from "../driver.ts";
-import { matchesPerformed } from "../checkDisabledStep.ts";
 import {
   edgesFrom,
   atEdge,

@@ -106,7 +106,7 @@ const randomWarnings = ({ stopped, walks, open }: RandomWalks, requested: number
   if (open > 0)
     warnings.push({
       code: "INC091",
-      message: `${open} random walks ended early: the implementation hit a known deviation or chose an outcome outside the graph`,
+      message: `${open} random walks ended early: the implementation hit a known deviation, chose an outcome outside the graph, or made a choice that the driver does not report`,
       repair:
         "To continue after a deviation, implement `load` in the driver. Otherwise relax the constraint in the cfg.",
     });

@@ -279,6 +279,10 @@ const takeStep = <World>(
       { ...difference, state, disabledStep: null },
       { start, edges: [...edges, difference.edge] },
     );
+  leaveGraph(walker, model);
+};
+
+const leaveGraph = <World>({ tally }: Walker<World>, model: WalkModel<World>): void => {
   model.hasLeftGraph = true;
   tally.counts.open += 1;
 };
@@ -293,7 +297,8 @@ const testDisabledStep = <World>(walker: Walker<World>, model: WalkModel<World>,
         { state, edge: null, disabledStep: label, reasons: [outcome.why] },
         { start, edges },
       );
-    walker.tally.asked[outcome.kind] += 1;
+    if (outcome.kind === "undecided") leaveGraph(walker, model);
+    else walker.tally.asked[outcome.kind] += 1;
   }
 };
 

@@ -38,6 +38,7 @@ export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly Graph
     },
     askedSteps: { steps: steps.map(({ requested }) => requested), byEdge: Int32Array.from(steps.keys()) },
     cutLabels: () => [],
+    isBehaviour: true,
     stateOf: (state) => (edges[state - 1]?.transition.target ?? start).values,
   });
   return { graph, numberOf };

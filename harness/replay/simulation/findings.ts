@@ -79,11 +79,13 @@ export const shrinkFailure = <World>(
   const [kind, action] = [failureKind(original), failingAction(original)];
   const test: ShrinkTask["test"] = async (candidate, nextPart) => {
     const execution = await runBehaviour(candidate, {
-      ...{ driver, model, nextPart, isStopped: context.isStopped },
+      ...{ ...context, driver, nextPart },
       knownSteps: disabledStep && [disabledStep],
       selectDisabled: disabledStep && ((steps) => steps.filter(({ named }) => named.action === action)),
     });
-    return execution.reasons.length > 0 && failureKind(execution) === kind ? execution : null;
+    return execution.reasons.length > 0 && !execution.passesAlone && failureKind(execution) === kind
+      ? execution
+      : null;
   };
   // The other outcomes of the failing action show whether the driver merely lacks a `chooses`.
   const openActions = openActionsOf(driver, model).concat(action ?? []);

@@ -1,7 +1,13 @@
+import { success, type Result } from "../../../traces/problem.ts";
 import type { ReplayDriver } from "../driver.ts";
+import { mayDependOnState } from "../edge.ts";
+import type { Exchange } from "../hiddenChoices.ts";
 import type { PathReport } from "../pathText.ts";
 import { replayPath } from "../replayPath.ts";
-import { decideVerdict } from "../replayVerdict.ts";
+import { decideVerdict, HIDDEN_CHOICES } from "../replayVerdict.ts";
+import { findAlternativeBehaviours, findFirstDoubt } from "./alternativeBehaviours.ts";
+import { prefixOf } from "./behaviour.ts";
+import { withGenerator, type GeneratorSession } from "./generator.ts";
 import type { ResolvedPath } from "./resolvePathFile.ts";
 
 /** The JSON document of `tla-conformance replay --path FILE`. */
@@ -25,19 +31,62 @@ export interface ViolationReport {
   readonly uncompared: readonly string[];
 }
 
-/** Runs a saved path against an implementation. `command` repeats this. */
+/**
+ * Runs a saved path against an implementation, and returns a function that completes the report. That function
+ * does not use the implementation, but may start TLC. `command` repeats the test.
+ */
 export const replayPathFile = <World>(
   resolved: ResolvedPath,
   driver: ReplayDriver<World>,
   command: string,
-): PathFileReport => {
+): ((session: GeneratorSession) => Promise<Result<PathFileReport>>) => {
+  const { model, behaviour, graph, path } = resolved;
+  const exchanges: Exchange<World>[] = [];
+  const result = replayPath({ graph, driver }, path, (exchange) => exchanges.push(exchange));
+  const report = (final: PathReport): PathFileReport => toFileReport(resolved, final, command);
+  const { step = 0, why = [] } = result.failures[0] ?? {};
+  const last = exchanges[step - 1];
+  const expected = prefixOf(behaviour, Math.max(0, step - 1));
+  const observations = {
+    driver,
+    exchanges: exchanges.map((exchange, index) =>
+      result.steps[index + 1]?.outcome === "same" ? exchange : null,
+    ),
+  };
+  if (
+    !last ||
+    !mayDependOnState({ kind: "different", reasons: why }) ||
+    !findFirstDoubt(expected, observations)
+  )
+    return () => Promise.resolve(success(report(result)));
+  const request = { last, isNegative: step > path.edges.length };
+  return (session) =>
+    withGenerator(model.spec, session, async (generator) => {
+      const alternatives = await findAlternativeBehaviours(generator, expected, observations, request);
+      if (alternatives.length === 0) return report(result);
+      const shortened = report(endAtAllowedStep(result, step));
+      return alternatives === "unknown"
+        ? { ...shortened, verdict: "inconclusive", warnings: [HIDDEN_CHOICES] }
+        : shortened;
+    });
+};
+
+/** Ends a report at a step that seemed to differ, but that may follow from a choice that the driver hides. */
+const endAtAllowedStep = (report: PathReport, step: number): PathReport => ({
+  ...report,
+  failures: [],
+  failuresTotal: 0,
+  steps: report.steps
+    .slice(0, step + 1)
+    .map((item, index) => (index < step ? item : { ...item, outcome: "unobserved", why: [] })),
+  left: report.left + report.steps.length - step - 1,
+});
+
+const toFileReport = (resolved: ResolvedPath, result: PathReport, command: string): PathFileReport => {
   const {
     saved,
     model: { spec },
-    graph,
-    path,
   } = resolved;
-  const result = replayPath({ graph, driver }, path);
   const { steps, left, failuresTotal } = result;
   const failures = result.failures.map((failure) => ({ ...failure, command }));
   const report = { ...result, failures, file: saved.file, spec: { file: spec.specFile, cfg: spec.cfgFile } };

@@ -58,7 +58,7 @@ export const replaySimulation = async <World>(
   const run: BehaviourConsumer["run"] = async (generated, number, isStopped) => {
     const random = createRandomFraction(request.seed + number);
     const execution = await runBehaviour(generated, {
-      ...{ driver, model, observer, isStopped },
+      ...{ driver, generator, observer, isStopped },
       nextPart: createPartGenerator(request.depth, (after, length) =>
         generator.walk({ ...detail, number, after, length }),
       ),
@@ -119,6 +119,7 @@ const createCounter = () => {
     onProjection: (projection) => projection.forEach((_, name) => compared.add(name)),
     onDeviation: ({ id }) => addCount(counts.excusedSteps, id),
     onOtherOutcome: (action) => addCount(counts.unobserved, action),
+    onUndecided: () => addCount(counts.totals, "undecided"),
     onNegativeTest: (outcomes) => {
       addCount(counts.totals, "checked");
       for (const outcome of outcomes)

@@ -86,7 +86,8 @@ const confirm = <World>(
   driver: ReplayDriver<World>,
   { model }: BehaviourGenerator,
 ): Execution | undefined =>
-  [...new Set([shortest, execution])].find(({ behaviour, disabledStep }) => {
+  [...new Set([shortest, execution])].find(({ behaviour, disabledStep, passesAlone }) => {
+    if (passesAlone === true) return false;
     const { graph, path } = behaviourPath(behaviour, disabledStep, model.labels);
     return reproduceInNewProcess({ graph, driver }, path)?.length !== 0;
   });

@@ -13,6 +13,7 @@ import type { SimulationModel } from "./simulationModel.ts";
 export interface ResolvedPath {
   readonly saved: PathFile;
   readonly model: SimulationModel;
+  readonly behaviour: Behaviour;
   readonly graph: StateGraph;
   readonly path: TestPath;
 }
@@ -43,7 +44,7 @@ export const resolvePathFile = async (
     return outdated(saved, `the spec now enables ${disabledStep.key}, which the path expects to be rejected`);
   if (isCounterexample && !isStillViolated(saved, behaviour, model))
     return outdated(saved, `it is no longer a counterexample to ${saved.violates}`);
-  return success({ saved, model, ...behaviourPath(behaviour, disabledStep, model.labels) });
+  return success({ saved, model, behaviour, ...behaviourPath(behaviour, disabledStep, model.labels) });
 };
 
 type SavedStep = SavedPath["steps"][number];

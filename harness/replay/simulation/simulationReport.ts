@@ -7,7 +7,7 @@ import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import { classifyEarlyEnd } from "../earlyEnd.ts";
 import type { GraphReport } from "../graph/graph.ts";
 import type { ReplayReport } from "../replayReport.ts";
-import { decideVerdict } from "../replayVerdict.ts";
+import { decideVerdict, HIDDEN_CHOICES } from "../replayVerdict.ts";
 import type { ReplayedSimulation } from "./replaySimulation.ts";
 import type { ReportedFindings, SimulationFailure } from "./reportFindings.ts";
 import type { Simulation } from "./simulate.ts";
@@ -179,6 +179,7 @@ function* untestedParts({ counts, chooses }: SimulationResult, stats: Simulation
       message: `${pluralize(blocked, "behaviour")} ended at a known deviation`,
       repair: "Implement `load` in the driver, which puts the system into any given state of the spec.",
     };
+  if (countOf(counts.totals, "undecided") > 0) yield HIDDEN_CHOICES;
   const undeclared = Object.keys(counts.unobserved).filter((action) => !chooses.includes(action));
   if (undeclared.length > 0)
     yield {

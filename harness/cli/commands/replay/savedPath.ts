@@ -70,8 +70,9 @@ export const replaySavedPath = async (
     orFail(await withGenerator(spec, session, (generator) => resolvePathFile(generator, saved))),
   );
   const command = formatReplayCommand(options, { "--path": saved.file });
-  const report = driver.use(createModelDriveRequest(spec, options.mutant), (activeDriver) =>
+  const finish = driver.use(createModelDriveRequest(spec, options.mutant), (activeDriver) =>
     replayPathFile(resolved, activeDriver, command),
   );
+  const report = orFail(await finish(session));
   return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
 };

@@ -62,7 +62,7 @@ const replayPaths = async (
     ),
   );
   const driver = orFail(await openDriver(project.driver, driverSpecInfo(spec), session));
-  const replay = (testPath: ResolvedPath): PathFileReport => {
+  const replay = (testPath: ResolvedPath) => {
     const command = commandForProject("replay", project, { "--path": testPath.saved.file });
     return driver.use(createModelDriveRequest(spec), (activeDriver) =>
       replayPathFile(testPath, activeDriver, command),
@@ -72,5 +72,8 @@ const replayPaths = async (
     withDefaultSignalHandling(() =>
       resolved.map((result) => (result.ok ? success(replay(result.value)) : result)),
     );
-  return orFail(await runExclusively(() => driveAndStop(driver, replayAll)));
+  const reports: Result<PathFileReport>[] = [];
+  for (const finish of orFail(await runExclusively(() => driveAndStop(driver, replayAll))))
+    reports.push(finish.ok ? await finish.value(session) : finish);
+  return reports;
 };

@@ -1,6 +1,8 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts, type Line, type Log, type Runs } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
+import { toolchain, withTempDir } from "../fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
@@ -10,6 +12,10 @@ RECURSIVE Total(_), Listed(_)
 Total(S) == IF S = {} THEN 0 ELSE LET id == CHOOSE id \in S : TRUE IN Len(id) + Total(S \ {id})
 Listed(S) == IF S = {} THEN <<>> ELSE LET id == CHOOSE id \in S : TRUE IN <<id>> \o Listed(S \ {id})
 Count(S) == LET count[T \in SUBSET S] == IF T = {} THEN 0 ELSE 1 + count[T \ {CHOOSE id \in T : TRUE}] IN count[S]
+RECURSIVE Weighted(_, _)
+Weighted(S, n) == IF S = {} THEN 0 ELSE n + Weighted(S \ {CHOOSE id \in S : TRUE}, n)
+RECURSIVE Square(_)
+Square(S) == IF S = {} THEN 0 ELSE Total(ids) + Square(S \ {CHOOSE id \in S : TRUE})
 Init == ids = {} /\ out = <<>>
 Add(id) == ids' = ids \cup {id} /\ UNCHANGED out
 Put(value) == out' = <<value>> /\ UNCHANGED ids
@@ -22,11 +28,13 @@ Own == Put(CHOOSE id \in {"one", "two"} : TRUE)
 Pair == Put((CHOOSE <<id, n>> \in ids \X {1} : TRUE)[1])
 Sum == Put(Total(ids) + Count(ids))
 SumOfRest == LET picked == Any1 IN Put(Total(ids \ {picked}))
+Product == LET n == Len(Any1) IN Put(Weighted(ids, n))
+Nested == Put(Square(ids))
 Length == Put(Len(CHOOSE id \in ids : TRUE))
 List == Put(Listed(ids))
 Text == Put(ToString(ids))
 Next == \/ \E id \in STRING : Add(id) \/ Peek(id)
-        \/ Clear \/ Pick \/ Longest \/ Own \/ Pair \/ Sum \/ SumOfRest \/ Length \/ List \/ Text`;
+        \/ Clear \/ Pick \/ Longest \/ Own \/ Pair \/ Sum \/ SumOfRest \/ Product \/ Nested \/ Length \/ List \/ Text`;
 
 const add = (...ids: readonly string[]): Log => ids.map((id) => ({ action: "Add", args: { id } }));
 const peek = (id: string): Line => ({ action: "Peek", args: { id } });
@@ -54,6 +62,8 @@ const RUNS: Runs = {
   "diverges: a wrong large sum": [log(add(...MANY), gives("Sum", 47))],
   "conforms: a sum after a choice": [log(ABC, gives("SumOfRest", 4))],
   "conforms: one of many choices has the length": [log(add(...MANY.with(3, "a")), gives("Length", 1))],
+  "conforms: a sum of a choice from the same set": [log(ABC, gives("Product", 6))],
+  "diverges: a wrong sum of sums": [log(add(...MANY), gives("Nested", 1))],
   "conforms: some order": [log(ABC, gives("List", ["bb", "ccc", "a"]))],
   "diverges: no order": [log(ABC, gives("List", ["bb", "a", "a"]))],
   "conforms: some text": [log(ABC, gives("Text", '{"bb", "ccc", "a"}'))],
@@ -85,4 +95,34 @@ describe.skipIf(!toolchain.ok)("a choice among logged strings", () => {
     );
     expect(wrongVerdicts(reports)).toEqual([]);
   });
+
+  test("may be among the constants of a trace, or the order of SetToSeq", NIGHTLY, () =>
+    withTempDir(async (library) => {
+      const sequences = "---- MODULE SequencesExt ----\nSetToSeq(S) == CHOOSE sequence : FALSE\n====\n";
+      writeFileSync(path.join(library, "SequencesExt.tla"), sequences);
+      const reports = await checkRuns(
+        {
+          "conforms: a constant": [log(gives("Lead", "bb"), gives("Rest", { "#set": ["a", "ccc"] }))],
+          "diverges: a derived constant": [log(gives("Lead", "bb"), gives("Rest", { "#set": ["a", "bb"] }))],
+          "conforms: a sequence": [log(gives("List", ["bb", "ccc", "a"]))],
+        },
+        {
+          module: String.raw`EXTENDS SequencesExt
+CONSTANT Ids
+VARIABLE out
+Leader == CHOOSE id \in Ids : TRUE
+Others == Ids \ {Leader}
+Init == out = <<>>
+Lead == out' = <<Leader>>
+Rest == out' = <<Others>>
+List == out' = <<SetToSeq(Ids)>>
+Next == Lead \/ Rest \/ List`,
+          cfg: 'CONSTANT Ids = {"z"}',
+          header: { constants: { Ids: { "#set": ["a", "bb", "ccc"] } } },
+          libraries: [library],
+        },
+      );
+      expect(wrongVerdicts(reports)).toEqual([]);
+    }),
+  );
 });

@@ -128,10 +128,14 @@ final class ChoiceHook extends OpRcdValue {
     // TLC has already rejected the elements before the first candidate.
     for (Value element; (element = elements.nextElement()) != null && element.compareTo(first) != 0;) continue;
     List<Value> candidates = new ArrayList<>(List.of(first));
+    ExprOrOpArgNode condition = original.getArgs()[0];
+    boolean isUnconditional =
+        condition instanceof OpApplNode && ((OpApplNode) condition).getOperator().getName().equals("TRUE");
+    boolean isEarly = Cells.nameOf(first) != null && sites.isReadBeforeEvents(Cells.nameOf(first));
     for (Value element; (element = elements.nextElement()) != null;) {
-      if (!isCandidate(element, call)) continue;
+      if (!isUnconditional && !isCandidate(element, call)) continue;
       // A name of the spec comes first, even if a logged name is also an identifier, which TLC has read earlier.
-      if (Cells.nameOf(element) != null && !sites.hasLoggedName(element)) return element;
+      if (isEarly && Cells.nameOf(element) != null && !sites.hasLoggedName(element)) return element;
       candidates.add(element);
       if (candidates.size() > MOST_CANDIDATES) throw ChoiceSites.tooManyChoices();
     }

@@ -90,6 +90,10 @@ final class ChoiceSites {
     return false;
   }
 
+  boolean isReadBeforeEvents(String name) {
+    return UniqueString.uniqueStringOf(name).getTok() < firstLogged;
+  }
+
   /** Whether the order of the cells may depend on logged names. */
   boolean hasOpenOrder(Cells cells) {
     for (int i = 0; cells != null && cells.keys.length > 1 && i < cells.keys.length; i++)

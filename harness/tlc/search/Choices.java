@@ -1,12 +1,13 @@
 package conformance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -18,6 +19,7 @@ final class Choices {
   private static final class Pick {
     final List<Value> candidates;
     int index;
+    int uses;
 
     Pick(List<Value> candidates) {
       this.candidates = candidates;
@@ -29,14 +31,20 @@ final class Choices {
     Value evaluate();
   }
 
-  /** The orders in which a fold is tried: from the front, the back and the middle, and shuffled. */
-  private static final int NONE = -1, FRONT = 0, BACK = 1, MIDDLE = 2, SHUFFLED = 3;
+  /** The further orders in which a fold is evaluated. */
+  private enum Trial {
+    REVERSED,
+    SHUFFLED,
+  }
 
   /** The choices of the current evaluation, by the hash of their candidates. Null between evaluations. */
   private Map<Long, Pick> picks;
   private Choice earlier;
-  private int trialOrder = NONE;
-  private final Set<Long> askedInTrial = new HashSet<>();
+  private boolean isInFold;
+  private Trial trial;
+  private final Map<Long, Integer> usesInTrial = new HashMap<>();
+  /** The hashes of strings, by TLC's numbers for them. */
+  private long[] stringHashes = new long[0];
   /** Whether any evaluation has had several outcomes. */
   boolean haveMattered;
 
@@ -80,21 +88,20 @@ final class Choices {
   Value pick(List<Value> candidates) {
     if (candidates.size() == 1) return candidates.get(0);
     long key = 0;
-    for (Value candidate : candidates) key += Cells.hash(candidate);
+    for (Value candidate : candidates) key += hashOf(candidate);
     for (Choice choice = earlier; choice != null; choice = choice.previous)
       if (choice.key == key)
         for (Value candidate : candidates)
-          if (Cells.hash(candidate) == choice.chosen) return candidate;
-    if (trialOrder != NONE && !picks.containsKey(key)) {
-      askedInTrial.add(key);
+          if (hashOf(candidate) == choice.chosen) return candidate;
+    if (trial != null && !picks.containsKey(key)) {
+      usesInTrial.put(key, usesInTrial.getOrDefault(key, 0) + 1);
       int count = candidates.size();
-      return candidates.get(trialOrder == FRONT ? 0
-              : trialOrder == BACK              ? count - 1
-              : trialOrder == MIDDLE            ? count / 2
-                                                : Math.floorMod(key >> 8, count));
+      return candidates.get(trial == Trial.REVERSED ? count - 1 : Math.floorMod(key >> 8, count));
     }
     if (!picks.containsKey(key)) picks.put(key, new Pick(candidates));
-    return picks.get(key).candidates.get(picks.get(key).index);
+    Pick pick = picks.get(key);
+    pick.uses++;
+    return pick.candidates.get(pick.index);
   }
 
   /** Returns the elements in one of their orders. */
@@ -110,35 +117,59 @@ final class Choices {
 
   /** Evaluates a fold over a set, such as a sum. Its choices are dropped if other orders give the same value. */
   Value fold(Expression fold) {
-    if (trialOrder != NONE) return fold.evaluate();
+    if (isInFold) return fold.evaluate();
+    isInFold = true;
+    try {
+      return tryOrders(fold);
+    } finally {
+      isInFold = false;
+    }
+  }
+
+  private Value tryOrders(Expression fold) {
     int count = picks.size();
     Value value = fold.evaluate();
     if (picks.size() == count) return value;
     long hash = Cells.hash(value);
     Map<Long, Pick> all = picks;
+    List<Long> keys = new ArrayList<>(all.keySet());
     picks = new LinkedHashMap<>();
-    for (Map.Entry<Long, Pick> entry : all.entrySet())
-      if (picks.size() < count) picks.put(entry.getKey(), entry.getValue());
+    for (long key : keys.subList(0, count)) picks.put(key, all.get(key));
     try {
-      // TLC caches the values of outer definitions, so only the choices that are made again belong to the fold.
-      Set<Long> own = new HashSet<>();
-      for (trialOrder = FRONT; trialOrder <= SHUFFLED; trialOrder++) {
-        askedInTrial.clear();
+      for (Trial order : Trial.values()) {
+        trial = order;
+        usesInTrial.clear();
         if (Cells.hash(fold.evaluate()) != hash) return value;
-        if (trialOrder == FRONT) own.addAll(askedInTrial);
       }
-      own.retainAll(all.keySet());
-      for (long key : own) {
-        // The trials cover both of two candidates. A larger choice belongs to a fold if the rest is chosen from next.
-        List<Value> candidates = all.get(key).candidates;
-        if (candidates.size() == 2 || own.contains(key - Cells.hash(candidates.get(0)))) all.remove(key);
-      }
+      for (long key : keys.subList(count, keys.size())) dropChain(key, all);
     } catch (RuntimeException error) {
       // The error occurs again when the caller reaches that order.
     } finally {
-      trialOrder = NONE;
+      trial = null;
       picks = all;
     }
     return value;
+  }
+
+  /**
+   * Drops the choices that take the elements of a set one by one. TLC caches the values of outer definitions, so the
+   * first choice belongs to the fold only if the trial has repeated each of its uses.
+   */
+  private void dropChain(long key, Map<Long, Pick> all) {
+    if (!all.containsKey(key) || all.get(key).uses != usesInTrial.getOrDefault(key, 0)) return;
+    for (Pick pick = all.get(key); pick != null; pick = all.get(key)) {
+      long rest = key - hashOf(pick.candidates.get(0));
+      if (pick.candidates.size() > 2 && !all.containsKey(rest)) return;
+      all.remove(key);
+      key = rest;
+    }
+  }
+
+  private long hashOf(Value value) {
+    if (!(value instanceof StringValue)) return Cells.hash(value);
+    int token = ((StringValue) value).val.getTok();
+    if (token >= stringHashes.length) stringHashes = Arrays.copyOf(stringHashes, 2 * token);
+    if (stringHashes[token] == 0) stringHashes[token] = Cells.hash(value);
+    return stringHashes[token];
   }
 }

@@ -23,7 +23,7 @@ final class Footprint {
     return false;
   }
 
-  /** Whether this may change a cell that the other accesses in any mode, in one of the variables unless they are null. */
+  /** Whether this may change a cell that the other accesses. `variables` restricts the cells, unless it is null. */
   boolean writesPartOf(Footprint other, boolean[] variables) {
     for (int[] left : accesses)
       if (left[1] != READ && (variables == null || variables[left[0]]))

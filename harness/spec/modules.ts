@@ -210,6 +210,10 @@ export const writeModules = async (directory: string, { root, byName }: SpecModu
 export const fileOfModule = ({ byName }: SpecModules, module: string): string =>
   byName.get(module)?.file ?? `${module}.tla`;
 
+/** Returns the modules that plain TLC cannot read from the user's files, because this tool has written them. */
+export const generatedModules = ({ extension, byName }: SpecModules): readonly string[] =>
+  [...byName].flatMap(([name, { translation }]) => (name === extension || translation ? [name] : []));
+
 type ModuleSources = Pick<SpecModules, "byName">;
 
 /** Returns the text of one of the spec's modules, or "" for any other module. */
@@ -330,11 +334,13 @@ const TLAPS_STUB = [
 ].join("\n");
 
 /** The source of one module of a spec. */
-interface SpecModule {
+export interface SpecModule {
   /** The path of the original file. Problems refer to this path rather than to the copy that TLC reads. */
   readonly file: string;
   /** The content in UTF-8, regardless of the file's encoding. */
   readonly bytes: Buffer;
+  /** Set if `bytes` has a PlusCal translation that the file lacks: its lines, and by how many the text grew. */
+  readonly translation?: Readonly<Record<"algorithmLine" | "first" | "last" | "added", number>>;
 }
 
 /** Returns a module by name, if the library has it. */
@@ -394,34 +400,6 @@ const invalidLibraryProblem = (file: string): Problem => ({
   repair: "Check the paths passed to --library or listed under libraries in the config file.",
 });
 
-const ALGORITHM = /--(?:fair\s+)?algorithm\s+\w/;
-
-/**
- * Matches a nonempty PlusCal translation. The lines between the markers are empty until the translator has
- * run.
- */
-const TRANSLATION = /\\\*+\s*BEGIN TRANSLATION.*\r?\n(?!\s*\\\*+\s*END TRANSLATION)/;
-
-/** The problem codes which indicate that a definition used by the cfg or the spec is missing. */
-const MISSING_DEFINITION_CODES = new Set(["CFG010", "CFG011", "CFG035", "CFG036", "SPC034", "SPC054"]);
-
-/**
- * Prepends SPC057 to a list of problems if their likely cause is a PlusCal algorithm that has not been
- * translated.
- */
-export const withPlusCalHint = (problems: readonly Problem[], modules: SpecModules): readonly Problem[] => {
-  if (!problems.some(({ code }) => MISSING_DEFINITION_CODES.has(code))) return problems;
-  const untranslated = [...modules.byName.values()].flatMap(({ file, bytes }) => {
-    const text = bytes.toString();
-    const start = ALGORITHM.exec(text)?.index;
-    if (start === undefined || TRANSLATION.test(text)) return [];
-    const line = text.slice(0, start).split("\n").length;
-    const message = "this PlusCal algorithm has not been translated, and TLC only reads its translation";
-    return [{ code: "SPC057", file, line, message, repair: translationFix(file) }];
-  });
-  return [...untranslated, ...problems];
-};
-
 /** Converts SANY's checksum warnings into warnings about PlusCal translations that are out of date. */
 export const staleTranslationProblems = (
   sanyWarnings: readonly string[],
@@ -431,7 +409,13 @@ export const staleTranslationProblems = (
     const module = /\bmodule (\w+)/.exec(text)?.[1];
     const file = module === undefined ? undefined : fileOfModule(modules, module);
     const message = `${text.replace(/\.$/, "")}: TLC checks the old translation`;
-    return { code: "SPC057", file, message, repair: translationFix(file ?? "the module") };
+    return {
+      code: "SPC057",
+      file,
+      message,
+      repair:
+        "Translate it again with your editor, or delete the translation to have a temporary copy translated.",
+    };
   });
 
 const CHECKSUMS = /\\\*+\s*BEGIN TRANSLATION.*\bch(?:ec)?ksum.*/gi;
@@ -453,6 +437,3 @@ export const withoutChecksums = memoizeByIdentity((modules: SpecModules): SpecMo
   });
   return { ...modules, byName: new Map(byName) };
 });
-
-const translationFix = (file: string): string =>
-  `Translate it with your editor, or with java -cp tla2tools.jar pcal.trans -nocfg ${file}.`;

@@ -33,6 +33,7 @@ import {
   type SpecModules,
   staleTranslationProblems,
 } from "./modules.ts";
+import { translateAlgorithms } from "./plusCal.ts";
 import { type InputKind, readTlaSource } from "./readInput.ts";
 import { loadModel, type ParseOptions, type SpecFiles } from "./loadModel.ts";
 import { isStandardModule, globalDefinition } from "./specModel.ts";
@@ -106,7 +107,7 @@ export const readSpec = async ({
     toolchain.jar.companions?.map((jar) => jar.path),
     definitions,
   );
-  return modules.ok ? success({ cfg: cfg.value, modules: modules.value }) : modules;
+  return modules.ok ? translateAlgorithms({ cfg: cfg.value, modules: modules.value }, toolchain) : modules;
 };
 
 /** A spec as SANY parsed it, with its cfg. */

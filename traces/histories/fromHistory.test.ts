@@ -3,6 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { createRotationAdapter } from "../logs/readRotatedLog.ts";
+import { describeFailedSource } from "./failedOperations.ts";
 import { fromHistory } from "./fromHistory.ts";
 import type { FromLog, RunEvent } from "../logs/logEvent.ts";
 import { mergeTraces } from "../ordering/merge.ts";
@@ -406,5 +407,18 @@ describe("a very long or deep token", () => {
 it("reads a history in which every operation failed as a gap", async () => {
   expect(await readRunsFromLines(["0 :invoke :write 1", "0 :fail :write 1"])).toEqual([
     { events: [], gap: 1 },
+  ]);
+});
+
+it("keeps the failed operations with the events of the trace", async () => {
+  const file = writeHistory([
+    "0 :invoke :write 6",
+    "0 :fail :write 6",
+    "1 :invoke :read nil",
+    "1 :ok :read 6",
+  ]);
+  const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
+  expect(runs.ok && runs.value[0]?.events.map(describeFailedSource)).toEqual([
+    expect.stringContaining("at line 2"),
   ]);
 });

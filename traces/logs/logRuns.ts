@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { movePendingBeforeGap } from "../histories/operationsAtGap.ts";
+import { copyObservation } from "../histories/failedOperations.ts";
 import { decodeTrustedLines } from "../format/decode.ts";
 import { isStep, sortKeyOf, type SortKey } from "./fromLog.ts";
 import { isExactInteger, TRACE_FORMAT, TRACE_VERSION, type ItfValue } from "../format/itf.ts";
@@ -87,6 +88,7 @@ const buildTrace = (
       ...fileField,
       ...locationOf(line),
       ...(isUntimed && { isUntimed }),
+      ...copyObservation(steps[line - 2]?.event),
       event,
     })),
     ...(gap && {

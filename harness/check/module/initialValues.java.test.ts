@@ -1,6 +1,8 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
 import { expect, test } from "vitest";
-import { checkRuns } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
+import { checkRuns, loadTestSpec, traceText } from "../fixtures/runs.ts";
+import { createTestSession, toolchain, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
 const options = { skip: !toolchain.ok, tags: ["nightly"] };
 
@@ -27,3 +29,22 @@ test("accepts a large set in Init that only tests the type of a value", options,
   const { run } = await checkRuns({ run: [[step]] }, { module: moduleWith(init) });
   expect(run?.verdict).toBe("conforms");
 });
+
+test.each([
+  [0, false],
+  [1, true],
+])("a logged start with count = %i is reported as assumed: %s", options, (count, isAssumed) =>
+  withTempDir(async (root) => {
+    const module = moduleWith(String.raw`count = 0 /\ fate \in [1..40 -> BOOLEAN] /\ copy = 0`);
+    const spec = await loadTestSpec(root, { module, declarations: { start: "logged" } });
+    const file = path.join(root, "run.ndjson");
+    const fate = Array.from({ length: 40 }, (_, index) => index % 7 === 0);
+    writeFileSync(file, traceText([{ action: "Init", state: { count, fate } }, step], "Own"));
+    const { verdict, warnings } = await validateRunsToReport(
+      [file],
+      spec,
+      createTestSession(path.join(root, "out")),
+    );
+    expect([verdict, warnings.some(({ code }) => code === "CFG087")]).toEqual(["conforms", isAssumed]);
+  }),
+);

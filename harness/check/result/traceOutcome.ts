@@ -1,3 +1,4 @@
+import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type {
@@ -44,6 +45,8 @@ export interface TraceOutcome {
    * might match.
    */
   readonly violated?: readonly string[];
+  /** Set if the logged start is an initial state of the spec, so that nothing is assumed. */
+  readonly isStartInitial?: true;
   /** Whether this is a negative trace, whose header expects a divergence. */
   readonly expected: boolean;
   /** The action counts for the matched prefix. */
@@ -143,6 +146,7 @@ export const createTraceAccumulator = (
       report: buildTraceReport(source, lastSegment, { matched, stuttering, silent, search }),
       facts: source.stats,
       idle: canAllStutter,
+      ...(lastSegment.result.isStartInitial === true && { isStartInitial: true }),
       expected: source.header.expect !== undefined,
       actions: Object.fromEntries(actions),
       silentSteps,
@@ -158,6 +162,7 @@ export const createTraceAccumulator = (
 /** An obligation that could not be checked in one segment remains unchecked for the whole trace. */
 const withEarlierCaveats = (result: SegmentResult, earlier: SegmentResult | undefined): SegmentResult => ({
   ...result,
+  isStartInitial: (earlier ?? result).isStartInitial,
   unverified: earlier?.unverified ?? result.unverified,
   untracked: [...new Set([...(earlier?.untracked ?? []), ...(result.untracked ?? [])])],
 });
@@ -278,6 +283,7 @@ const buildTraceReport = (
 
 /** Describes the gaps in a log whose other events all match. */
 const describeGaps = ({ gap, midRunStart }: Pick<TraceSource, "gap" | "midRunStart">): string | null => {
+  if (gap !== undefined && isUnsuccessfulHistory({ gap })) return gap.reason;
   if (midRunStart === undefined && gap !== undefined && isRejectedValue(gap.reason))
     return `the recorder could not write a value at ${formatGapLocation(gap)}, and all events before it match: ${gap.reason}`;
   if (midRunStart === undefined)

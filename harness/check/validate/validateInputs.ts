@@ -137,7 +137,7 @@ const validateUncached = async (
   const inputBySource = new Map<TraceSource, TraceInput>();
   const inputWarnings: Problem[] = [];
   const onVerdict = (source: TraceSource, outcome: TraceOutcome, lastSegment: SegmentResult): void => {
-    const { assumptions = [] } = source;
+    const assumptions = outcome.isStartInitial ? [] : (source.assumptions ?? []);
     inputWarnings.push(...(source.mapping?.warnings ?? []), ...assumptions);
     // A cached verdict would not say what was assumed.
     if (assumptions.length === 0 && isCacheable(lastSegment) && source.digest !== undefined)

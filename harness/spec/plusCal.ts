@@ -99,6 +99,8 @@ const UNNAMED_IMPORTS = new RegExp(`${EXTENDS.source}|(?<=(?<!(?:==|≜)\\s*)\\b
 const lineAt = (text: string, pattern: RegExp): number =>
   text.slice(0, text.search(pattern)).split("\n").length;
 
+const DOCTOR_FIX = "Run the doctor command to check Java and the jar.";
+
 const translateModule = async (
   { file, bytes }: SpecModule,
   toolchain: Toolchain,
@@ -116,7 +118,7 @@ const translateModule = async (
             code: "TLC002",
             file,
             message: `the PlusCal translator failed: ${error}`,
-            repair: "Run the doctor command to check Java and the jar.",
+            repair: DOCTOR_FIX,
           },
     );
   }

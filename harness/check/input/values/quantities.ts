@@ -33,7 +33,7 @@ export const readQuantities = (
   const sample =
     quantities.length < samples.length && samples.find(({ text }, index) => text !== quantities[index]?.text);
   if (sample && !allowsText) return { sample, reason: "is neither a number nor a time", repair: CONVERT };
-  const result = sample ? numberTexts(samples) : (findAmbiguity(quantities) ?? quantities);
+  const result = sample ? numberTexts(samples) : (findAmbiguity(quantities, allowsText) ?? quantities);
   if (!("pair" in result)) return result.toSorted(byNumber);
   const [other, text] = result.pair;
   return {
@@ -77,19 +77,31 @@ const parseTime = (text: string): { readonly number: Decimal; readonly hasZone: 
   };
 };
 
-/** Other readings of strings that are also decimal numbers. Each gives the digits of a key to sort by. */
-const OTHER_READINGS: Readonly<Record<string, readonly [format: RegExp, keyOf: (text: string) => bigint]>> = {
-  hexadecimal: [/^\d+(?:e\d+)?$/i, (text) => BigInt(`0x${text}`)],
-  versions: [
-    /^\d{1,9}(?:\.(?:0|[1-9]\d{0,8}))?$/,
-    (text) => BigInt(text.replace(/\.(\d+)$|$/, (_, minor: string = "") => minor.padStart(9, "0"))),
-  ],
+interface Reading {
+  readonly name: string;
+  readonly isPlausible: (texts: readonly string[]) => boolean;
+  readonly keyOf: (text: string) => bigint;
+}
+
+const HEXADECIMAL: Reading = {
+  name: "hexadecimal",
+  isPlausible: (texts) => texts.every((text) => /^\d+(?:e\d+)?$/i.test(text)),
+  keyOf: (text) => BigInt(`0x${text}`),
 };
 
-const findAmbiguity = (quantities: readonly Quantity[]): UnknownOrder | undefined => {
+/** Programs write decimals with a fixed number of digits or without trailing zeros, so "1.9" with "1.10" is neither. */
+const VERSIONS: Reading = {
+  name: "versions",
+  isPlausible: (texts) =>
+    texts.every((text) => /^\d{1,4}(?:\.(?:0|[1-9]\d{0,3}))?$/.test(text)) &&
+    texts.some((text) => /\.\d+0$/.test(text)),
+  keyOf: (text) => BigInt(text.replace(/\.(\d+)$|$/, (_, minor: string = "") => minor.padStart(4, "0"))),
+};
+
+const findAmbiguity = (quantities: readonly Quantity[], mayBeVersions: boolean): UnknownOrder | undefined => {
   const strings = quantities.filter(({ atom }) => typeof atom === "string");
-  for (const [name, [format, keyOf]] of Object.entries(OTHER_READINGS)) {
-    if (!strings.every(({ text }) => format.test(text))) continue;
+  for (const { name, isPlausible, keyOf } of mayBeVersions ? [HEXADECIMAL, VERSIONS] : [HEXADECIMAL]) {
+    if (!isPlausible(strings.map(({ text }) => text))) continue;
     const pair = findDisagreement(strings, byNumber, (left, right) =>
       compare(keyOf(left.text), keyOf(right.text)),
     );
@@ -100,7 +112,7 @@ const findAmbiguity = (quantities: readonly Quantity[]): UnknownOrder | undefine
   const { hasZone } = parseTime(time.text) ?? {};
   for (const { text } of quantities) {
     const other = parseTime(text);
-    if (other === undefined ? !fitsAmongTimes(Number(text)) : other.hasZone !== hasZone)
+    if (other === undefined ? isTimeInAnotherUnit(Number(text)) : other.hasZone !== hasZone)
       return {
         pair: [time.text, text],
         reason: other ? "only one of them has a time zone" : "the number is not in milliseconds since 1970",
@@ -109,9 +121,9 @@ const findAmbiguity = (quantities: readonly Quantity[]): UnknownOrder | undefine
   return undefined;
 };
 
-/** Accepts milliseconds since 1970, and placeholders such as 0 or the largest 64-bit integer. */
-const fitsAmongTimes = (number: number): boolean =>
-  number < 1e6 || (1e11 <= number && number < 1e14) || number > 9e18;
+/** Recognizes the seconds, microseconds and nanoseconds from 1970 to a time between 2001 and 2106. */
+const isTimeInAnotherUnit = (number: number): boolean =>
+  [1, 1e6, 1e9].some((perSecond) => 1e9 <= number / perSecond && number / perSecond <= 2 ** 32);
 
 /** The numbers of texts are fractions, because nothing is known about the values between two texts. */
 const numberTexts = (samples: readonly Sample[]): readonly Quantity[] | UnknownOrder => {

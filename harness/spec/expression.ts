@@ -157,6 +157,8 @@ export interface SpecModel {
   readonly parameters: ReadonlyMap<string, Parameter>;
   /** The operators that a theorem declares to be invariants, as in `THEOREM Spec => []Inv`. */
   readonly theoremInvariants: readonly string[];
+  /** The formulas of the ASSUME statements. */
+  readonly assumptions?: readonly Expression[];
   /** SANY's warnings about PlusCal translations that are out of date. */
   readonly staleTranslationWarnings?: readonly string[];
 }

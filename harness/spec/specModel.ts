@@ -55,6 +55,9 @@ export const parseSpecModel = (xml: string, rootModule: string): SpecModel => {
     theoremInvariants: [
       ...new Set(symbolsOfKind("TheoremNode").flatMap((symbol) => theoremInvariants(symbol, symbols))),
     ],
+    assumptions: symbolsOfKind("AssumeNode")
+      .flatMap(({ node }) => childrenOf(node, "body"))
+      .map((body) => decodeBody(body, symbols)),
   };
 };
 

@@ -26,7 +26,8 @@ export const withTypeHint = (
 export const toLoggedOutcome = (outcome: TraceOutcome, { mapping }: TraceSource): TraceOutcome => {
   const restored = mapping?.restore?.(outcome) ?? outcome;
   const { divergence = null, waiting: _, search, expected, ...report } = restored.report;
-  const reason = report.verdict === "inconclusive" ? undefined : mapping?.doubt?.(divergence);
+  const reason =
+    report.verdict === "inconclusive" ? undefined : mapping?.doubt?.(outcome.report.divergence ?? null);
   if (reason === undefined) return restored;
   return {
     ...restored,

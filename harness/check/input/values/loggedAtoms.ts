@@ -54,7 +54,11 @@ export interface AtomVisitor {
 }
 
 /** Returns a trace in which each atom in the constants, arguments and states is replaced, including keys. */
-export const replaceAtoms = (trace: Trace, plan: MappingPlan, visitor: AtomVisitor): Trace => {
+export const replaceAtoms = (
+  trace: Trace,
+  plan: Pick<MappingPlan, "classOfName" | "classOfArgument">,
+  visitor: AtomVisitor,
+): Trace => {
   const replaceFields = (fields: ItfRecord, file: string, line: number, action?: string): ItfRecord =>
     Object.fromEntries(
       Object.entries(fields).map(([name, value]) => {

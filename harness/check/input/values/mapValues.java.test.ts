@@ -52,8 +52,8 @@ const traceText = (events: readonly Event[], constants?: object): string =>
   ]
     .map((line) => `${stringifyExactJson(line)}\n`)
     .join("");
-const traceOf = async (events: readonly Event[]): Promise<Trace> =>
-  orFail(await readRun(write("t.ndjson", traceText(events)), loaded));
+const traceOf = async (events: readonly Event[], constants?: object): Promise<Trace> =>
+  orFail(await readRun(write("t.ndjson", traceText(events, constants)), loaded));
 
 /** Returns one event for each value of an argument such as `Take.t`. */
 const calls = (place: string, ...values: readonly unknown[]): readonly Event[] => {
@@ -133,11 +133,6 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     [/^CFG065 .*number 2000000000/, { capped: "order" }, calls("Cap.capped", BIG)],
     [/^CFG065 .*number 1\b/, { rate: "order" }, calls("Rate.rate", 0.5)],
     [/^CFG065 .*number 2000000000/, { upTo: "offset" }, calls("Count.upTo", BIG)],
-    [
-      /^CFG065 .*number 2592000000/,
-      { "born, day": "offset" },
-      [{ action: "Age", args: { born: 0, day: BIG } }],
-    ],
     [/^TRC046 .*"offset\/1e3"/, { t: "offset" }, calls("Take.t", BIG, BIG + 10n ** 10n)],
     [/^TRC046 (?!.*offset\/).*placeholder/, { t: "offset" }, calls("Take.t", NOW, NOW + 1, 2n ** 63n - 1n)],
     [/^TRC046 (?!.*offset\/).*placeholder/, { t: "offset" }, calls("Take.t", NOW, "9999-12-31T23:59:59Z")],
@@ -182,12 +177,59 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
   test("a divergence is in doubt if rounding makes its value tie with another one", async () => {
     const doubt = async (...times: readonly number[]) =>
       orFail(mapValues(await traceOf(calls("Take.t", ...times)), specWith({ t: "offset/1000" }))).doubt?.({
-        line: 3,
+        ...{ line: 3, why: [], frontier: [] },
       });
     expect(await doubt(NOW, NOW + 5_000_001)).toMatch(/exactly 5000 units apart only after rounding/);
     expect(await doubt(NOW, NOW + 1)).toMatch(/equal only after rounding/);
     expect(await doubt(NOW, NOW + 4_999_999)).toBeUndefined();
     expect(await doubt(NOW + 1, NOW + 5_000_001)).toBeUndefined();
+  });
+
+  test.each<readonly [isInDoubt: boolean, string, Event["args"]]>([
+    [true, "Renew", { since: 0, now: NOW, ttl: 1_900_000 }],
+    [false, "Renew", { since: 0, now: NOW, ttl: 60 }],
+    [false, "Renew", { since: NOW, now: NOW, ttl: 1_900_000 }],
+    [true, "Double", { tried: 0, again: NOW, wait: 1 }],
+    [false, "Back", { failed: 0, retried: NOW, delay: 1 }],
+    [true, "Age", { born: 0, day: NOW }],
+    [false, "Refill", { filled: 0, asked: NOW }],
+    [false, "Slot", { begun: 0, slot: NOW + 1, width: 86_400_000 }],
+    [true, "Slot", { begun: 0, slot: NOW + 1, width: 499_999_999 }],
+  ])(
+    "a computed distance from 0 puts a match in doubt: %s for %s %o",
+    async (isInDoubt, action, args = {}) => {
+      const spec = specWith({ [Object.keys(args).slice(0, 2).join()]: "offset" });
+      const { doubt } = orFail(
+        mapValues(await traceOf(Array.from({ length: 40 }, () => ({ action, args }))), spec),
+      );
+      expect(doubt?.(null) ?? "").toMatch(isInDoubt ? /TRC049/ : /^$/);
+    },
+  );
+
+  test.each<readonly [RegExp, Values, object]>([
+    [/^CFG065 .*Epoch % 2/, { Epoch: "offset" }, { Epoch: NOW + 1 }],
+    [/^CFG064 .*ASSUME/, { Start: "offset", Serial: "id" }, { Start: NOW, Serial: BIG }],
+    [/^$/, { Serial: "id" }, { Serial: BIG }],
+    [/^$/, { Start: "offset" }, { Start: NOW, Serial: 5 }],
+  ])("checks what an ASSUME does with a logged constant: %s", async (expected, values, constants) => {
+    const mapped = mapValues(await traceOf(calls("Name.name", "a"), constants), specWith(values));
+    expect(mapped.ok ? "" : mapped.problems.map(({ code, message }) => `${code} ${message}`).join()).toMatch(
+      expected,
+    );
+  });
+
+  test("an operator of a jar that ignores its operand may do anything with it", async () => {
+    const [trace, spec] = [await traceOf(calls("Sign.signed", BIG)), specWith({ signed: "id" })];
+    expect(mapValues(trace, spec).ok).toBe(true);
+    const byName = new Map(
+      [...spec.modules.byName].map(([name, module]) => [name, { ...module, file: `lib.jar!/${name}.tla` }]),
+    );
+    const inJar = { ...spec, modules: { ...spec.modules, byName } };
+    expect(JSON.stringify(mapValues(trace, inJar))).toContain("does not preserve Encode(signed)");
+    const named = await traceOf(calls("Name.name", BIG));
+    expect(mapValues(named, { ...inJar, declarations: specWith({ name: "order" }).declarations }).ok).toBe(
+      true,
+    );
   });
 
   test.each<readonly [RegExp, Event]>([
@@ -226,7 +268,13 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
       "Issue.id": "id",
       "log[].rev": "order",
       lo: "order",
+      clock: "offset/1000",
     });
+    const grant = (microseconds: number, c = 1): Event => ({
+      action: "Grant",
+      args: { c, clock: NOW + microseconds },
+    });
+    const [open, reopen] = [calls("Open.ticket", 1), calls("Open.ticket", 2)];
     const split = (gap: bigint, state?: Event["state"]): Event => ({
       action: "Split",
       args: { lo: BIG, hi: BIG + gap },
@@ -256,6 +304,14 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
       ["inconclusive", [split(BIG), { action: "Fence", args: { token: 0 } }]],
       ["diverges", [...calls("Fence.token", 0), split(BIG)]],
       ["conforms", [...issued, ...calls("Elect.leader", BIG)]],
+      ["inconclusive", [grant(0), grant(5_000_001)]],
+      ["diverges", [grant(0), grant(5_000_001, 2)]],
+      ["diverges", [grant(0), ...calls("Sweep.clock", NOW + 1), grant(4_000_002)]],
+      ["inconclusive", [grant(0), ...open, ...calls("Sweep.clock", NOW + 5_000_001, NOW + 7000), ...reopen]],
+      ["diverges", [grant(0), ...open, ...calls("Sweep.clock", NOW + 4_999_999), ...reopen]],
+      ["inconclusive", [...issued, ...calls("Find.found", BIG + 1n)]],
+      ["diverges", [...issued, ...calls("Find.found", BIG), ...calls("Fence.token", 0)]],
+      ["diverges", [...issued, ...calls("Look.sought", BIG)]],
       ["inconclusive", [...issued, ...calls("Elect.leader", BIG + 1n)]],
       ["inconclusive", [...calls("Take.t", BIG), { gap: "Take: t is 0.5: TLA+ has integers only" } as Event]],
     ];

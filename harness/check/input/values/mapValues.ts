@@ -4,8 +4,10 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { findFreeChoices } from "./choices.ts";
-import { doubtOfChoices, doubtOfRounding, type Doubt } from "./doubts.ts";
+import { checkAssumptions } from "./assumptions.ts";
+import { periodsOf } from "./distances.ts";
+import { createDoubt, type Doubt } from "./doubts.ts";
+import { findEvaluated } from "./evaluated.ts";
 import { atomText, replaceAtoms, type Atom, type Sample, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping, type MappingPlan } from "./mappingPlan.ts";
 import {
@@ -14,7 +16,6 @@ import {
   findUnsoundUse,
   type MappedClass,
 } from "./mappingProblems.ts";
-import type { Division } from "./operatorRules.ts";
 import type { Unmappable } from "./quantities.ts";
 import { createRestorer, type Restorer } from "./restoreValues.ts";
 import { createStandIns, STAND_IN } from "./standIns.ts";
@@ -46,19 +47,21 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
   const ranks = [...samples.values()].reduce((sum, { size }) => sum + 2 * size + MAX_FILLERS, 0);
   const offsets = [...plan.mappings.values()].filter(({ rule }) => rule.startsWith("offset")).length;
   const standIns = createStandIns(ranks, offsets, taken);
-  const choices = findFreeChoices(trace, plan.flow, spec);
+  const { operations, flow } = plan;
+  const shared = { operations, comparisons: flow.comparisons, logged, steps: trace.events.length };
+  const choices = findEvaluated(flow.choices, trace, flow, spec);
   const classes = new Map<ValueClass | undefined, MappedClass>();
   for (const [valueClass, mapping] of plan.mappings) {
-    const divisions = divisionsOfDifferences(valueClass, plan);
+    const arithmetic = { ...shared, valueClass };
     const translation = translate(mapping.rule, [...(samples.get(valueClass)?.values() ?? [])], {
       ...{ valueClass, standIns, avoidsStandIns },
       isChosen: choices.some(
         ({ variable, element }) => variable !== undefined && element.root === valueClass,
       ),
-      moduli: divisions.flatMap(({ quotient, divisor }) => (quotient ? [] : divisor)),
+      periods: periodsOf(arithmetic),
     });
     if ("reason" in translation) return failure(sampleProblem("TRC046", mapping, translation));
-    const mappedClass = { valueClass, mapping, translation, sums: plan.sums, divisions, logged };
+    const mappedClass = { ...arithmetic, mapping, translation };
     const problem = findUnsoundUse(mappedClass, spec);
     if (problem !== undefined) return failure(problem);
     classes.set(valueClass, mappedClass);
@@ -78,32 +81,21 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
       if (problems.length === 0) problems.push(...checkComposite(value, site, plan));
     },
   });
+  problems.push(...checkAssumptions(trace, plan, changed, spec));
   if (problems.length > 0) return failure(...problems);
   const hasOtherDigits = [...changed].some(({ translation }) =>
     [...translation.replacements].some(([text, replacement]) => text !== String(replacement)),
   );
-  const doubts = [...changed].flatMap((mappedClass) => [
-    doubtOfChoices(mappedClass, trace, plan, spec),
-    doubtOfRounding(mappedClass, trace, plan),
-  ]);
   return success({
     trace: mapped,
     warnings: [...classes.values()].flatMap((mappedClass) => warningsOf(mappedClass, spec)),
     ...(changed.size > 0 && { changes: [...changed].map(describeChange).join(", ") }),
     ...(hasOtherDigits && {
       restore: createRestorer(trace, mapped, standIns),
-      doubt: (divergence) => doubts.map((doubt) => doubt(divergence)).find((reason) => reason !== undefined),
+      doubt: createDoubt([...changed], trace, plan, spec),
     }),
   });
 };
-
-const divisionsOfDifferences = (
-  valueClass: ValueClass,
-  { divisions, sums }: MappingPlan,
-): readonly Division[] =>
-  divisions.filter(({ dividend }) =>
-    sums.some(({ right, result }) => right.root === valueClass && result.root === dividend.root),
-  );
 
 const describeChange = ({ mapping, translation }: MappedClass): string =>
   `${describeMapping(mapping)}${translation.rounded ? " (rounded)" : ""}`;

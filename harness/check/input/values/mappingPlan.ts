@@ -2,11 +2,11 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { memoize, memoizeByIdentity } from "../../../collections.ts";
 import { NO_DECLARATIONS, occurrencesOf, type ActionOccurrence } from "../../../spec/actionContext.ts";
+import { restrictionExpressions } from "../../../spec/behaviour.ts";
 import type { Definition } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { suggestName } from "../../../text.ts";
-import type { ChoiceFacts } from "./choices.ts";
-import type { Division, Sum } from "./operatorRules.ts";
+import { isSum, type Operation } from "./operatorRules.ts";
 import { anyOf, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
 import { loggableOperators } from "../../../spec/loggableOperators.ts";
@@ -25,9 +25,8 @@ export interface MappingPlan {
   readonly classOfArgument: (action: string, name: string) => ValueClass | undefined;
   /** The mappings by the root of their class. */
   readonly mappings: ReadonlyMap<ValueClass, Mapping>;
-  readonly sums: readonly Sum[];
-  readonly divisions: readonly Division[];
-  readonly flow: ChoiceFacts;
+  readonly operations: readonly Operation[];
+  readonly flow: Pick<ValueFlow, "choices" | "comparisons" | "formulas" | "opaque">;
 }
 
 /** Resolves `values` for the names that a trace uses. Problems: CFG064. */
@@ -62,8 +61,10 @@ const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
 
 const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> => {
   const parameters = spec.shape.occurrences.flatMap((occurrence) => parameterUids(occurrence, spec));
-  const flow = new ValueFlow(spec, logged.constants, new Set(parameters.map(([, uid]) => uid)));
-  for (const name of logged.names) flow.named(name);
+  const { behaviour, cfg } = spec;
+  const formulas = [...behaviour.initConjuncts, behaviour.next, ...restrictionExpressions(spec)];
+  const flow = new ValueFlow(spec, logged.constants, new Set(parameters.map(([, uid]) => uid)), formulas);
+  for (const name of [...cfg.invariants, ...cfg.properties, ...logged.names]) flow.named(name);
   const args = new Map(classifyArguments(logged.actions, flow, spec));
   for (const definition of loggableOperators(spec.model).values())
     if (logged.predicates.includes(definition.name) || isMappedPredicate(definition, spec))
@@ -81,13 +82,8 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     }
     entries.push([anyOf(...classes), { place: places, rule }]);
   }
-  const { sums: written, sizes, divisions } = flow.arithmetic;
   const points = entries.flatMap(([value, { rule }]) => (rule.startsWith("offset") ? [value] : []));
-  const sums = [...written, ...sizes.filter(({ left }) => left.facts.uses.has("interval"))];
-  spreadOffsets(points, sums);
-  const opaque = new Map(flow.opaque.map(([value, at]) => [value.root, at]));
-  for (const [value, at] of opaque)
-    for (const part of value.use("other", at).parts) opaque.set(part.root, at);
+  const operations = completeFlow(flow, points);
   const mappings = new Map<ValueClass, Mapping>();
   for (const [{ root }, mapping] of entries) {
     const other = mappings.get(root) ?? mapping;
@@ -97,9 +93,20 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     return failure({ code: "CFG064", message, repair: "Keep one entry: it applies to both places." });
   }
   return success({
-    ...{ mappings, sums, divisions, flow, classOfName: flow.named },
+    ...{ mappings, operations, flow, classOfName: flow.named },
     classOfArgument: (action, name) => args.get(`${action}.${name}`),
   });
+};
+
+/** Adds the facts that depend on the whole spec and on the classes of the offsets, and returns all arithmetic. */
+export const completeFlow = (flow: ValueFlow, points: readonly ValueClass[]): readonly Operation[] => {
+  const { operations: written, sizes } = flow.arithmetic;
+  const operations = [...written, ...sizes.filter(({ left }) => left.facts.uses.has("interval"))];
+  spreadOffsets(points, operations.filter(isSum));
+  const opaque = new Map(flow.opaque.map(([value, at]) => [value.root, at]));
+  for (const [value, at] of opaque)
+    for (const part of value.use("other", at).parts) opaque.set(part.root, at);
+  return operations;
 };
 
 /** An entry such as `Sent.id` must also be valid for a run in which no event names the predicate. */
@@ -187,22 +194,22 @@ const unknownPlaceProblem = (place: string, args: Arguments, { model }: LoadedSp
  * Extends the classes of offsets through sums. Shifting all points by one amount changes no verdict as long as the
  * spec only adds distances to points, and subtracts distances or points from them. Any other sum is marked.
  */
-const spreadOffsets = (points: readonly ValueClass[], sums: readonly Sum[]): void => {
+const spreadOffsets = (points: readonly ValueClass[], sums: readonly Operation[]): void => {
   const isPoint = ({ root }: ValueClass): boolean => points.some((point) => point.root === root);
   const pairOf = ({
-    isSubtraction,
+    operator,
     left,
     right,
     result,
-  }: Sum): readonly [ValueClass, ValueClass] | undefined => {
-    if (isPoint(right)) return [right, isSubtraction ? left : result];
+  }: Operation): readonly [ValueClass, ValueClass] | undefined => {
+    if (isPoint(right)) return [right, operator === "-" ? left : result];
     if (isPoint(left)) return [left, result];
     return isPoint(result) ? [result, left.constant === undefined ? left : right] : undefined;
   };
   // `point - x` is a point only if x is not one, and either operand of `x + y` may be the point, so such sums
   // are decided last. A wrong guess marks the sum below, or leaves a large value unmapped, and both are reported.
-  const isUncertain = ({ isSubtraction, left, right }: Sum): boolean =>
-    (isSubtraction || !isPoint(left)) && right.constant === undefined && !isPoint(right);
+  const isUncertain = ({ operator, left, right }: Operation): boolean =>
+    (operator === "-" || !isPoint(left)) && right.constant === undefined && !isPoint(right);
   for (;;) {
     const pair = [...sums.filter((sum) => !isUncertain(sum)), ...sums.filter(isUncertain)]
       .map(pairOf)

@@ -3,9 +3,10 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { fileOfModule } from "../../../spec/modules.ts";
+import { distanceClasses, numbersIn, type ClassArithmetic } from "./distances.ts";
 import { atomText, eventFitsTlc, fitsTlc, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping } from "./mappingPlan.ts";
-import type { Division, Sum } from "./operatorRules.ts";
+import { isSum } from "./operatorRules.ts";
 import type { Translation } from "./translations.ts";
 import { numbersOf, type ValueClass } from "./valueClass.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
@@ -50,15 +51,9 @@ export const suggestRule = (valueClass: ValueClass | undefined): string => {
   return uses?.has("distance") || uses?.has("computed") ? "offset" : uses?.has("order") ? "order" : "id";
 };
 
-export interface MappedClass {
-  readonly valueClass: ValueClass;
+export interface MappedClass extends ClassArithmetic {
   readonly mapping: Mapping;
   readonly translation: Translation;
-  readonly sums: readonly Sum[];
-  /** The divisions of a difference of two values of the class. */
-  readonly divisions: readonly Division[];
-  /** The numbers that are logged in each class that is not mapped. */
-  readonly logged: ReadonlyMap<ValueClass, ReadonlySet<number>>;
 }
 
 /** Returns a problem if the spec could tell the replacements of a class from its logged values. */
@@ -80,17 +75,9 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
           : `Use ${describeMapping({ ...mapping, rule: suggestRule(valueClass) })}.`,
     };
   }
-  const numbersIn = ({ root }: ValueClass): readonly number[] => [
-    ...numbersOf(root),
-    ...(mapped.logged.get(root) ?? []),
-  ];
-  const related = relatedClasses(mapped);
-  const undivided = (related.length > 0 ? mapped.divisions : []).flatMap(({ quotient, divisor }) =>
-    quotient ? numbersIn(quotient).map((number) => number * divisor) : [],
-  );
-  const literal = [...related.flatMap(numbersIn), ...undivided].find(
-    (number) => translation.isSafeLiteral?.(number) === false,
-  );
+  const literal = relatedClasses(mapped)
+    .flatMap((root) => numbersIn(root, mapped))
+    .find((number) => translation.isSafeLiteral?.(number) === false);
   if (literal === undefined) return undefined;
   return {
     code: "CFG065",
@@ -101,16 +88,16 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
   };
 };
 
-/** Warns about a distance whose size is unknown before TLC runs, so that `findUnsoundUse` cannot check it. */
+/** Warns about a distance that the spec computes, because `doubtOfDistances` can only estimate its size. */
 export const computedDistanceWarnings = (mapped: MappedClass, spec: LoadedSpec): readonly Problem[] => {
   const distances = mapped.translation.isSafeLiteral
     ? relatedClasses(mapped).filter((root) => root !== mapped.valueClass)
     : [];
   const [at] = distances.flatMap((root) => {
-    const isSum = mapped.sums.some(
-      ({ left, result }) => result.root === root && left.root !== mapped.valueClass,
+    const isComputed = mapped.operations.some(
+      (sum) => isSum(sum) && sum.result.root === root && sum.left.root !== mapped.valueClass,
     );
-    return root.facts.uses.get("other") ?? (isSum ? root.facts.uses.get("computed") : undefined) ?? [];
+    return root.facts.uses.get("other") ?? (isComputed ? root.facts.uses.get("computed") : undefined) ?? [];
   });
   if (at === undefined) return [];
   const message = `${describeMapping(mapped.mapping)} in values shortens the distance from 0, which could change the verdict if it matters for ${sourceOf(at, spec)}`;
@@ -120,21 +107,12 @@ export const computedDistanceWarnings = (mapped: MappedClass, spec: LoadedSpec):
 export const sourceOf = (at: SourceRange, spec: LoadedSpec): string =>
   spec.source(at).replaceAll(/\s+/g, " ").slice(0, 100);
 
-/** Returns the classes of the amounts that the spec adds to a class, and of the differences of its values. */
-export const distanceClasses = ({ valueClass, sums }: MappedClass): readonly ValueClass[] => {
-  const related = sums
-    .map(({ left, right, result }) => [left.root, right.root, result.root])
-    .filter((roots) => roots.includes(valueClass));
-  return [...new Set(related.flat())].filter((root) => root !== valueClass);
-};
+/** Returns the numbers of a class that are not replaced, such as an initial 0. */
+export const keptNumbers = ({ valueClass, translation }: MappedClass): readonly number[] => [
+  ...numbersOf(valueClass),
+  ...[...translation.replacements.values()].map(Number).filter((value) => translation.isSafeLiteral?.(value)),
+];
 
-/**
- * Returns a class and the classes of its distances, if it has values that are not replaced, such as an initial 0. A
- * large distance could reach from such a value to a stand-in.
- */
-const relatedClasses = (mapped: MappedClass): readonly ValueClass[] => {
-  const { valueClass, translation } = mapped;
-  const isKept = (value: number | string): boolean => translation.isSafeLiteral?.(Number(value)) === true;
-  if (numbersOf(valueClass).length === 0 && ![...translation.replacements.values()].some(isKept)) return [];
-  return [valueClass, ...distanceClasses(mapped)];
-};
+/** Returns a class and the classes of its distances, if a large distance could reach from a kept number to a stand-in. */
+const relatedClasses = (mapped: MappedClass): readonly ValueClass[] =>
+  keptNumbers(mapped).length === 0 ? [] : [mapped.valueClass, ...distanceClasses(mapped)];

@@ -1,29 +1,31 @@
 import type { SourceRange } from "../../../tlc/messages.ts";
 import { anyOf, collectionOf, imageOf, tupleOf, ValueClass } from "./valueClass.ts";
 
-/** An addition or subtraction. Which operand shares a class with the result depends on what is mapped. */
-export interface Sum {
-  readonly isSubtraction: boolean;
+/** Arithmetic on values that are not all constant. Which operands share a class depends on what is mapped. */
+export interface Operation {
+  readonly operator: keyof typeof ARITHMETIC;
   readonly left: ValueClass;
   readonly right: ValueClass;
   readonly result: ValueClass;
   readonly at: SourceRange;
 }
 
-/** A division by a positive constant, with `\div` or `%`. */
-export interface Division {
-  readonly dividend: ValueClass;
-  readonly divisor: number;
-  /** Absent for `%`. */
-  readonly quotient?: ValueClass;
-}
+export const ARITHMETIC = {
+  "+": (left: number, right: number): number => left + right,
+  "-": (left: number, right: number): number => left - right,
+  "*": (left: number, right: number): number => left * right,
+  "^": (left: number, right: number): number => left ** right,
+  "\\div": (left: number, right: number): number => Math.floor(left / right),
+  "%": (left: number, right: number): number => left - right * Math.floor(left / right),
+} as const;
+
+export const isSum = ({ operator }: Operation): boolean => operator === "+" || operator === "-";
 
 /** The arithmetic of a spec, which is analyzed once it is known which classes are mapped. */
 export interface Arithmetic {
-  readonly sums: Sum[];
-  readonly divisions: Division[];
+  readonly operations: Operation[];
   /** The size of a set as a subtraction of its elements, which it is if the set is an interval. */
-  readonly sizes: Sum[];
+  readonly sizes: Operation[];
 }
 
 interface Call extends Arithmetic {
@@ -51,26 +53,15 @@ const asBag = (bag: ValueClass, at: SourceRange): ValueClass =>
   collectionOf(computed(at).use("other", at), new ValueClass()).join(bag);
 
 const arithmetic =
-  (evaluate: (left: number, right: number) => number, sum?: Pick<Sum, "isSubtraction">): Rule =>
-  ({ operands, first: left, second: right, at, sums }) => {
-    if (operands.every(({ constant }) => typeof constant === "number"))
-      return new ValueClass(evaluate(Number(left.constant), Number(right.constant)));
-    const result = computed(at);
-    for (const operand of [...operands, result])
-      operand.use("distance", at).use(sum ? "distance" : "other", at);
-    if (sum) sums.push({ ...sum, left, right, result, at });
-    return result;
-  };
-
-const division =
-  (evaluate: (left: number, right: number) => number, isRemainder: boolean): Rule =>
-  (call) => {
-    const { first: dividend, second, divisions } = call;
-    const result = arithmetic(evaluate)(call);
-    const divisor = Number(second.constant);
-    if (Number.isInteger(divisor) && divisor > 0)
-      divisions.push({ dividend, divisor, ...(!isRemainder && { quotient: result }) });
-    return result;
+  (operator: Operation["operator"]): Rule =>
+  ({ first: left, second: right, at, operations }) => {
+    if (typeof left.constant === "number" && typeof right.constant === "number")
+      return new ValueClass(ARITHMETIC[operator](left.constant, right.constant));
+    const operation = { operator, left, right, result: computed(at), at };
+    for (const value of [left, right, operation.result])
+      value.use("distance", at).use(isSum(operation) ? "distance" : "other", at);
+    operations.push(operation);
+    return operation.result;
   };
 
 const RULES: Readonly<Record<string, Rule>> = {
@@ -96,20 +87,20 @@ const RULES: Readonly<Record<string, Rule>> = {
     const isFixed = operands.every(({ constant }) => constant !== undefined);
     return collectionOf(isFixed ? element : element.use("distance", at).use("interval", at));
   },
-  "+": arithmetic((left, right) => left + right, { isSubtraction: false }),
-  "-": arithmetic((left, right) => left - right, { isSubtraction: true }),
-  "-.": arithmetic((operand) => -operand),
-  "*": arithmetic((left, right) => left * right),
-  "^": arithmetic((left, right) => left ** right),
-  "\\div": division((left, right) => Math.floor(left / right), false),
-  "%": division((left, right) => left - right * Math.floor(left / right), true),
+  "+": arithmetic("+"),
+  "-": arithmetic("-"),
+  "-.": (call) => arithmetic("*")({ ...call, second: new ValueClass(-1) }),
+  "*": arithmetic("*"),
+  "^": arithmetic("^"),
+  "\\div": arithmetic("\\div"),
+  "%": arithmetic("%"),
   SUBSET: ({ first }) => collectionOf(asSet(first)),
   $SetEnumerate: ({ operands }) => collectionOf(anyOf(...operands)),
   "UNION RandomElement": ({ first }) => first.item(),
   "DOMAIN BagToSet": ({ first }) => collectionOf(first.key()),
   Cardinality: ({ first, at, sizes }) => {
     const [element, result] = [asSet(first).item(), computed(at)];
-    sizes.push({ isSubtraction: true, left: element, right: element, result, at });
+    sizes.push({ operator: "-", left: element, right: element, result, at });
     return result;
   },
   $Tuple: ({ operands }) => {
@@ -146,3 +137,13 @@ const RULES: Readonly<Record<string, Rule>> = {
 export const OPERATOR_RULES: ReadonlyMap<string, Rule> = new Map(
   Object.entries(RULES).flatMap(([names, rule]) => names.split(" ").map((name) => [name, rule] as const)),
 );
+
+export const ORDER_OPERATORS: readonly string[] = ["<", ">", "\\leq", "\\geq"];
+
+/** The operators whose result depends on whether two values are equal or ordered, and the operand that has them. */
+export const COMPARED_OPERAND: ReadonlyMap<string, number> = new Map([
+  ..."= /= < > \\leq \\geq \\in \\notin \\subseteq \\intersect \\ .. :> Cardinality BagIn CopiesIn"
+    .split(" ")
+    .map((name) => [name, 0] as const),
+  ["$FcnApply", 1],
+]);

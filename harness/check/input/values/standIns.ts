@@ -17,14 +17,14 @@ export interface StandIns {
   readonly nextRank: (original: Atom, sign: number) => number;
   /**
    * Reserves stand-ins for the multiples of `unit` from `min` to `max`, and returns the amount to subtract from
-   * them. Returns undefined if they are more than `maxSpan` apart. If there is room, the amount is a multiple of all
-   * `moduli`.
+   * them. Returns undefined if they are more than `maxSpan` apart. If there is room, the amount is a multiple of the
+   * `periods`.
    */
   readonly reserveOffset: (
     min: bigint,
     max: bigint,
     unit: Decimal,
-    moduli: readonly number[],
+    periods: readonly number[],
   ) => bigint | undefined;
   readonly maxSpan: number;
   readonly remember: (standIn: number, original: Atom) => void;
@@ -52,12 +52,18 @@ export const createStandIns = (ranks: number, offsets: number, taken: ReadonlySe
       originals.set(sign * lastRank, original);
       return sign * lastRank;
     },
-    reserveOffset: (min, max, unit, moduli) => {
+    reserveOffset: (min, max, unit, periods) => {
       if (max - min > maxSpan) return undefined;
       const middle = (min < 0n ? -1 : 1) * Math.floor(firstOffset + (ranges.length + 0.5) * width);
       const centered = (min + max) / 2n - BigInt(middle);
-      const period = moduli.reduce(leastCommonMultiple, 1);
-      const shift = centered - (period < (width - maxSpan) / 4 ? centered % BigInt(period) : 0n);
+      const room = (width - Number(max - min)) / 4;
+      const period = periods.reduce((common, next) => {
+        const multiple = leastCommonMultiple(common, next);
+        return multiple < room ? multiple : common;
+      }, 1);
+      // The stand-ins move towards 0, so that they overflow no sooner.
+      const step = BigInt(Math.sign(middle) * period);
+      const shift = centered + ((step - (centered % step)) % step);
       ranges.push({ middle, shift, unit });
       return shift;
     },
@@ -71,7 +77,7 @@ export const createStandIns = (ranks: number, offsets: number, taken: ReadonlySe
   };
 };
 
-const leastCommonMultiple = (left: number, right: number): number => {
+export const leastCommonMultiple = (left: number, right: number): number => {
   let [divisor, rest] = [left, right];
   while (rest > 0) [divisor, rest] = [rest, divisor % rest];
   return (left / divisor) * right;

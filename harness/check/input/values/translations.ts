@@ -24,6 +24,8 @@ export interface Translation {
   readonly isSafeLiteral?: (literal: number) => boolean;
   /** Whether some neighboring replacements have fewer, or more, integers between them than their originals. */
   readonly gaps?: { readonly isShortened: boolean; readonly isWidened: boolean };
+  /** The amount that was subtracted from the large values of an offset. */
+  readonly shift?: bigint;
   /** The values in whole units, if any of them was rounded. */
   readonly rounded?: readonly Scaled[] | undefined;
 }
@@ -39,8 +41,8 @@ export interface TranslationContext {
   readonly standIns: StandIns;
   /** Whether the spec chooses a value that is not logged from an interval between values of the class. */
   readonly isChosen: boolean;
-  /** The constants by which the spec divides a difference of two values with `%`. */
-  readonly moduli: readonly number[];
+  /** The numbers by which the spec divides a difference of two values. */
+  readonly periods: readonly number[];
   /** Whether ids stay strings unless the spec requires numbers. */
   readonly avoidsStandIns: boolean;
 }
@@ -206,7 +208,7 @@ const shiftNumbers = (
   unit: Decimal,
   context: TranslationContext,
 ): Translation | Unmappable => {
-  const { valueClass, standIns, moduli } = context;
+  const { valueClass, standIns, periods } = context;
   const scaled = scale(sorted, unit, valueClass);
   const rounded = scaled.some(({ remainder }) => remainder !== 0n) ? scaled : undefined;
   const replacements = new Map(scaled.map(({ text, quotient }) => [text, Number(quotient)]));
@@ -214,7 +216,7 @@ const shiftNumbers = (
   const [first, last] = [far[0], far.at(-1)];
   if (first === undefined || last === undefined || [...replacements.values()].every(isInt32))
     return { replacements, unsafeUses: [], rounded };
-  const shift = standIns.reserveOffset(first.quotient, last.quotient, unit, moduli);
+  const shift = standIns.reserveOffset(first.quotient, last.quotient, unit, periods);
   if (shift === undefined) {
     if (valueClass.facts.uses.has("distance")) return tooFarApart(far, [first, last], unit, standIns);
     // Ranks have no limit, and suffice for a spec that only compares the values.
@@ -226,7 +228,7 @@ const shiftNumbers = (
       replacements.set(text, Number(quotient - shift));
       if (equal.length === 1) standIns.remember(Number(quotient - shift), atom);
     }
-  return { replacements, unsafeUses: ["other"], isSafeLiteral: isNearZero, rounded };
+  return { replacements, unsafeUses: ["other"], isSafeLiteral: isNearZero, shift, rounded };
 };
 
 /** A larger unit would make a placeholder fit only by rounding all other values to the same one. */

@@ -120,6 +120,13 @@ const mergeFacts = (facts: Facts, { uses, literals, fields, item, key }: Facts):
 export const numbersOf = ({ facts }: ValueClass): readonly number[] =>
   [...facts.literals].filter((literal) => typeof literal === "number");
 
+/** Returns whether a class is the given root, or has it as a part at any depth. */
+export const contains = (container: ValueClass, part: ValueClass): boolean => {
+  const roots = new Set([container.root]);
+  for (const root of roots) for (const inner of root.parts) roots.add(inner.root);
+  return roots.has(part);
+};
+
 /** Returns the types that the spec or the cfg is known to have in a class. */
 export const typesOf = ({ facts: { uses, literals } }: ValueClass): readonly AtomType[] => {
   const isNumeric = uses.has("order") || uses.has("distance") || uses.has("computed");

@@ -1,7 +1,5 @@
 import { memoize } from "../../../collections.ts";
-import { restrictionExpressions } from "../../../spec/behaviour.ts";
 import {
-  collectReachable,
   fieldsOf,
   isDisjunction,
   subexpressionsOf,
@@ -17,7 +15,8 @@ import { definingModule, globalDefinition } from "../../../spec/specModel.ts";
 import { childValues, type TlaValue } from "../../../spec/value.ts";
 import { tryParseTlaValue } from "../../../spec/valueParser.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
-import { OPERATOR_RULES, type Arithmetic } from "./operatorRules.ts";
+import { fixedPaths, isExtremum, type Path } from "./idioms.ts";
+import { COMPARED_OPERAND, OPERATOR_RULES, ORDER_OPERATORS, type Arithmetic } from "./operatorRules.ts";
 import { anyOf, collectionOf, imageOf, recordOf, tupleOf, ValueClass } from "./valueClass.ts";
 
 /** An operand: a value if it is called without operands, and otherwise an operator. */
@@ -33,15 +32,26 @@ const extend = (scope: Scope, entries: Iterable<readonly [string, Operand]>): Sc
 const ROOT: Scope = () => undefined;
 const fresh = (): ValueClass => new ValueClass();
 
-/** `x' \in a..b`, `x \in a..b`, or a CHOOSE that may have several candidates. */
+/** `x' \in a..b`, `x \in a..b`, or a CHOOSE. */
 export interface Choice {
-  readonly expression: Expression;
+  readonly at: SourceRange;
   readonly element: ValueClass;
   /** The variable that is taken from the interval. Absent for a CHOOSE. */
   readonly variable?: VariableReference;
+  /** The parts of the element in which all candidates of a CHOOSE are equal. */
+  readonly fixed?: readonly Path[];
 }
 
-interface VariableReference {
+/** An expression whose result depends on whether some parts of `value` are equal to other values, or less. */
+export interface Comparison {
+  readonly at: SourceRange;
+  readonly value: ValueClass;
+  readonly operands: readonly ValueClass[];
+  /** An extremum only picks the larger or the smaller of two values. */
+  readonly kind: "equality" | "order" | "extremum";
+}
+
+export interface VariableReference {
   readonly name: string;
   readonly isPrimed: boolean;
 }
@@ -50,12 +60,13 @@ interface VariableReference {
 const MAX_CALLS = 100_000;
 
 /**
- * Infers which values of a spec can meet, and what the spec does with them, in the formulas that trace validation
- * evaluates. The result errs on the safe side: it may join classes needlessly, and an operator without a rule counts
+ * Infers which values of a spec can meet, and what the spec does with them, in the given formulas and in the
+ * definitions that are requested later. The result errs on the safe side: it may join classes needlessly, and an operator without a rule counts
  * as doing anything with its operands.
  */
 export class ValueFlow {
-  readonly arithmetic: Arithmetic = { sums: [], divisions: [], sizes: [] };
+  readonly arithmetic: Arithmetic = { operations: [], sizes: [] };
+  readonly comparisons: Comparison[] = [];
   readonly choices: Choice[] = [];
   /** The formulas that have been analyzed. */
   readonly formulas: Expression[] = [];
@@ -68,19 +79,23 @@ export class ValueFlow {
   readonly #parameters: ReadonlySet<string>;
   /** The particular expressions that denote a variable, to which TLC can assign a value. */
   readonly #variables = new WeakMap<ValueClass, VariableReference>();
+  readonly #extrema = new Set<SourceRange>();
   #calls = 0;
 
   /** `loggedConstants` are set by the trace instead of the cfg. `parameters` are the UIDs of those of the actions. */
-  constructor(spec: LoadedSpec, loggedConstants: readonly string[], parameters: ReadonlySet<string>) {
+  constructor(
+    spec: LoadedSpec,
+    loggedConstants: readonly string[],
+    parameters: ReadonlySet<string>,
+    formulas: readonly Expression[],
+  ) {
     this.#spec = spec;
     this.#loggedConstants = loggedConstants;
     this.#parameters = parameters;
-    const { behaviour, cfg, model } = spec;
-    for (const { uid, name } of model.variables)
+    for (const { uid, name } of spec.model.variables)
       this.#variables.set(this.symbol(uid), { name, isPrimed: false });
-    this.formulas.push(...behaviour.initConjuncts, behaviour.next, ...restrictionExpressions(spec));
-    for (const formula of this.formulas) this.#infer(formula, ROOT);
-    for (const name of [...cfg.invariants, ...cfg.properties]) this.named(name);
+    this.formulas.push(...formulas);
+    for (const formula of formulas) this.#infer(formula, ROOT);
   }
 
   /** Applies an operator to logged values, and returns the classes of its operands by name and of its result. */
@@ -207,10 +222,12 @@ export class ValueFlow {
       const [element, bounds] = [infer(first), second.operands.map((bound) => infer(bound))];
       const variable = this.#variables.get(element);
       if (variable && operator.name === "\\in" && bounds.some(({ constant }) => constant === undefined))
-        this.choices.push({ expression, element, variable });
+        this.choices.push({ at, element, variable });
+      this.comparisons.push({ at, value: element, operands: [element, ...bounds], kind: "order" });
       anyOf(element, ...bounds).use("order", at);
       return fresh();
     }
+    if (first && isExtremum(expression, this.#spec)) this.#extrema.add(first.at);
     if (operator.name === "'" || operator.name === "$Nop")
       return this.#copy(infer(first), fresh(), operator.name === "'");
     return this.#call(
@@ -252,17 +269,11 @@ export class ValueFlow {
     const itself = name === "$RecursiveFcnSpec" && bound[0]?.domain === null ? elements.splice(0, 1) : [];
     const element = elements.length > 1 ? tupleOf(elements) : anyOf(...elements);
     if (name.includes("Fcn")) return collectionOf(result, element).join(...itself);
-    if (name === "$BoundedChoose" && body && !this.#hasEquation(body))
-      this.choices.push({ expression, element });
+    if (name === "$BoundedChoose")
+      this.choices.push({ at: expression.at, element, fixed: fixedPaths(expression, this.#spec.model) });
     if (name.endsWith("Choose")) return element;
     if (name === "$SubsetOf") return collectionOf(element);
     return name === "$SetOfAll" ? collectionOf(result) : fresh();
-  }
-
-  /** A CHOOSE with an equation, such as `m.id = id`, is taken to look up the only element that satisfies it. */
-  #hasEquation(condition: Expression): boolean {
-    const { expressions } = collectReachable([condition], this.#spec.model);
-    return expressions.some((part) => part.kind === "apply" && part.operator.name === "=");
   }
 
   /** Makes `copy` denote the same value, and the same variable if `value` denotes one. */
@@ -294,18 +305,19 @@ export class ValueFlow {
     if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque"))
       return classOfValue(tryParseTlaValue(assigned.text));
     if (definition === undefined && kind !== "builtin") return this.symbol(uid);
-    if (definition !== undefined && definition.body.kind !== "opaque")
-      return this.#isStub(definition)
-        ? this.#unknown(operands, at)
-        : this.#expand(definition, operands, scope);
+    if (definition !== undefined && definition.body.kind !== "opaque") {
+      const result = this.#expand(definition, operands, scope);
+      return this.#isStub(definition) ? this.#unknown(operands, at) : result;
+    }
     return this.#callStandard(name.replace(/^(?:\w+!)+/, ""), operands, at);
   }
 
-  /** An operator of a library that ignores a parameter is implemented in Java, like `ToJson`. */
+  /** A constant operator of a jar that ignores a parameter is taken to be implemented in Java. */
   readonly #isStub: (definition: Definition) => boolean = memoize(
     (definition: Definition) => {
       const { model, modules } = this.#spec;
-      if (modules.byName.get(definingModule(definition))?.file.includes(".jar!/") !== true) return false;
+      const { file = "" } = modules.byName.get(definingModule(definition)) ?? {};
+      if (definition.level > 0 || !file.includes(".jar!/")) return false;
       const used = symbolsUsedBy(definition.body, model);
       return definition.parameters.some(({ uid }) => !used.has(uid));
     },
@@ -322,6 +334,9 @@ export class ValueFlow {
     if (rule === undefined) return this.#unknown(operands, at);
     const values = operands.map((operand) => operand());
     const [first = fresh(), second = fresh()] = values;
+    const value = values[COMPARED_OPERAND.get(name) ?? -1];
+    const kind = this.#extrema.has(at) ? "extremum" : ORDER_OPERATORS.includes(name) ? "order" : "equality";
+    if (value) this.comparisons.push({ at, value, operands: values, kind });
     return rule({ operands: values, first, second, at, ...this.arithmetic });
   }
 

@@ -5,25 +5,30 @@ import { memoize, memoizeByIdentity } from "../../../collections.ts";
 import { NO_DECLARATIONS, occurrencesOf, splitActionNames } from "../../../spec/actionContext.ts";
 import { collectReachable, type Expression } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Choice, ValueFlow } from "./valueFlow.ts";
 
-/** A choice that a run may make without logging its result. */
-interface FreeChoice extends Choice {
-  /** Whether the spec also tests that the choice is possible, as in `~ENABLED A`. */
-  readonly isTested: boolean;
-}
+/** An expression, and the variable that it chooses, if any. */
+type Located = Pick<Choice, "at" | "variable">;
 
-export type ChoiceFacts = Pick<ValueFlow, "choices" | "formulas">;
+type Formulas = Pick<ValueFlow, "formulas">;
 
-/** Returns the choices of the spec that can affect the verdict of a run. If in doubt, a choice is included. */
-export const findFreeChoices = (trace: Trace, flow: ChoiceFacts, spec: LoadedSpec): readonly FreeChoice[] => {
-  if (flow.choices.length === 0) return [];
+/**
+ * Returns the expressions that a run may evaluate, except choices whose result it logs. If in doubt, an expression is
+ * included. `isTested` is whether the spec also tests that the choice is possible, as in `~ENABLED A`.
+ */
+export const findEvaluated = <Item extends Located>(
+  items: readonly Item[],
+  trace: Trace,
+  flow: Formulas,
+  spec: LoadedSpec,
+): readonly (Item & { readonly isTested: boolean })[] => {
+  if (items.length === 0) return [];
   const { inInit, inNext, inTests, outsideActions, inAction } = reachOf(spec)(flow);
   const events = [...trace.events, ...(trace.afterLeadingGap?.events ?? [])].map(({ event }) => event);
   const { silent, compose } = spec.declarations ?? NO_DECLARATIONS;
-  const isMadeUnlogged = ({ expression, variable }: Choice): boolean => {
-    const reaches = (action: string | undefined): boolean =>
-      action === undefined || inAction(action).has(expression);
+  const isMadeUnlogged = ({ at, variable }: Located): boolean => {
+    const reaches = (action: string | undefined): boolean => action === undefined || inAction(action).has(at);
     return (
       silent.some(reaches) ||
       events.some((event) => {
@@ -37,25 +42,22 @@ export const findFreeChoices = (trace: Trace, flow: ChoiceFacts, spec: LoadedSpe
       })
     );
   };
-  return flow.choices.flatMap((choice) => {
-    const { expression, variable } = choice;
-    if (variable?.isPrimed === false) return inInit.has(expression) ? [{ ...choice, isTested: false }] : [];
-    const isTested = inTests.has(expression);
+  return items.flatMap((choice) => {
+    const { at, variable } = choice;
+    if (variable?.isPrimed === false) return inInit.has(at) ? [{ ...choice, isTested: false }] : [];
+    const isTested = inTests.has(at);
     // In a property, the next state is already known.
-    if (variable !== undefined && !isTested && !inNext.has(expression)) return [];
-    return isTested || outsideActions.has(expression) || isMadeUnlogged(choice)
-      ? [{ ...choice, isTested }]
-      : [];
+    if (variable !== undefined && !isTested && !inNext.has(at)) return [];
+    return isTested || outsideActions.has(at) || isMadeUnlogged(choice) ? [{ ...choice, isTested }] : [];
   });
 };
 
 /** Returns the expressions that each part of the spec can evaluate. */
 const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: LoadedSpec) =>
-  memoizeByIdentity(({ formulas }: ChoiceFacts) => {
-    const reach = (roots: readonly Expression[], within = model): ReadonlySet<Expression> =>
-      new Set(collectReachable(roots, within).expressions);
-    const all = reach(formulas);
-    const tests = [...all].flatMap((part) =>
+  memoizeByIdentity(({ formulas }: Formulas) => {
+    const reach = (roots: readonly Expression[], within = model): ReadonlySet<SourceRange> =>
+      new Set(collectReachable(roots, within).expressions.map(({ at }) => at));
+    const tests = collectReachable(formulas, model).expressions.flatMap((part) =>
       part.kind === "apply" && ["ENABLED", "\\cdot"].includes(part.operator.name) ? part.operands : [],
     );
     const testsParameter = tests.some((part) => part.kind === "apply" && part.operator.kind === "parameter");
@@ -66,7 +68,7 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: Lo
     const definitions = new Map(model.definitions);
     for (const { leaf, isAnonymous, definition } of shape.occurrences)
       if (leaf && !isAnonymous && !conjoinsActions) definitions.delete(definition.uid);
-    const inAction = (action: string): ReadonlySet<Expression> =>
+    const inAction = (action: string): ReadonlySet<SourceRange> =>
       reach(
         splitActionNames(action)
           .flatMap((name) => declarations?.compose.get(name)?.map((step) => step.action) ?? name)
@@ -75,7 +77,7 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: Lo
     return {
       inInit: reach(behaviour.initConjuncts),
       inNext: reach([behaviour.next]),
-      inTests: testsParameter ? all : reach(tests),
+      inTests: reach(testsParameter ? formulas : tests),
       outsideActions: reach(formulas, { ...model, definitions }),
       inAction: memoize(inAction, String),
     };

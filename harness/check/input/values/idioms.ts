@@ -1,0 +1,54 @@
+import {
+  isConjunction,
+  symbolsUsedBy,
+  type Application,
+  type Expression,
+  type SpecModel,
+} from "../../../spec/expression.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { ORDER_OPERATORS } from "./operatorRules.ts";
+
+/** The fields and tuple components that lead to a part of a value. */
+export type Path = readonly (string | number)[];
+
+/** Returns the parts of `x` that `CHOOSE x \in S : P` fixes with a conjunct such as `x.id = id`. */
+export const fixedPaths = (
+  { bound: [group], operands: [body] }: Application,
+  model: SpecModel,
+): readonly Path[] => {
+  const uid = group?.tuple === false ? group.uids[0] : undefined;
+  const pathOf = (part?: Expression): Path | undefined => {
+    if (part?.kind !== "apply") return undefined;
+    if (part.operator.uid === uid) return [];
+    const [container, key] = part.operands;
+    const path = ["$RcdSelect", "$FcnApply"].includes(part.operator.name) ? pathOf(container) : undefined;
+    if (key?.kind === "string") return path && [...path, key.text];
+    return key?.kind === "number" ? path && [...path, Number(key.text)] : undefined;
+  };
+  const pathsIn = (part?: Expression): readonly Path[] => {
+    if (part?.kind !== "apply") return [];
+    if (isConjunction(part)) return part.operands.flatMap(pathsIn);
+    const sides = part.operands.filter((side) => symbolsUsedBy(side, model).has(uid ?? ""));
+    const path = part.operator.name === "=" && sides.length === 1 ? pathOf(sides[0]) : undefined;
+    return path ? [path] : [];
+  };
+  return pathsIn(body);
+};
+
+/** Recognizes `IF a < b THEN a ELSE b` and its variants, for which it does not matter how a tie is decided. */
+export const isExtremum = (
+  { operator, operands: [condition, ...branches] }: Application,
+  { source }: LoadedSpec,
+): boolean => {
+  if (operator.name !== "$IfThenElse" || condition?.kind !== "apply") return false;
+  const textOf = (parts: readonly Expression[]): string =>
+    parts
+      .map(({ at }) => source(at))
+      .sort()
+      .join("");
+  return (
+    ORDER_OPERATORS.includes(condition.operator.name) &&
+    textOf(branches) !== "" &&
+    textOf(branches) === textOf(condition.operands)
+  );
+};

@@ -84,6 +84,17 @@ describe.skipIf(!toolchain.ok)("a choice among logged strings", () => {
     expect(wrongVerdicts(await checkRuns(reversed, { module, ...options }))).toEqual([]);
   });
 
+  test("is the same in the explanation and in the witness", NIGHTLY, async () => {
+    const orders: unknown[] = [];
+    const picks = log(AB, gives("Pick", "bb"), "Clear");
+    const { wrong } = await checkRuns(
+      { right: [picks], wrong: [log(picks, gives("Pick", "a"))] },
+      { module, reasons: "all", onWitness: ({ nameOrder }) => void orders.push(nameOrder) },
+    );
+    expect(wrong?.divergence?.summary).toContain('leads to out[1] = "bb"');
+    expect(orders).toEqual([["bb", "a"]]);
+  });
+
   test("is inconclusive only if a step has too many outcomes", NIGHTLY, async () => {
     const forgotten = MANY.flatMap((id) => log(add(id), "Pick", "Clear"));
     const reports = await checkRuns(

@@ -13,6 +13,8 @@ export interface Witness {
   readonly header: TraceHeader;
   /** The steps, starting with the initial state. The list is empty if a state is too large to parse. */
   readonly steps: readonly WitnessStep[];
+  /** An order of logged names in which TLC makes the same choices as the witness. */
+  readonly nameOrder?: readonly string[] | undefined;
   /** The entries of `values` in the config file that replaced or rounded the run's values. */
   readonly mappings?: string | undefined;
 }

@@ -6,7 +6,8 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";
 import { explainAnomalies } from "../explain/anomaly.ts";
-import { explainTraces, type ExplanationDetail } from "../explain/explain.ts";
+import type { ExplanationDetail } from "../explain/explain.ts";
+import { explainWithChoices } from "../explain/explainWithChoices.ts";
 import { searchAndConfirm } from "../search/searchAndConfirm.ts";
 import type { SearchOptions } from "../search/runSearch.ts";
 import type { BatchResult, SegmentResult } from "../search/segmentResult.ts";
@@ -115,8 +116,11 @@ export const validateBatches = async (
   return { problems: [...batcher.changedFiles, ...problems], warnings };
 };
 
-const toWitness = ({ file, header, mapping }: TraceSource, { witness = [] }: SegmentResult): Witness => ({
-  ...{ file, header, steps: witness },
+const toWitness = (
+  { file, header, mapping }: TraceSource,
+  { witness = [], nameOrder }: SegmentResult,
+): Witness => ({
+  ...{ file, header, steps: witness, nameOrder },
   mappings: mapping?.changes,
 });
 
@@ -217,7 +221,7 @@ export const validateBatch = async (
   const explanations =
     unmatched.length === 0
       ? undefined
-      : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, session), spec, session);
+      : await explainAnomalies(unmatched, await explainWithChoices(unmatched, spec, session), spec, session);
   const explained = new Map(explanations?.explained.map((result) => [result.input, result]));
   const runs = searchResult.runs + (explanations?.runs ?? 0);
   const withExplanation = (result: SegmentResult): SegmentResult => ({

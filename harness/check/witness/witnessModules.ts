@@ -1,13 +1,13 @@
 import path from "node:path";
 import { assignmentText } from "../../spec/cfg.ts";
-import { isConjunction, isDisjunction, collectReachable, type Expression } from "../../spec/expression.ts";
+import { isConjunction, isDisjunction, type Expression } from "../../spec/expression.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { hasEncodedText } from "../../spec/moduleText.ts";
 import { uncheckedPartsOf } from "../../spec/monitors.ts";
 import { propertiesOf, restrictionsOf } from "../../spec/properties.ts";
-import { unqualifiedName } from "../../spec/scope.ts";
 import { definingModule } from "../../spec/specModel.ts";
 import { entriesOf, fromItf, childValues, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
+import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { isImpure } from "../module/analysis/variablesRead.ts";
 import type { Witness } from "../search/witness.ts";
 import { buildActionChecks } from "./actionCheck.ts";
@@ -426,21 +426,15 @@ const reproducibilityCaveats = ({ witness, entries, spec }: Context): readonly s
       hasNewString(fromItf(value, spec.modelValues)),
     ) || entries.some(({ state, args }) => [...state, ...args].some(([, value]) => hasNewString(value)));
   const { initConjuncts, next } = spec.behaviour;
-  const dependsOnOrder = collectReachable([...initConjuncts, next], spec.model).expressions.some(
-    (expression) =>
-      expression.kind === "apply" && ORDER_DEPENDENT.test(unqualifiedName(expression.operator.name)),
-  );
-  return dependsOnOrder && hasNewStrings()
+  return mayExposeNameOrder([...initConjuncts, next], spec.model) && hasNewStrings()
     ? [
         "A choice among strings that occur only in the log. CHOOSE depends on the order in which TLC first reads strings, so TLC may reject a correct witness.",
       ]
     : [];
 };
 
-const ORDER_DEPENDENT = /^(?:\$BoundedChoose|ToString|SetToSeq|Fold\w*|MapThenFoldSet)$/;
-
 const cfgText = (
-  { spec: { cfg, order }, names: { nameFor, modelValues } }: Context,
+  { spec: { cfg, order }, witness: { nameOrder = [] }, names: { nameFor, modelValues } }: Context,
   checks: readonly Check[],
   constants: readonly { readonly name: string; readonly operator: string }[],
 ): string =>
@@ -448,10 +442,10 @@ const cfgText = (
     `\\* ${WITNESS_MARK}`,
     "CONSTANTS",
     "  \\* TLC orders strings by first occurrence, and CHOOSE depends on that order. This line reproduces the order",
-    "  \\* that TLC uses when it checks the spec itself.",
+    "  \\* that TLC uses when it checks the spec itself, followed by the logged strings that the spec chooses from.",
     ...wrapList(
       `${nameFor("NameOrder")} = {`,
-      order.map((name) => `"${name}"`),
+      [...new Set([...order, ...nameOrder])].map((name) => `"${name}"`),
       "}",
     ),
     `  \\* From ${escapeComment(path.basename(cfg.file))}.`,

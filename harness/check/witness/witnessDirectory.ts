@@ -3,7 +3,7 @@ import path from "node:path";
 import { moduleDirectories } from "../../spec/toolbox.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { readFileStart, makeDirectory, replaceFiles } from "../../files.ts";
+import { errorCode, readFileStart, makeDirectory, replaceFiles } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { toItf, type TlaValue } from "../../spec/value.ts";
 import { quoteCommand, errorToString } from "../../text.ts";
@@ -19,7 +19,7 @@ import {
   generateWitnessModules,
   mappedValuesNote,
 } from "./witnessModules.ts";
-import { textOfModule } from "../../spec/modules.ts";
+import { generatedModules, textOfModule } from "../../spec/modules.ts";
 
 /**
  * The output directory for the witnesses of one check, and the information needed to build their TLC command.
@@ -73,6 +73,11 @@ export const writeWitness = async (witness: Witness, target: WitnessTarget): Pro
     const message = `the witness cannot be written: ${reason}`;
     const repair =
       "Pass a writable directory to --witness, and move your own files out of the witness directory.";
+    // Unless a file is in the way, the options are right, and the result cannot be written.
+    if (!["EEXIST", "ENOTDIR", undefined].includes(errorCode(error))) {
+      const fix = "Check disk space and permissions, or pass another directory to --witness.";
+      return { report: { reason }, problem: { code: "TLC003", file: directory, message, repair: fix } };
+    }
     return { report: { reason }, problem: { code: "USE080", file: directory, message, repair } };
   }
 };
@@ -115,7 +120,7 @@ const writeFiles = async (
     { file: module, content: modules.rootText },
     { file: data, content: modules.dataText },
     { file: cfg, content: modules.cfgText },
-    ...[spec.modules.extension ?? []].flat().map((name) => ({
+    ...generatedModules(spec.modules).map((name) => ({
       file: path.join(directory, `${name}.tla`),
       content: `\\* ${WITNESS_MARK}\n${textOfModule(spec.modules, name)}`,
     })),
@@ -137,7 +142,8 @@ export const removeWitness = async (run: string, target: WitnessTarget): Promise
     // A copy with a different name belongs to the user.
     const hasWitnessName =
       entry.isFile() &&
-      /^(?:Witness(?:Data)?_*\.(?:tla|cfg)|ConfigDefinitions\.tla|witness\.itf\.json)$/.test(entry.name);
+      (/^(?:Witness(?:Data)?_*\.(?:tla|cfg)|ConfigDefinitions\.tla|witness\.itf\.json)$/.test(entry.name) ||
+        target.spec.modules.byName.has(path.basename(entry.name, ".tla")));
     if (hasWitnessName && (await readFileStart(file, 100)).includes(WITNESS_MARK)) await rm(file);
   }
   await rmdir(directory).catch(() => undefined);

@@ -25,6 +25,7 @@ import {
   isTraceHeader,
   type LineError,
 } from "./validateLine.ts";
+import { unreadFeaturesOf } from "../ordering/gaps.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
 import { restoreDigits } from "./exactLine.ts";
@@ -148,6 +149,7 @@ class TraceReader {
   #events = 0;
   /** The event on the line that the header's `expect` refers to. */
   #expectedEvent: LocatedEvent | undefined;
+  #firstNode: string | undefined;
   #gap: MutableGap | undefined;
   /** The second gap, if the trace starts with a gap. */
   #secondGap: MutableGap | undefined;
@@ -229,8 +231,13 @@ class TraceReader {
   }
 
   #addEvent(located: LocatedEvent): void {
+    const { event } = located;
+    this.#firstNode ??= event.node;
     if (this.#gap !== undefined) {
       this.#gap.skipped += 1;
+      const { unread = [] } = this.#gap;
+      const features = unreadFeaturesOf(event, this.#firstNode).filter((name) => !unread.includes(name));
+      if (features.length > 0) this.#gap.unread = [...unread, ...features];
       if (this.#events === 0) this.#addEventAfterLeadingGap(located);
       return;
     }

@@ -53,6 +53,11 @@ export interface LocatedGap {
   readonly skipped: number;
   /** Set if the log has a record for each invocation, even though its events do not show that. */
   readonly logsInvocations?: true;
+  /**
+   * What the events after the gap have that could order them, or the lost events, before the lines above it: `late`,
+   * the times of operations, and the vector clocks or timestamps of a second node.
+   */
+  readonly unread?: readonly ("late" | "operations" | "clocks" | "times")[];
 }
 
 /** An event and its location. */
@@ -73,6 +78,8 @@ export interface LocatedEvent extends RelatedLines {
   readonly isUntimed?: true;
   /** Describes an unlogged event that may have preceded this one. If set, a mismatch here is inconclusive. */
   readonly missingPredecessor?: string;
+  /** Set if the event may have happened after a gap, so that a search need not take its step. */
+  readonly isOptional?: true;
   /** For an indeterminate operation, whether it takes effect in the linearization that the search found. */
   readonly tookEffect?: boolean;
 }

@@ -1,7 +1,5 @@
-import { isFromRecorder } from "./operations.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
-import { hasOperations } from "../ordering/times.ts";
-import type { LocatedEvent, Trace } from "../format/trace.ts";
+import type { LocatedEvent } from "../format/trace.ts";
 
 // An operation that was pending at a gap may explain what other clients observed before the gap. In a log
 // with the operations of all clients, it is treated as indeterminate, wherever its line is.
@@ -56,24 +54,4 @@ export const movePendingBeforeGap = <T extends Entry>(
     gap,
     ...after.filter((entry) => !wasPending(entry)),
   ];
-};
-
-/**
- * Marks all events as unable to refute the run if an operation may have been lost. A log that records
- * operations only when they return may have lost one that was invoked long before the gap, and other clients
- * may have observed its effect. `traces` are the files of the run, with one event per operation.
- */
-export const markLostOperation = (
-  events: readonly LocatedEvent[],
-  traces: readonly Trace[],
-): readonly LocatedEvent[] => {
-  const truncatedTrace = traces.find(({ gap, events: logEvents, header }) => {
-    if (gap === undefined || gap.logsInvocations === true || isFromRecorder({ header })) return false;
-    // If this log has no event before its gap, inspect the operations of the other logs.
-    const sample = logEvents.length > 0 ? logEvents : events;
-    return hasOperations(sample) && sample.every(({ also }) => also === undefined);
-  });
-  if (truncatedTrace?.gap === undefined) return events;
-  const missingPredecessor = `the operation lost at ${truncatedTrace.gap.file ?? truncatedTrace.file}:${truncatedTrace.gap.line} may have happened first`;
-  return events.map((located) => ({ missingPredecessor, ...located }));
 };

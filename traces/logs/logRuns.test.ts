@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LogEvent } from "./logEvent.ts";
-import { splitIntoRuns } from "./logRuns.ts";
+import { REPORTED_LOST, splitIntoRuns, type LogEntry } from "./logRuns.ts";
 
 const splitEvents = (...events: readonly LogEvent[]) =>
   splitIntoRuns(
@@ -165,5 +165,34 @@ describe("the order of events", () => {
     });
     const events = [eventAt("a", { a: 1 }), eventAt("a", { a: 2, b: 1 }), eventAt("b", { a: 1, b: 1 })];
     expect(eventsOf(...events)).toEqual([events[0], events[2], events[1]]);
+  });
+});
+
+describe("a lost record in a log with several runs", () => {
+  const lost = { gapReason: REPORTED_LOST };
+  const step = (run: string) => ({ event: { run, action: "Next" } });
+  /** Lists the runs that have a gap, and with a question mark those that may lack their first record. */
+  const affectedRuns = (...entries: readonly Omit<LogEntry, "location">[]) => {
+    const located = entries.map((entry, index) => ({ ...entry, location: { line: index + 1 } }));
+    const runs = splitIntoRuns(located, { file: "a.log", ids: new Set() });
+    return (runs.ok ? runs.value : []).flatMap(({ name, entries: ownEntries, lossBefore }) =>
+      ownEntries.some(({ gapReason }) => gapReason) ? name : lossBefore ? `${name}?` : [],
+    );
+  };
+
+  test("may belong to any run if the runs are interleaved", () => {
+    expect(affectedRuns(step("a"), step("b"), lost, step("a"), step("c"))).toEqual(["a", "b", "c"]);
+  });
+
+  test("belongs to the run that it names", () => {
+    const named = { event: { run: "a", lost: true } };
+    expect(affectedRuns(step("a"), step("b"), lost, named, step("b"))).toEqual(["a"]);
+  });
+
+  test("may be the first record of the next run, unless a record starts that run", () => {
+    expect(affectedRuns(step("a"), lost, step("b"), step("c"))).toEqual(["a", "b?"]);
+    expect(affectedRuns(step("a"), lost, step("a"), step("b"))).toEqual(["a"]);
+    expect(affectedRuns(step("a"), lost, { event: { run: "b" } }, step("b"))).toEqual(["a"]);
+    expect(affectedRuns(step("a"), lost, { event: { run: "b", action: "Init" } })).toEqual(["a"]);
   });
 });

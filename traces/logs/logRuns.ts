@@ -8,6 +8,7 @@ import { canonicalText, excerpt } from "../format/jsonValue.ts";
 import type { RelatedLines, LogEvent } from "./logEvent.ts";
 import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
 import { eventLine, fieldsToItf, gapLine, valueToItf } from "../recorder/recordLine.ts";
+import { isInitialEvent } from "../ordering/processes.ts";
 import { compare as compareNumbers, usesVectorClocks } from "../ordering/times.ts";
 import type { Trace } from "../format/trace.ts";
 import { countRepeats } from "../format/repeatedProblems.ts";
@@ -58,7 +59,7 @@ export const buildTraces = (
 
 /** Returns the trace of a run, or an empty array if none of its records is a step. */
 const buildTrace = (
-  { name, constants, entries }: LogRun,
+  { name, constants, entries, lossBefore }: LogRun,
   { file, spec, logsInvocations, isUntimed }: LogContext & { readonly spec: string },
 ): Result<readonly Trace[]> => {
   const logged = entries.filter(
@@ -89,6 +90,9 @@ const buildTrace = (
       ...locationOf(line),
       ...(isUntimed && { isUntimed }),
       ...copyObservation(steps[line - 2]?.event),
+      ...(lossBefore && {
+        missingPredecessor: `the record lost at ${lossBefore.file ?? file}:${lossBefore.line} may have been the first of this run`,
+      }),
       event,
     })),
     ...(gap && {
@@ -178,6 +182,8 @@ interface LogRun {
   readonly name: string | undefined;
   readonly constants: Fields;
   readonly entries: readonly LogEntry[];
+  /** A lost record between the previous run and this one, which may have been the first of this run. */
+  readonly lossBefore?: EntryLocation | undefined;
 }
 
 /**
@@ -192,22 +198,27 @@ export const splitIntoRuns = (
   const problems: Problem[] = [];
   const reportConflict = createConflictReporter(file, problems);
   let name: string | undefined;
-  // If operations name their runs, the runs are interleaved and a lost record may belong to any of them. Only
-  // the first loss matters.
-  const areRunsInterleaved = entries.some(
-    ({ event }) => event?.run !== undefined && event.began !== undefined,
-  );
+  const isShared = createSharedLossTest(entries);
+  /** The first lost record that may belong to any run. Later losses do not matter. */
   let firstLoss: LogEntry | undefined;
-  for (const entry of entries) {
+  /** A record that was lost since the last step. */
+  let latestLoss: LogEntry | undefined;
+  for (const entry of withRunsOfGaps(entries)) {
     const { event = {} } = entry;
-    if (areRunsInterleaved && (entry.gapReason !== undefined || event.lost === true) && !isStep(event)) {
+    const isLoss = (entry.gapReason !== undefined || event.lost === true) && !isStep(event);
+    if (isLoss && isShared(event)) {
       if (firstLoss === undefined) for (const run of runs.values()) run.entries.push(entry);
       firstLoss ??= entry;
       continue;
     }
     const isNamed = event.run !== undefined;
     if (isNamed) name = String(event.run);
-    const run: RunBuilder = runs.get(name) ?? { entries: firstLoss ? [firstLoss] : [] };
+    const run: RunBuilder = runs.get(name) ?? {
+      entries: firstLoss ? [firstLoss] : [],
+      lossBefore: isStep(event) && !isInitialEvent(event) ? latestLoss?.location : undefined,
+    };
+    if (isStep(event)) latestLoss = undefined;
+    else if (isLoss && !isNamed) latestLoss = entry;
     runs.set(name, run);
     const hasContent = Object.keys(event).some((key) => key !== "run" && key !== "constants");
     // A record with only a run name starts that run. Other logs repeat the name in every record.
@@ -223,13 +234,33 @@ export const splitIntoRuns = (
   }
   const logRuns = [...runs].map(([runName, run]) => ({
     name: runName,
+    lossBefore: run.lossBefore,
     constants: collectConstants(run.entries, reportConflict),
     entries: joinSteps(insertGapsForMissingRecords(sortEntries(run.entries, isGrowing), ids), reportConflict),
   }));
   return problems.length > 0 ? failure(...problems) : success(logRuns);
 };
 
-interface RunBuilder {
+/** A gap that `fromLog` reports precedes the event of the same record, which may name the run. */
+const withRunsOfGaps = (entries: readonly LogEntry[]): readonly LogEntry[] =>
+  entries.map((entry, index) => {
+    const { run, lost } = (entry.gapReason === REPORTED_LOST && entries[index + 1]?.event) || {};
+    return run === undefined || lost !== true || entry.event ? entry : { ...entry, event: { run, lost } };
+  });
+
+/**
+ * Returns a test for whether a lost record may belong to any run. That is so if operations name their runs, or if the
+ * record names none and the runs are interleaved.
+ */
+const createSharedLossTest = (entries: readonly LogEntry[]): ((loss: LogEvent) => boolean) => {
+  const named = entries.flatMap(({ event }) => (event?.run === undefined ? [] : event));
+  if (named.some(({ began }) => began !== undefined)) return () => true;
+  const names = named.map(({ run }) => String(run));
+  const isInterleaved = names.filter((name, index) => name !== names[index - 1]).length > new Set(names).size;
+  return ({ run }) => isInterleaved && run === undefined;
+};
+
+interface RunBuilder extends Pick<LogRun, "lossBefore"> {
   readonly entries: LogEntry[];
   /** The first event that belongs to the run implicitly, by following a record with its name. */
   firstImplicitEntry?: LogEntry;
@@ -306,7 +337,7 @@ const entrySortKey = (event: LogEvent, hasVectorClocks: boolean): SortKey =>
     ? [Object.values(event.clock).reduce((sum, count) => sum + count, 0)]
     : sortKeyOf(event);
 
-const compareKeys = (left: SortKey, right: SortKey): number => {
+export const compareKeys = (left: SortKey, right: SortKey): number => {
   const index = left.findIndex((part, position) => compareNumbers(part, right[position] ?? Infinity) !== 0);
   const [leftPart, rightPart] = [left[index], right[index]];
   if (leftPart === undefined || rightPart === undefined) return left.length - right.length;

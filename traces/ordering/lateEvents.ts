@@ -83,27 +83,6 @@ export const eventsBeforeWindow = (
   return candidates.filter(({ position }) => position >= latestStart).map(({ located }) => located);
 };
 
-/**
- * Returns the events that a line beyond a gap may precede, assuming that no such line is later than the latest line
- * that was read.
- */
-export const eventsNearGap = (
-  chains: readonly Chain[],
-  isBeforeGap: (event: TraceEvent) => boolean,
-): readonly TraceEvent[] => {
-  const windows = chains.flat();
-  let [end, reach] = [windows.length, 0];
-  for (const {
-    located: { event },
-    position,
-    start,
-  } of windows) {
-    if (!isBeforeGap(event)) end = Math.min(end, position);
-    reach = Math.max(reach, typeof event.late === "number" ? event.late : position - start);
-  }
-  return windows.filter(({ position }) => position >= end - reach).map(({ located }) => located.event);
-};
-
 /** Reports the first event of a log whose `late` has no meaning. */
 export const checkLateEvents = ({ file, events }: Trace): readonly Problem[] => {
   for (const located of events) {

@@ -138,9 +138,9 @@ describe("a message whose send is not in any file", () => {
     ];
   };
 
-  test("is a gap, and the events of other processes may depend on the missing send", () => {
-    expect(summarizeMerge([], a, b, c)).toEqual(["A1 A2 B1 C1?", "B2, 2 skipped"]);
-    expect(summarizeMerge(["Other"], b, a)).toEqual(["A1 A2 B1", "B2, 2 skipped"]);
+  test("is a gap, and any event may depend on the missing send", () => {
+    expect(summarizeMerge([], a, b, c)).toEqual(["A1? A2? B1? C1?", "B2, 2 skipped"]);
+    expect(summarizeMerge(["Other"], b, a)).toEqual(["A1? A2? B1?", "B2, 2 skipped"]);
     expect(summarizeMerge([], b)).toEqual(["", "B1, 3 skipped"]);
     expect(mergeTraces([a, b], undefined, [])).toMatchObject({
       value: { gap: { reason: expect.stringContaining('the send of "3" is not in any log') as unknown } },
@@ -156,7 +156,7 @@ describe("a message whose send is not in any file", () => {
       nodeEvent("D", { clock: { D: 1 } }),
       nodeEvent("D", { clock: { D: 2, X: 1 } }),
     ]);
-    expect(summarizeMerge([], withClocks)).toEqual(["D1", "D2, 1 skipped"]);
+    expect(summarizeMerge([], withClocks)).toEqual(["D1?", "D2, 1 skipped"]);
   });
 });
 
@@ -209,7 +209,7 @@ describe("a gap", () => {
   const gap = { line: 9, reason: "the disk was full", skipped: 3 };
   const traceWithGap = { ...recordedTrace("A.ndjson", [nodeEvent("A", { sent: ["A.1"] })]), gap };
 
-  test("ends the run at the end of its file, because later events may depend on the missing ones", () => {
+  test("ends the run, except for the events that may have happened before its file ended", () => {
     const other = recordedTrace("B.ndjson", [
       nodeEvent("B"),
       nodeEvent("B", { received: "A.1" }),
@@ -217,8 +217,8 @@ describe("a gap", () => {
       nodeEvent("B"),
     ]);
     const run = merge(traceWithGap, other);
-    expect(run.events.map(({ file }) => file)).toEqual(["A.ndjson"]);
-    expect(run.gap).toEqual({ ...gap, file: "A.ndjson", skipped: 7 });
+    expect(run.events.map(({ file }) => file)).toEqual(["A.ndjson", "B.ndjson"]);
+    expect(run.gap).toEqual({ ...gap, file: "A.ndjson", skipped: 6 });
   });
 
   test("allows a receive whose send is missing", () => {

@@ -1,5 +1,4 @@
 import { joinOperations, type ParametersOf } from "../histories/operations.ts";
-import { markLostOperation } from "../histories/operationsAtGap.ts";
 import { createHappensBefore, type Predecessor, type HappensBefore } from "./happensBefore.ts";
 import { traceProblem } from "../format/codes.ts";
 import { canonicalText, excerpt } from "../format/jsonValue.ts";
@@ -8,10 +7,11 @@ import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
 import { processIndexes, programOrderPredecessors, addTimestampOrder } from "./runOrder.ts";
 import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
-import { compare, hasOperations, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
+import { compare, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { separateTimes } from "./exactTimes.ts";
-import { checkChainCount, checkLateEvents, eventsNearGap } from "./lateEvents.ts";
+import { checkChainCount, checkLateEvents } from "./lateEvents.ts";
+import { markUncertainEvents } from "./gaps.ts";
 
 /**
  * Merges the files of one run, usually one per node and incarnation, into one trace.
@@ -27,7 +27,7 @@ import { checkChainCount, checkLateEvents, eventsNearGap } from "./lateEvents.ts
  * renumbered and keep their file and line. The header is that of the first file, without `expect`.
  *
  * If `silent` lists the unlogged actions, a reference to an event that is in no file becomes a gap. Otherwise
- * it is rejected. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066, CFG084. Throws if `traces` is empty.
+ * it is rejected. For a run with a gap, see gaps.ts. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066, CFG084. Throws if `traces` is empty.
  */
 export const mergeTraces = (
   traces: readonly Trace[],
@@ -54,13 +54,17 @@ export const mergeTraces = (
   if (happensBefore.problems.length > 0) return failure(...happensBefore.problems);
   const merged = mergeProcesses(processes, happensBefore, skew, setsInitialState);
   if (!merged.ok) return merged;
-  const run = {
-    file: latestFiles(sorted.map(({ file }) => file)).join(" + "),
-    header: mergedHeader(first.header, sorted),
-    ...merged.value,
-    events: markLostOperation(merged.value.events, sorted),
-  };
-  return skew === undefined ? success(run) : addTimestampOrder(run, skew);
+  const { events, order, gap, ...logs } = merged.value;
+  const file = latestFiles(sorted.map((trace) => trace.file)).join(" + ");
+  const run = { file, header: mergedHeader(first.header, sorted), events, order };
+  const timed = skew === undefined ? success(run) : addTimestampOrder(run, skew);
+  if (!timed.ok || gap === undefined) return timed;
+  const marked = markUncertainEvents({ order, ...timed.value }, gap, { ...logs, traces: sorted, skew });
+  const totalEvents = processes.reduce(
+    (sum, sequence) => sum + sequence.events.length + (sequence.gap?.skipped ?? 0),
+    0,
+  );
+  return success({ ...run, ...marked, gap: { ...gap, skipped: totalEvents - marked.events.length } });
 };
 
 const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
@@ -96,12 +100,19 @@ const mergedHeader = (first: TraceHeader, traces: readonly Trace[]): TraceHeader
   return header;
 };
 
+interface MergedProcesses extends Pick<Trace, "events" | "gap"> {
+  readonly order: RunOrder;
+  /** The processes of `order`, followed by those of which no event was merged. */
+  readonly processes: readonly Process[];
+  readonly initialCount: number;
+}
+
 const mergeProcesses = (
   processes: readonly Process[],
   happensBefore: HappensBefore,
   skew: number | undefined,
   setsInitialState: (event: TraceEvent) => boolean,
-): Result<Pick<Trace, "events" | "gap" | "order">> => {
+): Result<MergedProcesses> => {
   const merge = new Merge(processes, happensBefore);
   // Each file may start with the initial state, which precedes all steps of the run.
   const isInitial = (next: LocatedEvent | undefined): boolean =>
@@ -110,33 +121,27 @@ const mergeProcesses = (
   const initialIndexes = [...merge.events.keys()];
   const hasTimestamps = processes.map(({ events, late }) => hasAnyTimestamp(late?.log.events ?? events));
   const isTimed = skew === undefined ? !hasTimestamps.includes(false) : hasTimestamps.includes(true);
-  while (merge.gap() === undefined && (isTimed ? merge.takeEarliest() : merge.takeFirst()));
-  const { heads, events, order, isComplete } = merge;
-  const missingEventGap = findMissingPredecessor(heads);
-  const gap = merge.gap() ?? missingEventGap;
+  const takeNext = (): boolean => (isTimed ? merge.takeEarliest() : merge.takeFirst());
+  while (merge.gap() === undefined && takeNext());
+  const { heads, events, order } = merge;
+  const gap = merge.gap() ?? findMissingPredecessor(heads);
   const cycle = gap === undefined ? cycleProblems(heads, merge.indexes) : [];
   if (cycle.length > 0) return failure(...cycle);
-  if (gap !== undefined) merge.takePending(skew);
-  const markedEvents =
-    isComplete && missingEventGap === undefined
-      ? events
-      : markMissingPredecessors(events, order, { processes, happensBefore });
-  const run = {
-    events:
-      gap !== undefined && hasTimestamps.includes(false)
-        ? markUnreadPredecessors(markedEvents, merge)
-        : markedEvents,
+  // The remaining events of other processes may have happened before the gap, or after it.
+  const countBeforeGap = events.length;
+  while (takeNext());
+  const markedEvents = merge.isComplete
+    ? events
+    : markMissingPredecessors(events, order, { processes, happensBefore });
+  const isMerged = (_: Process, index: number): boolean => order.processes[index]?.length !== 0;
+  return success<MergedProcesses>({
+    events: markedEvents.map((located, index) =>
+      index < countBeforeGap ? located : { ...located, isOptional: true },
+    ),
     order: orderAfterInitial(order, initialIndexes),
-  };
-  if (gap === undefined) return success(run);
-  const totalEvents = processes.reduce(
-    (sum, sequence) => sum + sequence.events.length + (sequence.gap?.skipped ?? 0),
-    0,
-  );
-  return success({
-    ...run,
-    events: markEventsNearGap(run.events, processes, merge),
-    gap: { ...gap, skipped: totalEvents - events.length },
+    gap,
+    processes: [...processes.filter(isMerged), ...processes.filter((item, index) => !isMerged(item, index))],
+    initialCount: initialIndexes.length,
   });
 };
 
@@ -245,29 +250,6 @@ class Merge {
     return index >= 0;
   }
 
-  /**
-   * Takes the operations that were pending at a gap, as indeterminate. They may explain what other clients
-   * observed before the gap, or may have taken effect after it.
-   */
-  takePending(skew = 0): void {
-    const { heads, events } = this;
-    const latestTime = events.reduce(
-      (max, { event }) => Math.max(max, event.ended ?? event.at ?? max),
-      -Infinity,
-    );
-    for (const [index, { next }] of heads.entries()) {
-      const { began = Infinity } = next?.event ?? {};
-      if (
-        next === undefined ||
-        (began > latestTime + skew && !isIndeterminate(next.event)) ||
-        !this.take(index)
-      )
-        continue;
-      const taken = events.pop() ?? next;
-      events.push({ ...taken, event: { ...taken.event, ended: undefined } });
-    }
-  }
-
   /** Returns a gap that the merge has reached. Later events in any file may depend on the missing events. */
   gap(): LocatedGap | undefined {
     const head = this.heads.find(
@@ -301,52 +283,8 @@ const findMissingPredecessor = (heads: readonly Head[]): LocatedGap | undefined 
     return [{ file: next.file ?? sequence.file, line: next.line, skipped: 0, reason }];
   })[0];
 
-/** Marks the events that a late line beyond the gap could explain. */
-const markEventsNearGap = (
-  events: readonly LocatedEvent[],
-  processes: readonly Process[],
-  { indexes }: Merge,
-): readonly LocatedEvent[] => {
-  const affected = new Set(
-    lateLogsOf(processes)
-      .flatMap(({ chains }) => eventsNearGap(chains, (event) => indexes.has(event)))
-      .map((event) => indexes.get(event)),
-  );
-  const missingPredecessor =
-    "a step that was logged late may have happened first, and was not read because of a gap";
-  return events.map((located, index) => (affected.has(index) ? { missingPredecessor, ...located } : located));
-};
-
 /**
- * Marks the events that unread events could explain. A gap ends all processes, and if neither timestamps nor
- * messages order them, their remaining events may have happened before the events taken.
- */
-const markUnreadPredecessors = (
-  events: readonly LocatedEvent[],
-  { heads }: Merge,
-): readonly LocatedEvent[] => {
-  const hasCausalLink = ({ event }: LocatedEvent): boolean =>
-    (event.received ?? event.after ?? event.clock) !== undefined;
-  // Operations act on shared state, so messages do not capture all their dependencies.
-  if (
-    heads.some(({ sequence }) => sequence.events.some(hasCausalLink)) &&
-    heads.every(({ sequence }) => !hasOperations(sequence.events))
-  )
-    return events;
-  return events.map((located) => {
-    const unreadHead = heads.find(
-      ({ sequence, next }) => next !== undefined && sequence.file !== located.file,
-    );
-    if (unreadHead === undefined || isInitialEvent(located.event)) return located;
-    return {
-      missingPredecessor: `events in ${unreadHead.sequence.file} may have happened first, and were not read because of a gap in another log`,
-      ...located,
-    };
-  });
-};
-
-/**
- * Marks the events that may have happened after an event that is in no file. Events that the missing event's
+ * Marks the events that may have happened after a send that may be a silent step. Events that the missing event's
  * process did log happened before it.
  */
 const markMissingPredecessors = (

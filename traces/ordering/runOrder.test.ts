@@ -221,16 +221,6 @@ test("an operation that completes as another action keeps only the arguments of 
   expect(run.ok && run.value.events.map(({ event }) => event.args)).toEqual([{ key: "a" }]);
 });
 
-test("an event before a gap is marked as missing a cause if another log has unread events", () => {
-  const truncated = { ...log("a", { action: "Read" }), gap: { line: 3, reason: "torn", skipped: 0 } };
-  const missingCauses = (...others: readonly Trace[]) =>
-    merge(truncated, ...others).events.map((located) => located.missingPredecessor);
-  expect(missingCauses()).toEqual([undefined]);
-  expect(missingCauses(log("b", { action: "Write" }))).toEqual([
-    expect.stringContaining("b.ndjson may have happened first"),
-  ]);
-});
-
 test("an operation may send a message long before its response", () => {
   const sender = log("a", { began: 1, ended: 30, sent: ["m"] });
   const run = mergeTraces([sender, log("b", { at: 10, received: "m" }), log("c", { at: 20 })], 0);
@@ -240,13 +230,4 @@ test("an operation may send a message long before its response", () => {
     "3 c",
   ]);
   expect(run.ok && orderEdges(run.value)).toEqual(["a1 < b1", "b1 < c1"]);
-});
-
-test("an operation that is invoked shortly after a gap may precede it if the clocks are skewed", () => {
-  const truncated = { ...log("a", { began: 1, ended: 2 }), gap: { line: 3, reason: "torn", skipped: 0 } };
-  const counts = [0, 5].map((skew) => {
-    const run = mergeTraces([truncated, log("b", { began: 4, ended: 9 })], skew);
-    return run.ok && run.value.events.length;
-  });
-  expect(counts).toEqual([1, 2]);
 });

@@ -66,7 +66,8 @@ export const expandTrace = (
 ): Omit<Trace, "events"> & { readonly events: readonly ExpandedStep[] } =>
   compose.size === 0 &&
   trace.events.every(
-    ({ event }) => event.before === undefined && event.silent === undefined && !isIndeterminate(event),
+    ({ event, isOptional }) =>
+      (event.before ?? event.silent ?? isOptional) === undefined && !isIndeterminate(event),
   )
     ? trace
     : { ...trace, events: trace.events.flatMap((located) => expandEvent(located, { compose })) };
@@ -89,7 +90,7 @@ export const expandEvent = (
     return expandComposition(stateless, stateless.event, declarations).map((step) => ({ ...step, optional }));
   }
   const steps = stepsWithSilentRules(located, event, declarations);
-  return isIndeterminate(event) && tookEffect === undefined
+  return (isIndeterminate(event) || located.isOptional === true) && tookEffect === undefined
     ? steps.map((step) => ({ ...step, indeterminate: true }))
     : steps;
 };

@@ -36,7 +36,9 @@ test.for([1, 2, 3])(
       );
       const merged = mergeTraces(traces, 0);
       if (!merged.ok) throw new Error(JSON.stringify(merged.problems));
-      const operations = merged.value.events.map(({ event }) => event as Operation);
+      const operations = merged.value.events.map(
+        ({ event, isOptional }) => ({ ...event, ...(isOptional && { ended: undefined }) }) as Operation,
+      );
       expect(merged.value.gap).toBeDefined();
       expect(isLinearizable("queue", operations), `seed ${seed}`).toBe(true);
       completedCount += operations.filter(({ ended }) => ended !== undefined).length;

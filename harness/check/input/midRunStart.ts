@@ -1,10 +1,8 @@
-import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
-import { hasOperations } from "../../../traces/ordering/times.ts";
+import { mayPrecedeEarlierLines } from "../../../traces/ordering/gaps.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
-import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 
 /** The point at which validation starts in a log that begins mid-run. */
 export interface MidRunStart {
@@ -32,10 +30,8 @@ export const startAtCompleteState = (
   { model, modelValues }: Pick<LoadedSpec, "model" | "modelValues">,
 ): { readonly trace: Trace; readonly midRunStart: MidRunStart } | undefined => {
   if (afterGap === undefined || gap === undefined) return undefined;
-  // Operations pending at that point may have taken effect before or after the logged state.
-  if (isFromRecorder(trace) && hasOperations(afterGap.events)) return undefined;
-  // So may the steps of late events.
-  if (hasLateEvents(afterGap.events)) return undefined;
+  // Operations and late events may have taken effect before or after the logged state.
+  if (mayPrecedeEarlierLines(gap)) return undefined;
   const states = afterGap.events.map(({ event: { state = {} } }) =>
     model.variables.flatMap(({ name }): readonly ItfValue[] => {
       const value = state[name];

@@ -42,6 +42,7 @@ import { eventFitsTlc, fitsTlc } from "./values/loggedAtoms.ts";
 import { checkNumbers } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import { mayPrecedeEarlierLines } from "../../../traces/ordering/gaps.ts";
 import { hasLateEvents, isLate } from "../../../traces/ordering/lateEvents.ts";
 import { asFirstEvent, checkRun, checkStart, startEvents, startWarnings } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
@@ -153,7 +154,9 @@ export const openFileSource = async (
   ];
   if (problems.length > 0) return failure(...problems);
   const isSequential =
-    !seen.overlap && !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
+    !seen.overlap &&
+    !mayPrecedeEarlierLines(gap) &&
+    !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
   if (!isSequential) return success({ files: [file] });
   const needsMapping =
     spec.declarations?.values !== undefined || seen.largeNumber || !fitsTlc(header.constants);
@@ -200,6 +203,7 @@ export const isSmallFile = (file: string): boolean => {
  */
 const isTotallyOrdered = ({ events, gap }: Trace): boolean =>
   (gap === undefined || !hasOperations(events)) &&
+  !mayPrecedeEarlierLines(gap) &&
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
   !usesVectorClocks(events.map(({ event }) => event)) &&
   !hasLateEvents(events) &&

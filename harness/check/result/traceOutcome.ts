@@ -25,7 +25,7 @@ import { explainUnmetObligations } from "../explain/unmetObligations.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
-import { countCompleteEvents } from "../input/composition.ts";
+import { countCompleteEvents, type ExpandedStep } from "../input/composition.ts";
 import { isRejectedValue } from "../../../traces/recorder/rejectedValue.ts";
 
 /**
@@ -256,8 +256,11 @@ const buildTraceReport = (
       : divergence === null
         ? "inconclusive"
         : "diverges";
+  const gapReason = describeGaps({ gap, midRunStart });
   const { cause, reason }: Pick<TraceReport, "cause" | "reason"> = isAccepted
-    ? (result.unverified ?? { cause: "gap", reason: describeGaps({ gap, midRunStart }) ?? "" })
+    ? gapReason === null
+      ? (result.unverified ?? {})
+      : { cause: "gap", reason: gapReason }
     : eventResult.cause === undefined
       ? result
       : eventResult;
@@ -331,8 +334,13 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
   const plan = planSilentStepsOf([trace], spec);
   // Only the explanation looks beyond a bound that the user specified.
   const boundReached = plan?.isExplicit === true ? explanation?.boundReached === true : hitSilentBound;
+  // An event that the search left for after a gap has not been matched.
+  const isLeftOut = ({ isOptional, optional }: ExpandedStep): boolean =>
+    outcome === "accepted" && isOptional === true && optional?.isAlwaysSkipped === true;
   const counts = {
-    matched: countCompleteEvents(trace.events.slice(0, Math.max(0, matched))),
+    matched: countCompleteEvents(
+      trace.events.slice(0, Math.max(0, matched)).filter((step) => !isLeftOut(step)),
+    ),
     ...(plan && {
       silent: buildSilentReport({ trace, silent, cycles }, divergence !== null && boundReached),
     }),

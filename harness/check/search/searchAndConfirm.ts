@@ -69,6 +69,7 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
       ...{
         ...secondResult,
         input,
+        missingEvent: missingEventIn(input),
         search: { ...secondResult.search, mode: "exhaustive" },
         order: secondResult.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
       },
@@ -89,9 +90,11 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
  */
 const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | undefined => {
   const { input, outcome: firstOutcome } = result;
-  const missingEvent = input.events.find((step) => step.missingPredecessor !== undefined)?.missingPredecessor;
+  const missingEvent = missingEventIn(input);
   if (firstOutcome !== "rejected" || input.order === undefined || missingEvent === undefined)
     return undefined;
+  // No event can be blamed, so the mismatch is inconclusive anyway.
+  if (input.events.every((step) => step.missingPredecessor !== undefined)) return undefined;
   const events = input.events.map((step) =>
     step.missingPredecessor === undefined ? step : { ...step, indeterminate: true as const },
   );
@@ -100,8 +103,19 @@ const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | un
     combine: ({ outcome, hitSilentBound, cause, reason }) => {
       if (outcome === "accepted") return { ...result, missingEvent };
       return outcome === "rejected"
-        ? { ...result, hitSilentBound: result.hitSilentBound || hitSilentBound }
+        ? { ...withCertainEventNext(result), hitSilentBound: result.hitSilentBound || hitSilentBound }
         : { ...result, outcome: "unknown", cause, reason };
     },
   };
+};
+
+const missingEventIn = ({ events }: Segment): string | undefined =>
+  events.find((step) => step.missingPredecessor !== undefined)?.missingPredecessor;
+
+/** Leaves only those blocked events to blame that no lost event can explain. */
+const withCertainEventNext = (result: SegmentResult): SegmentResult => {
+  const [first = result, ...others] = [result, ...(result.alternatives ?? []).map((get) => get())].filter(
+    ({ trace, matched }) => trace.events[matched]?.missingPredecessor === undefined,
+  );
+  return { ...result, ...first, alternatives: others.map((other) => () => other) };
 };

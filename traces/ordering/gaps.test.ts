@@ -1,0 +1,95 @@
+import { describe, expect, test } from "vitest";
+import { decodeTrace } from "../format/decode.ts";
+import { mergeTraces } from "./merge.ts";
+
+const GAP = { gap: "lines were lost" };
+
+/**
+ * Merges logs whose events are named by their actions. Lists the certain events, and those that a lost event may
+ * precede, in alphabetical order.
+ */
+const classify = async (logs: readonly (readonly object[])[], skew?: number) => {
+  const traces = await Promise.all(
+    logs.map(async (lines, index) => {
+      const header = { format: "tla-trace", version: 1, spec: "Spec" };
+      const text = [header, ...lines.map((line, position) => ({ seq: position + 1, ...line }))]
+        .map((line) => `${JSON.stringify(line)}\n`)
+        .join("");
+      const trace = await decodeTrace(`${"abc".charAt(index)}.ndjson`, text);
+      if (!trace.ok) throw new Error(JSON.stringify(trace.problems));
+      return trace.value;
+    }),
+  );
+  const run = mergeTraces(traces, skew, []);
+  if (!run.ok) throw new Error(JSON.stringify(run.problems));
+  const actionsWhere = (isCertain: boolean): string =>
+    run.value.events
+      .filter(({ missingPredecessor }) => (missingPredecessor === undefined) === isCertain)
+      .map(({ event }) => event.action)
+      .sort()
+      .join("");
+  return `${actionsWhere(true)}/${actionsWhere(false)}`;
+};
+
+const step = (action: string, fields: object = {}) => ({ action, ...fields });
+const twoLines = (action: string, began: number, ended: number) => [
+  step(action, { id: action, began }),
+  step(action, { id: action, began, ended }),
+];
+
+describe("an event is certain only if it happens before every lost event", () => {
+  test.for<readonly [name: string, logs: readonly (readonly object[])[], expected: string, skew?: number]>([
+    ["one log", [[step("A"), GAP, step("B")]], "A/"],
+    ["unrelated logs", [[step("A"), GAP], [step("B")]], "A/B"],
+    [
+      "a gap in each log",
+      [
+        [step("A"), GAP],
+        [step("B"), GAP],
+      ],
+      "/",
+    ],
+    ["a gap at the start", [[GAP, step("A")], [step("B")]], "/"],
+    [
+      "a message",
+      [
+        [step("A", { received: "m" }), GAP],
+        [step("B", { sent: ["m"] }), step("C")],
+      ],
+      "AB/C",
+    ],
+    [
+      "times without a skew",
+      [
+        [step("A", { at: 9 }), GAP],
+        [step("B", { at: 1 }), step("C", { at: 20 })],
+      ],
+      "A/BC",
+    ],
+    [
+      "times with a skew",
+      [
+        [step("A", { at: 9 }), GAP],
+        [step("B", { at: 1 }), step("C", { at: 8 }), step("D", { at: 11 })],
+      ],
+      "AB/CD",
+      2,
+    ],
+    ["a late line before the gap", [[step("A"), step("B"), step("C", { late: 1 }), GAP]], "/ABC"],
+    ["a late line after the gap", [[step("A"), GAP, step("B", { late: 1 })]], "/A"],
+    ["operations of one line", [[step("A", { began: 1, ended: 2 }), GAP]], "/A"],
+    ["an operation after the gap", [[step("A", { at: 5 }), GAP, step("B", { began: 1, ended: 9 })]], "/A"],
+    ["operations of two lines", [[...twoLines("A", 1, 2), GAP], twoLines("B", 4, 9)], "A/B", 5],
+    [
+      "another node after the gap",
+      [[step("A", { node: "a", at: 5 }), GAP, step("B", { node: "b", at: 1 })]],
+      "/A",
+      0,
+    ],
+  ])("%s", async ([, logs, expected, skew]) => {
+    // Without a certain event, it does not matter which of the others are read.
+    const normalize = (text: string): string => (expected === "/" ? text.replace(/\/.*/u, "/") : text);
+    expect(normalize(await classify(logs, skew))).toBe(expected);
+    expect(normalize(await classify(logs.toReversed(), skew))).toBe(expected);
+  });
+});

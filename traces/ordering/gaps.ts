@@ -1,0 +1,155 @@
+import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
+import type { TraceEvent } from "../format/traceTypes.ts";
+import { isFromRecorder } from "../histories/operations.ts";
+import { hasLateEvents, isLate } from "./lateEvents.ts";
+import type { Process } from "./processes.ts";
+import { programOrderPredecessors } from "./runOrder.ts";
+import { hasOperations, isOperation } from "./times.ts";
+
+// A lost event may be any step, so it may explain every event that is not known to precede it. An event is *certain*
+// if it happens before all lost events. In the real run, the prefix that ends with the last certain event consists of
+// the certain events and some of the other events that were read. The run is therefore refuted if no behaviour matches
+// the certain events, with the others optional. Which events are certain follows from the happens-before relation
+// alone, and not from the order in which the files were merged.
+
+type OrderedRun = Pick<Trace, "events"> & { readonly order: RunOrder };
+
+interface RunLogs {
+  /** The files of the run, with one event per operation. */
+  readonly traces: readonly Trace[];
+  /** The processes of `order`, followed by those of which no event was merged. */
+  readonly processes: readonly Process[];
+  /** The number of events that give the initial state. */
+  readonly initialCount: number;
+  readonly skew: number | undefined;
+}
+
+/**
+ * Marks the events that a lost event may precede, and removes the optional events that cannot precede a certain one.
+ * `gap` is the first gap of the run.
+ */
+export const markUncertainEvents = (run: OrderedRun, gap: LocatedGap, logs: RunLogs): OrderedRun => {
+  const predecessors = allPredecessors(run.order);
+  const limits = limitsOfCertainty(run.order, predecessors, gap, logs);
+  const hasCertainEvents = limits.every(({ past }) => past.size > 0);
+  const marked = run.events.map((located, index): LocatedEvent => {
+    const isInitial = hasCertainEvents && index < logs.initialCount;
+    const limit = isInitial ? undefined : limits.find(({ past }) => !past.has(index));
+    return limit === undefined
+      ? { ...located, isOptional: undefined }
+      : { ...located, missingPredecessor: limit.reason };
+  });
+  if (!marked.some(({ isOptional }) => isOptional)) return { ...run, events: marked };
+  const lastCertain = run.order.processes.flatMap(
+    (indexes) => indexes.findLast((index) => marked[index]?.missingPredecessor === undefined) ?? [],
+  );
+  const futures = lastCertain.map((index) => futureOf(index, predecessors));
+  const needed = [...marked.keys()].filter(
+    (index) => marked[index]?.isOptional !== true || futures.some((future) => !future.has(index)),
+  );
+  return restrictTo({ ...run, events: marked }, pastOf(needed, predecessors));
+};
+
+type UnreadFeature = NonNullable<LocatedGap["unread"]>[number];
+
+/** Returns what an event after a gap adds to the gap's `unread`. `firstNode` is the first node of its log. */
+export const unreadFeaturesOf = (
+  event: TraceEvent,
+  firstNode: string | undefined,
+): readonly UnreadFeature[] => {
+  const late: readonly UnreadFeature[] = isLate(event) ? ["late"] : [];
+  if (isOperation(event)) return [...late, "operations"];
+  if (event.node === firstNode) return late;
+  if (event.clock !== undefined) return [...late, "clocks"];
+  return event.at !== undefined && event.nodeSeq === undefined ? [...late, "times"] : late;
+};
+
+/** Returns whether the lines after a gap show that the order of a log's lines is not that of its steps. */
+export const mayPrecedeEarlierLines = (gap: LocatedGap | undefined): boolean =>
+  gap?.unread?.some((feature) => feature === "late" || feature === "operations") === true;
+
+/** For each place where events were lost, the events that are known to precede them. */
+const limitsOfCertainty = (
+  order: RunOrder,
+  predecessors: readonly (readonly number[])[],
+  firstGap: LocatedGap,
+  logs: RunLogs,
+): readonly { readonly past: ReadonlySet<number>; readonly reason: string }[] => {
+  const limits = logs.processes.flatMap((process) => {
+    const { file, gap } = process;
+    if (gap === undefined) return [];
+    const location = `${gap.file ?? file}:${gap.line}`;
+    const early = kindOfEarlyLoss(process, gap, logs);
+    if (early !== undefined)
+      return { past: new Set<number>(), reason: `${early} lost at ${location} may have happened first` };
+    const lines = order.processes.filter((_, index) => logs.processes[index]?.file === file).flat();
+    const reason = `the events lost at ${location} may have happened first`;
+    return { past: pastOf(lines, predecessors), reason };
+  });
+  // Without a declared gap, an event is missing that another refers to. Nothing says which events precede it.
+  return limits.length > 0 ? limits : [{ past: new Set(), reason: firstGap.reason }];
+};
+
+/** Describes the lost events if their steps may precede those of the lines above the gap. */
+const kindOfEarlyLoss = (
+  { events, hasSeparateClock }: Process,
+  gap: LocatedGap,
+  { traces, skew }: RunLogs,
+): string | undefined => {
+  const isUnread = (feature: UnreadFeature, { unread = [] }: Partial<LocatedGap> = {}): boolean =>
+    unread.includes(feature);
+  // The bound of a lost line is lost with it.
+  if (traces.some((trace) => hasLateEvents(trace.events) || isUnread("late", trace.gap)))
+    return "a late event";
+  if (hasSeparateClock === true || isUnread("clocks", gap) || (skew !== undefined && isUnread("times", gap)))
+    return "an event of another node";
+  const log = traces.find((trace) => trace.gap?.line === gap.line && trace.file === (gap.file ?? trace.file));
+  const lines = log?.events ?? events;
+  // A log that records operations only when they return may have lost one that was invoked long before the gap.
+  const logsInvocations =
+    gap.logsInvocations === true ||
+    (log !== undefined && isFromRecorder(log)) ||
+    lines.some(({ also }) => also !== undefined);
+  return !logsInvocations && (hasOperations(lines) || isUnread("operations", gap))
+    ? "the operation"
+    : undefined;
+};
+
+const allPredecessors = ({ processes, predecessors }: RunOrder): readonly (readonly number[])[] => {
+  const previous = programOrderPredecessors(processes);
+  return predecessors.map((direct, index) => [...direct, previous.get(index) ?? []].flat());
+};
+
+/** Returns the events and all that happen before them. */
+const pastOf = (indexes: readonly number[], predecessors: readonly (readonly number[])[]): Set<number> => {
+  const past = new Set(indexes);
+  // The set grows during the iteration.
+  for (const index of past) for (const earlier of predecessors[index] ?? []) past.add(earlier);
+  return past;
+};
+
+/** Returns the event and all that happen after it. Every event has a higher index than its predecessors. */
+const futureOf = (first: number, predecessors: readonly (readonly number[])[]): ReadonlySet<number> => {
+  const future = new Set([first]);
+  for (let index = first + 1; index < predecessors.length; index += 1)
+    if (predecessors[index]?.some((earlier) => future.has(earlier)) === true) future.add(index);
+  return future;
+};
+
+/** Keeps a set of events that contains all their predecessors. */
+const restrictTo = ({ events, order }: OrderedRun, kept: ReadonlySet<number>): OrderedRun => {
+  const newIndexes = new Map(
+    [...events.keys()].filter((index) => kept.has(index)).map((old, index) => [old, index]),
+  );
+  const renumber = (indexes: readonly number[]): number[] =>
+    indexes.flatMap((index) => newIndexes.get(index) ?? []);
+  return {
+    events: events
+      .filter((_, index) => kept.has(index))
+      .map((located, index) => ({ ...located, event: { ...located.event, seq: index + 1 } })),
+    order: {
+      processes: order.processes.map(renumber).filter((indexes) => indexes.length > 0),
+      predecessors: order.predecessors.filter((_, index) => kept.has(index)).map(renumber),
+    },
+  };
+};

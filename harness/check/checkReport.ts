@@ -204,6 +204,7 @@ export type InconclusiveCause =
   | "evaluation"
   | "gap"
   | "impure-spec"
+  | "live-order"
   | "missing-times"
   | "open-initial-state"
   | "open-state"

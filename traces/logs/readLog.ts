@@ -272,9 +272,14 @@ const withCarriedOverEntries = (
 ): readonly LogEntry[] => {
   if (earlierFiles === undefined) return entries;
   const allEntries = [...earlierFiles.runEntries, ...entries];
-  for (const { location, event: { run, constants } = {} } of entries)
-    if (constants !== undefined || (run !== undefined && run !== earlierFiles.runEntries.at(-1)?.event?.run))
+  for (const { location, event: { run, constants } = {} } of entries) {
+    const latest = earlierFiles.runEntries.at(-1)?.event;
+    const hasNewConstant = Object.keys(constants ?? {}).some(
+      (name) => latest?.constants?.[name] === undefined,
+    );
+    if (hasNewConstant || (run !== undefined && run !== latest?.run))
       earlierFiles.runEntries.push({ location: { file, ...location }, event: { run, constants } });
+  }
   return allEntries;
 };
 

@@ -1,36 +1,22 @@
+import type { RecordCounts } from "../../../../traces/logs/logEvent.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
-import { hasOperations, isIndeterminate } from "../../../../traces/ordering/times.ts";
-import type { LocatedEvent, Trace } from "../../../../traces/format/trace.ts";
+import type { Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
-import { countCompleteEvents } from "../../input/composition.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
-import { runName } from "../../input/mergedRuns.ts";
-import { checkRun, startEvents, startWarnings } from "../../input/loggedStart.ts";
-import { hasLateEvents } from "../../../../traces/ordering/lateEvents.ts";
+import { startWarnings } from "../../input/loggedStart.ts";
 import {
   createCostMeter,
   createReportMetadata,
   summarizeSpec,
   type ValidationResult,
 } from "../../result/validationResult.ts";
-import {
-  createTraceAccumulator,
-  type ValidatedTrace,
-  type TraceAccumulator,
-} from "../../result/traceOutcome.ts";
-import { createStatsCollector } from "../../input/traceStats.ts";
-import { validateLiveSegment, idsOf, type LiveSegment } from "./liveSegment.ts";
+import type { Chunk } from "./liveOrder.ts";
+import { validateLiveSegment, type LiveSegment } from "./liveSegment.ts";
+import { createRunState, type RunState } from "./liveState.ts";
+import { countMatchedEvents, createWindow, type LiveWindow } from "./liveWindow.ts";
 import { createPendingEvents } from "./pendingEvents.ts";
-
-interface MatchedSegment extends LiveSegment {
-  readonly segmentResult: SegmentResult;
-}
-
-/** The number of matched events that are kept in case they must be reordered. */
-const WINDOW_EVENTS = 1000;
 
 /**
  * The milliseconds after which an unmatched event counts as a divergence. Until then, an event that it
@@ -38,8 +24,8 @@ const WINDOW_EVENTS = 1000;
  */
 export const GRACE_PERIOD_MS = 5000;
 
-/** The number of ids kept for messages that may be received later. */
-const MAX_IDS = 100_000;
+/** The number of events beyond which the window is not searched again for an event that must come earlier. */
+const MAX_REORDERED_EVENTS = 20_000;
 
 interface LiveClock {
   /** The milliseconds spent idle between polls, during which new lines could have been read and validated. */
@@ -61,8 +47,8 @@ export const createLiveRun = (
   lossReason: () => string | undefined,
 ) => {
   const meteredSession = { ...session, meter: createCostMeter() };
-  const runState = createRunState(spec, () => lossReason() ?? window.inconclusiveReason());
-  const window: ReturnType<typeof createWindow> = createWindow(runState.accumulator);
+  const runState = createRunState(spec, lossReason);
+  const window = createWindow(runState.accumulator, spec.declarations?.skew);
   const pending = createPendingEvents();
   const problems: Problem[] = [];
   const tryPending = (detail: "all" | "conforms") =>
@@ -89,7 +75,7 @@ export const createLiveRun = (
    * still arrive.
    */
   const validate = async (
-    chunks: readonly Trace[],
+    chunks: readonly Chunk[],
     { idleMs, stoppedAt = Infinity }: LiveClock,
   ): Promise<"matches" | "blocked" | "ended"> => {
     problems.push(...runState.addEvents(chunks));
@@ -110,28 +96,26 @@ export const createLiveRun = (
     return segmentResult?.outcome === "accepted" ? runState.status() : "ended";
   };
 
-  const buildResult = (otherProblems: readonly Problem[]): ValidationResult => ({
-    spec: summarizeSpec(spec),
-    traces: window.segments.length === 0 ? [] : [runState.outcome(window.segments)],
-    report: createReportMetadata(
-      { warnings: startWarnings(runState.start, spec), errors: [...otherProblems, ...problems] },
+  const buildResult = (otherProblems: readonly Problem[], records?: RecordCounts): ValidationResult => {
+    const traces = window.segments.length === 0 ? [] : [runState.outcome(window, records)];
+    const warnings = traces[0]?.outcome.isStartInitial ? [] : startWarnings(runState.start, spec);
+    const report = createReportMetadata(
+      { warnings, errors: [...otherProblems, ...problems] },
       spec,
       meteredSession,
-    ),
-  });
+    );
+    return { spec: summarizeSpec(spec), traces, report };
+  };
   return { validate, result: buildResult };
 };
 
 /**
- * Validates the pending events. If they do not match, retries together with the recent events, in any
- * interleaving.
+ * Validates the pending events. If they do not match, or must precede an event that has been matched, validates them
+ * together with the recent events, in any interleaving.
  */
 const validatePending = async (
   chunks: readonly Trace[],
-  {
-    runState,
-    window,
-  }: { runState: ReturnType<typeof createRunState>; window: ReturnType<typeof createWindow> },
+  { runState, window }: { runState: RunState; window: LiveWindow },
   spec: LoadedSpec,
   session: Parameters<typeof validateLiveSegment>[3],
 ) => {
@@ -141,102 +125,19 @@ const validatePending = async (
     return { segment, ...result };
   };
   const { newOnly, withWindow } = window.segmentsFor(chunks);
-  const isConcurrent =
-    runState.headers.size > 1 ||
-    runState.start.length > 1 ||
-    withWindow.chunks.some(({ events }) => hasOperations(events) || hasLateEvents(events));
-  if (withWindow.chunks.length <= newOnly.chunks.length || !isConcurrent)
+  if (chunks.some(window.matched.isPrecededBy)) {
+    if (
+      newOnly.eventOffset - withWindow.eventOffset <= MAX_REORDERED_EVENTS &&
+      !chunks.some(window.evicted.isPrecededBy)
+    )
+      return validateSegment(withWindow, session);
+    runState.run.misorder ??= "a line was read long after a later step";
+  }
+  if (
+    withWindow.chunks.length <= newOnly.chunks.length ||
+    !(runState.order.hasOtherOrders() || runState.start.length > 1)
+  )
     return validateSegment(newOnly, session);
   const result = await validateSegment(newOnly, { ...session, reasons: "conforms" });
   return result.segmentResult?.outcome === "accepted" ? result : validateSegment(withWindow, session);
-};
-
-const countMatchedEvents = ({ trace, matched }: SegmentResult): number =>
-  countCompleteEvents(trace.events.slice(0, Math.max(0, matched)));
-
-/** Creates a sliding window that holds the most recent matched events and the ids of earlier ones. */
-const createWindow = (accumulator: TraceAccumulator) => {
-  const segments: MatchedSegment[] = [];
-  const ids = new Set<string>();
-  let hasEvictedIndeterminate = false;
-  const commit = (segment: MatchedSegment): void => {
-    segments.push(segment);
-    for (const { events } of segment.chunks)
-      for (const { event } of events) for (const id of idsOf(event)) ids.add(id);
-    for (const id of ids) {
-      if (ids.size <= MAX_IDS) break;
-      ids.delete(id);
-    }
-    while (segments.length > 1 && segment.eventOffset - (segments[1]?.eventOffset ?? 0) > WINDOW_EVENTS)
-      for (const { segmentResult, chunks } of segments.splice(0, 1)) {
-        accumulator.add(segmentResult);
-        hasEvictedIndeterminate ||= chunks.some(({ events }) =>
-          events.some(({ event }) => isIndeterminate(event)),
-        );
-      }
-  };
-  /**
-   * Returns two segments for the new events: one on their own, and one together with the events in the
-   * window.
-   */
-  const segmentsFor = (
-    chunks: readonly Trace[],
-  ): { readonly newOnly: LiveSegment; readonly withWindow: LiveSegment } => {
-    const [first, latest] = [segments[0], segments.at(-1)];
-    const eventOffset =
-      latest === undefined ? 0 : latest.eventOffset + countMatchedEvents(latest.segmentResult);
-    const windowChunks = segments.flatMap((segment) => segment.chunks);
-    return {
-      newOnly: { chunks: [...chunks], start: latest?.segmentResult.finalStates, eventOffset },
-      withWindow: {
-        chunks: [...windowChunks, ...chunks],
-        start: first?.start,
-        eventOffset: first?.eventOffset ?? 0,
-      },
-    };
-  };
-  const inconclusiveReason = (): string | undefined =>
-    hasEvictedIndeterminate
-      ? `an indeterminate operation more than ${WINDOW_EVENTS} events earlier may explain it`
-      : undefined;
-  return { segments, commit, ids, segmentsFor, inconclusiveReason };
-};
-
-/** Creates the accumulated state of all logs of the run. */
-const createRunState = (spec: LoadedSpec, lossReason: () => string | undefined) => {
-  const headers = new Map<string, TraceHeader>();
-  const start: LocatedEvent[] = [];
-  const collector = createStatsCollector();
-  /** A live view of the run, which the accumulator reads again on each use. */
-  const run = {
-    file: "",
-    header: { format: "tla-trace", version: 1, spec: spec.model.rootModule } as const,
-    events: 0,
-    gap: undefined as Trace["gap"],
-    get stats() {
-      return collector.stats();
-    },
-    get missingLinesReason() {
-      return lossReason();
-    },
-  };
-  const accumulator = createTraceAccumulator(run, spec);
-  /** Adds new events, and returns problems for names that the spec does not define. */
-  const addEvents = (chunks: readonly Trace[]): readonly Problem[] => {
-    for (const chunk of chunks) {
-      if (!headers.has(chunk.file)) headers.set(chunk.file, chunk.header);
-      start.push(...startEvents(chunk.events, spec));
-      run.events += chunk.events.length;
-      for (const located of chunk.events) collector.addLoggedEvent(located, spec.declarations);
-    }
-    return chunks.flatMap((chunk) => checkRun(chunk, spec));
-  };
-  /** Returns the outcome of the run. `remainingSegments` have not been added to the accumulator yet. */
-  const outcome = (remainingSegments: readonly MatchedSegment[]): ValidatedTrace => {
-    for (const { segmentResult } of remainingSegments) accumulator.add(segmentResult);
-    return { file: runName({ files: [...headers.keys()] }), outcome: accumulator.outcome() };
-  };
-  /** Returns `ended` once there is a gap, because events after a gap are not validated. */
-  const status = (): "matches" | "ended" => (run.gap === undefined ? "matches" : "ended");
-  return { headers, start, run, accumulator, addEvents, outcome, status };
 };

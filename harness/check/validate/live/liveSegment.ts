@@ -1,5 +1,6 @@
 import path from "node:path";
 import { isTotalOrder } from "../../../../traces/ordering/runOrder.ts";
+import { unreadFeaturesOf } from "../../../../traces/ordering/gaps.ts";
 import { mergeTraces } from "../../../../traces/ordering/merge.ts";
 import { success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { TraceEvent, TraceHeader } from "../../../../traces/format/traceTypes.ts";
@@ -51,9 +52,16 @@ export const validateLiveSegment = async (
 ): Promise<LiveSegmentResult> => {
   const merged = mergeChunks(liveSegment, context, spec);
   if (!merged.ok) return { segmentResult: undefined, problems: merged.problems };
+  const { declarations } = spec;
+  // A segment may have events of one log only, but its deadlines compare them with the clocks of the others.
+  const hasUnrelatedClocks =
+    context.headers.size > 1 && declarations !== undefined && declarations.skew === undefined;
+  const searchSpec = hasUnrelatedClocks
+    ? { ...spec, declarations: { ...declarations, skew: Infinity } }
+    : spec;
   const runDir = path.join(session.runDir, "live");
   const validate = async (segment: Segment): Promise<LiveSegmentResult> => {
-    const { results, problems, runs } = await validateBatch([segment], spec, { ...session, runDir });
+    const { results, problems, runs } = await validateBatch([segment], searchSpec, { ...session, runDir });
     session.meter.runs += runs;
     return { segmentResult: results[0], problems, gap: merged.value.gap };
   };
@@ -97,9 +105,10 @@ const mergeChunks = (
   };
   const logs = [...headers].flatMap(([file, header]) => {
     const logChunks = chunks.filter((chunk) => chunk.file === file);
-    const gap = logChunks.find((chunk) => chunk.gap)?.gap;
-    const events = logChunks.flatMap((chunk) => chunk.events.map(dropOldReferences));
-    return logChunks.length === 0 ? [] : { file, header, events, ...(gap && { gap }) };
+    const { events, gap } = joinChunks(logChunks);
+    return logChunks.length === 0
+      ? []
+      : { file, header, events: events.map(dropOldReferences), ...(gap && { gap }) };
   });
   const merged = mergeTraces(logs, spec.declarations?.skew, undefined, mergeOptionsFor(spec));
   if (!merged.ok) return merged;
@@ -108,4 +117,21 @@ const mergeChunks = (
     event: { ...located.event, seq: located.event.seq + eventOffset },
   }));
   return success({ ...merged.value, events: renumbered });
+};
+
+/** Joins the chunks of one log. As in a file, the events after the first gap are not validated. */
+const joinChunks = (chunks: readonly Trace[]): Pick<Trace, "events" | "gap"> => {
+  const count = chunks.findIndex(({ gap }) => gap) + 1 || chunks.length;
+  const events = chunks.slice(0, count).flatMap((chunk) => chunk.events);
+  const gap = chunks[count - 1]?.gap;
+  if (gap === undefined) return { events };
+  const later = chunks.flatMap((chunk, index) => [
+    ...(index < count ? [] : chunk.events),
+    ...(chunk.afterLeadingGap?.events ?? []),
+  ]);
+  const unread = new Set([
+    ...chunks.flatMap((chunk) => chunk.gap?.unread ?? []),
+    ...later.flatMap(({ event }) => unreadFeaturesOf(event, events[0]?.event.node)),
+  ]);
+  return { events, gap: { ...gap, unread: [...unread] } };
 };

@@ -20,6 +20,8 @@ export const createPendingEvents = () => {
   const setBlocked = (locations: readonly Location[]): void => {
     blocked.clear();
     for (const key of locations.map(keyOf)) if (readAt.has(key)) blocked.add(key);
+    // Otherwise, the new events prevent an earlier one from matching.
+    if (blocked.size === 0) for (const key of readAt.keys()) blocked.add(key);
   };
   /** Returns the time at which the earliest blocked event was read. */
   const blockedSince = (): number => {

@@ -152,6 +152,11 @@ describe.skipIf(!toolchain.ok)("a later part of a growing log", { tags: "nightly
       moveOptions,
     ],
     [
+      "has a write that precedes an earlier read of the old value",
+      "diverges",
+      [sequential(5, "GetX 0"), sequential(1, "SetX 1")],
+    ],
+    [
       "violates a temporal property",
       "diverges",
       [log("SetX 1"), log("SetX 0"), log("SetY 1")],

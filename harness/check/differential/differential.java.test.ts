@@ -7,6 +7,7 @@ import {
   type ComparisonOptions,
 } from "./fixtures/compare.ts";
 import { reproductionCommand, reportFailures } from "./fixtures/failures.ts";
+import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
 import { RUN_FEATURES } from "./fixtures/generateRuns.ts";
 
 /**
@@ -108,8 +109,7 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
     const { compare, expectBothVerdicts, expectEachReduction, summaryOf: formatSummary } = createSuite();
     const RUNS_PER_SPEC = 400;
     const total = readIntegerEnv("DIFFERENTIAL_RUNS") ?? 100_000;
-    // The default seed changes daily, so each nightly run tests different specs.
-    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? Math.floor(Date.now() / 86_400_000) * 1000;
+    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
     const specs = Array.from({ length: Math.ceil(total / RUNS_PER_SPEC) }, (_, index) => ({
       seed: firstSeed + index,
       runs: Math.min(RUNS_PER_SPEC, total - index * RUNS_PER_SPEC),
@@ -146,10 +146,3 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
     });
   });
 });
-
-function readIntegerEnv(name: string): number | undefined {
-  const text = process.env[name];
-  if (text === undefined) return undefined;
-  if (!/^[1-9]\d{0,8}$/u.test(text)) throw new Error(`${name} must be a number from 1 to 999999999`);
-  return Number(text);
-}

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import type { Declarations } from "../../spec/actionContext.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
 import { checkRuns, event, log, SEARCHES, wrongVerdicts } from "../fixtures/runs.ts";
 import { toolchain } from "../fixtures/validate.ts";
@@ -65,6 +66,38 @@ describe.skipIf(!toolchain.ok)("the silent steps of an event", () => {
     expect(tooMany?.divergence?.why[0]).toMatchObject({ kind: "guard", conjunct: "x = v" });
     expect(impossible?.divergence?.summary).toContain("at least 1 GetX");
     expect(wrongState?.divergence).toMatchObject({ before: true, frontierStates: 3 });
+  });
+
+  test("also replace the silent actions after optional steps that are skipped", NIGHTLY, async () => {
+    const optional = { action: "IncY", times: [0, 2] } as const;
+    const read = { action: "GetX", args: { v: "v" } };
+    const compose: Declarations["compose"] = new Map([
+      ["Poll", [optional, read]],
+      ["Stuck", [{ action: "Drip", times: [0, 2] } as const, read]],
+      ["Maybe", [{ action: "Drip", times: [0, 1] } as const, { action: "IncY", times: [0, 1] } as const]],
+    ]);
+    const none = { silent: [] };
+    const reports = await checkRuns(
+      {
+        "diverges: no step was possible": [log(event("Stuck 1", none))],
+        "diverges: no rules": [log(event("Poll 1", none), "GetY 0")],
+        "diverges: a state before": [log(event("Stuck 1", { before: { x: 0 } }))],
+        "diverges: other rules": [log(event("Stuck 1", silently(["SetY 2", 0, 1])))],
+        "diverges: in a history": [log(event("Stuck 1", { ...none, began: 1, ended: 2 }))],
+        "diverges: twice the bound": [log(event("Maybe", { state: { x: 2, y: 1 } }))],
+        "conforms: within the bound": [log(event("Maybe", { state: { x: 1, y: 1 } }))],
+        "conforms: between two steps that are taken": [log(event("Poll 1", none), "GetY 1")],
+        "conforms: without a restriction": [log("Stuck 1")],
+        "conforms: before the next event": [log(event("Maybe", none), "GetY 0", "GetX 1")],
+      },
+      {
+        reasons: "all",
+        declarations: { silent: ["IncX"], maxSilent: 1, compose },
+      },
+    );
+    expect(wrongVerdicts(reports)).toEqual([]);
+    const { divergence } = reports["diverges: no step was possible"] ?? {};
+    expect(divergence).toMatchObject({ frontierStates: 1, why: [{ kind: "guard", conjunct: "x = v" }] });
   });
 
   test.each([1, 100])(

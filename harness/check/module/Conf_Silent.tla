@@ -15,7 +15,11 @@ VARIABLES
 Conf_NothingSilent == Conf_silentCount = 0 /\ Conf_visited = <<>> /\ Conf_ruleCounts = <<>>
 
 \* The step matches an event, which resets the count and the history.
-Conf_EventStep == Conf_silentCount' = 0 /\ Conf_visited' = <<>> /\ Conf_ruleCounts' = <<>>
+Conf_ResetCount == Conf_silentCount' = 0 /\ Conf_visited' = <<>>
+Conf_EventStep == Conf_ResetCount /\ Conf_ruleCounts' = <<>>
+
+\* The value of Conf_ruleCounts after skipping an optional step that allows no silent steps. Nor does the next step.
+Conf_StillDirect == <<0>>
 
 \* The step is silent. `visited` is the history, including the step's pre-state.
 Conf_Advance(visited) == Conf_l' = Conf_l /\ Conf_silentCount' = Conf_Inc(Conf_silentCount) /\ Conf_visited' = visited

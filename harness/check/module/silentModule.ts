@@ -10,7 +10,7 @@ export const SILENT_MODULE = "Conf_Silent";
 export const SILENT_RECORDER: StepRecorder = {
   initially: "Conf_NothingSilent",
   identity: ["Conf_silentCount", "Conf_ruleCounts"],
-  eventStep: "Conf_EventStep /\\ Conf_HasEnoughSteps",
+  eventStep: "Conf_ResetCount /\\ Conf_HasEnoughSteps",
 };
 
 /** Defines `Conf_RuleTable`, which has the pairs `<<position, rules>>` of each trace. */
@@ -28,7 +28,9 @@ export const silentStepLines = (
 ): readonly string[] => [
   // The history is bound by a quantifier, so that the state's string is built once and not at every use.
   "Conf_DeclaredSilent(Conf_n, Conf_p) == Conf_Less(Conf_silentCount, Conf_n) /\\ \\E Conf_h \\in {Conf_Append(Conf_visited, Conf_StateKey)} :",
-  ...(hasLoggedPreStates ? ["  /\\ Conf_p \\notin Conf_Direct[Conf_tid]"] : []),
+  ...(hasLoggedPreStates
+    ? ["  /\\ Conf_p \\notin Conf_Direct[Conf_tid] /\\ Conf_ruleCounts /= Conf_StillDirect"]
+    : []),
   "  /\\ Conf_SilentStep(Conf_h)",
   `  /\\ (${plan.occurrences.map((occurrence) => `(${step(occurrence)})`).join(" \\/ ") || "FALSE"})`,
   "  /\\ Conf_StepHolds",

@@ -56,6 +56,8 @@ export interface BatchTables {
    * precede these steps.
    */
   readonly stepsWithLoggedPreState: readonly (readonly number[])[];
+  /** For each trace, the optional steps (numbered from 1) that are not the last step of their event. */
+  readonly innerOptionalSteps: readonly (readonly number[])[];
   /** For each trace, the silent rules of the steps that have any, by the index of the step. */
   readonly silentRules: readonly ReadonlyMap<
     number,
@@ -143,11 +145,16 @@ export const buildTables = (
     constants: new Set(Object.keys(constants ?? {})),
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
     initialValues: originalTraces.map((trace) => encodeInitialValues(trace, spec, encoder)),
-    stepsWithLoggedPreState: traces.map(({ events: steps }) =>
-      steps.flatMap(({ followsStateCheck }, index) => (followsStateCheck ? index + 1 : [])),
-    ),
+    innerOptionalSteps: positionsOf(traces, isInnerOptional),
+    stepsWithLoggedPreState: positionsOf(traces, ({ followsStateCheck }) => followsStateCheck === true),
   };
 };
+
+const isInnerOptional = ({ optional, hasNextStep }: ExpandedStep): boolean =>
+  optional !== undefined && hasNextStep === true && optional.isAlwaysSkipped !== true;
+
+const positionsOf = (traces: readonly Segment[], isWanted: (step: ExpandedStep) => boolean): number[][] =>
+  traces.map(({ events }) => events.flatMap((step, index) => (isWanted(step) ? index + 1 : [])));
 
 const internRules = (
   { events }: Segment,

@@ -74,11 +74,15 @@ const traceData = (tables: BatchTables): readonly string[] => [
   ...(hasLoggedPreStates(tables)
     ? [`Conf_Direct == ${tupleText(tables.stepsWithLoggedPreState.map(tlaSet))}`]
     : []),
+  ...(maySkipDirectStep(tables) ? [`Conf_Inner == ${tupleText(tables.innerOptionalSteps.map(tlaSet))}`] : []),
   ...(startsInInit(tables) ? [] : [`Conf_Starts == ${tupleText(tables.startStates.map(tupleText))}`]),
 ];
 
 const hasLoggedPreStates = ({ stepsWithLoggedPreState }: BatchTables): boolean =>
   stepsWithLoggedPreState.some((steps) => steps.length > 0);
+
+const maySkipDirectStep = (tables: BatchTables): boolean =>
+  tables.hasOptionalEvents && hasLoggedPreStates(tables);
 
 /** Returns whether all traces start in the spec's initial states. */
 const startsInInit = ({ startStates }: BatchTables): boolean =>
@@ -126,9 +130,7 @@ const traceSpecLines = (
     ...takeEventLines(tables),
     ...conjunctionLines("Conf_Event", [
       ...collect("eventStep"),
-      // The event is bound by a quantifier, not passed directly, because TLC would otherwise look it up again
-      // at every use of the parameter.
-      "Conf_l' = Conf_Inc(Conf_l) /\\ \\E Conf_e \\in {Conf_E[Conf_T[Conf_tid][Conf_l]]} : Conf_Take(Conf_e)",
+      `Conf_l' = Conf_Inc(Conf_l) /\\ ${nextEventText(tables, hasSilentSteps)}`,
     ]),
     ...(silent ? silentStepLines(silent, steps.forOccurrence, hasLoggedPreStates(tables)) : []),
     `Conf_Working == ${progressText(exploredPredicate)}`,
@@ -140,6 +142,23 @@ const traceSpecLines = (
       silent ? `(Conf_Event \\/ Conf_Silent(${silent.max}, Conf_l))` : "Conf_Event",
     ]),
   ];
+};
+
+/** Returns the action that takes the next step of the trace, and records whether silent steps may follow. */
+const nextEventText = (tables: BatchTables, hasSilentSteps: boolean): string => {
+  const event = "Conf_E[Conf_T[Conf_tid][Conf_l]]";
+  // The event is bound by a quantifier, not passed directly, because TLC would otherwise look it up again at every
+  // use of the parameter.
+  const take = (value: string): string => `\\E Conf_e \\in {${value}} : Conf_Take(Conf_e)`;
+  if (!hasSilentSteps) return take(event);
+  const ordinary = `Conf_ruleCounts' = <<>> /\\ ${take(event)}`;
+  if (!maySkipDirectStep(tables)) return ordinary;
+  const isDirect = "Conf_l \\in Conf_Direct[Conf_tid] \\/ Conf_ruleCounts = Conf_StillDirect";
+  const withMode = (mode: number): string =>
+    take(`[${event} EXCEPT ![${tables.variables.length + 3}] = ${mode}]`);
+  const taken = `Conf_ruleCounts' = <<>> /\\ ${withMode(OPTIONAL.never)}`;
+  const skipped = `Conf_ruleCounts' = Conf_StillDirect /\\ ${withMode(OPTIONAL.alwaysSkipped)}`;
+  return `IF Conf_l \\in Conf_Inner[Conf_tid] /\\ (${isDirect}) THEN (${taken}) \\/ (${skipped}) ELSE ${ordinary}`;
 };
 
 const progressText = (exploredPredicate: string | undefined): string =>

@@ -156,8 +156,14 @@ describe.skipIf(!toolchain.ok)("logs with incomplete information", () => {
   });
 
   test("--every-order rejects an interleaving only if no candidate state allows it", async () => {
+    const race = [
+      log("PickMode", "IsStrict", "SetX 1", event("GetX 1", { after: ["other"] })),
+      log(event("SetX 2", { id: "other" })),
+    ];
     const reports = await checkRuns(
       {
+        "diverges: an order fails after an undetermined state": race,
+        "diverges: the same with other file names": race.toReversed(),
         "conforms: there is one order": [log("PickMode", "IsStrict")],
         "diverges: a read may come before the write": [log("IncX"), log("Positive", "PickMode", "IsStrict")],
         "open-state: one of two states allows the order": [log("IncX"), log("PickMode", "IsStrict")],

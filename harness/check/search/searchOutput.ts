@@ -116,6 +116,8 @@ interface BlockedEventOutput {
   readonly isSuspect: boolean;
   readonly violated: readonly number[];
   readonly count: number;
+  /** Whether the states allow no silent step, because the earlier steps of the event were skipped. */
+  readonly isDirect: boolean;
   readonly states: readonly string[];
 }
 
@@ -173,7 +175,7 @@ const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec)
         Math.sign(right.violated.length) - Math.sign(left.violated.length) || left.event - right.event,
     );
   const resultAt = (blocked: BlockedEventOutput | undefined): SegmentResult => ({
-    ...pathResult(output, run, spec, { event: blocked?.event ?? mismatch, step: blocked?.step ?? 0 }),
+    ...pathResult(output, run, spec, blocked ?? { event: mismatch, step: 0 }),
     blockingProperties: propertyNames(
       (order === undefined ? output.violated : blocked?.violated) ?? [],
       spec,
@@ -217,7 +219,7 @@ const pathResult = (
   output: SearchOutput,
   { segment, events, mode }: SearchedRun,
   spec: LoadedSpec,
-  next: { readonly event: number | undefined; readonly step: number },
+  next: { readonly event: number | undefined; readonly step: number; readonly isDirect?: boolean },
 ): Omit<SegmentResult, "blockingProperties"> => {
   const {
     order: path = [],
@@ -229,13 +231,19 @@ const pathResult = (
     branches,
   } = output;
   const order = completeOrder(events, { order: path, skipped }, next.event);
-  const trace = { ...segment, order: undefined, events: stepsInOrder(segment, events, order) };
+  const steps = stepsInOrder(segment, events, order);
   /** For each position in the order, the index of that event's first step in `trace`. */
   const offsets = [0];
   for (const { index } of order) offsets.push((offsets.at(-1) ?? 0) + (events[index]?.steps.length ?? 0));
   const stepCount = (count: number): number => offsets[count] ?? 0;
   const [plan, occurrences] = [planSilentSteps(spec), labelledOccurrences(spec)];
-  const matched = output.end === "witness" ? trace.events.length : stepCount(path.length) + next.step;
+  const matched = output.end === "witness" ? steps.length : stepCount(path.length) + next.step;
+  const direct = next.isDirect === true ? steps[matched] : undefined;
+  const trace = {
+    ...segment,
+    order: undefined,
+    events: direct ? steps.with(matched, { ...direct, followsStateCheck: true }) : steps,
+  };
   // A first event without an action may log the initial state, which is not a step.
   const initialEvent = segment.start === undefined ? path[0] : undefined;
   return {

@@ -1,5 +1,6 @@
 package conformance;
 
+import conformance.Choices.Mode;
 import conformance.Evaluator.Property;
 import conformance.Search.Status;
 import java.io.IOException;
@@ -48,6 +49,8 @@ public final class Batch {
   final Choices choices = new Choices();
   /** Whether the spec has expressions that may make open choices. */
   final boolean mayChoose;
+  /** The size of the largest set whose order was open in the current run. */
+  int largestOrder;
 
   private final Input in;
   private final List<Property> properties = new ArrayList<>();
@@ -104,7 +107,7 @@ public final class Batch {
   private void searchAll() {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number(); number < count; number++) {
-      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, true);
+      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, Mode.EXACT);
       run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
       unverified = null;
@@ -131,20 +134,43 @@ public final class Batch {
     unverified = result.withPending(tracked);
     // The next segment also needs the other paths to each final state, because they may have fewer obligations.
     if (areMet && !(run.continues && tracked.areEnforced())) return unverified;
-    if (tracked.cannotBeMet(result.witness)) return result.endedBy("exhausted").withViolation(tracked);
+    if (result.witness.evaluator.mode != Mode.FIXED_ORDER && tracked.cannotBeMet(result.witness))
+      return result.endedBy("exhausted").withViolation(tracked);
     run.enforced = tracked;
     run.everyOrder = false;
     result = decide(evaluator);
     return result.witness != null ? result.withPending(tracked) : result.withViolation(tracked);
   }
 
+  /** Other choices than TLC's own are only tried if these do not match. */
   private Result decide(Evaluator evaluator) {
+    if (!mayChoose) return search(evaluator);
+    if (run.starts.length > 0
+        && Choice.hasFixedOrder(Choice.findIn(((TupleValue) run.starts[0]).elems, variables.length)))
+      return search(new Evaluator(this, properties, Mode.FIXED_ORDER));
+    largestOrder = 0;
+    Result result = search(evaluator.withFirstChoices());
+    if ((result.witness != null && !run.continues) || evaluator.withFirstChoices().isComplete()) return result;
+    boolean hasTooManyOrders = largestOrder > Evaluator.MOST_ORDERED;
+    if (result.isRefutation && largestOrder > 0 && !run.everyOrder && run.enforced == null) {
+      Search shown = furthest;
+      try {
+        if (search(new Evaluator(this, properties, Mode.ABSTRACT)).isRefutation) return result;
+      } finally {
+        // Unknown values cannot be reported.
+        furthest = shown;
+      }
+    }
+    return search(hasTooManyOrders ? new Evaluator(this, properties, Mode.FIXED_ORDER) : evaluator);
+  }
+
+  private Result search(Evaluator evaluator) {
     Search first = new Search(run, evaluator, new Candidates(run, this, 0, null));
     boolean hasAlternatives = !run.continues && !run.everyOrder && (hasSilent || !run.hasOneOrder());
-    if (mayChoose && evaluator.keepsChoices && !run.continues && !run.everyOrder
+    if (mayChoose && evaluator.mode == Mode.EXACT && !run.continues && !run.everyOrder
         && first.advance(firstPassBudget) == Status.OPEN && choices.haveMattered) {
       // States that differ only in their choices coincide in this relaxation, and its refutation is valid.
-      Result relaxed = decide(new Evaluator(this, properties, false));
+      Result relaxed = search(new Evaluator(this, properties, Mode.RELAXED));
       if (relaxed.isRefutation) return relaxed;
     }
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
@@ -158,7 +184,9 @@ public final class Batch {
     }
 
     if (run.reduces && !hasSilent && run.enforced == null) {
-      Search eager = new EagerEvents(run, evaluator).decide(first.best.cut.events);
+      // Undoing an event would inspect unknown values.
+      Search eager =
+          evaluator.mode == Mode.ABSTRACT ? null : new EagerEvents(run, evaluator).decide(first.best.cut.events);
       if (eager != null) return Result.of(eager, eager);
       Partition partition = new Partition(run, evaluator.withoutProperties());
       if (partition.search()) {

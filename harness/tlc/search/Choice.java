@@ -37,6 +37,16 @@ final class Choice {
     value = candidates.get(index);
   }
 
+  /** Adds the mark of a state that has been reached in the mode FIXED_ORDER. */
+  static Choice withFixedOrder(Choice choices) {
+    return hasFixedOrder(choices) ? choices : new Choice(0, 0, choices);
+  }
+
+  static boolean hasFixedOrder(Choice choices) {
+    while (choices != null && choices.key != 0) choices = choices.previous;
+    return choices != null;
+  }
+
   Value toValue() {
     List<Value> parts = new ArrayList<>(List.of(new StringValue(TAG)));
     for (Choice choice = this; choice != null; choice = choice.previous)

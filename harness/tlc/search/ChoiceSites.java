@@ -1,7 +1,9 @@
 package conformance;
 
 import conformance.ChoiceHook.Kind;
+import conformance.FoldAnalysis.Recursion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
@@ -14,7 +16,6 @@ import tla2sany.explorer.ExplorerVisitor;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
-import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
@@ -32,11 +33,7 @@ final class ChoiceSites {
   /** TLC overrides the operators of these modules, so their definitions are never evaluated. */
   private static final Set<String> STANDARD_MODULES = Set.of("Sequences", "FiniteSets", "Bags", "TLC");
   private static final Set<String> FOLD_MODULES = Set.of("Folds", "FiniteSetsExt", "Functions", "BagsExt");
-  /** The operators whose value often does not depend on the order of a sequence. */
-  private static final Set<String> SEQUENCE_FOLDS =
-      Set.of("SortSeq", "FoldLeft", "FoldRight", "FoldSeq", "FoldFunction", "Range", "ToSet", "Len");
   private static final Set<String> PRINTERS = Set.of("Assert", "Print", "PrintT");
-  private static final int ACTION_LEVEL = 2;
 
   final Choices choices;
   private final Tool tool;
@@ -46,6 +43,10 @@ final class ChoiceSites {
   private int lastLiteral;
   private final int firstLogged = UniqueString.uniqueStringOf("Conf_FirstLogged").getTok();
   private final Map<OpApplNode, Kind> sites = new LinkedHashMap<>();
+  private final Map<SemanticNode, OpApplNode> originals = new HashMap<>();
+  private final Map<SemanticNode, List<SemanticNode>> uses = new HashMap<>();
+  /** The recursive definitions, by each of their parameters. */
+  final Map<SemanticNode, Recursion> recursions = new HashMap<>();
 
   /** TLC must not have seen any event yet. `assigned` are the definitions that the cfg replaces by values. */
   ChoiceSites(Tool tool, Choices choices, List<String> cfgNames, List<String> assigned) {
@@ -55,6 +56,7 @@ final class ChoiceSites {
     List<OpApplNode> applications = new ArrayList<>();
     List<OpDefNode> constants = new ArrayList<>();
     for (SemanticNode node : reachableFrom(tool.getSpecProcessor().getRootModule())) {
+      if (node instanceof OpDefNode) noteRecursion((OpDefNode) node);
       if (node instanceof StringNode) {
         lastLiteral = Math.max(lastLiteral, ((StringNode) node).getRep().getTok());
         if (isFromSpec(node) && !moduleOf(node).equals("Conf_Check"))
@@ -67,7 +69,7 @@ final class ChoiceSites {
     List<OpDefNode> choosing = choosingConstants(constants, assigned);
     try {
       for (Map.Entry<OpApplNode, Kind> site : sites.entrySet())
-        ChoiceHook.install(site.getKey(), site.getValue(), this, tool.getId());
+        originals.put(site.getKey(), ChoiceHook.install(site.getKey(), site.getValue(), this, tool.getId()));
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException("this build of TLC represents expressions in an unknown way", error);
     }
@@ -114,26 +116,69 @@ final class ChoiceSites {
         sites.put(node, Kind.TO_STRING);
       else if (name.contains("Fold") && FOLD_MODULES.contains(module) && isOverridden(definitionOf(node)))
         sites.put(node, Kind.JAVA_FOLD);
+      else if (name.equals("SortSeq") && module.equals("TLC") && sites.get(node.getArgs()[0]) == Kind.SET_TO_SEQ)
+        sites.put(node, Kind.SORT);
     }
     for (OpApplNode node : applications)
-      if (!sites.containsKey(node) && isFold(node)) sites.put(node, Kind.FOLD);
+      if (!sites.containsKey(node) && recursionSetOf(node) != null && isChoiceCall(node))
+        sites.put(node, Kind.NEXT_ELEMENT);
   }
 
-  /** Recognizes the outermost call of a recursive definition that may choose, and a fold over a chosen sequence. */
-  private boolean isFold(OpApplNode node) {
-    ExprOrOpArgNode[] args = node.getArgs();
-    for (ExprOrOpArgNode arg : args)
-      if (arg instanceof OpArgNode && arg.getLevel() >= ACTION_LEVEL) return false;
-    if (SEQUENCE_FOLDS.contains(nameOf(node)))
-      for (ExprOrOpArgNode arg : args)
-        if (mayChoose(arg)) return true;
-    boolean isFunction = nameOf(node).equals("$FcnApply") && args[0] instanceof OpApplNode;
-    OpDefNode callee = definitionOf(isFunction ? (OpApplNode) args[0] : node);
-    if (callee == null || args.length == 0 || callee.getLevel() >= ACTION_LEVEL) return false;
-    boolean isRecursive = isFunction
-        ? callee.getBody() instanceof OpApplNode && nameOf((OpApplNode) callee.getBody()).equals("$RecursiveFcnSpec")
-        : callee.getInRecursive();
-    return isRecursive && !reachableFrom(callee).contains(node) && mayChoose(node);
+  private boolean isChoiceCall(OpApplNode node) {
+    OpDefNode callee = definitionOf(node);
+    if (callee != null) return sites.get(callee.getBody()) == Kind.CHOOSE;
+    // In a recursive operator, the parameter might be an action, which a hook cannot evaluate.
+    return node.getOperator() instanceof FormalParamNode
+        && !(recursions.get(recursionSetOf(node)).symbol instanceof OpDefNode);
+  }
+
+  private void noteRecursion(OpDefNode definition) {
+    Recursion recursion = null;
+    OpApplNode body = definition.getBody() instanceof OpApplNode ? (OpApplNode) definition.getBody() : null;
+    if (body != null && nameOf(body).equals("$RecursiveFcnSpec") && body.getBdedQuantSymbolLists().length == 1)
+      recursion = new Recursion(
+          body.getUnbdedQuantSymbols()[0], List.of(body.getBdedQuantSymbolLists()[0]), body.getArgs()[0]);
+    else if (definition.getInRecursive() && definition.getSource() == definition)
+      recursion = new Recursion(definition, List.of(definition.getParams()), definition.getBody());
+    if (recursion != null)
+      for (FormalParamNode parameter : recursion.parameters) recursions.put(parameter, recursion);
+  }
+
+  /** Returns the domain of a CHOOSE, or the only argument of a call. Null for other nodes. */
+  static ExprOrOpArgNode setOf(OpApplNode node) {
+    if (nameOf(node).equals("$BoundedChoose")) return node.getBdedQuantBounds()[0];
+    return node.getArgs().length == 1 ? node.getArgs()[0] : null;
+  }
+
+  /** Returns the parameter of a recursive definition from which a node chooses, or null. */
+  FormalParamNode recursionSetOf(OpApplNode node) {
+    SemanticNode set = setOf(node) instanceof OpApplNode ? ((OpApplNode) setOf(node)).getOperator() : null;
+    return recursions.containsKey(set) && ((FormalParamNode) set).getArity() == 0 ? (FormalParamNode) set : null;
+  }
+
+  /** Returns a node as it was before it got a hook. */
+  OpApplNode originalOf(OpApplNode node) {
+    return originals.getOrDefault(node, node);
+  }
+
+  /** Returns all nodes on which a node depends, also through hooks. */
+  List<SemanticNode> usedBy(SemanticNode root) {
+    if (uses.containsKey(root)) return uses.get(root);
+    List<SemanticNode> nodes = reachableFrom(root);
+    Set<SemanticNode> seen = new HashSet<>(nodes);
+    for (int i = 0; i < nodes.size(); i++)
+      if (originals.containsKey(nodes.get(i)))
+        for (SemanticNode node : reachableFrom(originals.get(nodes.get(i)).getOperator()))
+          if (seen.add(node)) nodes.add(node);
+    uses.put(root, nodes);
+    return nodes;
+  }
+
+  /** Whether the cfg replaces a definition by another. */
+  boolean isReplaced(OpDefNode definition) {
+    return definition.getToolObject(tool.getId()) instanceof OpDefNode
+        || (definition.getBody() != null
+            && definition.getSource().getBody().getToolObject(tool.getId()) instanceof OpDefNode);
   }
 
   /** An operator that is a parameter may be a CHOOSE. */
@@ -159,7 +204,7 @@ final class ChoiceSites {
   }
 
   private boolean makesOpenChoice(OpDefNode constant) {
-    choices.begin(null);
+    choices.begin(null, null);
     try {
       TLCState none = TLCState.Empty;
       Cells.hash(tool.eval(constant.getBody(), Context.Empty, none, none, 0, CostModel.DO_NOT_RECORD));
@@ -174,7 +219,7 @@ final class ChoiceSites {
     return value instanceof Value && !(value instanceof OpValue) ? (Value) value : null;
   }
 
-  private boolean isOverridden(OpDefNode definition) {
+  boolean isOverridden(OpDefNode definition) {
     return definition.getToolObject(tool.getId()) instanceof OpValue
         || definition.getBody().getToolObject(tool.getId()) instanceof OpValue;
   }
@@ -185,12 +230,12 @@ final class ChoiceSites {
     return !STANDARD_MODULES.contains(module) && !module.equals("Conf_Lib") && !module.equals("Conf_Data");
   }
 
-  private static String moduleOf(SemanticNode node) {
+  static String moduleOf(SemanticNode node) {
     return String.valueOf(node.getLocation().source());
   }
 
   /** Returns the name of the operator without the prefix of an instance. */
-  private static String nameOf(OpApplNode node) {
+  static String nameOf(OpApplNode node) {
     String name = node.getOperator().getName().toString();
     return name.substring(name.lastIndexOf('!') + 1);
   }

@@ -2,13 +2,13 @@ package conformance;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /**
  * Makes the open choices of an evaluation, which are those among logged names. The caller repeats the evaluation until
@@ -19,38 +19,46 @@ final class Choices {
   private static final class Pick {
     final List<Value> candidates;
     int index;
-    int uses;
 
     Pick(List<Value> candidates) {
       this.candidates = candidates;
     }
   }
 
-  /** An expression that can be evaluated several times. */
-  interface Expression {
-    Value evaluate();
-  }
-
-  /** The further orders in which a fold is evaluated. */
-  private enum Trial {
-    REVERSED,
-    SHUFFLED,
+  /** How a search treats open choices. */
+  enum Mode {
+    /** Takes TLC's own choice. Only a witness is meaningful, unless there was no choice. */
+    FIRST,
+    /** Tries every choice, and keeps it consistent along a behaviour. */
+    EXACT,
+    /** Like EXACT, but SetToSeq and ToString have one order, the same in every TLC run. It cannot refute. */
+    FIXED_ORDER,
+    /** Tries every choice anew in each step. Only a refutation is meaningful. */
+    RELAXED,
+    /** Like RELAXED, but the results of SetToSeq and ToString are unknown values. */
+    ABSTRACT,
   }
 
   /** The choices of the current evaluation, by the hash of their candidates. Null between evaluations. */
   private Map<Long, Pick> picks;
   private Choice earlier;
-  private boolean isInFold;
-  private Trial trial;
-  private final Map<Long, Integer> usesInTrial = new HashMap<>();
+  private Evaluator evaluator;
+  Mode mode;
+  /** The names among which the mode FIRST has chosen, in TLC's order. */
+  final Map<Integer, String> orderedNames = new TreeMap<>();
+  /** The size of the largest set that the current evaluation has put in order. */
+  int largestOrder;
   /** The hashes of strings, by TLC's numbers for them. */
   private long[] stringHashes = new long[0];
   /** Whether any evaluation has had several outcomes. */
   boolean haveMattered;
 
   /** Starts the first combination, for a state that the given choices have led to. */
-  void begin(Choice earlier) {
+  void begin(Choice earlier, Evaluator evaluator) {
+    this.evaluator = evaluator;
+    mode = evaluator == null ? Mode.EXACT : evaluator.mode;
     this.earlier = earlier;
+    largestOrder = 0;
     picks = new LinkedHashMap<>();
   }
 
@@ -84,85 +92,46 @@ final class Choices {
     return all;
   }
 
-  /** Returns one of the candidates. Like CHOOSE, it always returns the same element of the same set. */
-  Value pick(List<Value> candidates) {
+  /** Returns one of the candidates. Like CHOOSE, it always returns the same element of the same set and purpose. */
+  Value pick(List<Value> candidates, long purpose) {
     if (candidates.size() == 1) return candidates.get(0);
-    long key = 0;
+    long key = purpose;
     for (Value candidate : candidates) key += hashOf(candidate);
     for (Choice choice = earlier; choice != null; choice = choice.previous)
       if (choice.key == key)
         for (Value candidate : candidates)
           if (hashOf(candidate) == choice.chosen) return candidate;
-    if (trial != null && !picks.containsKey(key)) {
-      usesInTrial.put(key, usesInTrial.getOrDefault(key, 0) + 1);
-      int count = candidates.size();
-      return candidates.get(trial == Trial.REVERSED ? count - 1 : Math.floorMod(key >> 8, count));
+    if (mode == Mode.FIRST) return omit(candidates).get(0);
+    if (mode == Mode.FIXED_ORDER && purpose != 0) {
+      Value least = candidates.get(0);
+      for (Value candidate : candidates) least = hashOf(candidate) < hashOf(least) ? candidate : least;
+      return least;
     }
     if (!picks.containsKey(key)) picks.put(key, new Pick(candidates));
     Pick pick = picks.get(key);
-    pick.uses++;
     return pick.candidates.get(pick.index);
   }
 
-  /** Returns the elements in one of their orders. */
-  List<Value> permute(Collection<Value> elements) {
+  /** Returns the elements in one of their orders, which is independent of the choices from other sets. */
+  List<Value> permute(List<Value> elements) {
+    largestOrder = Math.max(largestOrder, elements.size());
+    if (mode == Mode.FIRST && earlier == null) return omit(elements);
+    long purpose = 0;
+    for (Value element : elements) purpose += Cells.mix(hashOf(element));
     List<Value> rest = new ArrayList<>(elements), order = new ArrayList<>();
     while (!rest.isEmpty()) {
-      Value next = pick(List.copyOf(rest));
+      Value next = pick(List.copyOf(rest), purpose);
       order.add(next);
       rest.remove(next);
     }
     return order;
   }
 
-  /** Evaluates a fold over a set, such as a sum. Its choices are dropped if other orders give the same value. */
-  Value fold(Expression fold) {
-    if (isInFold) return fold.evaluate();
-    isInFold = true;
-    try {
-      return tryOrders(fold);
-    } finally {
-      isInFold = false;
-    }
-  }
-
-  private Value tryOrders(Expression fold) {
-    int count = picks.size();
-    Value value = fold.evaluate();
-    if (picks.size() == count) return value;
-    long hash = Cells.hash(value);
-    Map<Long, Pick> all = picks;
-    List<Long> keys = new ArrayList<>(all.keySet());
-    picks = new LinkedHashMap<>();
-    for (long key : keys.subList(0, count)) picks.put(key, all.get(key));
-    try {
-      for (Trial order : Trial.values()) {
-        trial = order;
-        usesInTrial.clear();
-        if (Cells.hash(fold.evaluate()) != hash) return value;
-      }
-      for (long key : keys.subList(count, keys.size())) dropChain(key, all);
-    } catch (RuntimeException error) {
-      // The error occurs again when the caller reaches that order.
-    } finally {
-      trial = null;
-      picks = all;
-    }
-    return value;
-  }
-
-  /**
-   * Drops the choices that take the elements of a set one by one. TLC caches the values of outer definitions, so the
-   * first choice belongs to the fold only if the trial has repeated each of its uses.
-   */
-  private void dropChain(long key, Map<Long, Pick> all) {
-    if (!all.containsKey(key) || all.get(key).uses != usesInTrial.getOrDefault(key, 0)) return;
-    for (Pick pick = all.get(key); pick != null; pick = all.get(key)) {
-      long rest = key - hashOf(pick.candidates.get(0));
-      if (pick.candidates.size() > 2 && !all.containsKey(rest)) return;
-      all.remove(key);
-      key = rest;
-    }
+  private List<Value> omit(List<Value> candidates) {
+    evaluator.hasOmittedChoices = true;
+    for (Value candidate : candidates)
+      for (String name : Cells.namesIn(candidate)) orderedNames.put(UniqueString.uniqueStringOf(name).getTok(), name);
+    return candidates;
   }
 
   private long hashOf(Value value) {

@@ -1,5 +1,6 @@
 package conformance;
 
+import conformance.Choices.Mode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import util.UniqueString;
 public final class Evaluator {
   /** A state of the spec, with the values of the monitors. States are interned, so equal states are the same object. */
   static final class State {
+    Evaluator evaluator;
     int id;
     TLCState tlc;
     /** The variables, and then the monitors. */
@@ -36,9 +38,10 @@ public final class Evaluator {
 
     /** The text from which the next segment starts. */
     String toStart() {
-      if (choices == null) return toString();
+      Choice all = evaluator.mode == Mode.FIXED_ORDER ? Choice.withFixedOrder(choices) : choices;
+      if (all == null) return toString();
       Value[] parts = Arrays.copyOf(values, values.length + 1);
-      parts[values.length] = choices.toValue();
+      parts[values.length] = all.toValue();
       return new TupleValue(parts).toString();
     }
 
@@ -61,6 +64,8 @@ public final class Evaluator {
     SearchModule.Failure failure;
     /** Whether the evaluation made an open choice. */
     boolean hasChoice;
+    /** The size of the largest set whose order was open. */
+    int largestOrder;
 
     /** Adds a state with the label and the branches of a state of another result. */
     void add(State state, Successors other, int index) {
@@ -72,6 +77,7 @@ public final class Evaluator {
     }
 
     void addObstaclesOf(Successors other) {
+      largestOrder = Math.max(largestOrder, other.largestOrder);
       if (other.failure != null) failure = other.failure;
       if (other.violated != null && violated == null) violated = new LinkedHashSet<>();
       if (other.violated != null) violated.addAll(other.violated);
@@ -100,6 +106,7 @@ public final class Evaluator {
       "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_TakeSilently", "Conf_RelevantSilent"};
 
   /** The combinations of open choices that one evaluation may have: the orders of seven elements. */
+  static final int MOST_ORDERED = 7;
   private static final int MOST_COMBINATIONS = 5_040;
 
   /** The labels of the silent steps that TLC is generating. */
@@ -108,16 +115,19 @@ public final class Evaluator {
 
   final Batch batch;
   final List<Property> properties;
-  /** Whether states remember their open choices. If not, only a refutation is meaningful. */
-  final boolean keepsChoices;
+  final Mode mode;
+  /** Whether any step, which may be cached from an earlier run, has omitted choices. */
+  boolean hasOmittedChoices;
+  private final boolean keepsChoices;
   private final SearchModule module;
   private final Map<Long, State> states = new HashMap<>();
   private final Map<Long, Successors> cache = new HashMap<>();
-  private Evaluator withoutProperties;
+  private Evaluator withoutProperties, withFirstChoices;
 
-  Evaluator(Batch batch, List<Property> properties, boolean keepsChoices) {
+  Evaluator(Batch batch, List<Property> properties, Mode mode) {
     this.batch = batch;
-    this.keepsChoices = keepsChoices;
+    this.mode = mode;
+    keepsChoices = mode != Mode.RELAXED && mode != Mode.ABSTRACT;
     this.properties = properties;
     module = batch.module;
   }
@@ -130,13 +140,23 @@ public final class Evaluator {
 
   Evaluator withoutProperties() {
     if (withoutProperties == null)
-      withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of(), keepsChoices);
+      withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of(), mode);
     return withoutProperties;
+  }
+
+  Evaluator withFirstChoices() {
+    if (withFirstChoices == null) withFirstChoices = new Evaluator(batch, properties, Mode.FIRST);
+    return withFirstChoices;
+  }
+
+  boolean isComplete() {
+    return !hasOmittedChoices && (withoutProperties == null || !withoutProperties.hasOmittedChoices);
   }
 
   int size() {
     boolean hasCopy = withoutProperties != null && withoutProperties != this;
-    return states.size() + cache.size() + (hasCopy ? withoutProperties.size() : 0);
+    return states.size() + cache.size() + (hasCopy ? withoutProperties.size() : 0)
+        + (withFirstChoices == null ? 0 : withFirstChoices.size());
   }
 
   /** Returns the spec's initial states, or the states in which a segment of a run begins. */
@@ -180,10 +200,11 @@ public final class Evaluator {
     if (!batch.mayChoose) return evaluateOnce(action, from, given, start, earlier);
     List<Successors> results = new ArrayList<>();
     List<Choice> combinations = new ArrayList<>();
-    batch.choices.begin(earlier);
+    batch.choices.begin(earlier, this);
     try {
       do {
         results.add(evaluateOnce(action, from, given, start, earlier));
+        results.get(results.size() - 1).largestOrder = batch.choices.largestOrder;
         combinations.add(batch.choices.all());
       } while (results.size() <= MOST_COMBINATIONS && batch.choices.advance());
     } finally {
@@ -225,6 +246,7 @@ public final class Evaluator {
   }
 
   private State intern(State state) {
+    state.evaluator = this;
     state.id = states.size();
     State known = states.putIfAbsent(fingerprint(state), state);
     return known == null ? state : known;
@@ -286,7 +308,7 @@ public final class Evaluator {
       for (Property property : properties) {
         if (property.kind == Property.STATE && isKnown) continue;
         if (property.kind == Property.MONITOR ? advance(property, monitor++, from, to, start)
-                                              : holds(property, from, to, start))
+                                              : mayHold(property, from, to, start))
           continue;
         if (result.violated == null) result.violated = new LinkedHashSet<>();
         result.violated.add(property.number);
@@ -332,6 +354,16 @@ public final class Evaluator {
       hash ^= hash >>> 29;
     }
     return hash;
+  }
+
+  /** A property that cannot be evaluated for unknown values, such as a type invariant, rules out nothing. */
+  private boolean mayHold(Property property, State from, State to, Value[] start) {
+    try {
+      return holds(property, from, to, start);
+    } catch (SearchModule.Failure failure) {
+      if (mode == Mode.ABSTRACT) return true;
+      throw failure;
+    }
   }
 
   private boolean holds(Property property, State from, State to, Value[] start) {

@@ -207,7 +207,7 @@ final class Obligations {
 
   private List<Instance> evaluateOrAbandon(Obligation obligation, List<Instance> before, Node node) {
     long start = System.nanoTime();
-    batch.choices.begin(node.state.choices);
+    batch.choices.begin(node.state.choices, node.state.evaluator);
     try {
       List<Instance> after = evaluate(obligation, before, node);
       if (batch.choices.advance()) throw new IllegalStateException("it depends on a choice among logged strings");

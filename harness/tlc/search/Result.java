@@ -33,6 +33,13 @@ final class Result {
     Obstacle mismatch = decisive.mismatch();
     boolean isWitness = decisive.status == Status.WITNESS;
     boolean isBounded = (!isWitness || decisive.run.continues) && decisive.wasBounded();
+    if (!isWitness && decisive.evaluator.mode == Choices.Mode.FIXED_ORDER) {
+      Successors untried = new Successors();
+      untried.failure = new SearchModule.Failure(ChoiceSites.tooManyChoices(), null);
+      untried.hasChoice = true;
+      decisive.failure = new Obstacle(decisive.best, null, untried);
+      mismatch = null;
+    }
     // Without the steps that could not be evaluated, neither a refutation nor a list of final states is complete.
     boolean hasFailed = decisive.failure != null && mismatch == null && (!isWitness || decisive.run.continues);
     result.fields.put("end", hasFailed ? "failure" : isWitness ? "witness" : "exhausted");
@@ -138,7 +145,9 @@ final class Result {
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
     fields.putAll(
         object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
-    if (last.state.choices != null) fields.put("nameOrder", last.state.choices.nameOrder());
+    Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
+    if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
+    if (!names.isEmpty()) fields.put("nameOrder", names);
     if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
@@ -258,7 +267,10 @@ final class Result {
     List<Node> nodes = nodesOf(search.best.cut);
     int step = 0;
     for (Node node : nodes) step = Math.max(step, node.stepOf(event));
-    Set<State> states = new LinkedHashSet<>();
+    // The explanation takes silent steps from all of its states, or from none.
+    boolean isDirect = step > 0;
+    for (Node node : nodes) isDirect &= node.stepOf(event) != step || node.isDirect;
+    Set<State> states = new LinkedHashSet<>(), all = new HashSet<>();
     Set<Integer> violated = new LinkedHashSet<>();
     // The nearest misses come first, so that a sample includes them.
     for (Obstacle violation : search.violations) {
@@ -266,13 +278,14 @@ final class Result {
       violated.addAll(violation.successors.violated);
       Node before = violation.node;
       while (before.label != null) before = before.parent;
-      states.add(before.state);
+      if (before.isDirect == isDirect) states.add(before.state);
     }
     for (Node node : nodes)
-      if (node.silent == 0 && node.stepOf(event) == step) states.add(node.state);
+      if (node.silent == 0 && node.stepOf(event) == step) (node.isDirect == isDirect ? states : all).add(node.state);
     if (states.isEmpty()) states.add(search.best.state);
-    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated, "count", states.size(),
-        "states", limited(states, states.iterator().next()));
+    all.addAll(states);
+    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated, "count", all.size(),
+        "isDirect", isDirect, "states", limited(states, states.iterator().next()));
   }
 
   private static List<Node> nodesOf(Cut cut) {

@@ -43,6 +43,8 @@ final class Search {
     int done;
     /** The silent steps since the latest step of an event. */
     int silent;
+    /** Whether no silent step may come next, because of the optional steps that have just been skipped. */
+    boolean isDirect;
     /** If the rules of the event apply here, the number of steps that each rule has taken. Null otherwise. */
     int[] ruleCounts;
 
@@ -183,8 +185,8 @@ final class Search {
   }
 
   /**
-   * The earliest mismatch whose event is enabled in no state of its cut, or else the earliest of all. Null if there is
-   * none.
+   * The earliest mismatch whose event is enabled in no state of its cut, or else the earliest of all, unless only
+   * another order fails. Null if there is no mismatch.
    */
   Obstacle mismatch() {
     Obstacle earliest = null;
@@ -197,7 +199,7 @@ final class Search {
       if (rank < least) earliest = mismatch;
       least = Math.min(least, rank);
     }
-    return earliest;
+    return earliest == null ? null : FailingOrder.find(this, earliest);
   }
 
   /** The cuts after the first. */
@@ -291,7 +293,7 @@ final class Search {
 
   private boolean allowsSilent(Node node) {
     if (!batch.hasSilent) return false;
-    if (node.isInsideEvent()) return (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
+    if (node.isInsideEvent()) return !node.isDirect && (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
     boolean awaitsInitial = false;
     for (Event event : node.cut.ready(run))
       if (event.is(Event.INITIAL)) awaitsInitial = true;
@@ -323,7 +325,12 @@ final class Search {
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
     if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0)
-      for (State state : successors(node, event, step)) children.add(child(node, state, event, step + 1));
+      for (State state : successors(node, event, step)) {
+        Node child = child(node, state, event, step + 1);
+        child.isDirect = child.isInsideEvent() && staysDirect(node, event, step)
+            && !evaluator.step(node.state, Evaluator.TAKE, event.kinds[step]).states.contains(state);
+        children.add(child);
+      }
     if (step == 0 && event.is(Event.INDETERMINATE) && !event.is(Event.DETACHED)) {
       // The operation as a whole had no effect.
       Node child = child(node, node.state, event, event.kinds.length);
@@ -335,22 +342,39 @@ final class Search {
       node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
   }
 
+  /**
+   * Whether skipping an optional step allows no silent step before the next one. Such a step would precede the first
+   * step that is taken, or add to the silent steps before the skip, beyond the user's bound.
+   */
+  private boolean staysDirect(Node node, Event event, int step) {
+    int flags = event.stepFlags[step];
+    if (!batch.hasSilent || (flags & (Event.OPTIONAL | Event.LEFT_OUT)) != Event.OPTIONAL) return false;
+    return node.isDirect || (flags & Event.DIRECT) != 0 || (node.silent > 0 && batch.isBoundGiven);
+  }
+
   /** Returns the states after all steps of a ready event, including the silent steps of its rules. */
   Set<State> outcomes(Node before, Event event) {
     Set<State> states = new LinkedHashSet<>();
+    for (Node node : nodesAfter(before, event)) states.add(node.state);
+    return states;
+  }
+
+  /** The nodes are not visited. */
+  List<Node> nodesAfter(Node before, Event event) {
+    List<Node> after = new ArrayList<>();
     Set<List<Object>> seen = new HashSet<>();
     List<Node> open = new ArrayList<>();
     take(before, event, open);
     while (!open.isEmpty()) {
       Node node = open.remove(open.size() - 1);
-      if (!node.isInsideEvent()) states.add(node.state);
+      if (!node.isInsideEvent()) after.add(node);
       else if (seen.add(List.of(node.state, node.done, Arrays.toString(node.ruleCounts)))) {
         batch.watch(this);
         take(node, event, open);
         if (node.ruleCounts != null) takeByRules(node, open);
       }
     }
-    return states;
+    return after;
   }
 
   private boolean isBlocked(Node node) {
@@ -470,6 +494,7 @@ final class Search {
 
   private List<State> note(Node node, Event event, Successors successors) {
     int depth = node == null ? -1 : node.depth();
+    batch.largestOrder = Math.max(batch.largestOrder, successors.largestOrder);
     if (successors.failure != null) {
       firstFailure = Math.min(firstFailure, event == null ? -1 : depth);
       if (failure == null || failure.node == null || depth > failure.node.depth())
@@ -538,7 +563,7 @@ final class Search {
     for (Node twin = twins; twin != null; twin = twin.twin) {
       boolean isSameStep =
           node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
-      if (!isSameStep || twin.silent > node.silent) continue;
+      if (!isSameStep || twin.silent > node.silent || (twin.isDirect && !node.isDirect)) continue;
       if (node.ruleCounts != null && !node.event.rules.cover(twin.ruleCounts, node.ruleCounts)) continue;
       if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
       if (twin.used.equals(node.used)) return true;

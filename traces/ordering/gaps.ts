@@ -92,9 +92,9 @@ const limitsOfCertainty = (
 
 /** Describes the lost events if their steps may precede those of the lines above the gap. */
 const kindOfEarlyLoss = (
-  { events, hasSeparateClock }: Process,
+  { file, hasSeparateClock }: Process,
   gap: LocatedGap,
-  { traces, skew }: RunLogs,
+  { traces, processes, skew }: RunLogs,
 ): string | undefined => {
   const isUnread = (feature: UnreadFeature, { unread = [] }: Partial<LocatedGap> = {}): boolean =>
     unread.includes(feature);
@@ -104,7 +104,7 @@ const kindOfEarlyLoss = (
   if (hasSeparateClock === true || isUnread("clocks", gap) || (skew !== undefined && isUnread("times", gap)))
     return "an event of another node";
   const log = traces.find((trace) => trace.gap?.line === gap.line && trace.file === (gap.file ?? trace.file));
-  const lines = log?.events ?? events;
+  const lines = processes.flatMap((process) => (process.file === file ? process.events : []));
   // A log that records operations only when they return may have lost one that was invoked long before the gap.
   const logsInvocations =
     gap.logsInvocations === true ||

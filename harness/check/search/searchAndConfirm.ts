@@ -100,11 +100,12 @@ const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | un
   );
   return {
     segment: { ...input, events },
-    combine: ({ outcome, hitSilentBound, cause, reason }) => {
+    combine: (second) => {
+      const { outcome, cause, reason } = second;
       if (outcome === "accepted") return { ...result, missingEvent };
-      return outcome === "rejected"
-        ? { ...withCertainEventNext(result), hitSilentBound: result.hitSilentBound || hitSilentBound }
-        : { ...result, outcome: "unknown", cause, reason };
+      if (outcome !== "rejected") return { ...result, outcome: "unknown", cause, reason };
+      const blamed = withCertainEventNext(result) ?? { ...second, input, alternatives: [] };
+      return { ...blamed, hitSilentBound: result.hitSilentBound || second.hitSilentBound };
     },
   };
 };
@@ -112,10 +113,10 @@ const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | un
 const missingEventIn = ({ events }: Segment): string | undefined =>
   events.find((step) => step.missingPredecessor !== undefined)?.missingPredecessor;
 
-/** Leaves only those blocked events to blame that no lost event can explain. */
-const withCertainEventNext = (result: SegmentResult): SegmentResult => {
-  const [first = result, ...others] = [result, ...(result.alternatives ?? []).map((get) => get())].filter(
+/** Leaves only those blocked events to blame that no lost event can explain, if there are any. */
+const withCertainEventNext = (result: SegmentResult): SegmentResult | undefined => {
+  const [first, ...others] = [result, ...(result.alternatives ?? []).map((get) => get())].filter(
     ({ trace, matched }) => trace.events[matched]?.missingPredecessor === undefined,
   );
-  return { ...result, ...first, alternatives: others.map((other) => () => other) };
+  return first && { ...result, ...first, alternatives: others.map((other) => () => other) };
 };

@@ -111,7 +111,7 @@ const main = async () => {
     external: [...Object.keys(dependencies), ...Object.keys(peerDependencies)],
     logLevel: "warning",
     metafile: true,
-    // Identifiers are not minified, so that stack traces in bug reports are readable.
+    // `shortenNames` minifies the identifiers that stack traces can do without.
     minifyWhitespace: isPackage,
     minifySyntax: isPackage,
     banner: { js: REQUIRE_BANNER },
@@ -155,7 +155,7 @@ const main = async () => {
     return;
   }
   removeUnusedBanners(metafile);
-  await minifyDependencyChunks(metafile, transform);
+  await shortenNames(metafile, transform);
   const tlc = await copyTlc();
   writeFileSync(
     "dist/licences.txt",
@@ -364,20 +364,24 @@ const removeUnusedBanners = (/** @type {import("esbuild").Metafile} */ { outputs
 const MIN_DEPENDENCY_SHARE = 0.75;
 
 /**
- * Shortens the names in chunks that consist mostly of dependencies. All other chunks keep their names,
- * for the stack traces in bug reports.
+ * Shortens all names in chunks that consist mostly of dependencies, and the local names in the others. Their
+ * top-level functions keep their names, for the stack traces in bug reports.
  *
  * @param {import("esbuild").Metafile} metafile
  * @param {typeof import("esbuild").transform} transform
  */
-const minifyDependencyChunks = async ({ outputs }, transform) => {
+const shortenNames = async ({ outputs }, transform) => {
   for (const [file, { inputs, bytes }] of Object.entries(outputs)) {
     const dependencyBytes = Object.entries(inputs)
       .filter(([input]) => input.includes("node_modules/"))
       .reduce((sum, [, { bytesInOutput }]) => sum + bytesInOutput, 0);
-    if (dependencyBytes < MIN_DEPENDENCY_SHARE * bytes) continue;
-    const options = { format: "esm", target: "node20.19", minify: true };
-    writeFileSync(file, (await transform(readFileSync(file, "utf8"), options)).code);
+    // esbuild keeps the names that a direct `eval` could refer to.
+    const guard = dependencyBytes < MIN_DEPENDENCY_SHARE * bytes ? '\n;eval("keep names")' : "";
+    const { code } = await transform(readFileSync(file, "utf8") + guard, {
+      target: "node20.19",
+      minify: true,
+    });
+    writeFileSync(file, code.replace(/,?eval\("keep names"\)/u, ""));
   }
 };
 

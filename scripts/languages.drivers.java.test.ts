@@ -69,6 +69,7 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
       const { status, stdout } = spawnSync("sh", ["-c", command], { cwd: root, env, encoding: "utf8" });
       expect(status === 0, stdout).toBe(conforms);
       if (conforms) expect(stdout).not.toContain("terminated");
+      if (odd !== "hides its choice") expect(stdout).not.toContain("inconclusive");
       for (const text of [...step, says]) expect(stdout).toContain(text);
     },
   );
@@ -90,8 +91,9 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
     { tags: "nightly" },
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges" }) => {
       const { json, text } = await runReplay(odd, { simulate: 16, depth: 30 });
-      // Random behaviours cannot show that a deviation never occurs.
-      expect(json.verdict, text).toBe(odd === "reports a stale deviation" ? "conforms" : verdict);
+      // Random behaviours cannot show that a deviation never occurs, and continue from a hidden choice.
+      const isTolerated = odd === "reports a stale deviation" || odd === "hides its choice";
+      expect(json.verdict, text).toBe(isTolerated ? "conforms" : verdict);
       const { file } = (json as SimulationReplayReport).failures[0] ?? {};
       if (file !== undefined) expect((await runReplay(odd, { path: file })).json.verdict).toBe("diverges");
     },

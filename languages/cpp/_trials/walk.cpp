@@ -36,6 +36,7 @@ class Tanks : public tla::Driver {
   }
 
   tla::Value state() override {
+    if (odd == "hides its choice") return std::map<std::string, std::string>{{"last", last_}};
     if (odd == "reports a partial state") return {{"level", tla::at("b", level_["b"])}};
     return {{"level", level_}, {"last", last_}};
   }

@@ -104,6 +104,9 @@ func (t *tanks) set(can bool, tank string, level int, last string) error {
 }
 
 func (t *tanks) State() (tla.Values, error) {
+	if odd == "hides its choice" {
+		return tla.Values{"last": t.last}, nil
+	}
 	if odd == "reports a partial state" {
 		return tla.Values{"level": tla.At("b", t.level["b"])}, nil
 	}

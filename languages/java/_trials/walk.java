@@ -110,6 +110,9 @@ class Main implements Tla.Driver {
 
   @Override
   public Map<String, ?> state() {
+    if (ODD.equals("hides its choice")) {
+      return Map.of("last", last);
+    }
     return ODD.equals("reports a partial state")
         ? Map.of("level", Tla.at("b", level.get("b")))
         : Map.of("level", level, "last", last);

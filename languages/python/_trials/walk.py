@@ -75,6 +75,8 @@ class Tanks(tla.Driver):
         self.last = last
 
     def state(self):
+        if ODD == "hides its choice":
+            return {"last": self.last}
         if ODD == "reports a partial state":
             return {"level": tla.at("b", self.level["b"])}
         return {"level": self.level, "last": self.last}

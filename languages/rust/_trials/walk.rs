@@ -88,6 +88,9 @@ impl Driver for Tanks {
     }
 
     fn state(&mut self) -> Value {
+        if self.odd == "hides its choice" {
+            return record(&[("last", &self.last)]);
+        }
         if self.odd == "reports a partial state" {
             return record(&[("level", &At("b", self.level["b"]))]);
         }

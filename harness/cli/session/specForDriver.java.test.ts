@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -15,6 +15,9 @@ const write = (name: string, text: string): string => {
   writeFileSync(path.join(root, name), text);
   return path.join(root, name);
 };
+
+const regressions = path.join(root, "regressions");
+mkdirSync(regressions);
 
 const FILES = {
   spec: write(
@@ -52,6 +55,68 @@ const writeDriver = (perform: string, exported = "driver"): string =>
     export default ${exported};`,
   );
 
+/** Hides the names of some cases from the detection. */
+const computed = (cases: string): string =>
+  cases.replace(/"(\w)(\w+)"/g, '"$1" + "$2"').replace(/args\.(\w+)/g, 'args["" + "$1"]');
+const MENTIONS_OUTER = 'if (action === "Turn") throw new Error();';
+const EXIT = "process.exit(3);";
+const ONCE = "() => { if (driver.isCreated) throw new Error(); driver.isCreated = true; return driver; }";
+const STOPS = "{ ...driver, stop() { isStopped = true; } }";
+
+describe.skipIf(!toolchain.ok)("a driver whose names are guessed wrongly", () => {
+  const replayWith = async (driver: string, options = {}) => {
+    const messages: string[] = [];
+    const progress = (text: string): void => void messages.push(text);
+    const result = await replay({ ...FILES, ...LIMITS, driver, ...options }, { ...context, progress });
+    return { ...result, progress: messages.join("\n") };
+  };
+
+  it("passes under the other names, without being created twice or ending the process", async () => {
+    const result = await replayWith(writeDriver(MENTIONS_OUTER + computed(INNER) + EXIT, ONCE));
+    expect(result.exitCode, result.text).toBe(0);
+    expect(result.progress).toContain('the driver implements Set; set actionNames to "inner"');
+  });
+
+  it.each([
+    ["rejects unknown actions", 'return "no";', STOPS],
+    ["ignores unknown actions", "return true;", "driver"],
+    ["returns nothing for unknown actions", "", "driver"],
+    ["declares an outer name", "", '{ ...driver, chooses: ["T" + "urn"] }'],
+    ["reads the actions", "", "({ actions }) => ((isStopped = actions.length < 2), driver)"],
+    ["returns promises", EXIT, "{ ...driver, perform: async (step) => driver.perform(step) }"],
+  ])("passes if it %s", { tags: "nightly" }, async (_, fallback, exported) => {
+    const result = await replayWith(writeDriver(computed(OUTER) + fallback, exported));
+    expect(result.exitCode, result.text).toBe(0);
+  });
+
+  it("fails with the report in its own names if it is wrong", { tags: "nightly" }, async () => {
+    const wrong = writeDriver(`bug = true; ${computed(OUTER)} return "no";`);
+    for (const options of [{}, { path: "Turn(n = 2)" }]) {
+      const { exitCode, text } = await replayWith(wrong, options);
+      expect([exitCode, text]).toEqual([1, expect.stringContaining("Turn(n = 2)")]);
+    }
+    const out = path.join(root, "suite");
+    const rejects = writeDriver(`if (action === "Set") return "stuck"; ${EXIT}`, ONCE);
+    const { exitCode, text } = await replayWith(rejects, { emit: "json", out });
+    expect([exitCode, text]).toEqual([1, expect.stringContaining("stuck")]);
+    expect((await readGraphHeader(path.join(out, readdirSync(out)[0] ?? "")))?.actions).toEqual(["Set"]);
+  });
+
+  it("passes in the other modes, and leaves no regression test", { tags: "nightly" }, async () => {
+    const perform = `${computed(OUTER)} return "no";`;
+    const config = write("modes.json", JSON.stringify({ ...FILES, driver: writeDriver(perform) }));
+    for (const mode of [{ random: 3 }, { simulate: 3 }])
+      expect((await replay({ ...LIMITS, config, ...mode }, context)).exitCode).toBe(0);
+    expect(readdirSync(regressions)).toEqual([]);
+    const driver = writeDriver(
+      perform,
+      "{ ...driver, perform: (step) => new Promise((done) => setTimeout(done)).then(() => driver.perform(step)) }",
+    );
+    const { exitCode, text } = await replayWith(driver, { parallel: true, timeout: "1" });
+    expect(exitCode, text).toBe(0);
+  });
+});
+
 describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () => {
   it.each([
     "",
@@ -78,7 +143,7 @@ describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () =
     ["ignores the name", "return set(args.from, args.to);", "driver", 0],
     [
       "has both names, and a bug in the inner one",
-      `if (action === "Set") return "no"; ${OUTER}`,
+      `if (action === "Set") return set(args.from, 1); ${OUTER}`,
       "driver",
       1,
     ],
@@ -98,15 +163,24 @@ describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () =
     expect(calls.filter((call) => call !== "Turn" && call !== "Reset")).toEqual(["created"]);
   });
 
-  it("has the driver's names in `run` and its mutants", async () => {
-    const driver = writeDriver(OUTER, '({ mutant }) => ((bug = mutant === "stuck"), driver)');
+  it.each([OUTER, computed(OUTER)])("has the driver's names in `run` and its mutants: %s", async (cases) => {
+    const steps = [{ action: "Turn", args: { n: "1" } }];
+    const saved = { format: "tla-path", version: 1, ...FILES, initial: { x: "0" }, steps };
+    writeFileSync(path.join(regressions, "Turn.path.json"), JSON.stringify(saved));
+    const driver = writeDriver(cases, '({ mutant }) => ((bug = mutant === "stuck"), driver)');
     const config = write(
       "run.json",
-      JSON.stringify({ ...FILES, driver, mutants: { stuck: "stuck", harmless: "harmless" } }),
+      JSON.stringify({
+        ...FILES,
+        driver,
+        mutants: { stuck: "stuck", harmless: "harmless" },
+      }),
     );
     const mutants = [{ caughtBy: "replay" }, { caughtBy: null }];
     expect((await run({ ...LIMITS, config }, context)).json).toMatchObject({
-      targets: [{ replay: { verdict: "conforms" }, selfTest: { mutants } }],
+      targets: [
+        { replay: { verdict: "conforms" }, regressions: [{ verdict: "conforms" }], selfTest: { mutants } },
+      ],
     });
   });
 

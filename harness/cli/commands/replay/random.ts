@@ -12,6 +12,7 @@ import type { DriverReference } from "../../config/project.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, usageProblem, type BlobRequest, type CommandResult } from "../../session/options.ts";
 import type { GraphOptions, Session } from "../../session/session.ts";
+import type { Attempt } from "../../session/testDriver.ts";
 
 /** The options for random testing, as an alternative to covering the whole graph. */
 export interface RandomOptions {
@@ -58,8 +59,7 @@ export const formatReplayCommand = (options: ReplayCommandOptions, extraFlags: F
   });
 
 /** Everything that a replay needs: the opened project, its driver and the options. */
-export interface ReplayJob extends OpenedProject<DriverReference> {
-  readonly driver: LoadedDriver;
+export interface ReplayJob extends OpenedProject<DriverReference>, Attempt {
   readonly options: ReplayCommandOptions;
   readonly blobRequest: BlobRequest | undefined;
   /** The file that `--path` names. */

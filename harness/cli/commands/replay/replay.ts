@@ -1,7 +1,6 @@
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverProblem } from "../../../replay/driverFile/driverContext.ts";
-import { driverSpecInfo, driveWith, type LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
+import { driverSpecInfo, type LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import { replayPath } from "../../../replay/replayPath.ts";
 import { buildGraph, openGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
@@ -17,7 +16,6 @@ import { formatReplayReport } from "../../../report/replayText.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { problemLines } from "../../../text.ts";
 import { applyAcknowledgements, warningLine } from "../../../warnings.ts";
-import { withDefaultSignalHandling } from "../../../tlc/shutdown.ts";
 import { exitCode, EXIT_CODES } from "../../../verdict.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import { defineCommand, orFail } from "../../session/command.ts";
@@ -46,6 +44,7 @@ import { openSavedPath, replaySavedPath } from "./savedPath.ts";
 import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { createGraphRequest } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
+import { testDriver, type TestedDriver } from "../../session/testDriver.ts";
 
 /**
  * Runs `tla-conformance replay`, which tests an implementation against a model's state graph, or against
@@ -65,10 +64,13 @@ export const replay = defineCommand(
     });
     const { mutant } = options;
     const { project, input, session } = openedProject;
-    const spec = await specForDriver(openedProject.spec, { ...project, driver: input }, session);
-    const driverResult = await openDriver(input, driverSpecInfo(spec), { ...context, mutant });
-    return withDriver(orFail(driverResult), (driver) =>
-      runReplay({ ...openedProject, spec, driver, options, blobRequest, saved }),
+    const naming = await specForDriver(openedProject.spec, { ...project, driver: input });
+    return toCommandResult(
+      await testDriver(naming, session, {
+        open: (spec) => openDriver(input, driverSpecInfo(spec), { ...context, mutant }),
+        run: (attempt) => runReplay({ ...openedProject, ...attempt, options, blobRequest, saved }),
+        outcomesOf: ({ json }) => [json],
+      }),
     );
   },
 );
@@ -119,29 +121,12 @@ const selectDriver = (
   return failure(usageProblem("USE020", `unknown mutant ${mutant}`, repair));
 };
 
-/**
- * Calls `use` with a driver, and then stops whatever the driver started. An error while driving becomes the
- * result, and an error while stopping is added to the result. During a driver call, Ctrl-C exits the process
- * directly, because the driver may never return.
- */
-export const withDriver = async (
-  driver: LoadedDriver,
-  use: (driver: LoadedDriver) => Promise<CommandResult>,
-): Promise<CommandResult> => {
-  const interruptibleDriver: LoadedDriver = {
-    ...driver,
-    use: (request, callback) => withDefaultSignalHandling(() => driver.use(request, callback)),
-  };
-  const result = await driveWith(driver, () => use(interruptibleDriver)).catch((error: unknown) =>
-    failedResult("replay", [driverProblem(error)]),
+/** An error while driving becomes the result, and an error while stopping is added to the result. */
+export const toCommandResult = ({ result, errors, warnings }: TestedDriver<CommandResult>): CommandResult =>
+  errors.reduce(
+    withError,
+    warnings.reduce(withWarning, result.ok ? result.value : failedResult("replay", result.problems)),
   );
-  try {
-    await driver.stop();
-    return (driver.warnings ?? []).reduce(withWarning, result);
-  } catch (error) {
-    return withError(result, driverProblem(error));
-  }
-};
 
 const withWarning = (result: CommandResult, problem: Problem): CommandResult => ({
   ...result,
@@ -157,11 +142,8 @@ const withError = (result: CommandResult, problem: Problem): CommandResult => ({
   shardResult: null,
 });
 
-/**
- * Runs the requested kind of replay. It is wrapped as a command, so that the driver is also stopped after a
- * problem.
- */
-const runReplay = defineCommand("replay", async (job: ReplayJob): Promise<CommandResult> => {
+/** Runs the requested kind of replay. */
+const runReplay = async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, driver, options } = job;
   const { simulate, random, path, parallel, mutant } = options;
   if (simulate !== undefined) return replaySimulated(job);
@@ -176,7 +158,7 @@ const runReplay = defineCommand("replay", async (job: ReplayJob): Promise<Comman
     replayPath({ graph, driver: activeDriver }, steps),
   );
   return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
-});
+};
 
 /**
  * The number of random behaviours to suggest for a truncated graph. They take about as long as one or two JVM
@@ -194,8 +176,11 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   const { mutant, negative } = options;
   const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph, problems } = builtGraph;
-  const suite =
+  const emit = async () =>
     options.emit === undefined ? undefined : orFail(await emitSuite(job.input, options, { ...job, graph }));
+  const suite = await emit();
+  // A second attempt overwrites the suite.
+  job.whenDecided(({ isReported, wasRepeated }) => isReported && wasRepeated && emit());
   const shardResults: ReplayShardResult[] = [];
   const graphReport = await replayBuiltGraph(builtGraph, job, {
     ...{ mutant, negative, seed, progress, signal },

@@ -1,8 +1,20 @@
 import { expect, test } from "vitest";
 import { DriverError } from "../../../replay/driverFile/driverContext.ts";
 import type { LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
-import { withDriver } from "./replay.ts";
+import type { Session } from "../../session/session.ts";
+import { testDriver } from "../../session/testDriver.ts";
+import { toCommandResult } from "./replay.ts";
+
+const withDriver = async (driver: LoadedDriver, use: (driver: LoadedDriver) => Promise<CommandResult>) =>
+  toCommandResult(
+    await testDriver({ spec: {} as LoadedSpec }, {} as Session, {
+      open: () => Promise.resolve({ ok: true, value: driver }),
+      run: (attempt) => use(attempt.driver),
+      outcomesOf: ({ json }) => [json],
+    }),
+  );
 
 const driverError = (message: string): DriverError =>
   new DriverError({ code: "DRV003", file: "d.mjs", message, repair: "fix it" });

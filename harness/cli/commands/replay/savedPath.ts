@@ -1,3 +1,4 @@
+import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { withGenerator } from "../../../replay/simulation/generator.ts";
@@ -24,17 +25,21 @@ import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "
  */
 export const savePath = async (
   saved: SavedPath,
-  { project: { regressions }, spec, session, options }: ReplayJob,
+  { project: { regressions }, spec, session, options, whenDecided }: ReplayJob,
 ) => {
   const isRegression =
     regressions !== null && (saved.violates ?? options.driver ?? options.mutant) === undefined;
+  const existing: readonly string[] = isRegression ? await readdir(regressions).catch(() => []) : [];
   const regression = isRegression ? await writePathFile(regressions, saved, spec).catch(() => null) : null;
   const file =
     regression === null
       ? await writePathFile(session.runDir, saved, spec)
       : path.relative(process.cwd(), regression);
   if (regression !== null)
-    session.progress(`saved ${file}; commit it, and \`run\` keeps it as a regression test`);
+    whenDecided(async ({ isReported }) => {
+      if (isReported) session.progress(`saved ${file}; commit it, and \`run\` keeps it as a regression test`);
+      else if (!existing.includes(path.basename(regression))) await rm(regression, { force: true });
+    });
   return { file, command: formatReplayCommand(options, { "--path": file }) };
 };
 

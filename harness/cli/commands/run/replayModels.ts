@@ -1,28 +1,26 @@
 import path from "node:path";
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverProblem } from "../../../replay/driverFile/driverContext.ts";
-import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/graph/tlcStage.ts";
 import type { ProjectReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { mapConcurrently, type TlcSession } from "../../../tlc/job.ts";
-import { withDefaultSignalHandling } from "../../../tlc/shutdown.ts";
+import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
-import { specForDriver } from "../../session/specForDriver.ts";
+import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
+import { testDriver, type Attempt } from "../../session/testDriver.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
 import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
 import type { ReplayModel } from "./workUnits.ts";
 
 /** The state graph of a named model. */
-export interface ModelGraph {
+export interface ModelGraph extends DriverNaming {
   readonly name: string;
-  readonly spec: LoadedSpec;
   readonly builtGraph: BuiltGraph;
 }
 
@@ -38,54 +36,72 @@ export const buildModelGraphs = async (
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
     const loadedSpec = orFail(await openSpec(source, modelSession));
-    const spec = await specForDriver(loadedSpec, project, modelSession);
-    const builtGraph = orFail(await buildGraph(spec, modelSession, createGraphRequest(spec, modelSession)));
-    // An incomplete graph cannot show that an action is disabled.
-    failOn(...builtGraph.problems);
-    return { name, spec, builtGraph };
+    const naming = await specForDriver(loadedSpec, project);
+    return { name, ...naming, builtGraph: await buildCompleteGraph(naming.spec, modelSession) };
   };
   return partitionResults(
     await mapConcurrently(models, session.jobs, (model) => catchProblems(() => build(model))),
   );
 };
 
-/** Replays each state graph against the system's driver. */
-export const replayGraphs = async (project: Project, graphs: readonly ModelGraph[], session: TlcSession) => {
+const buildCompleteGraph = async (spec: LoadedSpec, session: Session): Promise<BuiltGraph> => {
+  const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session)));
+  // An incomplete graph cannot show that an action is disabled.
+  failOn(...builtGraph.problems);
+  return builtGraph;
+};
+
+/**
+ * Replays the state graphs of this shard against the system's driver, and returns all graphs under the driver's
+ * names. A graph whose names are a guess is replayed in any shard, because wrong names would kill every mutant.
+ */
+export const replayGraphs = async (
+  project: Project,
+  givenGraphs: readonly ModelGraph[],
+  isInShard: (graph: ModelGraph) => boolean,
+  session: Session,
+) => {
+  const { driver: reference } = project;
+  const graphs = [...givenGraphs];
   const reports: ProjectReport["replays"][number][] = [];
   const problems: Problem[] = [];
-  for (const { name, spec, builtGraph } of graphs) {
-    if (project.driver === null || isAborted(session)) break;
+  for (const [index, graph] of givenGraphs.entries()) {
+    if (reference === null || isAborted(session)) break;
+    if (!isInShard(graph) && graph.guess === undefined) continue;
+    const { name } = graph;
     session.progress(`replaying ${name}`);
-    const loaded = await openDriver(project.driver, driverSpecInfo(spec), session);
-    if (!loaded.ok) {
-      if (!isAborted(session)) problems.push(...loaded.problems);
-      break;
-    }
-    const driver = loaded.value;
+    const open = (spec: LoadedSpec) => openDriver(reference, driverSpecInfo(spec), session);
     const commandFor = (testPath: string | null): string =>
       commandForProject("replay", project, {
-        "--cfg": path.relative(process.cwd(), spec.cfgFile),
+        "--cfg": path.relative(process.cwd(), graph.spec.cfgFile),
         "--path": testPath ?? undefined,
       });
     const options = { commandFor, progress: session.progress, signal: session.signal };
-    // Keep the result of the replay even if the driver fails to stop.
-    const stop = () => driver.stop().catch((error: unknown) => void problems.push(driverProblem(error)));
-    const result = await runExclusively(() =>
-      driveAndStop({ ...driver, stop }, () =>
-        withDefaultSignalHandling(() => replayBuiltGraph(builtGraph, { spec, driver }, options)),
-      ),
+    const run = async (attempt: Attempt) => {
+      const { spec } = attempt;
+      const builtGraph =
+        spec === graph.spec ? graph.builtGraph : await buildCompleteGraph(spec, attempt.session);
+      attempt.whenDecided(({ isReported }) => isReported && (graphs[index] = { name, spec, builtGraph }));
+      return replayBuiltGraph(builtGraph, attempt, options);
+    };
+    // Starting a driver can take minutes, during which other systems may be tested.
+    const opened = await open(graph.spec);
+    const { result, errors, warnings } = await runExclusively(() =>
+      testDriver(graph, inSubdirectory(session, name), {
+        open: async (spec) => (spec === graph.spec ? opened : open(spec)),
+        run,
+        outcomesOf: (report) => [report],
+      }),
     );
-    if (!result.ok) {
-      problems.push(...result.problems);
-      continue;
+    if (!opened.ok && !result.ok) {
+      if (!isAborted(session)) problems.push(...result.problems);
+      break;
     }
-    const report = result.value;
-    problems.push(...(report.errors ?? []));
-    const warnings = applyAcknowledgements(
-      [...report.warnings, ...(driver.warnings ?? [])],
-      project.acknowledge,
-    );
-    reports.push({ ...report, warnings, name });
+    if (!isInShard(graph)) continue;
+    problems.push(...errors, ...(result.ok ? (result.value.errors ?? []) : result.problems));
+    if (!result.ok) continue;
+    const allWarnings = applyAcknowledgements([...result.value.warnings, ...warnings], project.acknowledge);
+    reports.push({ ...result.value, warnings: allWarnings, name });
   }
-  return { reports, problems };
+  return { reports, problems, graphs };
 };

@@ -1,20 +1,21 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { partitionResults, success, type Result } from "../../../../traces/problem.ts";
+import { failure, partitionResults, type Result } from "../../../../traces/problem.ts";
 import { groupItems } from "../../../collections.ts";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { withGenerator } from "../../../replay/simulation/generator.ts";
 import { PATH_FILE_SUFFIX, readPathFile, type PathFile } from "../../../replay/simulation/pathFile.ts";
 import { replayPathFile, type PathFileReport } from "../../../replay/simulation/replayPathFile.ts";
-import { resolvePathFile, type ResolvedPath } from "../../../replay/simulation/resolvePathFile.ts";
-import { withDefaultSignalHandling } from "../../../tlc/shutdown.ts";
+import { resolvePathFile } from "../../../replay/simulation/resolvePathFile.ts";
+import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
+import { testDriver, type Attempt } from "../../session/testDriver.ts";
 import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
 
 /** Returns the saved failures of a system, relative to the current directory. */
@@ -55,25 +56,38 @@ const replayPaths = async (
   const [{ specFile, cfgFile }] = paths;
   session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
   const loaded = orFail(await openSpec({ specFile, cfgFile, libraries: project.libraries }, session));
-  const spec = await specForDriver(loaded, project, session);
-  const resolved = orFail(
-    await withGenerator(spec, session, (generator) =>
-      Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),
-    ),
-  );
-  const driver = orFail(await openDriver(project.driver, driverSpecInfo(spec), session));
-  const replay = (testPath: ResolvedPath) => {
-    const command = commandForProject("replay", project, { "--path": testPath.saved.file });
-    return driver.use(createModelDriveRequest(spec), (activeDriver) =>
-      replayPathFile(testPath, activeDriver, command),
+  const naming = await specForDriver(loaded, project);
+  const resolveAll = async (spec: LoadedSpec, specSession: Session) =>
+    orFail(
+      await withGenerator(spec, specSession, (generator) =>
+        Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),
+      ),
     );
+  const open = (spec: LoadedSpec) => openDriver(project.driver, driverSpecInfo(spec), session);
+  // Other systems may be tested while TLC and the driver start.
+  const [resolved, opened] = [await resolveAll(naming.spec, session), await open(naming.spec)];
+  const run = async ({ spec, driver, session: specSession }: Attempt) => {
+    const reports: Result<PathFileReport>[] = [];
+    for (const testPath of spec === naming.spec ? resolved : await resolveAll(spec, specSession)) {
+      if (!testPath.ok) {
+        reports.push(testPath);
+        continue;
+      }
+      const command = commandForProject("replay", project, { "--path": testPath.value.saved.file });
+      const finish = driver.use(createModelDriveRequest(spec), (activeDriver) =>
+        replayPathFile(testPath.value, activeDriver, command),
+      );
+      reports.push(await finish(specSession));
+    }
+    return reports;
   };
-  const replayAll = () =>
-    withDefaultSignalHandling(() =>
-      resolved.map((result) => (result.ok ? success(replay(result.value)) : result)),
-    );
-  const reports: Result<PathFileReport>[] = [];
-  for (const finish of orFail(await runExclusively(() => driveAndStop(driver, replayAll))))
-    reports.push(finish.ok ? await finish.value(session) : finish);
-  return reports;
+  const { result, errors } = await runExclusively(() =>
+    testDriver(naming, session, {
+      open: async (spec) => (spec === naming.spec ? opened : open(spec)),
+      run,
+      outcomesOf: (reports) =>
+        reports.map((report) => (report.ok ? report.value : { errors: report.problems })),
+    }),
+  );
+  return [...orFail(result), ...errors.map((problem) => failure(problem))];
 };

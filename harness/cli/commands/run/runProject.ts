@@ -51,12 +51,12 @@ export const runProject = async (
     sessionFor("model"),
   );
   // Mutation testing needs every graph, including those that other shards replay.
-  const graphs = await buildModelGraphs(
+  const built = await buildModelGraphs(
     project,
     selectReplayModels(project, models).filter((candidate) => hasReplay(candidate) || hasTask("mutants")),
     sessionFor("graph"),
   );
-  const replays = await replayGraphs(project, graphs.values.filter(hasReplay), session);
+  const { graphs, ...replays } = await replayGraphs(project, built.values, hasReplay, sessionFor("graph"));
   const regressions = hasTask("regressions")
     ? await replayRegressions(project, sessionFor("regressions"))
     : null;
@@ -65,7 +65,7 @@ export const runProject = async (
     : NOT_VALIDATED;
   const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
   const { problems: mutantProblems, ...mutationResults } = hasTask("mutants")
-    ? await testMutants(project, { ...settings, graphs: graphs.values, spec, session: sessionFor("mutants") })
+    ? await testMutants(project, { ...settings, graphs, spec, session: sessionFor("mutants") })
     : NO_MUTANTS;
   const typeProblems = hasTask("types") ? await checkGeneratedTypes(project, sessionFor("types")) : [];
   return {
@@ -86,7 +86,7 @@ export const runProject = async (
     problems: [
       model.errors,
       typeProblems,
-      graphs.problems,
+      built.problems,
       replays.problems,
       regressions?.problems ?? [],
       validation.problems,

@@ -151,7 +151,7 @@ const recordsRows = (traces: CheckReport["traces"]): readonly Row[] => {
     [
       "log records",
       counts.skipped === 0 ? "all mapped" : `${counts.skipped} skipped`,
-      describeRecordCounts(counts),
+      describeRecordCounts({ ...counts, skippedKinds: counts.skippedKinds.slice(0, 1) }),
     ],
   ];
 };

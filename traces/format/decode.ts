@@ -25,7 +25,7 @@ import {
   isTraceHeader,
   type LineError,
 } from "./validateLine.ts";
-import { unreadFeaturesOf } from "../ordering/gaps.ts";
+import { unreadFeaturesOf } from "../ordering/unreadEvents.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
 import { restoreDigits } from "./exactLine.ts";

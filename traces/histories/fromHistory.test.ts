@@ -422,3 +422,15 @@ it("keeps the failed operations with the events of the trace", async () => {
     expect.stringContaining("at line 2"),
   ]);
 });
+
+it.each(["{:process 0, :type :o", "\0\0\0"])(
+  "does not pair an invocation with a response beyond the lost record %j",
+  async (lost) => {
+    const [run] = await readRunsFromLines([
+      "{:process 0, :type :invoke, :f :write, :value 1}",
+      lost,
+      "{:process 0, :type :fail, :f :write, :value 2}",
+    ]);
+    expect(run).toMatchObject({ gap: 2, events: [{ action: "Write", args: { v: 1 }, ended: undefined }] });
+  },
+);

@@ -164,8 +164,11 @@ const createHistoryReader = (
   const notes = entryNotesOf(earlierRecords);
   const parseEntries = createEntryParser();
   const pending = new Map<string, TimedEntry>();
+  /** The invocations that were pending when a record was lost. */
+  const interrupted: TimedEntry[] = [];
   /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
   let isIntact = true;
+  let hasJsonRecords = false;
   const add = (entry: HistoryEntry, line: number): readonly LogEvent[] => {
     const { process, type, f } = entry;
     const invocation = pending.get(process);
@@ -193,12 +196,18 @@ const createHistoryReader = (
   };
   const read = (record: unknown, line: number): readonly LogEvent[] =>
     parseEntries(record).flatMap((parsed) => {
+      hasJsonRecords ||= typeof record === "object";
       if (typeof parsed !== "string") return add(parsed, line);
       isIntact = false;
+      // The log reader makes a gap of a damaged record. A later response may then belong to a lost invocation.
+      if (parsed === "lost" || hasJsonRecords || String(record).includes("\0")) {
+        interrupted.push(...pending.values());
+        pending.clear();
+      }
       return parsed === "lost" ? [LOST] : [];
     });
   const takePending = (): readonly PendingOperation[] =>
-    [...pending.values()].flatMap((invocation) =>
+    [...interrupted, ...pending.values()].flatMap((invocation) =>
       toEvents(invocation).map((event) => ({ line: invocation.line, event })),
     );
   return { read, takePending };

@@ -125,3 +125,19 @@ describe("readRunLogs", () => {
     });
   });
 });
+
+test.each([
+  ["is a gap that may explain any event", "", 2],
+  ["is no gap if fromLog reads it", "kept", undefined],
+])("a truncated JSON record %s", async (_, prefix, gapLine) => {
+  const runs = await readRunLogs([writeLog("a.log", '{"action":"Take"}', `{"${prefix}action":"Ta`)], {
+    spec: "Workshop",
+    fromLog: (record) => (typeof record !== "string" || record.includes("kept") ? {} : undefined),
+    fromRun: (records) => records.slice(0, 1).map((record) => ({ ...record, action: "Take" })),
+  });
+  const [trace] = runs.ok ? runs.value.traces : [];
+  expect(trace?.events.map(({ missingPredecessor }) => missingPredecessor !== undefined)).toEqual([
+    gapLine !== undefined,
+  ]);
+  expect(trace?.gap?.line).toBe(gapLine);
+});

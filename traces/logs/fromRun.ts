@@ -13,10 +13,10 @@ import {
 import { takePendingOperations } from "../histories/pendingOperations.ts";
 import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
-import { readLogText } from "./readLog.ts";
+import { readLogText, truncationReason } from "./readLog.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import { joinContainerLines } from "./containerLines.ts";
-import type { Trace } from "../format/trace.ts";
+import type { LocatedGap, Trace } from "../format/trace.ts";
 import { longNumerals } from "../format/exactJson.ts";
 import { checkEvent, describeValue, hasFields } from "./eventFields.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
@@ -49,7 +49,7 @@ export const readRunLogs = async (
   runRecords?: RunRecords,
 ): Promise<Result<RunTraces>> => {
   const logs: Result<readonly LogLine[]>[] = [];
-  const reading: Reading = { texts: new Map(), counter: createRecordCounter(fromLog), kept: [] };
+  const reading: Reading = { texts: new Map(), counter: createRecordCounter(fromLog), kept: [], damaged: [] };
   // Read the logs one at a time, because each may take 256 MiB.
   for (const log of groupRotatedFiles(files.toSorted()).logs)
     logs.push(await runExclusively(() => extractRecords(log, fromLog, reading, runRecords?.addLog())));
@@ -75,7 +75,11 @@ export const readRunLogs = async (
     });
   const traces = buildNodeTraces(run, { spec, firstFile: file, texts: reading.texts });
   return traces.ok
-    ? success({ traces: reading.counter.attachTo(traces.value), story: timeline, records: runRecords })
+    ? success({
+        traces: reading.counter.attachTo(withDamage(traces.value, reading.damaged)),
+        story: timeline,
+        records: runRecords,
+      })
     : traces;
 };
 
@@ -85,7 +89,20 @@ interface Reading {
   readonly counter: RecordCounter;
   /** The records for which `fromLog` returned something. They are counted once `fromRun` has returned. */
   readonly kept: (LogLine & { readonly value: unknown })[];
+  /** The first truncated record of each JSON log that `fromLog` has ignored. */
+  readonly damaged: LocatedGap[];
 }
+
+/** A truncated record may have been any event of any run, at any time. */
+const withDamage = (traces: readonly Trace[], [gap]: readonly LocatedGap[]): readonly Trace[] => {
+  if (gap === undefined) return traces;
+  const missingPredecessor = `the record lost at ${gap.file ?? ""}:${gap.line} may have happened first`;
+  return traces.map((trace) => ({
+    ...trace,
+    events: trace.events.map((located) => ({ ...located, missingPredecessor })),
+    gap: trace.gap ?? gap,
+  }));
+};
 
 /**
  * Counts a record that `fromLog` kept as mapped if an event cites its line. An event without a location may stem
@@ -114,11 +131,13 @@ type RecordTexts = Map<string, string>;
 const extractRecords = async (
   log: readonly string[],
   fromLog: FromLog,
-  { texts, counter, kept }: Reading,
+  { texts, counter, kept, damaged }: Reading,
   onRecord: RecordListener | undefined,
 ): Promise<Result<readonly LogLine[]>> => {
   const records: LogLine[] = [];
   const earlierRecords: unknown[] = [];
+  const gaps: LocatedGap[] = [];
+  let hasJson = false;
   for (const file of log) {
     const text = await readLogText(file);
     if (!text.ok) return text;
@@ -145,11 +164,16 @@ const extractRecords = async (
       if (notes.length > 0) counter.addEntries(notes, { file, line });
       else if (parts.length === 0) counter.add(value, false, { file, line });
       else kept.push({ value, file, line });
+      hasJson ||= typeof value === "object";
+      const reason = parts.length === 0 ? truncationReason(record) : undefined;
+      if (reason !== undefined)
+        gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
       for (const part of parts) records.push({ ...part, file, line });
       if (parts.length > 0 && longNumerals(recordText).length > 0) texts.set(`${file}:${line}`, recordText);
       if (fromLog.length > 1) earlierRecords.push(value);
     }
   }
+  if (hasJson) damaged.push(...gaps.slice(0, 1));
   const file = log.at(-1) ?? "";
   const pending = callUserFunction(takePendingOperations, earlierRecords);
   if (!pending.ok) return failure(converterProblem("fromLog", pending.reason, { file }));

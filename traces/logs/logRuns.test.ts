@@ -189,10 +189,43 @@ describe("a lost record in a log with several runs", () => {
     expect(affectedRuns(step("a"), step("b"), lost, named, step("b"))).toEqual(["a"]);
   });
 
-  test("may be the first record of the next run, unless a record starts that run", () => {
-    expect(affectedRuns(step("a"), lost, step("b"), step("c"))).toEqual(["a", "b?"]);
-    expect(affectedRuns(step("a"), lost, step("a"), step("b"))).toEqual(["a"]);
+  test("may be the first record of a later run, unless a record starts that run", () => {
+    expect(affectedRuns(step("a"), lost, step("b"), step("c"))).toEqual(["a", "b?", "c?"]);
+    expect(affectedRuns(step("a"), lost, { event: { action: "Next" } }, step("b"))).toEqual(["a"]);
     expect(affectedRuns(step("a"), lost, { event: { run: "b" } }, step("b"))).toEqual(["a"]);
     expect(affectedRuns(step("a"), lost, { event: { run: "b", action: "Init" } })).toEqual(["a"]);
+  });
+});
+
+describe("a lost record may precede the lines above its gap", () => {
+  const uncertainLines = (...events: readonly (LogEvent | "gap")[]) => {
+    const entries = events.map((event, index) => ({
+      location: { line: index + 1 },
+      ...(event === "gap" ? { gapReason: REPORTED_LOST } : { event: { action: "Next", ...event } }),
+    }));
+    const runs = splitIntoRuns(entries, { file: "a.log", ids: new Set() });
+    return (runs.ok ? runs.value : []).flatMap((run) =>
+      run.entries.flatMap(({ location }) => (location.missingPredecessor === undefined ? [] : location.line)),
+    );
+  };
+
+  test("back to the record with the next lower number, if `needs` finds it missing", () => {
+    expect(uncertainLines({ id: 1 }, { id: 2, needs: 1 }, { id: 4, needs: 3 })).toEqual([]);
+    const [a, b] = [{ node: "a" }, { node: "b" }];
+    const perNode = [
+      { ...a, id: 1 },
+      { ...b, id: 1 },
+      { ...b, id: 2, needs: 1 },
+      { ...a, id: 2, needs: 1 },
+      { ...b, id: 3, needs: 2 },
+    ];
+    expect(uncertainLines(...perNode, { ...a, id: 5, needs: 4 })).toEqual([5]);
+    expect(uncertainLines({ id: "x" }, { id: "z", needs: "y" })).toEqual([1]);
+  });
+
+  test("if it completes a step that has no action so far", () => {
+    const half = { step: 1, action: undefined, args: { v: 1 } };
+    expect(uncertainLines({}, half, {}, "gap")).toEqual([2, 3]);
+    expect(uncertainLines({}, half, {})).toEqual([]);
   });
 });

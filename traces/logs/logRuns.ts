@@ -29,6 +29,7 @@ interface EntryLocation extends RelatedLines {
   /** Set if the run has several logs. */
   readonly file?: string;
   readonly rank?: number;
+  readonly missingPredecessor?: string;
 }
 
 interface LogContext {
@@ -182,7 +183,7 @@ interface LogRun {
   readonly name: string | undefined;
   readonly constants: Fields;
   readonly entries: readonly LogEntry[];
-  /** A lost record between the previous run and this one, which may have been the first of this run. */
+  /** An earlier lost record, which may have been the first of this run. */
   readonly lossBefore?: EntryLocation | undefined;
 }
 
@@ -201,7 +202,7 @@ export const splitIntoRuns = (
   const isShared = createSharedLossTest(entries);
   /** The first lost record that may belong to any run. Later losses do not matter. */
   let firstLoss: LogEntry | undefined;
-  /** A record that was lost since the last step. */
+  /** A lost record that may be the first of a later run. A step without a run name shows that runs have a start record. */
   let latestLoss: LogEntry | undefined;
   for (const entry of withRunsOfGaps(entries)) {
     const { event = {} } = entry;
@@ -217,8 +218,7 @@ export const splitIntoRuns = (
       entries: firstLoss ? [firstLoss] : [],
       lossBefore: isStep(event) && !isInitialEvent(event) ? latestLoss?.location : undefined,
     };
-    if (isStep(event)) latestLoss = undefined;
-    else if (isLoss && !isNamed) latestLoss = entry;
+    if (!isNamed && (isLoss || isStep(event))) latestLoss = isLoss ? entry : undefined;
     runs.set(name, run);
     const hasContent = Object.keys(event).some((key) => key !== "run" && key !== "constants");
     // A record with only a run name starts that run. Other logs repeat the name in every record.
@@ -236,7 +236,9 @@ export const splitIntoRuns = (
     name: runName,
     lossBefore: run.lossBefore,
     constants: collectConstants(run.entries, reportConflict),
-    entries: joinSteps(insertGapsForMissingRecords(sortEntries(run.entries, isGrowing), ids), reportConflict),
+    entries: markAfterIncompleteStep(
+      joinSteps(insertGapsForMissingRecords(sortEntries(run.entries, isGrowing), ids), reportConflict),
+    ),
   }));
   return problems.length > 0 ? failure(...problems) : success(logRuns);
 };
@@ -368,13 +370,55 @@ const insertGapsForMissingRecords = (
     sequences.set(sequenceKey, sequence.add(name));
     sequenceByEntry.set(entry, sequence);
   }
-  return entries.flatMap((entry) => {
+  const isMissing = (entry: LogEntry): boolean => {
     const requiredId = entry.event?.needs;
     const knownIds = (isNumericId(requiredId) ? sequenceByEntry.get(entry) : undefined) ?? ids;
-    if (requiredId === undefined || knownIds.has(String(requiredId))) return [entry];
-    const gapReason = `this record needs record ${String(requiredId)}, which is missing from the log`;
-    return [{ location: entry.location, gapReason }, entry];
-  });
+    return requiredId !== undefined && !knownIds.has(String(requiredId));
+  };
+  const describe = ({ event }: LogEntry): string =>
+    `record ${String(event?.needs)}, which is missing from the log`;
+  const first = entries.find(isMissing);
+  if (first === undefined) return entries;
+  // The missing record follows those with lower numbers, but not necessarily the other lines above the gap.
+  const requiredId = first.event?.needs;
+  const lastBefore = entries
+    .slice(0, entries.indexOf(first))
+    .findLastIndex(
+      (entry) =>
+        isNumericId(requiredId) &&
+        sequenceByEntry.has(entry) &&
+        sequenceByEntry.get(entry) === sequenceByEntry.get(first) &&
+        Number(entry.event?.id) < Number(requiredId),
+    );
+  const withGaps = entries.flatMap((entry) =>
+    isMissing(entry)
+      ? [{ location: entry.location, gapReason: `this record needs ${describe(entry)}` }, entry]
+      : [entry],
+  );
+  return markUpToGap(withGaps, lastBefore + 1, `${describe(first)}, may have happened first`);
+};
+
+/** Marks the entries between an index and the next gap, if there is one, as events that a lost event may precede. */
+const markUpToGap = (
+  entries: readonly LogEntry[],
+  start: number,
+  missingPredecessor: string,
+): readonly LogEntry[] => {
+  const end = entries.findIndex((entry, index) => index >= start && isGap(entry));
+  return entries.map((entry, index) =>
+    index < start || index >= end ? entry : { ...entry, location: { missingPredecessor, ...entry.location } },
+  );
+};
+
+/** A step that is not yet an event is dropped, but a gap may hold its other records. */
+const markAfterIncompleteStep = (entries: readonly LogEntry[]): readonly LogEntry[] => {
+  const index = entries.some(isGap)
+    ? entries.findIndex(({ event }) => event?.step !== undefined && !isStep(event))
+    : -1;
+  const line = entries[index]?.location.line;
+  return line === undefined
+    ? entries
+    : markUpToGap(entries, index, `the rest of the step at line ${line} may have been lost`);
 };
 
 /** Returns whether an id is a number or a string of digits. */

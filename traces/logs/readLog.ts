@@ -272,8 +272,11 @@ const withCarriedOverEntries = (
 ): readonly LogEntry[] => {
   if (earlierFiles === undefined) return entries;
   const allEntries = [...earlierFiles.runEntries, ...entries];
-  for (const { location, event: { run, constants } = {} } of entries) {
+  for (const { location, gapReason, event: { run, constants } = {} } of entries) {
     const latest = earlierFiles.runEntries.at(-1)?.event;
+    // A lost record may belong to a run that starts in a later file.
+    if (gapReason !== undefined && latest?.run !== undefined)
+      earlierFiles.runEntries.push({ location: { file, ...location }, gapReason });
     const hasNewConstant = Object.keys(constants ?? {}).some(
       (name) => latest?.constants?.[name] === undefined,
     );
@@ -425,7 +428,7 @@ const gapCandidates = (record: LogRecord, isEvent: boolean): readonly CandidateE
  * Returns the reason why a text is a fragment of an object, whose start or end is missing. `{"ann"} takes 1`
  * is not a fragment.
  */
-const truncationReason = ({ value, parseError }: LogRecord): string | undefined => {
+export const truncationReason = ({ value, parseError }: LogRecord): string | undefined => {
   if (typeof value !== "string") return undefined;
   if (parseError !== undefined)
     return value.includes("\0") ? parseError : findTruncatedObject(value) && parseError;

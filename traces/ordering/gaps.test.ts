@@ -8,14 +8,18 @@ const GAP = { gap: "lines were lost" };
  * Merges logs whose events are named by their actions. Lists the certain events, and those that a lost event may
  * precede, in alphabetical order.
  */
-const classify = async (logs: readonly (readonly object[])[], skew?: number) => {
+const classify = async (
+  logs: readonly (readonly object[])[],
+  skew?: number,
+  names = ["a.ndjson", "b.ndjson"],
+) => {
   const traces = await Promise.all(
     logs.map(async (lines, index) => {
       const header = { format: "tla-trace", version: 1, spec: "Spec" };
       const text = [header, ...lines.map((line, position) => ({ seq: position + 1, ...line }))]
         .map((line) => `${JSON.stringify(line)}\n`)
         .join("");
-      const trace = await decodeTrace(`${"abc".charAt(index)}.ndjson`, text);
+      const trace = await decodeTrace(names[index] ?? "", text);
       if (!trace.ok) throw new Error(JSON.stringify(trace.problems));
       return trace.value;
     }),
@@ -92,4 +96,11 @@ describe("an event is certain only if it happens before every lost event", () =>
     expect(normalize(await classify(logs, skew))).toBe(expected);
     expect(normalize(await classify(logs.toReversed(), skew))).toBe(expected);
   });
+});
+
+test("the other files of a restarted program show what a gap may hide", async () => {
+  const operation = step("A", { began: 1, ended: 2 });
+  const names = ["a.ndjson.1", "a.ndjson"];
+  expect(await classify([[operation], [GAP]], undefined, names)).toBe("/A");
+  expect(await classify([[step("B", { at: 5 }), GAP], [operation]], undefined, names)).toBe("/B");
 });

@@ -1,10 +1,10 @@
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
-import type { TraceEvent } from "../format/traceTypes.ts";
 import { isFromRecorder } from "../histories/operations.ts";
-import { hasLateEvents, isLate } from "./lateEvents.ts";
+import { hasLateEvents } from "./lateEvents.ts";
 import type { Process } from "./processes.ts";
 import { programOrderPredecessors } from "./runOrder.ts";
-import { hasOperations, isOperation } from "./times.ts";
+import { hasOperations } from "./times.ts";
+import type { UnreadFeature } from "./unreadEvents.ts";
 
 // A lost event may be any step, so it may explain every event that is not known to precede it. An event is *certain*
 // if it happens before all lost events. In the real run, the prefix that ends with the last certain event consists of
@@ -26,9 +26,13 @@ interface RunLogs {
 
 /**
  * Marks the events that a lost event may precede, and removes the optional events that cannot precede a certain one.
- * `gap` is the first gap of the run.
+ * `gap` is the first gap of the run, if it has any.
  */
-export const markUncertainEvents = (run: OrderedRun, gap: LocatedGap, logs: RunLogs): OrderedRun => {
+export const markUncertainEvents = (
+  run: OrderedRun,
+  gap: LocatedGap | undefined,
+  logs: RunLogs,
+): OrderedRun => {
   const predecessors = allPredecessors(run.order);
   const limits = limitsOfCertainty(run.order, predecessors, gap, logs);
   const hasCertainEvents = limits.every(({ past }) => past.size > 0);
@@ -50,44 +54,39 @@ export const markUncertainEvents = (run: OrderedRun, gap: LocatedGap, logs: RunL
   return restrictTo({ ...run, events: marked }, pastOf(needed, predecessors));
 };
 
-type UnreadFeature = NonNullable<LocatedGap["unread"]>[number];
-
-/** Returns what an event after a gap adds to the gap's `unread`. `firstNode` is the first node of its log. */
-export const unreadFeaturesOf = (
-  event: TraceEvent,
-  firstNode: string | undefined,
-): readonly UnreadFeature[] => {
-  const late: readonly UnreadFeature[] = isLate(event) ? ["late"] : [];
-  if (isOperation(event)) return [...late, "operations"];
-  if (event.node === firstNode) return late;
-  if (event.clock !== undefined) return [...late, "clocks"];
-  return event.at !== undefined && event.nodeSeq === undefined ? [...late, "times"] : late;
-};
-
-/** Returns whether the lines after a gap show that the order of a log's lines is not that of its steps. */
-export const mayPrecedeEarlierLines = (gap: LocatedGap | undefined): boolean =>
-  gap?.unread?.some((feature) => feature === "late" || feature === "operations") === true;
-
 /** For each place where events were lost, the events that are known to precede them. */
 const limitsOfCertainty = (
   order: RunOrder,
   predecessors: readonly (readonly number[])[],
-  firstGap: LocatedGap,
+  firstGap: LocatedGap | undefined,
   logs: RunLogs,
 ): readonly { readonly past: ReadonlySet<number>; readonly reason: string }[] => {
+  /** Returns the lines of a log that its reader has not marked as uncertain, and their past. */
+  const pastOfLog = (file: string): ReadonlySet<number> =>
+    pastOf(
+      order.processes.flatMap((indexes, number) => {
+        const process = logs.processes[number];
+        return process?.file === file
+          ? indexes.filter((_, position) => process.events[position]?.missingPredecessor === undefined)
+          : [];
+      }),
+      predecessors,
+    );
   const limits = logs.processes.flatMap((process) => {
-    const { file, gap } = process;
-    if (gap === undefined) return [];
+    const { file, gap, events } = process;
+    const mark = events.find(
+      ({ missingPredecessor }) => missingPredecessor !== undefined,
+    )?.missingPredecessor;
+    if (gap === undefined) return mark === undefined ? [] : { past: pastOfLog(file), reason: mark };
     const location = `${gap.file ?? file}:${gap.line}`;
     const early = kindOfEarlyLoss(process, gap, logs);
-    if (early !== undefined)
-      return { past: new Set<number>(), reason: `${early} lost at ${location} may have happened first` };
-    const lines = order.processes.filter((_, index) => logs.processes[index]?.file === file).flat();
-    const reason = `the events lost at ${location} may have happened first`;
-    return { past: pastOf(lines, predecessors), reason };
+    return early === undefined
+      ? { past: pastOfLog(file), reason: mark ?? `the events lost at ${location} may have happened first` }
+      : { past: new Set<number>(), reason: `${early} lost at ${location} may have happened first` };
   });
   // Without a declared gap, an event is missing that another refers to. Nothing says which events precede it.
-  return limits.length > 0 ? limits : [{ past: new Set(), reason: firstGap.reason }];
+  const isDeclared = firstGap === undefined || logs.processes.some(({ gap }) => gap !== undefined);
+  return isDeclared ? limits : [{ past: new Set(), reason: firstGap.reason }];
 };
 
 /** Describes the lost events if their steps may precede those of the lines above the gap. */

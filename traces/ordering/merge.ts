@@ -58,13 +58,14 @@ export const mergeTraces = (
   const file = latestFiles(sorted.map((trace) => trace.file)).join(" + ");
   const run = { file, header: mergedHeader(first.header, sorted), events, order };
   const timed = skew === undefined ? success(run) : addTimestampOrder(run, skew);
-  if (!timed.ok || gap === undefined) return timed;
+  const hasMarks = sorted.some((trace) => trace.events.some(({ missingPredecessor }) => missingPredecessor));
+  if (!timed.ok || (gap === undefined && !hasMarks)) return timed;
   const marked = markUncertainEvents({ order, ...timed.value }, gap, { ...logs, traces: sorted, skew });
   const totalEvents = processes.reduce(
     (sum, sequence) => sum + sequence.events.length + (sequence.gap?.skipped ?? 0),
     0,
   );
-  return success({ ...run, ...marked, gap: { ...gap, skipped: totalEvents - marked.events.length } });
+  return success({ ...run, ...marked, gap: gap && { ...gap, skipped: totalEvents - marked.events.length } });
 };
 
 const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [

@@ -13,6 +13,7 @@ import {
   rangeOf,
   type TimeRange,
 } from "./times.ts";
+import { withUnreadParts } from "./unreadEvents.ts";
 import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
 
 /**
@@ -226,7 +227,9 @@ const joinIncarnations = (
   const skipped = incarnations
     .slice(usable.length)
     .reduce((sum, trace) => sum + trace.events.length + (trace.gap?.skipped ?? 0), gap.skipped);
-  return { file, events, gap: { file: usable.at(-1)?.file ?? file, ...gap, skipped } };
+  const located = { file: usable.at(-1)?.file ?? file, ...gap, skipped };
+  const later = [{ ...usable.at(-1), events: [] }, ...incarnations.slice(usable.length)];
+  return { file, events, gap: withUnreadParts(located, later, events[0]?.event.node) };
 };
 
 /**

@@ -31,6 +31,7 @@ import { toTraceList, readAsLog, type RunFiles } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
+import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
@@ -263,7 +264,8 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
 
 /** Adds the happens-before relation to a trace in memory that has late events and has not been merged. */
 export const withLateOrder = (trace: Trace, spec: LoadedSpec): Result<Trace> => {
-  if (trace.order !== undefined || !hasLateEvents(trace.events)) return success(trace);
+  if (trace.order !== undefined || !(hasLateEvents(trace.events) || mayPrecedeEarlierLines(trace.gap)))
+    return success(trace);
   const merged = mergeTraces([trace], undefined, spec.declarations?.silent ?? [], mergeOptionsFor(spec));
   return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
 };

@@ -1,5 +1,5 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
-import { mayPrecedeEarlierLines } from "../../../traces/ordering/gaps.ts";
+import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";

@@ -42,7 +42,7 @@ import { eventFitsTlc, fitsTlc } from "./values/loggedAtoms.ts";
 import { checkNumbers } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
-import { mayPrecedeEarlierLines } from "../../../traces/ordering/gaps.ts";
+import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import { hasLateEvents, isLate } from "../../../traces/ordering/lateEvents.ts";
 import { asFirstEvent, checkRun, checkStart, startEvents, startWarnings } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { isTotalOrder } from "../../../../traces/ordering/runOrder.ts";
-import { unreadFeaturesOf } from "../../../../traces/ordering/gaps.ts";
+import { withUnreadParts } from "../../../../traces/ordering/unreadEvents.ts";
 import { mergeTraces } from "../../../../traces/ordering/merge.ts";
 import { success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { TraceEvent, TraceHeader } from "../../../../traces/format/traceTypes.ts";
@@ -124,14 +124,6 @@ const joinChunks = (chunks: readonly Trace[]): Pick<Trace, "events" | "gap"> => 
   const count = chunks.findIndex(({ gap }) => gap) + 1 || chunks.length;
   const events = chunks.slice(0, count).flatMap((chunk) => chunk.events);
   const gap = chunks[count - 1]?.gap;
-  if (gap === undefined) return { events };
-  const later = chunks.flatMap((chunk, index) => [
-    ...(index < count ? [] : chunk.events),
-    ...(chunk.afterLeadingGap?.events ?? []),
-  ]);
-  const unread = new Set([
-    ...chunks.flatMap((chunk) => chunk.gap?.unread ?? []),
-    ...later.flatMap(({ event }) => unreadFeaturesOf(event, events[0]?.event.node)),
-  ]);
-  return { events, gap: { ...gap, unread: [...unread] } };
+  const later = [{ ...chunks[count - 1], events: [] }, ...chunks.slice(count)];
+  return { events, gap: gap && withUnreadParts(gap, later, events[0]?.event.node) };
 };

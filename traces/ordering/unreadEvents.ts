@@ -1,0 +1,39 @@
+import type { LocatedGap, Trace } from "../format/trace.ts";
+import type { TraceEvent } from "../format/traceTypes.ts";
+import { isLate } from "./lateEvents.ts";
+import { isOperation } from "./times.ts";
+
+// The events after a gap are not validated, but they show whether the lost events may precede the lines above it.
+
+export type UnreadFeature = NonNullable<LocatedGap["unread"]>[number];
+
+/** Returns what an event after a gap adds to the gap's `unread`. `firstNode` is the first node of its log. */
+export const unreadFeaturesOf = (
+  event: TraceEvent,
+  firstNode: string | undefined,
+): readonly UnreadFeature[] => {
+  const late: readonly UnreadFeature[] = isLate(event) ? ["late"] : [];
+  if (isOperation(event)) return [...late, "operations"];
+  if (event.node === firstNode) return late;
+  if (event.clock !== undefined) return [...late, "clocks"];
+  return event.at !== undefined && event.nodeSeq === undefined ? [...late, "times"] : late;
+};
+
+/** Adds to a gap what later parts of its log show. Like the lines after the gap, they are not validated. */
+export const withUnreadParts = (
+  gap: LocatedGap,
+  parts: readonly Pick<Trace, "events" | "gap" | "afterLeadingGap">[],
+  firstNode: string | undefined,
+): LocatedGap => {
+  const unread = new Set(gap.unread);
+  for (const part of parts) {
+    for (const feature of part.gap?.unread ?? []) unread.add(feature);
+    for (const { event } of [...part.events, ...(part.afterLeadingGap?.events ?? [])])
+      for (const feature of unreadFeaturesOf(event, firstNode)) unread.add(feature);
+  }
+  return unread.size === 0 ? gap : { ...gap, unread: [...unread] };
+};
+
+/** Returns whether the lines after a gap show that the order of a log's lines is not that of its steps. */
+export const mayPrecedeEarlierLines = (gap: LocatedGap | undefined): boolean =>
+  gap?.unread?.some((feature) => feature === "late" || feature === "operations") === true;

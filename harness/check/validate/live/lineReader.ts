@@ -1,4 +1,5 @@
 import { traceProblem } from "../../../../traces/format/codes.ts";
+import { isObject } from "../../../../traces/format/jsonValue.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { FromLog, LogEvent } from "../../../../traces/logs/logEvent.ts";
 import { createLogReader, isTraceStart } from "../../../../traces/logs/readLog.ts";
@@ -23,13 +24,21 @@ export const createLineReader = (
   const isTrace = fromLog === undefined || isTraceStart(initialText);
   const isFromRecorder = isTraceStart(initialText) && /^[^\n]*"tla-conformance\/record"/.test(initialText);
   const overlaps = createOverlapFinder();
+  const seen = { seq: 0, skipsNumber: false, hasNodeSeq: false };
   const read = createLogReader({
     ...{ file: log, spec: spec.model.rootModule },
     fromLog: isTrace ? fromTrace : fromLog,
     counter: isTrace ? undefined : counter,
     // The run's name and constants hold for later lines too.
     earlierFiles: { runEntries: [], ids: new Set() },
-    onRecord: (_, events) => overlaps.add(events),
+    onRecord: ({ value }, events) => {
+      overlaps.add(events);
+      if (!isTrace || !isObject(value)) return;
+      const seq = Number(value["seq"] ?? 0);
+      seen.skipsNumber ||= seq !== 0 && seq !== seen.seq + 1;
+      seen.hasNodeSeq ||= "nodeSeq" in value;
+      seen.seq = seq;
+    },
   });
   /** The number of lines that the reader has counted, and the number of lines in the file before those. */
   let [countedLines, lineOffset] = [0, 0];
@@ -46,12 +55,12 @@ export const createLineReader = (
     const isInPlace = file === log && lineOffset === 0;
     const relocate = <T extends { readonly line: number }>(item: T): T =>
       isInPlace ? item : { ...item, file, line: item.line + lineOffset };
-    const overlap = overlaps.endChunk();
+    const overlap = overlaps.endChunk() ?? (seen.skipsNumber ? `seq skips a number in ${file}` : undefined);
     return allOf(
       traces.value.map((trace) => {
         const chunk = { ...trace, events: trace.events.map(relocate), gap: trace.gap && relocate(trace.gap) };
         const mapped = mapWithoutStandIns(chunk, spec, "--follow");
-        return mapped.ok ? success({ ...mapped.value, overlap }) : mapped;
+        return mapped.ok ? success({ ...mapped.value, overlap, hasNodeSeq: seen.hasNodeSeq }) : mapped;
       }),
     );
   };

@@ -15,6 +15,8 @@ import { clockEntry } from "../../../../traces/ordering/vectorClocks.ts";
 export interface Chunk extends Trace {
   /** Why these lines cannot be converted separately from the earlier lines of their log. */
   readonly overlap?: string | undefined;
+  /** Whether the lines have `nodeSeq`, which is not in the events. */
+  readonly hasNodeSeq?: boolean;
 }
 
 /** The number of `step` names that are kept for each log. */
@@ -59,8 +61,6 @@ const precedes = (event: TraceEvent, file: string, source: Source, skew: number)
     if (source.hasOperations || isOperation(event)) return latest < source.latestStart;
     return !isSameNode && event.node !== undefined && latest + skew < source.latestStart;
   }
-  // Without times or clocks, only `nodeSeq` orders the files of one node.
-  if (isSameNode && latest === Infinity && !isOperation(event) && !source.hasOnlyClocks) return true;
   return latest + (isSameNode ? 0 : skew) < source.latestStart;
 };
 
@@ -110,6 +110,7 @@ export const createOrderSummary = (skew = Infinity) => {
       all.filter(hasOwnOrder).length > 1
     );
   };
+  const nodes = (): readonly string[] => [...sources.values()].flatMap(({ node }) => node ?? []);
   return {
     add,
     isEmpty: (): boolean => sources.size === 0,
@@ -117,10 +118,10 @@ export const createOrderSummary = (skew = Infinity) => {
     hasOtherOrders,
     isPrecededBy: ({ file, events }: Trace): boolean =>
       events.some(({ event }) => mustComeFirst(event, file)),
+    /** Returns whether some node has events in several logs. */
+    hasSplitNode: (): boolean => new Set(nodes()).size < nodes().length,
     /** Returns a node that vector clocks mention, but that has logged nothing. */
     findMissingNode: (): string | undefined =>
-      [...clock].find(
-        ([name, count]) => count > 0 && ![...sources.values()].some(({ node }) => node === name),
-      )?.[0],
+      [...clock].find(([name, count]) => count > 0 && !nodes().includes(name))?.[0],
   };
 };

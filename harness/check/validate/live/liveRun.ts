@@ -25,7 +25,7 @@ import { createPendingEvents } from "./pendingEvents.ts";
 export const GRACE_PERIOD_MS = 5000;
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
-const MAX_REORDERED_EVENTS = 20_000;
+const MAX_REORDERED_EVENTS = 5000;
 
 interface LiveClock {
   /** The milliseconds spent idle between polls, during which new lines could have been read and validated. */

@@ -47,18 +47,20 @@ export const createRunState = (spec: LoadedSpec, lossReason: () => string | unde
       run.misorder ??= chunk.overlap;
       if (runNames.add(chunk.run).size > 1) return [severalRunsProblem(chunk)];
       order.add(chunk);
+      if (chunk.hasNodeSeq === true && order.hasSplitNode())
+        run.misorder ??= "nodeSeq orders the events of several files";
       start.push(...startEvents(chunk.events, spec));
       run.events += chunk.events.length;
       for (const located of chunk.events) collector.addLoggedEvent(located, spec.declarations);
     }
     return chunks.flatMap((chunk) => checkRun(chunk, spec));
   };
-  /** Returns why a mismatch may not be one. */
-  const doubtAboutMismatch = ({ evicted }: LiveWindow): string | undefined => {
+  /** Returns why the verdict may differ from that of a check of the whole logs. */
+  const findDoubt = ({ verdict }: TraceOutcome["report"], { evicted }: LiveWindow): string | undefined => {
     const node = order.findMissingNode();
     if (node !== undefined)
       return `no log has the events of ${JSON.stringify(node)} that vector clocks include`;
-    return !evicted.isEmpty() && order.hasOtherOrders()
+    return verdict === "diverges" && !evicted.isEmpty() && order.hasOtherOrders()
       ? "live checking no longer tries other orders of the oldest events"
       : undefined;
   };
@@ -67,7 +69,7 @@ export const createRunState = (spec: LoadedSpec, lossReason: () => string | unde
     for (const { segmentResult } of window.segments) accumulator.add(segmentResult);
     const { report, ...rest } = accumulator.outcome();
     const file = runName({ files: [...headers.keys()] });
-    const doubt = run.misorder ?? (report.verdict === "diverges" ? doubtAboutMismatch(window) : undefined);
+    const doubt = run.misorder ?? findDoubt(report, window);
     return {
       file,
       outcome: { ...rest, report: { ...withDoubt(report, doubt, file), ...(records && { records }) } },

@@ -23,7 +23,7 @@ export const validateLive = (
   findLogs: () => Promise<readonly string[]>,
   spec: LoadedSpec,
   { signal, ...session }: TlcSession,
-): Promise<ValidationResult> =>
+): Promise<ValidationResult & { readonly canReread: boolean }> =>
   // The remaining events are validated even after Ctrl-C.
   withoutInterrupts(async () => {
     const events = createLiveEvents(findLogs, spec);
@@ -64,9 +64,10 @@ export const validateLive = (
         await events.poll();
       }
     }
+    const canReread = await events.canReread();
     await events.close();
     await rm(path.join(session.runDir, "live"), { recursive: true, force: true });
-    return run.result(events.problems, events.records());
+    return { ...run.result(events.problems, events.records()), canReread };
   });
 
 /** Creates a reader for the events in growing logs. */
@@ -96,5 +97,5 @@ const createLiveEvents = (findLogs: () => Promise<readonly string[]>, spec: Load
    * events in other logs may not have been written yet.
    */
   const take = (): readonly Chunk[] => readyTraces.splice(0);
-  return { poll, take, problems, records: counter.total, lossReason: logs.lossReason, close: logs.close };
+  return { ...logs, poll, take, problems, records: counter.total };
 };

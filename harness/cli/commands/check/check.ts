@@ -173,11 +173,7 @@ const checkLive: CheckCommand = async (paths, options, context) => {
     resolveInput: (project) => (paths.length > 0 ? paths : findConfiguredTraces(project)),
   });
   const { input: logs, project, spec, session } = openedProject;
-  if (
-    system !== undefined ||
-    spec.declarations?.fromRun !== undefined ||
-    needsRunRecords(spec.declarations)
-  ) {
+  const revalidate = async (isRecheck: boolean): Promise<CheckResult> => {
     const { revalidateOnChange } = await import("./revalidate.ts");
     const validate = (checkContext: CommandContext, rotatedFiles: readonly string[]): Promise<CheckResult> =>
       check(
@@ -185,12 +181,11 @@ const checkLive: CheckCommand = async (paths, options, context) => {
         { ...options, follow: false, ...(system === undefined && { merge: true }) },
         checkContext,
       );
-    return revalidateOnChange(logs, validate, context, [
-      "INC062",
-      "VAC014",
-      ...(needsRunRecords(spec.declarations) ? ["CFG074"] : []),
-    ]);
-  }
+    const pendingCodes = ["INC062", "VAC014", ...(needsRunRecords(spec.declarations) ? ["CFG074"] : [])];
+    return revalidateOnChange(logs, validate, context, { pendingCodes, isRecheck });
+  };
+  if (system !== undefined || spec.declarations?.fromRun !== undefined || needsRunRecords(spec.declarations))
+    return revalidate(false);
   const { validateLive } = await import("../../../check/validate/live/validateLive.ts");
   const { liveMergeWarnings, unreadRotationWarnings } = await importLogFiles();
   const files = await expandGlobs(logs);
@@ -203,6 +198,7 @@ const checkLive: CheckCommand = async (paths, options, context) => {
   for (const { message } of warnings) context.progress(message);
   const { withLoggedEvidence } = await import("../../../check/validate/findEvidence.ts");
   const liveResult = await validateLive(() => expandGlobs(logs), spec, session);
+  if (liveResult.canReread && needsRecheck(liveResult)) return revalidate(true);
   const marked = await markNegativeRuns(liveResult, project, [
     { directory: liveResult.traces[0]?.file, files },
   ]);
@@ -212,6 +208,17 @@ const checkLive: CheckCommand = async (paths, options, context) => {
     options,
   );
 };
+
+/** Live checking sees the lines piecemeal, so a check of the whole logs decides its failures and doubts. */
+const needsRecheck = ({ traces, report }: ValidationResult): boolean =>
+  report.errors.some(({ code }) => code === "TRC063" || code === "TRC068") ||
+  traces.some(
+    ({
+      outcome: {
+        report: { verdict, cause },
+      },
+    }) => verdict === "diverges" || cause === "live-order",
+  );
 
 /**
  * Marks a report as that of one shard. Vacuity warnings are removed, because only `merge` sees all traces.

@@ -1,10 +1,12 @@
 import { spawn } from "node:child_process";
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { withTempDir } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
 import { findToolchain } from "../../../tlc/toolchain.ts";
+import { check } from "./check.ts";
 
 const toolchain = await findToolchain({ env: process.env });
 const LOGS_DIR = packageFile("docs", "example", "brokers");
@@ -43,4 +45,28 @@ test.skipIf(!toolchain.ok).each(["a directory", "a glob pattern"])(
     }
   },
   180_000,
+);
+
+test.skipIf(!toolchain.ok)("check --follow leaves a log with several runs to a check of the whole log", () =>
+  withTempDir(async (directory) => {
+    const [log, config] = [path.join(directory, "lock.log"), path.join(directory, "conformance.config.mjs")];
+    const [spec, cfg] = ["Lock.tla", "Lock.cfg"].map((name) =>
+      JSON.stringify(packageFile("docs", "example", name)),
+    );
+    writeFileSync(
+      config,
+      `export default { spec: ${spec}, cfg: ${cfg}, fromLog: ({ run, c }) => ({ run, action: "Acquire", args: { c } }) };`,
+    );
+    writeFileSync(log, '{"run":1,"c":"c1"}\n{"run":2,"c":"c1"}\n{"run":2,"c":"c2"}\n');
+    const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+    const { json } = await check(
+      [log],
+      { config, follow: true, outDir: path.join(directory, "out") },
+      context,
+    );
+    expect(json).toMatchObject({
+      errors: [],
+      traces: [{ verdict: "conforms" }, { divergence: { line: 3 } }],
+    });
+  }),
 );

@@ -459,6 +459,9 @@ export interface CompositionStep {
 /** The default declarations: every event is exactly one step, and every step has an event. */
 export const NO_DECLARATIONS: Declarations = { silent: [], compose: new Map() };
 
+/** The default maximum number of silent steps before an event. */
+export const DEFAULT_MAX_SILENT = 3;
+
 /** Returns whether all records of a run must be read before its first event can be validated. */
 export const needsRunRecords = ({ constantsOf, startOf }: Declarations = NO_DECLARATIONS): boolean =>
   (constantsOf ?? startOf) !== undefined;

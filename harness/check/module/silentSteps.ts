@@ -1,13 +1,16 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { NO_DECLARATIONS, type Declarations, type ActionOccurrence } from "../../spec/actionContext.ts";
+import {
+  DEFAULT_MAX_SILENT,
+  NO_DECLARATIONS,
+  type Declarations,
+  type ActionOccurrence,
+} from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { Segment, SilentRule } from "../input/composition.ts";
 import type { Divergence, SilentReport } from "../checkReport.ts";
 
-/** The default maximum number of silent steps before an event. */
-const DEFAULT_MAX_SILENT = 3;
 /** The largest bound on silent steps that is accepted. A larger one would not be useful. */
 export const MAX_SILENT_STEPS = 1000;
 

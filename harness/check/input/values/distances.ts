@@ -1,16 +1,16 @@
+import type { MappingPlan } from "./mappingPlan.ts";
 import { ARITHMETIC, isSum, type Operation } from "./operatorRules.ts";
 import { leastCommonMultiple } from "./standIns.ts";
 import { numbersOf, type ValueClass } from "./valueClass.ts";
 import type { Comparison } from "./valueFlow.ts";
 
 /** A mapped class, and what determines the distances between its values that matter in a run. */
-export interface ClassArithmetic {
+export interface ClassArithmetic extends Pick<MappingPlan, "operations" | "originOf" | "limits"> {
   readonly valueClass: ValueClass;
-  readonly operations: readonly Operation[];
   readonly comparisons: readonly Comparison[];
   /** The numbers that are logged in each class that is not mapped. */
   readonly logged: ReadonlyMap<ValueClass, ReadonlySet<number>>;
-  /** The number of events in the run. */
+  /** The largest number of steps that the run may take. */
   readonly steps: number;
 }
 
@@ -43,6 +43,32 @@ export const distanceClasses = (arithmetic: ClassArithmetic): readonly ValueClas
 export const isDifference = ({ operator, right }: Operation, valueClass: ValueClass): boolean =>
   operator === "-" && right.root === valueClass;
 
+/** A sum that adds a distance to a mapped value, or subtracts one from it. */
+export interface Addition extends Operation {
+  readonly distance: ValueClass;
+  /** The additions that may have produced the mapped value. It includes this one if it can be repeated. */
+  readonly earlier: ReadonlySet<Addition>;
+}
+
+export const additionsOf = (arithmetic: ClassArithmetic): readonly Addition[] => {
+  const { valueClass, originOf } = arithmetic;
+  const additions = sumsOf(arithmetic)
+    .filter(({ result }) => result.root === valueClass)
+    .map((sum) => ({ ...sum, earlier: new Set<Addition>() }));
+  for (const addition of additions) {
+    const pending: Operation[] = [addition];
+    // The list grows during iteration.
+    for (const { left, right } of pending)
+      for (const other of additions) {
+        if (addition.earlier.has(other) || ![left, right].map(originOf).includes(originOf(other.result)))
+          continue;
+        addition.earlier.add(other);
+        pending.push(other);
+      }
+  }
+  return additions;
+};
+
 /** The values of an expression, if each difference of two mapped values in it is taken to be 0. */
 export interface Amounts {
   readonly values: readonly number[];
@@ -62,20 +88,61 @@ const toAmounts = (values: readonly number[], isComplete: boolean): Amounts => {
     : { values: [sorted[0] ?? 0, sorted.at(-1) ?? 0], isComplete: false };
 };
 
+/** The operations that compute a class from itself, each with the operands through which it does. */
+type Cycles = ReadonlyMap<Operation, readonly ValueClass[]>;
+
+const findCycles = (target: ValueClass, operations: readonly Operation[]): Cycles => {
+  const operandsOf = ({ left, right }: Operation): readonly ValueClass[] =>
+    [left, right].filter(({ constant }) => constant === undefined);
+  const sourcesOf = (root: ValueClass): readonly Operation[] =>
+    operations.filter(({ result }) => result.root === root);
+  const inputsOf = (value: ValueClass): ReadonlySet<ValueClass> => {
+    const roots = new Set([value.root]);
+    for (const root of roots)
+      for (const operand of sourcesOf(root).flatMap(operandsOf)) roots.add(operand.root);
+    return roots;
+  };
+  return new Map(
+    [...inputsOf(target)].flatMap(sourcesOf).flatMap((operation) => {
+      const recurring = operandsOf(operation).filter((operand) => inputsOf(operand).has(target));
+      return recurring.length > 0 ? [[operation, recurring]] : [];
+    }),
+  );
+};
+
+/** Bounds an amount that is at most `start` at first, and at most `next` after one step. */
+const grow = (
+  cycles: Cycles,
+  [start, next]: readonly [number, number],
+  evaluate: (value: ValueClass) => Amounts,
+  { limits, steps }: ClassArithmetic,
+): number => {
+  let [increment, isGeometric] = [0, false];
+  for (const [operation, recurring] of cycles) {
+    const { operator, left, right, at } = operation;
+    const other = recurring.includes(left) ? right : left;
+    // A negative number would reverse the direction in which the amount grows.
+    const isLimited =
+      limits[operator === "-" ? "lower" : "upper"].has(at) &&
+      (isSum(operation) ? [other] : [left, right]).every(
+        (operand) => Math.min(...evaluate(operand).values) >= 0,
+      );
+    if (isLimited || isDivision(operation)) continue;
+    if (operator === "^" || (operator === "*" && recurring.length === 2)) return Infinity;
+    isGeometric ||= operator === "*" || (operator === "+" && recurring.length === 2);
+    increment += largestOf(evaluate(other).values);
+  }
+  return isGeometric ? next * (next / Math.max(1, start)) ** steps : next + increment * steps;
+};
+
 /**
  * Returns a function that evaluates the spec's arithmetic on the numbers in the spec and in the log. An amount that
- * is computed from itself is taken to grow once per event, unless the spec compares it with a limit.
+ * is computed from itself is taken to grow in every step, unless the spec limits it.
  */
 export const createEvaluator = (arithmetic: ClassArithmetic): ((value: ValueClass) => Amounts) => {
-  const { valueClass, operations, comparisons, steps } = arithmetic;
+  const { valueClass, operations, comparisons, limits, steps } = arithmetic;
   const differences = new Set(operations.flatMap((sum) => (isDifference(sum, valueClass) ? sum.result : [])));
-  const hasLimit = (root: ValueClass): boolean =>
-    comparisons.some(
-      ({ kind, value, operands }) =>
-        kind !== "equality" && value.root === root && !operands.some((operand) => differences.has(operand)),
-    );
   const known = new Map<ValueClass, Amounts>();
-  const [open, cyclic] = [new Set<ValueClass>(), new Set<ValueClass>()];
   const apply = ({ operator, left, right, result }: Operation): Amounts => {
     if (differences.has(result)) return { values: [0], isComplete: true };
     const [first, second] = [evaluate(left), evaluate(right)];
@@ -90,26 +157,33 @@ export const createEvaluator = (arithmetic: ClassArithmetic): ((value: ValueClas
   };
   const evaluate = ({ root, constant }: ValueClass): Amounts => {
     if (typeof constant === "number") return { values: [constant], isComplete: true };
-    const given = numbersIn(root, arithmetic);
-    if (open.has(root)) cyclic.add(root);
-    const amounts = open.has(root) ? toAmounts(given, false) : known.get(root);
-    if (amounts !== undefined) return amounts;
-    open.add(root);
+    const cached = known.get(root);
+    if (cached !== undefined) return cached;
     const sources = operations.filter(({ result }) => result.root === root);
-    const results = sources.map(apply);
-    open.delete(root);
-    const values = [...given, ...results.flatMap((result) => result.values)];
+    const cycles = findCycles(
+      root,
+      operations.filter(({ result }) => !differences.has(result) && !known.has(result.root)),
+    );
+    const results = sources.filter((source) => !cycles.has(source)).map(apply);
+    const values = [...numbersIn(root, arithmetic), ...results.flatMap((result) => result.values)];
     // This is a length or a size.
     const isCounted = sources.length === 0 && root.facts.uses.has("computed");
     if (isCounted) values.push(0, steps);
-    if (cyclic.has(root) && !hasLimit(root)) {
-      const [start, next] = [Math.max(1, largestOf(given)), largestOf(values)];
-      const isGeometric = sources.some(({ operator, left, right }) =>
-        operator === "+" ? left.root === root && right.root === root : operator === "*" || operator === "^",
-      );
-      values.push(isGeometric ? start * (next / start) ** steps : start + Math.max(1, next - start) * steps);
+    if (cycles.size > 0) {
+      // What is evaluated meanwhile holds for the first step only.
+      const [size, start] = [known.size, largestOf(values)];
+      known.set(root, toAmounts(values, false));
+      values.push(...sources.flatMap((source) => apply(source).values));
+      const next = largestOf(values);
+      const guards = [...cycles.keys()].flatMap(({ at }) => [limits.upper.get(at), limits.lower.get(at)]);
+      for (const { at, value } of comparisons)
+        if (guards.includes(at)) values.push(...evaluate(value.root).values);
+      const largest = grow(cycles, [start, next], evaluate, arithmetic);
+      if (largest > next) values.push(-largest, largest);
+      for (const key of [...known.keys()].slice(size)) known.delete(key);
     }
-    const result = toAmounts(values, !isCounted && results.every(({ isComplete }) => isComplete));
+    const isComplete = !isCounted && cycles.size === 0 && results.every((result) => result.isComplete);
+    const result = toAmounts(values, isComplete);
     known.set(root, result);
     return result;
   };

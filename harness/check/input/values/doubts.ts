@@ -3,12 +3,13 @@ import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Divergence } from "../../checkReport.ts";
 import {
+  additionsOf,
   createEvaluator,
   isDifference,
   isDivision,
   largestOf,
-  sumsOf,
   usesOfDifferences,
+  type Addition,
   type DifferenceUse,
 } from "./distances.ts";
 import { findEvaluated } from "./evaluated.ts";
@@ -121,7 +122,8 @@ const doubtOfChoose = ({ valueClass, translation }: MappedClass, verdict: Verdic
 
 /**
  * A shift changes the distance from a kept number, such as an initial 0, to the other values. Both distances are at
- * least `limit`, so they behave alike as long as they only meet smaller amounts, and keep their remainders.
+ * least `limit`, so they behave alike as long as they only meet smaller amounts, and keep their remainders. Additions
+ * may move both ends towards each other.
  */
 const doubtOfDistances = (mapped: MappedClass, verdict: Verdict): string | undefined => {
   const {
@@ -134,8 +136,17 @@ const doubtOfDistances = (mapped: MappedClass, verdict: Verdict): string | undef
   const { plan, spec } = verdict;
   const limit = MIN_STAND_IN - largestOf(kept);
   const evaluate = createEvaluator(mapped);
-  const isTooLarge = (value: ValueClass, scale: number): boolean =>
-    (largestOf(evaluate(value.root).values) + 1) * scale > limit;
+  const sizeOf = (value: ValueClass): number => largestOf(evaluate(value.root).values);
+  const reachOf = (last: Addition): number =>
+    [...new Set([last, ...last.earlier])].reduce(
+      (sum, addition) =>
+        sum + sizeOf(addition.distance) * (addition.earlier.has(addition) ? mapped.steps : 1),
+      0,
+    );
+  const additions = additionsOf(mapped).map((addition) => ({ at: addition.at, reach: reachOf(addition) }));
+  const room =
+    limit -
+    2 * largestOf(findEvaluated(additions, verdict.prefix, plan.flow, spec).map(({ reach }) => reach));
   const isMisaligned = ({ operation, value, period }: DifferenceUse): boolean =>
     isDivision(operation) &&
     !(Number.isSafeInteger(period) && shift % BigInt(period) === 0n) &&
@@ -145,9 +156,9 @@ const doubtOfDistances = (mapped: MappedClass, verdict: Verdict): string | undef
     spec.model.variables.some(({ name }) => contains(plan.classOfName(name) ?? valueClass, root));
   const cause = findCause(
     [
-      ...sumsOf(mapped).filter((sum) => !isDifference(sum, valueClass) && isTooLarge(sum.distance, 1)),
+      ...additions.filter(({ reach }) => 2 * reach > limit),
       ...usesOfDifferences(mapped)
-        .filter((use) => isTooLarge(use.value, use.scale) || isMisaligned(use))
+        .filter((use) => (sizeOf(use.value) + 1) * use.scale > room || isMisaligned(use))
         .map(({ difference }) => difference),
     ],
     verdict,

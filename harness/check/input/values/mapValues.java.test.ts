@@ -185,12 +185,39 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     expect(await doubt(NOW + 1, NOW + 5_000_001)).toBeUndefined();
   });
 
+  test.each<readonly [isInDoubt: boolean, string, readonly string[], readonly unknown[]]>([
+    [true, "Fire", ["due", "time", "period"], [300, 500]],
+    [false, "Fire", ["due", "time", "period"], [300, 600]],
+    [true, "Fire", ["due", "time", "period"], [1, 1]],
+    [true, "Race", ["one", "other", "lag"], [[300, 1100], [0]]],
+    [false, "Hold", ["ends", "start", "span"], [300, 500]],
+  ])(
+    "several durations may add up to a tie 800 units later: %s for %s %j %j",
+    async (isInDoubt, action, [first = "", second = "", duration = ""], durations) => {
+      const events = durations.map((value) => ({
+        action,
+        args: { [first]: NOW, [second]: NOW + 800_001, [duration]: value },
+      }));
+      const { doubt } = orFail(mapValues(await traceOf(events), specWith({ [first]: "offset/1000" })));
+      expect(doubt?.({ line: 3, why: [], frontier: [] }) ?? "").toMatch(isInDoubt ? /TRC047/ : /^$/);
+    },
+  );
+
   test.each<readonly [isInDoubt: boolean, string, Event["args"]]>([
     [true, "Renew", { since: 0, now: NOW, ttl: 1_900_000 }],
     [false, "Renew", { since: 0, now: NOW, ttl: 60 }],
     [false, "Renew", { since: NOW, now: NOW, ttl: 1_900_000 }],
     [true, "Double", { tried: 0, again: NOW, wait: 1 }],
+    [true, "Owe", { topped: 0, drawn: NOW, tokens: 100, cost: 50 }],
     [false, "Back", { failed: 0, retried: NOW, delay: 1 }],
+    [true, "Slow", { sent: 0, resent: NOW, pause: 1 }],
+    [true, "Step", { left: 0, back: NOW, gap: 1 }],
+    [true, "Wait", { idle: 0, woken: NOW, hours: 1 }],
+    [false, "Try", { lost: 0, redone: NOW, tries: [0] }],
+    [false, "Spend", { topped: 0, drawn: NOW, tokens: 100, cost: 50 }],
+    [true, "Fire", { due: 0, time: NOW, period: 86_400_000 }],
+    [false, "Fire", { due: 0, time: NOW, period: 60_000 }],
+    [false, "Hold", { ends: 0, start: NOW, span: 86_400_000 }],
     [true, "Age", { born: 0, day: NOW }],
     [false, "Refill", { filled: 0, asked: NOW }],
     [false, "Slot", { begun: 0, slot: NOW + 1, width: 86_400_000 }],
@@ -200,7 +227,7 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     async (isInDoubt, action, args = {}) => {
       const spec = specWith({ [Object.keys(args).slice(0, 2).join()]: "offset" });
       const { doubt } = orFail(
-        mapValues(await traceOf(Array.from({ length: 40 }, () => ({ action, args }))), spec),
+        mapValues(await traceOf(Array.from({ length: 400 }, () => ({ action, args }))), spec),
       );
       expect(doubt?.(null) ?? "").toMatch(isInDoubt ? /TRC049/ : /^$/);
     },

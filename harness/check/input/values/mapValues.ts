@@ -3,6 +3,7 @@ import { excerpt, hasDuplicateKey } from "../../../../traces/format/jsonValue.ts
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { DEFAULT_MAX_SILENT, NO_DECLARATIONS } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { checkAssumptions } from "./assumptions.ts";
 import { periodsOf } from "./distances.ts";
@@ -47,8 +48,9 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
   const ranks = [...samples.values()].reduce((sum, { size }) => sum + 2 * size + MAX_FILLERS, 0);
   const offsets = [...plan.mappings.values()].filter(({ rule }) => rule.startsWith("offset")).length;
   const standIns = createStandIns(ranks, offsets, taken);
-  const { operations, flow } = plan;
-  const shared = { operations, comparisons: flow.comparisons, logged, steps: trace.events.length };
+  const { operations, originOf, limits, flow } = plan;
+  const steps = countSteps(trace, spec);
+  const shared = { operations, originOf, limits, comparisons: flow.comparisons, logged, steps };
   const choices = findEvaluated(flow.choices, trace, flow, spec);
   const classes = new Map<ValueClass | undefined, MappedClass>();
   for (const [valueClass, mapping] of plan.mappings) {
@@ -95,6 +97,16 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
       doubt: createDoubt([...changed], trace, plan, spec),
     }),
   });
+};
+
+const countSteps = ({ events }: Trace, spec: LoadedSpec): number => {
+  const { compose, silent, maxSilent = DEFAULT_MAX_SILENT } = spec.declarations ?? NO_DECLARATIONS;
+  const stepsOf = (action = ""): number => compose.get(action)?.length ?? 1;
+  const named = events.reduce(
+    (sum, { event }) => sum + stepsOf(event.action) + (event.silent?.length ?? 0),
+    0,
+  );
+  return silent.length > 0 ? named * (1 + maxSilent) : named;
 };
 
 const describeChange = ({ mapping, translation }: MappedClass): string =>

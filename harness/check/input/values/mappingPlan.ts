@@ -6,6 +6,7 @@ import { restrictionExpressions } from "../../../spec/behaviour.ts";
 import type { Definition } from "../../../spec/expression.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { suggestName } from "../../../text.ts";
+import { findLimits, type Limits } from "./limits.ts";
 import { isSum, type Operation } from "./operatorRules.ts";
 import { anyOf, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
@@ -26,6 +27,9 @@ export interface MappingPlan {
   /** The mappings by the root of their class. */
   readonly mappings: ReadonlyMap<ValueClass, Mapping>;
   readonly operations: readonly Operation[];
+  /** Returns the narrower class of the values that may be assigned to a value, and not only compared with it by `<`. */
+  readonly originOf: (value: ValueClass) => ValueClass;
+  readonly limits: Limits;
   readonly flow: Pick<ValueFlow, "choices" | "comparisons" | "formulas" | "opaque">;
 }
 
@@ -72,6 +76,12 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
         const place = `${definition.name}.${parameter}`;
         args.set(place, args.get(place)?.join(operand) ?? operand);
       }
+  const origins = new Map(
+    [
+      ...flow.arithmetic.operations.flatMap(({ left, right, result }) => [left, right, result]),
+      ...flow.comparisons.flatMap(({ operands }) => operands),
+    ].map((value) => [value, value.root]),
+  );
   const entries: (readonly [ValueClass, Mapping])[] = [];
   for (const [places, rule] of Object.entries(spec.declarations?.values ?? {})) {
     const classes: ValueClass[] = [];
@@ -94,12 +104,15 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
   }
   return success({
     ...{ mappings, operations, flow, classOfName: flow.named },
+    originOf: (value) => origins.get(value) ?? value,
+    limits: findLimits(points.length > 0 ? flow.formulas : [], spec),
     classOfArgument: (action, name) => args.get(`${action}.${name}`),
   });
 };
 
 /** Adds the facts that depend on the whole spec and on the classes of the offsets, and returns all arithmetic. */
 export const completeFlow = (flow: ValueFlow, points: readonly ValueClass[]): readonly Operation[] => {
+  for (const { kind, value, operands } of flow.comparisons) if (kind !== "equality") value.join(...operands);
   const { operations: written, sizes } = flow.arithmetic;
   const operations = [...written, ...sizes.filter(({ left }) => left.facts.uses.has("interval"))];
   spreadOffsets(points, operations.filter(isSum));

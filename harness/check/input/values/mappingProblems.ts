@@ -88,7 +88,7 @@ export const findUnsoundUse = (mapped: MappedClass, spec: LoadedSpec): Problem |
   };
 };
 
-/** Warns about a distance that the spec computes, because `doubtOfDistances` can only estimate its size. */
+/** Warns about a distance that the spec computes, because `doubtOfDistances` can only estimate lengths, sizes and the depth of a recursion. */
 export const computedDistanceWarnings = (mapped: MappedClass, spec: LoadedSpec): readonly Problem[] => {
   const distances = mapped.translation.isSafeLiteral
     ? relatedClasses(mapped).filter((root) => root !== mapped.valueClass)

@@ -72,7 +72,8 @@ const RULES: Readonly<Record<string, Rule>> = {
   "[] <> ~> -+-> $SquareAct $AngleAct $WF $SF IsFiniteSet Assert PrintT EmptyBag": predicate(),
   "= /= \\subseteq": predicate(({ first, second }) => first.join(second)),
   "\\in \\notin": predicate(({ first, second }) => first.join(second.item())),
-  "< > \\leq \\geq": predicate(({ first, second, at }) => first.join(second).use("order", at)),
+  // No value flows between the operands, so only `completeFlow` joins their classes.
+  "< > \\leq \\geq": predicate(({ first, at }) => first.use("order", at)),
   "TLCEval \\union \\intersect \\ @@": ({ operands }) => anyOf(...operands),
   $IfThenElse: ({ first, operands, at }) => {
     first.use("boolean", at);

@@ -77,11 +77,11 @@ export const createStandIns = (ranks: number, offsets: number, taken: ReadonlySe
   };
 };
 
-export const leastCommonMultiple = (left: number, right: number): number => {
-  let [divisor, rest] = [left, right];
-  while (rest > 0) [divisor, rest] = [rest, divisor % rest];
-  return (left / divisor) * right;
-};
+export const greatestCommonDivisor = (left: number, right: number): number =>
+  right > 0 ? greatestCommonDivisor(right, left % right) : left;
+
+export const leastCommonMultiple = (left: number, right: number): number =>
+  (left / greatestCommonDivisor(left, right)) * right;
 
 export const toAtom = (number: Decimal): Atom => {
   const text = formatDecimal(number);

@@ -1,13 +1,17 @@
 import { groupItems } from "../../../collections.ts";
 import {
+  additionsOf,
   createEvaluator,
+  isDifference,
   isDivision,
   MAX_AMOUNTS,
-  sumsOf,
   usesOfDifferences,
+  type Addition,
   type ClassArithmetic,
 } from "./distances.ts";
 import { isSum } from "./operatorRules.ts";
+import { greatestCommonDivisor } from "./standIns.ts";
+import type { ValueClass } from "./valueClass.ts";
 
 /** A value that TLC sees, and what was rounded off, if that is known. */
 export interface RoundedValue {
@@ -25,9 +29,25 @@ export interface Thresholds {
 
 const ANY_DISTANCE: Thresholds = { distances: [0], periods: [1] };
 
+/** Returns whether more than one addition may contribute to a comparison or a difference. */
+const combinesAdditions = (additions: readonly Addition[], arithmetic: ClassArithmetic): boolean => {
+  const { valueClass, comparisons, operations, originOf } = arithmetic;
+  const isComputed = (value: ValueClass): boolean =>
+    additions.some(({ result }) => originOf(result) === originOf(value));
+  return (
+    additions.some(({ earlier }) => earlier.size > 0) ||
+    operations.some((sum) => isDifference(sum, valueClass) && [sum.left, sum.right].every(isComputed)) ||
+    comparisons.some(
+      ({ kind, value, operands, hasGivenOperand }) =>
+        hasGivenOperand !== true &&
+        (kind === "order" ? operands.every(isComputed) : kind === "equality" && isComputed(value)),
+    )
+  );
+};
+
 /**
- * Returns the sums of the distances in the spec and in the log. Only a distance that is constant in the run is taken
- * to be added repeatedly, like the period of a timer.
+ * Returns the sums of the distances in the spec and in the log. Where any number of distances may add up, their sum is
+ * a multiple of their greatest common divisor.
  */
 export const thresholdsOf = (arithmetic: ClassArithmetic): Thresholds => {
   const evaluate = createEvaluator(arithmetic);
@@ -36,18 +56,21 @@ export const thresholdsOf = (arithmetic: ClassArithmetic): Thresholds => {
     uses.some(({ operation, period }) => (period === 1 ? !isSum(operation) : !Number.isSafeInteger(period)))
   )
     return ANY_DISTANCE;
-  const added = sumsOf(arithmetic).filter(({ result }) => result.root === arithmetic.valueClass);
-  const periods = [
-    ...uses
-      .filter(({ operation }) => isDivision(operation))
-      .map(({ operation }) => evaluate(operation.right).values),
-    ...added
-      .map(({ distance }) => evaluate(distance).values)
-      .filter((values) => values.length === 1 && values[0] !== 1),
-  ].flat();
+  const added = additionsOf(arithmetic);
+  const isCombined = combinesAdditions(added, arithmetic);
+  const amountsOf = ({ distance }: Addition): readonly number[] => evaluate(distance).values;
+  const recurring = added.filter((sum) => sum.earlier.has(sum) || (isCombined && amountsOf(sum).length > 1));
+  const divisors = uses.flatMap(({ operation }) =>
+    isDivision(operation) ? evaluate(operation.right).values : [],
+  );
+  if (!added.every(({ distance }) => evaluate(distance).isComplete)) return ANY_DISTANCE;
+  const step = recurring.flatMap(amountsOf).map(Math.abs).reduce(greatestCommonDivisor, 0);
+  const periods = [step, ...divisors.map((divisor) => greatestCommonDivisor(divisor, step))];
   let distances = [0];
   const compared = uses.filter(({ scale }) => scale <= 1).map(({ value }) => value.root);
-  for (const root of new Set([...added.map(({ distance }) => distance), ...compared])) {
+  const single = added.filter((sum) => !recurring.includes(sum)).map(({ distance }) => distance);
+  // Both sides of a comparison may contain the same distance.
+  for (const root of [...(isCombined ? [...single, ...single] : new Set(single)), ...new Set(compared)]) {
     const { values, isComplete } = evaluate(root);
     // A duration that the program computes may be one unit less than the difference of the rounded values.
     const isLogged = compared.includes(root) && arithmetic.logged.has(root) && !root.facts.uses.has("order");

@@ -49,6 +49,8 @@ export interface Comparison {
   readonly operands: readonly ValueClass[];
   /** An extremum only picks the larger or the smaller of two values. */
   readonly kind: "equality" | "order" | "extremum";
+  /** Whether an operand is a literal, a value of the cfg, or a primed variable that gets its value here. */
+  readonly hasGivenOperand?: boolean;
 }
 
 export interface VariableReference {
@@ -80,6 +82,7 @@ export class ValueFlow {
   /** The particular expressions that denote a variable, to which TLC can assign a value. */
   readonly #variables = new WeakMap<ValueClass, VariableReference>();
   readonly #extrema = new Set<SourceRange>();
+  readonly #cfgValues = new WeakSet<ValueClass>();
   #calls = 0;
 
   /** `loggedConstants` are set by the trace instead of the cfg. `parameters` are the UIDs of those of the actions. */
@@ -302,8 +305,11 @@ export class ValueFlow {
     const { model, cfg } = this.#spec;
     const definition = model.definitions.get(uid);
     const assigned = cfg.constants.find((constant) => constant.name === name && constant.kind === "value");
-    if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque"))
-      return classOfValue(tryParseTlaValue(assigned.text));
+    if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque")) {
+      const value = classOfValue(tryParseTlaValue(assigned.text));
+      this.#cfgValues.add(value);
+      return value;
+    }
     if (definition === undefined && kind !== "builtin") return this.symbol(uid);
     if (definition !== undefined && definition.body.kind !== "opaque") {
       const result = this.#expand(definition, operands, scope);
@@ -336,7 +342,10 @@ export class ValueFlow {
     const [first = fresh(), second = fresh()] = values;
     const value = values[COMPARED_OPERAND.get(name) ?? -1];
     const kind = this.#extrema.has(at) ? "extremum" : ORDER_OPERATORS.includes(name) ? "order" : "equality";
-    if (value) this.comparisons.push({ at, value, operands: values, kind });
+    const hasGivenOperand =
+      (name === "=" && this.#variables.get(first)?.isPrimed === true) ||
+      values.some((operand) => operand.constant !== undefined || this.#cfgValues.has(operand));
+    if (value) this.comparisons.push({ at, value, operands: values, kind, hasGivenOperand });
     return rule({ operands: values, first, second, at, ...this.arithmetic });
   }
 

@@ -3,8 +3,10 @@ import type { Behaviour } from "./behaviour.ts";
 import type { BehaviourGenerator, GeneratorSession } from "./generator.ts";
 import { simulate } from "./simulate.ts";
 
-vi.mock("./statistics.ts", () => ({ createTally: () => ({ add: () => undefined, result: () => ({}) }) }));
 afterEach(() => vi.restoreAllMocks());
+
+const model = { actions: [], labels: [], invariants: [], coverage: { actions: [] } };
+const start = { fingerprint: 1, outgoing: [], violated: [] };
 
 /** Counts the behaviours of one second each that fit in a budget of 3 seconds. */
 const countBehaviours = async (warmUpSeconds: number): Promise<number> => {
@@ -12,14 +14,14 @@ const countBehaviours = async (warmUpSeconds: number): Promise<number> => {
   vi.spyOn(performance, "now").mockImplementation(() => now);
   const walk = () => {
     now = Math.max(now, 1000 * warmUpSeconds);
-    return Promise.resolve({ transitions: [], end: "complete" });
+    return Promise.resolve({ start, transitions: [], end: "complete" });
   };
   const run = (behaviour: Behaviour) => {
     [now, count] = [now + 1000, count + 1];
     return Promise.resolve(behaviour);
   };
   const { problems } = await simulate(
-    { model: {}, walk } as unknown as BehaviourGenerator,
+    { model, walk } as unknown as BehaviourGenerator,
     { seconds: 3, depth: 1, seed: 1 },
     { length: 1, expansionRate: 0, openActions: [], run, isDone: () => false },
     { jobs: 1, progress: () => undefined } as unknown as GeneratorSession,

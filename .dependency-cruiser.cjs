@@ -1,5 +1,5 @@
 /** The layers of harness/, from top to bottom. A layer may import only the layers below it. */
-const LAYERS = ["cli", "debug", "report", "replay", "check", "spec", "tlc"];
+const LAYERS = ["cli", "debug", "report", "replay", "check", "evaluator", "spec", "tlc"];
 
 /** Tests are exempt, because they import higher layers to check formatted output. */
 const layerRules = LAYERS.map((layer, index) => ({
@@ -91,7 +91,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|languages/java/buildDriver\\.ts|impl/cluster/tcp/|impl/systems/fixtures/|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|copySources\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|languages/java/buildDriver\\.ts|impl/cluster/tcp/|impl/systems/fixtures/|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|copySources\\.ts|ownJar\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

@@ -94,7 +94,8 @@ export const decodeStrings = (value: TlaValue): TlaValue => {
 };
 
 /** Formats a value for use in a generated module. */
-export const valueText = (value: TlaValue, names: ModelValueNames): string => printValue(value, names.style);
+export const valueText = (value: TlaValue, names: Pick<ModelValueNames, "style">): string =>
+  printValue(value, names.style);
 
 /** Formats a sequence literal with one element per line. */
 export const tupleText = (elements: readonly string[]): string =>

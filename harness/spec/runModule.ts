@@ -13,7 +13,8 @@ import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */
-export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "checkpoints" | "keepPrints"> {
+export interface GeneratedRun
+  extends GeneratedFiles, Pick<TlcJob, "dump" | "checkpoints" | "keepPrints" | "dialogue" | "onMessage"> {
   /** Receives each line that the module prints with `Conf_Print`, but not the spec's own output. */
   readonly onUserLine?: (line: string) => void;
   /** Whether the run is long enough to benefit from full JIT optimization. */
@@ -22,6 +23,10 @@ export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dump" | "che
   readonly workers?: number;
 }
 
+/** Copies the spec's modules next to a generated module. */
+export const copySpecModules = ({ module }: GeneratedFiles, spec: LoadedSpec): Promise<unknown> =>
+  writeModules(path.dirname(module), withoutChecksums(spec.modules));
+
 /** Copies the spec's modules next to a generated module and runs TLC on it. */
 export const runGenerated = async (
   run: GeneratedRun,
@@ -29,10 +34,15 @@ export const runGenerated = async (
   session: TlcSession,
 ): Promise<TlcRun> => {
   const { module, config, dump, checkpoints, keepPrints, onUserLine, isLongRun = false, workers = 1 } = run;
-  await writeModules(path.dirname(module), withoutChecksums(spec.modules));
+  await copySpecModules(run, spec);
   return runTlc({
     ...session,
-    ...{ module, config, dump, checkpoints },
+    module,
+    config,
+    dump,
+    checkpoints,
+    dialogue: run.dialogue,
+    onMessage: run.onMessage,
     onUserLine: (line) => {
       const payload = extractPrinted(line);
       if (payload !== null) onUserLine?.(payload);
@@ -79,7 +89,7 @@ export const toEvaluationError = (
   };
 };
 
-/** An evaluation error as SearchModule.java reports it. */
+/** An evaluation error as Model.java reports it. */
 export interface EvaluationFailure {
   readonly message: string;
   readonly locations: string;

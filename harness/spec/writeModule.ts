@@ -58,36 +58,44 @@ export interface GeneratedFiles {
 
 const DATA_MODULE = `${RESERVED_PREFIX}Data`;
 
-/** Writes a generated module, its cfg, and all modules that it extends except those of the spec. */
-export const writeModule = async (spec: LoadedSpec, module: GeneratedModule): Promise<GeneratedFiles> => {
-  const { runDir, name, lines, names, registers, constants = [], data, bundled = [] } = module;
-  const file = (fileName: string): string => path.join(runDir, fileName);
+const LIBRARY_MODULE = `${RESERVED_PREFIX}Lib`;
+
+/** Returns the texts of a generated module, its data module and its cfg, keyed by file name. */
+export const moduleFiles = (
+  spec: LoadedSpec,
+  module: Omit<GeneratedModule, "runDir">,
+): ReadonlyMap<string, string> => {
+  const { name, lines, names, registers, constants = [], data, bundled = [] } = module;
   const definitions = [
     ...declarationLines(names),
     ...constants.map(({ operator, text }) => `${operator} == ${text}`),
     ...(data ?? []),
     ...(registers?.lines() ?? []),
   ];
-  const library = "Conf_Lib";
-  const extendedModules = bundled.length > 0 ? bundled : [data === undefined ? library : DATA_MODULE];
-  await mkdir(runDir, { recursive: true });
-  for (const bundledModule of [library, ...bundled])
-    await copyFile(packageFile("dist", "tla", `${bundledModule}.tla`), file(`${bundledModule}.tla`));
+  const extendedModules = bundled.length > 0 ? bundled : [data === undefined ? LIBRARY_MODULE : DATA_MODULE];
+  const root = moduleText(name, [
+    `EXTENDS ${[spec.modules.extension ?? spec.model.rootModule, ...extendedModules].join(", ")}`,
+    ...standardInstances(spec.model.modules),
+    ...(data === undefined ? definitions : []),
+    ...lines,
+  ]);
+  const files = new Map([
+    [`${name}.tla`, root],
+    [`${name}.cfg`, configText(spec, module)],
+  ]);
   if (data !== undefined)
-    await writeFile(
-      file(`${DATA_MODULE}.tla`),
-      moduleText(DATA_MODULE, [`EXTENDS ${library}`, ...definitions]),
-    );
-  await writeFile(
-    file(`${name}.tla`),
-    moduleText(name, [
-      `EXTENDS ${[spec.modules.extension ?? spec.model.rootModule, ...extendedModules].join(", ")}`,
-      ...standardInstances(spec.model.modules),
-      ...(data === undefined ? definitions : []),
-      ...lines,
-    ]),
-  );
-  await writeFile(file(`${name}.cfg`), configText(spec, module));
+    files.set(`${DATA_MODULE}.tla`, moduleText(DATA_MODULE, [`EXTENDS ${LIBRARY_MODULE}`, ...definitions]));
+  return files;
+};
+
+/** Writes a generated module, its cfg, and all modules that it extends except those of the spec. */
+export const writeModule = async (spec: LoadedSpec, module: GeneratedModule): Promise<GeneratedFiles> => {
+  const { runDir, name, bundled = [] } = module;
+  const file = (fileName: string): string => path.join(runDir, fileName);
+  await mkdir(runDir, { recursive: true });
+  for (const bundledModule of [LIBRARY_MODULE, ...bundled])
+    await copyFile(packageFile("dist", "tla", `${bundledModule}.tla`), file(`${bundledModule}.tla`));
+  for (const [fileName, text] of moduleFiles(spec, module)) await writeFile(file(fileName), text);
   return { module: file(`${name}.tla`), config: file(`${name}.cfg`) };
 };
 

@@ -10,17 +10,19 @@ export interface ChildRequest extends ChildLimits {
   readonly cwd: string;
   /** The complete environment of the child. The default is the environment of this process. */
   readonly env?: Environment;
+  /** Whether the standard input is a pipe. By default it is empty. */
+  readonly hasInput?: boolean;
 }
 
 /**
  * Spawns a program without a shell, in its own process group. Its descendants, such as the JVM behind a
  * wrapper script, are therefore killed with it on timeout, on abort and when this process exits.
  */
-export const startChild = ({ file, args, cwd, env, ...limits }: ChildRequest): Child => {
+export const startChild = ({ file, args, cwd, env, hasInput = false, ...limits }: ChildRequest): Child => {
   const child = withoutReadAhead(() =>
     execa(file, args, {
       cwd,
-      stdin: "ignore",
+      stdin: hasInput ? "pipe" : "ignore",
       stdout: "pipe",
       stderr: "pipe",
       buffer: false,
@@ -41,7 +43,10 @@ export const startChild = ({ file, args, cwd, env, ...limits }: ChildRequest): C
     const failure = pid === undefined ? (message ?? "not started") : undefined;
     return isFinishedEarly ? { status: 0, failure } : { status: exitCode ?? null, signal, failure };
   });
-  return { stdout, stderr, finishEarly, ...supervise(pid, exited, limits) };
+  // A write to a child that has exited can be ignored, because its exit status is reported instead.
+  child.stdin?.on("error", () => undefined);
+  const write = (text: string): void => void child.stdin?.write(text);
+  return { stdout, stderr, write, finishEarly, ...supervise(pid, exited, limits) };
 };
 
 /**

@@ -1,6 +1,7 @@
 import { access, constants } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
+import type { Dialogue } from "./dialogue.ts";
 import { distributedArguments, type ServerEndpoint } from "./distributed/distributedArguments.ts";
 import type { ToolMessage } from "./messages.ts";
 import type { Toolchain } from "./toolchain.ts";
@@ -55,6 +56,8 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress"> {
    * tlc.out and user.out.
    */
   readonly keepPrints?: boolean;
+  /** Makes the run answer requests. Its output is then not cached. */
+  readonly dialogue?: Dialogue;
   /** Receives each message as it arrives. */
   readonly onMessage?: (message: ToolMessage) => void;
   /** The directories and jars with the user's Java classes, which may override operators. */

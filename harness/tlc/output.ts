@@ -3,6 +3,7 @@ import path from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Child, ChildExit } from "./supervise.ts";
+import { separateReplies } from "./dialogue.ts";
 import type { TlcJob } from "./job.ts";
 import {
   CODE,
@@ -26,7 +27,8 @@ export interface TlcOutput {
 }
 
 /** Returns the path of the file that receives all of TLC's output. */
-export const outFileOf = ({ runDir }: TlcJob): string => path.join(path.resolve(runDir), "tlc.out");
+export const outFileOf = ({ runDir }: Pick<TlcJob, "runDir">): string =>
+  path.join(path.resolve(runDir), "tlc.out");
 
 const STDERR_TAIL_LENGTH = 8192;
 
@@ -51,7 +53,11 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
     for (const value of values) job.onUserLine?.(value);
   };
   const readStdout = async (): Promise<void> => {
-    for await (const chunk of coalesceChunks(child.stdout)) {
+    for await (const chunk of (job.dialogue ? separateReplies : coalesceChunks)(child.stdout)) {
+      if (typeof chunk === "string") {
+        if (job.dialogue?.onReply(chunk) === true) appendFileSync(outFile, `${chunk}\n`);
+        continue;
+      }
       if (keepPrints) appendFileSync(outFile, chunk);
       emitValues(router.push(chunk));
     }
@@ -64,6 +70,7 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
     }
   };
   try {
+    if (child.write !== undefined) job.dialogue?.onStart(child.write);
     const [end] = await Promise.all([child.ended, readStdout(), readStderr()]);
     return { end, messages: router.messages(), sanyText: router.sanyText(), stderrTail };
   } catch (error) {

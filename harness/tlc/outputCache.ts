@@ -39,53 +39,44 @@ const CACHEABLE_STATUSES: readonly (number | null)[] = [0, 10, 11, 12, 13, 14, 7
 /** The errors that depend on the machine's resources. */
 const RESOURCE_ERRORS = ["OutOfMemoryError", "StackOverflowError", "OutOfTime"];
 
-/**
- * Returns the content of a run's output file, or undefined if it is too large or the run might end
- * differently next time.
- */
-const readCacheableOutput = (status: number | null, file: string): string | undefined => {
-  if (!CACHEABLE_STATUSES.includes(status) || statSync(file).size > MAX_BYTES) return undefined;
-  const text = readFileSync(file, "latin1");
-  return [...RESOURCE_ERRORS, PLACEHOLDER_MARK].some((word) => text.includes(word))
-    ? undefined
-    : withoutMark(text);
-};
-
 export interface ModuleTexts {
   readonly names: readonly string[];
   readonly texts: readonly string[];
 }
 
-/** The input file of the Java search, which is next to the root module. See search/README.md. */
-export const SEARCH_INPUT = "Conf_Search.txt";
-
-/** Reads the modules in the directory of a job's root module, and the input file of the search. */
-export const readJobModules = async ({ module }: TlcJob): Promise<ModuleTexts> => {
+/** Reads the modules in the directory of a job's root module. */
+export const readJobModules = async ({ module }: Pick<TlcJob, "module">): Promise<ModuleTexts> => {
   const directory = path.dirname(path.resolve(module));
-  const names = (await readdir(directory))
-    .filter((name) => name.endsWith(".tla") || name === SEARCH_INPUT)
-    .toSorted();
+  const names = (await readdir(directory)).filter((name) => name.endsWith(".tla")).toSorted();
   const texts = await Promise.all(names.map((name) => readFile(path.join(directory, name), "latin1")));
   return { names, texts };
 };
 
 /**
- * Returns the cache key of a TLC run, which covers the modules next to its root module, the cfg, the options,
- * the jar and the JVM. Returns undefined if the output may also depend on other files, randomness or the
- * time.
+ * Returns a key that covers the modules next to a root module, the cfg, the jar and the JVM. Returns undefined if
+ * TLC's results may also depend on other files, randomness or the time.
  */
-export const outputKey = async (job: TlcJob, { names, texts }: ModuleTexts): Promise<string | undefined> => {
+export const moduleKey = async (
+  job: Pick<TlcJob, "toolchain" | "classPath" | "module" | "config">,
+  { names, texts }: ModuleTexts,
+): Promise<string | undefined> => {
   const { java, jar } = job.toolchain;
-  const writesFiles = job.dump !== undefined || job.checkpoints !== undefined;
-  if (writesFiles || job.keepPrints === false || java.identity === undefined) return undefined;
-  if ((job.classPath ?? []).length > 0 || job.server !== undefined) return undefined;
+  if (java.identity === undefined || (job.classPath ?? []).length > 0) return undefined;
   // This JVM property adds a directory of modules that the key does not cover.
   if (javaOptions(process.env).some((options) => options?.includes("TLA-Library"))) return undefined;
   if (findImpureNames({ names, texts }, jar).length > 0) return undefined;
-  const { workers, checkDeadlock, coverage = false } = job;
   const config = withoutMark(await readFile(job.config, "latin1"));
-  const runOptions = [path.basename(job.module), workers, checkDeadlock, coverage];
-  return digestOf(jar.support.digest, java.identity, runOptions, config, names, texts.map(withoutMark));
+  const root = path.basename(job.module);
+  return digestOf(jar.support.digest, java.identity, root, config, names, texts.map(withoutMark));
+};
+
+/** Returns the cache key of a TLC run, or undefined if its output cannot be cached. */
+export const outputKey = async (job: TlcJob, modules: ModuleTexts): Promise<string | undefined> => {
+  const hasOtherEffects = [job.dump, job.checkpoints, job.server, job.dialogue].some(
+    (option) => option !== undefined,
+  );
+  const key = hasOtherEffects || job.keepPrints === false ? undefined : await moduleKey(job, modules);
+  return key && digestOf(key, job.workers, job.checkDeadlock, job.coverage ?? false);
 };
 
 /** The standard and community modules whose operators are pure. Other modules may read files or the clock. */
@@ -141,26 +132,35 @@ export const outputCacheDirectory = (cacheDirectory: string): string => path.joi
  */
 export const openOutputCache = async (cacheDirectory: string): Promise<OutputCache> => {
   const store = await openStore(outputCacheDirectory(cacheDirectory), SHARD_LIMITS);
+  const getText: OutputCache["getText"] = (key) =>
+    store.get(key, (payload) =>
+      withMark(gunzipSync(Buffer.from(payload as string, "base64")).toString("latin1")),
+    );
+  const putText: OutputCache["putText"] = (key, text) => {
+    if (text.length > MAX_BYTES || [...RESOURCE_ERRORS, PLACEHOLDER_MARK].some((word) => text.includes(word)))
+      return;
+    store.put(key, gzipSync(Buffer.from(withoutMark(text), "latin1"), { level: 1 }).toString("base64"));
+    store.close();
+  };
   return {
-    get: (key) => store.get(key, childFromCachedOutput),
+    getText,
+    putText,
+    get: (key) => {
+      const text = getText(key);
+      return text === undefined ? undefined : childFromCachedOutput(text);
+    },
     put: (key, status, file) => {
-      const text = readCacheableOutput(status, file);
-      if (text === undefined) return;
-      const stdout = gzipSync(Buffer.from(text, "latin1"), { level: 1 }).toString("base64");
-      store.put(key, { status, stdout });
-      store.close();
+      if (CACHEABLE_STATUSES.includes(status) && statSync(file).size <= MAX_BYTES)
+        putText(key, `${status}\n${readFileSync(file, "latin1")}`);
     },
   };
 };
 
-const childFromCachedOutput = (payload: unknown): Child => {
-  const { status, stdout } = payload as { readonly status: number; readonly stdout: string };
-  const text = gunzipSync(Buffer.from(stdout, "base64")).toString("latin1");
-  return {
-    stdout: Readable.from([Buffer.from(withMark(text), "latin1")]),
-    stderr: Readable.from([]),
-    stop: () => undefined,
-    finishEarly: () => undefined,
-    ended: Promise.resolve({ status }),
-  };
-};
+/** The first line of the text is the exit status. */
+const childFromCachedOutput = (text: string): Child => ({
+  stdout: Readable.from([Buffer.from(text.slice(text.indexOf("\n") + 1), "latin1")]),
+  stderr: Readable.from([]),
+  stop: () => undefined,
+  finishEarly: () => undefined,
+  ended: Promise.resolve({ status: Number.parseInt(text, 10) }),
+});

@@ -146,3 +146,6 @@ export const bundledSpecProgram = (
 /** Encodes a request for Resident.java: the working directory, the main class and its arguments. */
 export const residentRequest = (directory: string, program: readonly string[]): string =>
   `${[directory, ...program].join("\0")}\0\0`;
+
+/** Encodes a text without NUL characters for the standard input of the current run of Resident.java. */
+export const residentInput = (text: string): string => `\x01\0${text}\0\0`;

@@ -82,7 +82,7 @@ const runInJvm = async (
   ];
   const command = [java.path, ...args];
   const cwd = path.resolve(job.workingDirectory ?? path.dirname(job.module));
-  await writeFile(path.join(job.runDir, "command.txt"), commandText(command, cwd, scratch));
+  await writeFile(path.join(job.runDir, "command.txt"), commandText(command, cwd, scratch, job));
   const key = outputCache && (await outputKey(job, modules));
   const cached = key === undefined ? undefined : outputCache?.get(key);
   const { timeoutSeconds, signal } = job;
@@ -90,7 +90,14 @@ const runInJvm = async (
     usesResidentJvm
       ? // A resident JVM keeps TLC's files in its own directory. TLC leaves some open, so Windows cannot delete them.
         startInResidentJvm(job, cwd, tlcProgram(job, path.basename(scratch)))
-      : startProcess({ file: java.path, args, cwd, timeoutSeconds, signal });
+      : startProcess({
+          file: java.path,
+          args,
+          cwd,
+          timeoutSeconds,
+          signal,
+          hasInput: job.dialogue !== undefined,
+        });
   const { end, ...output } = await readOutput(cached ?? (await start()), job);
   if (key !== undefined && cached === undefined && end.stopped === undefined && output.stderrTail === "")
     outputCache?.put(key, end.status, outFileOf(job));
@@ -151,8 +158,16 @@ const determineEnding = ({ end, messages, stderrTail }: TlcOutput): TlcRun["ende
   return end.status === null ? "killed" : "finished";
 };
 
-const commandText = (command: readonly string[], cwd: string, scratch: string): string =>
-  `mkdir -p ${quoteCommand([scratch], "posix")} && cd ${quoteCommand([cwd], "posix")} && ${quoteCommand(command, "posix")}\n`;
+const commandText = (
+  command: readonly string[],
+  cwd: string,
+  scratch: string,
+  { dialogue }: TlcJob,
+): string => {
+  const quote = (...words: readonly string[]): string => quoteCommand(words, "posix");
+  const input = dialogue === undefined ? "" : ` < ${quote(path.resolve(dialogue.inputFile))}`;
+  return `mkdir -p ${quote(scratch)} && cd ${quote(cwd)} && ${quote(...command)}${input}\n`;
+};
 
 const spawnFailedProblem = (job: TlcJob, reason: string): Problem => ({
   code: "JAV004",
@@ -161,7 +176,8 @@ const spawnFailedProblem = (job: TlcJob, reason: string): Problem => ({
   repair: "Run the doctor command to check Java and the jar.",
 });
 
-const emptyRun = (job: TlcJob): TlcRun => ({
+/** Returns a run without any output. */
+export const emptyRun = (job: Pick<TlcJob, "module" | "config" | "runDir">): TlcRun => ({
   command: [],
   status: null,
   ended: "finished",

@@ -24,6 +24,8 @@ export interface ChildExit {
 export interface Child {
   readonly stdout: Readable;
   readonly stderr: Readable;
+  /** Writes to the standard input, if the child was started with one. */
+  readonly write?: (text: string) => void;
   readonly stop: (reason: StopReason) => void;
   /**
    * Ends the child immediately and reports status 0. Use it when the child has finished its work but is slow
@@ -37,7 +39,7 @@ export interface Child {
 const GRACE_MILLISECONDS = 2000;
 
 /** The maximum delay of `setTimeout`. A longer timer would fire immediately. */
-const MAX_TIMER_MILLISECONDS = 0x7fffffff;
+export const MAX_TIMER_MILLISECONDS = 0x7fffffff;
 
 /** Kills a process group on timeout, on abort or when this process exits, until `exited` resolves. */
 export const supervise = (

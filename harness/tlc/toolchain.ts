@@ -14,6 +14,9 @@ export interface OutputCache {
   readonly get: (key: string) => Child | undefined;
   /** Caches the output file of a run, provided that the same run would produce the same result again. */
   readonly put: (key: string, status: number | null, file: string) => void;
+  /** The same for the evaluator's replies, which are ASCII. */
+  readonly getText: (key: string) => string | undefined;
+  readonly putText: (key: string, text: string) => void;
 }
 
 /** A Java installation and a TLC jar that both work. */

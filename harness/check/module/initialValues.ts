@@ -14,10 +14,11 @@ import { tuple } from "./tlaText.ts";
 import { initialAction } from "../../spec/behaviour.ts";
 import { encodeStartParts, startParts, startPredicateText } from "./startStates.ts";
 
-/** The constants set in the header, and each trace's information about its initial state. */
+/** The constants set in the header, and whether traces may have information about their initial states. */
 interface InitialTables {
   readonly constants: ReadonlySet<string>;
-  readonly initialValues: readonly string[];
+  readonly hasInitialValues: boolean;
+  readonly hasStart: boolean;
 }
 
 /** A variable whose initial value Init chooses from a constant set. */
@@ -72,7 +73,7 @@ export const encodeInitialValues = (
 };
 
 /** Returns whether the first event of some trace logs values that Init would otherwise have to search for. */
-export const hasInitialValues = ({ initialValues }: Pick<InitialTables, "initialValues">): boolean =>
+export const hasInitialValues = ({ initialValues }: { readonly initialValues: readonly string[] }): boolean =>
   initialValues.some((encodedValues) => encodedValues !== `<<${FIRST_EVENT.step}>>`);
 
 /**
@@ -85,7 +86,7 @@ export const initialPredicateText = (
   onInitialStart = "TRUE",
 ): string => {
   const init = specInitText(spec, tables);
-  if (!tables.initialValues.some((text) => text.startsWith(`<<${FIRST_EVENT.start},`))) return init;
+  if (!tables.hasStart) return init;
   const action = initialAction(spec);
   const choices = initialChoices(spec, tables.constants);
   // A sample can stand for the set only if no other variable depends on the value that is replaced.
@@ -118,7 +119,7 @@ const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
   const init = `(${spec.behaviour.init})`;
   const choices = initialChoices(spec, tables.constants);
   const wholeInit = [...choices.flatMap(overflowTest), init].join(" /\\ ");
-  if (choices.length === 0 || !hasInitialValues(tables)) return wholeInit;
+  if (choices.length === 0 || !tables.hasInitialValues) return wholeInit;
   const size = sizeText(choices);
   const choiceConjuncts = choices.map(
     (choice, index) => `${choice.variable} \\in ${candidatesText(choice, index, choice.sample)}`,
@@ -133,8 +134,8 @@ const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
     `    ELSE IF Conf_f[1] = ${FIRST_EVENT.initial} THEN Conf_Chosen`,
     // TLC evaluates the first disjunct before the second. If the event's state is an initial state, no other
     // initial state is needed.
-    `    ELSE (${["Conf_Chosen", ...stateMatches, "Conf_SetRegister(Conf_Begun[Conf_tid], 1)"].join(" /\\ ")})`,
-    `      \\/ (Conf_Register(Conf_Begun[Conf_tid]) = 0 /\\ ${choices.some(isInfinite) ? "Conf_Chosen" : wholeInit}))`,
+    `    ELSE Conf_SetRegister(Conf_Begun, 0) /\\ ((${["Conf_Chosen", ...stateMatches, "Conf_SetRegister(Conf_Begun, 1)"].join(" /\\ ")})`,
+    `      \\/ (Conf_Register(Conf_Begun) = 0 /\\ ${choices.some(isInfinite) ? "Conf_Chosen" : wholeInit})))`,
   ].join("\n");
 };
 

@@ -36,9 +36,6 @@ const KIND = {
   partialItems: 18,
 } as const;
 
-/** Detects patterns that depend on the previous value. False positives are possible but cost little. */
-export const CHANGE_PATTERN = /<<1[2-58], /;
-
 /** Returns the TLA+ text of a pattern with the given kind and operands. */
 export const pattern = (kind: keyof typeof KIND, ...parts: readonly string[]): string =>
   tuple([KIND[kind], ...parts]);

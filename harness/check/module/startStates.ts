@@ -68,7 +68,7 @@ export const startPredicateText = (
   initActions: readonly string[],
   onInitialStart: string,
 ): string => {
-  const register = "Conf_Begun[Conf_tid]";
+  const register = "Conf_Begun";
   const state = tuple(model.variables.map(({ name }) => `${name}'`));
   const store = `Conf_SetRegister(${register}, Conf_Append(Conf_Register(${register}), ${state}))`;
   const collect = initActions.map(

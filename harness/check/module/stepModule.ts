@@ -2,9 +2,9 @@ import { occurrencesOf, occurrenceText } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { STATE_CHECK } from "../input/composition.ts";
 import { argumentConstraints } from "./binders.ts";
-import { CHANGE_PATTERN } from "./patterns.ts";
 import type { StepTexts } from "./stepRecorder.ts";
 import type { BatchTables } from "./tables.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
 
 // Generates the TLA+ that determines whether a step of the spec matches an event. The search and the trace
@@ -22,19 +22,21 @@ export const valueTables = (tables: BatchTables): ReadonlyMap<string, readonly s
     ["Conf_R", tables.events],
   ]);
 
+type EventShape = Pick<BatchTables, "variables"> & { readonly hasOptionalEvents?: boolean };
+
 /** Defines `Conf_E`, the table of distinct events. */
-export const eventTable = (tables: BatchTables): string =>
+export const eventTable = (tables: EventShape): string =>
   `Conf_E == Conf_Table([Conf_n \\in DOMAIN Conf_R |-> <<${eventComponents(tables).join(", ")}>>])`;
 
 /**
  * Returns the components of event number Conf_n: its action, its arguments, its logged variables and its
  * `OPTIONAL` mode.
  */
-const eventComponents = ({ variables, hasOptionalEvents }: BatchTables): readonly string[] => [
+const eventComponents = ({ variables, hasOptionalEvents }: EventShape): readonly string[] => [
   "Conf_R[Conf_n][1]",
   "Conf_R[Conf_n][2]",
   ...variables.map((_, index) => `Conf_C${index + 1}[Conf_R[Conf_n][${index + 3}]]`),
-  ...(hasOptionalEvents ? [`Conf_R[Conf_n][${variables.length + 3}]`] : []),
+  ...(hasOptionalEvents === true ? [`Conf_R[Conf_n][${variables.length + 3}]`] : []),
 ];
 
 /**
@@ -57,16 +59,16 @@ export const specSteps = ({ behaviour }: LoadedSpec): StepTexts => ({
  */
 export const stepLines = (
   spec: LoadedSpec,
-  tables: BatchTables,
+  vocabulary: Vocabulary,
   steps: StepTexts,
   beforeInitial = "",
 ): readonly string[] => [
-  ...stepDefinitions(spec, tables, steps),
-  ...(tables.predicates.length === 0 ? [] : [satisfiesDefinition(tables.predicates, spec)]),
-  ...patternsDefinition(spec, tables),
-  ...stutterLines(spec, tables, steps.stutter),
-  ...stepCases(spec, tables, steps.anyStep, beforeInitial),
-  ...assignmentsDefinition(tables),
+  ...stepDefinitions(spec, vocabulary, steps),
+  ...(vocabulary.predicates.length === 0 ? [] : [satisfiesDefinition(vocabulary.predicates, spec)]),
+  ...patternsDefinition(spec, vocabulary),
+  ...stutterLines(spec, vocabulary, steps.stutter),
+  ...stepCases(spec, vocabulary, steps.anyStep, beforeInitial),
+  ...assignmentsDefinition(vocabulary),
 ];
 
 /** Returns the lines of a definition whose body is a bulleted list of conjuncts. */
@@ -85,7 +87,7 @@ export const conjunctionLines = (
  */
 const stepDefinitions = (
   spec: LoadedSpec,
-  { actions, parameters: parametersByAction, constants }: BatchTables,
+  { actions, parameters: parametersByAction, constants }: Vocabulary,
   steps: StepTexts,
 ): readonly string[] =>
   actions.map((action, index) => {
@@ -104,20 +106,17 @@ const stepDefinitions = (
  */
 const patternsDefinition = (
   spec: LoadedSpec,
-  { variables, patterns, predicates }: BatchTables,
+  { variables, changed, predicates }: Vocabulary,
 ): readonly string[] =>
   conjunctionLines("Conf_Patterns(Conf_e)", [
     "TRUE",
-    ...variables.flatMap((name, index) => {
-      const texts = patterns[index] ?? [];
+    ...variables.map((name, index) => {
       const value = loggedNameText(name, `${loggedEntryText(index)}[3]`, spec);
-      const matchCall = texts.some((text) => CHANGE_PATTERN.test(text))
+      const matchCall = changed.includes(name)
         ? `Conf_MatchesChange((${value})', ${value}, `
         : `Conf_Is((${value})', `;
       const pattern = `Conf_P${index + 1}[${loggedEntryText(index)}[2][Conf_q]]`;
-      return texts.length === 0
-        ? []
-        : `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : ${matchCall}${pattern}))`;
+      return `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : ${matchCall}${pattern}))`;
     }),
     ...(predicates.length === 0 ? [] : [PREDICATES_HOLD]),
   ]);
@@ -131,12 +130,12 @@ const PREDICATES_HOLD = `(IF \\E Conf_ps \\in {${predicatesInVector("Conf_A[Conf
  */
 const stutterLines = (
   { model, behaviour }: LoadedSpec,
-  tables: BatchTables,
+  vocabulary: Vocabulary,
   stutter: string,
 ): readonly string[] =>
   conjunctionLines("Conf_Stutter(Conf_e)", [
     ...model.variables.map(({ name }) =>
-      variableUnchanged(name, tables, behaviour.unsubscripted.includes(name)),
+      variableUnchanged(name, vocabulary, behaviour.unsubscripted.includes(name)),
     ),
     stutter,
     "Conf_Patterns(Conf_e)",
@@ -148,11 +147,11 @@ const stutterLines = (
  */
 const variableUnchanged = (
   name: string,
-  { variables, completeValues }: BatchTables,
+  { stateVariables }: Vocabulary,
   isOutsideSubscript: boolean,
 ): string => {
-  const index = variables.indexOf(name);
-  if ((completeValues[index] ?? []).length === 0) return `${name}' = ${name}`;
+  const index = stateVariables.indexOf(name);
+  if (index < 0) return `${name}' = ${name}`;
   const unchanged = `${isOutsideSubscript ? "Conf_e[1] = 0 \\/ " : ""}${name}' = ${name}`;
   return `(IF ${loggedEntryText(index)}[1] = 0 THEN ${name}' = ${name} ELSE ${unchanged})`;
 };
@@ -160,7 +159,7 @@ const variableUnchanged = (
 /** Defines `Conf_Step`, which dispatches on the action's number so that no other action is evaluated. */
 const stepCases = (
   { shape }: LoadedSpec,
-  { actions, parameters }: BatchTables,
+  { actions, parameters }: Vocabulary,
   anyStep: string,
   beforeInitial: string,
 ): readonly string[] => {
@@ -184,13 +183,11 @@ const stepCases = (
  * Defines `Conf_CompleteState`. It is evaluated before the action, because a known next value turns a choice from a
  * large set into a membership test.
  */
-const assignmentsDefinition = ({ variables, completeValues }: BatchTables): readonly string[] =>
+const assignmentsDefinition = ({ stateVariables }: Vocabulary): readonly string[] =>
   conjunctionLines("Conf_CompleteState(Conf_e)", [
     "TRUE",
-    ...variables.flatMap((name, index) => {
+    ...stateVariables.map((name, index) => {
       const number = `${loggedEntryText(index)}[1]`;
-      return completeValues[index]?.length === 0
-        ? []
-        : `(IF ${number} = 0 THEN TRUE ELSE ${name}' = Conf_W${index + 1}[${number}])`;
+      return `(IF ${number} = 0 THEN TRUE ELSE ${name}' = Conf_W${index + 1}[${number}])`;
     }),
   ]);

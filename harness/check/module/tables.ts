@@ -1,6 +1,6 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { occurrencesOf, parametersOf } from "../../spec/actionContext.ts";
+import { occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { ModelValueNames } from "../../spec/moduleText.ts";
 import { eventOfRule, type ExpandedStep, type Segment } from "../input/composition.ts";
@@ -10,6 +10,7 @@ import { encodeInitialValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 import { createValueEncoder, type ValueEncoder } from "./valueEncoder.ts";
+import { loggedVocabulary, type Vocabulary } from "./vocabulary.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
 import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
 
@@ -17,19 +18,9 @@ import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
  * The traces of a batch, encoded as tables of distinct TLA+ texts. Every literal adds to SANY's parsing time,
  * so each argument vector, value and event is emitted once, and the traces themselves are tuples of numbers.
  */
-export interface BatchTables {
-  /** The names of the actions that occur, numbered from 1. Number 0 means that the event names no action. */
-  readonly actions: readonly string[];
-  /** The variables that some event logs, in the spec's order, followed by the logged definitions. */
-  readonly variables: readonly string[];
-  /** For each action, the parameters that some event logs, in the order of the action's argument vectors. */
-  readonly parameters: readonly (readonly string[])[];
+export interface BatchTables extends Vocabulary {
   /** The argument vectors. If there are `predicates`, each ends with a sequence of `<<predicate number, operands>>`. */
   readonly args: readonly string[];
-  /** The names of the predicates that occur in `where`, numbered from 1. */
-  readonly predicates: readonly string[];
-  /** The constants set in the trace header. */
-  readonly constants: ReadonlySet<string>;
   /** For each variable, the distinct complete values. `patterns` likewise holds the distinct patterns. */
   readonly completeValues: readonly (readonly string[])[];
   readonly patterns: readonly (readonly string[])[];
@@ -85,7 +76,9 @@ export interface BatchTables {
 export const OPTIONAL = { never: 0, beforeSilentSteps: 1, anytime: 2, alwaysSkipped: 3 } as const;
 
 interface TableOptions {
-  readonly names: ModelValueNames;
+  readonly names: Pick<ModelValueNames, "style">;
+  /** It must have all names that the traces use. By default it has no others. */
+  readonly vocabulary?: Vocabulary;
   readonly clashes: ComparisonPolicy;
   /** The unmodified traces, if the caller has removed information from them. */
   readonly originalTraces?: readonly Segment[];
@@ -95,11 +88,11 @@ interface TableOptions {
 export const buildTables = (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  { names, clashes, originalTraces = traces }: TableOptions,
+  { names, clashes, originalTraces = traces, vocabulary = loggedVocabulary(traces, spec) }: TableOptions,
 ): BatchTables => {
   const { constants } = traces[0]?.header ?? {};
   const encoder = createValueEncoder(spec, names, clashes, constants);
-  const { actions, parameters, variables, stateVariables, predicates } = collectLoggedNames(traces, spec);
+  const { actions, parameters, variables, stateVariables, predicates } = vocabulary;
   const [args, events] = [createNumbering(), createNumbering()];
   const columns = variables.map((name) => createColumn(name, encoder, stateVariables.includes(name), spec));
   const argumentEncoders = ["", ...actions].map((action, number) => {
@@ -134,7 +127,9 @@ export const buildTables = (
     return number;
   };
   return {
-    ...{ actions, variables, parameters, predicates, hasOptionalEvents, representativeEvents },
+    ...vocabulary,
+    hasOptionalEvents,
+    representativeEvents,
     traces: traces.map((trace) => trace.events.map(internEvent)),
     silentRules: traces.map((trace) => internRules(trace, internEvent)),
     args: args.items,
@@ -142,7 +137,6 @@ export const buildTables = (
     completeValues: columns.map((column) => column.completeValues.items),
     patterns: columns.map((column) => column.patterns.items),
     cells: columns.map((column) => column.cells.items),
-    constants: new Set(Object.keys(constants ?? {})),
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
     initialValues: originalTraces.map((trace) => encodeInitialValues(trace, spec, encoder)),
     innerOptionalSteps: positionsOf(traces, isInnerOptional),
@@ -172,9 +166,6 @@ const internRules = (
         : [],
     ),
   );
-
-export const hasSilentRules = ({ silentRules }: BatchTables): boolean =>
-  silentRules.some(({ size }) => size > 0);
 
 /**
  * Returns the `OPTIONAL` mode of a step. Only the search treats an indeterminate operation as all-or-nothing;
@@ -212,36 +203,4 @@ const createColumn = (
   };
   const number = memoize((logged: LoggedValue | undefined) => cells.number(encodeCell(logged)));
   return { name, completeValues, patterns, cells, number };
-};
-
-/**
- * Collects the actions, parameters and variables that the events log. `stateVariables` are the entries of
- * `variables` that are not definitions.
- */
-const collectLoggedNames = (traces: readonly Segment[], spec: LoadedSpec) => {
-  const actionNames = new Set<string>();
-  const args = new Set<string>();
-  const loggedNames = new Set<string>();
-  const predicates = new Set<string>();
-  for (const { events } of traces)
-    for (const event of events.flatMap((step) => [
-      step.event,
-      ...(step.silentRules?.map(eventOfRule) ?? []),
-    ])) {
-      if (event.action !== undefined) actionNames.add(event.action);
-      for (const name of Object.keys(event.args ?? {})) args.add(`${event.action ?? ""} ${name}`);
-      for (const variable of Object.keys(event.state ?? {})) loggedNames.add(variable);
-      for (const name in event.where) predicates.add(name);
-    }
-  const actions = [...actionNames];
-  const parameters = actions.map((action) =>
-    parametersOf(action, spec).filter((name) => args.has(`${action} ${name}`)),
-  );
-  const stateVariables = spec.model.variables.map(({ name }) => name).filter((name) => loggedNames.has(name));
-  // Any other logged name is a definition (see input/checkNames.ts).
-  const variables = [
-    ...stateVariables,
-    ...[...loggedNames].filter((name) => !stateVariables.includes(name)).toSorted(),
-  ];
-  return { actions, parameters, variables, stateVariables, predicates: [...predicates] };
 };

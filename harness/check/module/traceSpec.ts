@@ -50,9 +50,8 @@ export const writeTraceSpec = (spec: LoadedSpec, module: TraceSpec): Promise<Gen
     data = [],
     bundled: staticModules = [],
   } = module;
-  const traceCount = tables.traces.length;
   registers.allocate("Conf_Latest", "<<0, 0>>");
-  registers.allocate("Conf_Begun", "0", [traceCount]);
+  registers.allocate("Conf_Begun", "0");
   const combinedRecorder = combineRecorders([...recorders, ...(silent ? [SILENT_RECORDER] : [])]);
   return writeModule(spec, {
     ...module,
@@ -175,7 +174,11 @@ const initialPredicate = (spec: LoadedSpec, tables: BatchTables): string => {
     ({ name, text }) =>
       ` /\\ (IF (${text}) THEN TRUE ELSE Conf_Forbid("stateProperty", ${quote(name)}, ${stateTuple(spec)}))`,
   );
-  const init = initialPredicateText(spec, tables);
+  const init = initialPredicateText(spec, {
+    ...tables,
+    hasInitialValues: hasInitialValues(tables),
+    hasStart: tables.initialValues.some((text) => text.startsWith("<<3,")),
+  });
   // The logged initial values depend on the trace, so Conf_tid must be chosen first.
   const fromInit =
     (hasInitialValues(tables) ? `${anyTrace} /\\ ${init}` : `${init} /\\ ${anyTrace}`) + conditions.join("");

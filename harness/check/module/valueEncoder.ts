@@ -21,7 +21,7 @@ export type ValueEncoder = ReturnType<typeof createValueEncoder>;
 /** Creates an encoder that converts logged values to TLA+ text for the data module. */
 export const createValueEncoder = (
   spec: LoadedSpec,
-  names: ModelValueNames,
+  names: Pick<ModelValueNames, "style">,
   { needsSafeComparison }: ComparisonPolicy,
   constants: TraceHeader["constants"] = {},
 ) => {
@@ -82,7 +82,7 @@ export const createValueEncoder = (
 /** Creates the functions that convert logged values to patterns. `ranks` is TLC's order of names and strings. */
 const createPatternEncoder = (
   { modelValues }: LoadedSpec,
-  names: ModelValueNames,
+  names: Pick<ModelValueNames, "style">,
   ranks: ReadonlyMap<string, number>,
 ) => {
   const print = (value: TlaValue): string => valueText(value, names);

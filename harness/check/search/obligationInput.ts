@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { isRefutedByCounting } from "../module/analysis/sequenceLength.ts";
-import { variablesRead } from "../module/analysis/variablesRead.ts";
+import { variablesRead } from "../../spec/variablesRead.ts";
 
 /** Returns the definitions that Obligation.java evaluates. */
 export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>

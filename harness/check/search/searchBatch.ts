@@ -1,10 +1,11 @@
 import path from "node:path";
-import type { Problem } from "../../../traces/problem.ts";
 import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
+import type { Stop } from "../../evaluator/answer.ts";
+import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { falseAssumptionProblem, toEvaluationError, formatEvaluationError } from "../../spec/runModule.ts";
-import { toOneLineMessage, outOfMemoryText, outOfTimeText, type TlcOutcome } from "../../tlc/outcome.ts";
+import { formatEvaluationError } from "../../spec/runModule.ts";
+import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
 import type { InconclusiveCause } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import { runSearch, type SearchSession } from "./runSearch.ts";
@@ -25,8 +26,8 @@ const singleSegmentStallTimeout = ({ isLong = false, timeoutSeconds = Infinity }
   isLong || timeoutSeconds < 120 ? Infinity : 10_000;
 
 /**
- * Searches all segments of a batch in one TLC run. A segment that needs too much time or memory ends that TLC
- * run and is deferred. TLC is then restarted for the remaining segments.
+ * Searches all segments of a batch in one request. A segment that needs too much time or memory ends that request
+ * and is deferred, and the remaining segments get another one.
  */
 export const searchBatch = async (
   segments: readonly Segment[],
@@ -37,29 +38,28 @@ export const searchBatch = async (
   const deferred: Segment[] = [];
   const isBatch = segments.length > 1;
   const startTime = performance.now();
-  let [pending, tlcRuns, currentSession] = [segments, 0, session];
-  while (pending.length > 0) {
-    tlcRuns += 1;
-    const runDir = path.join(session.runDir, `search-${tlcRuns}`);
+  let pending = segments;
+  let tlcRuns = 0;
+  let currentSession = session;
+  for (let attempt = 1; pending.length > 0; attempt += 1) {
+    const runDir = path.join(session.runDir, `search-${attempt}`);
     const stallTimeoutMs = isBatch
       ? STALL_TIMEOUT_MS * 2 ** deferred.length
       : singleSegmentStallTimeout(currentSession);
     const search = await runSearch(pending, spec, { ...currentSession, runDir }, stallTimeoutMs);
-    const { outputs, outcome, progress, isStalled } = search;
+    const { outputs, progress, isStalled, assumptionError } = search;
+    tlcRuns += search.tlcRuns;
     // TLC may have rejected the actions that are instrumented for coverage. Retry without them, since the
     // verdicts do not depend on them.
-    if (outcome.kind === "inputError" && currentSession.coverage !== undefined) {
+    if (search.stop?.cause === "input" && currentSession.coverage !== undefined) {
       currentSession = { ...currentSession, coverage: undefined };
       continue;
     }
-    const problems = inputProblems(outcome, spec);
-    if (problems.length > 0) return { results: [...results.values()], deferred, runs: tlcRuns, problems };
+    if (search.stop?.cause === "input")
+      return { results: [...results.values()], deferred, runs: tlcRuns, problems: search.stop.problems };
     const elapsed = performance.now() - startTime;
     const limitOutput = outputs.find(({ end }) => end === "OutOfTime" || end === "OutOfMemoryError");
-    const stop =
-      limitOutput === undefined
-        ? exitReason(outcome, elapsed, spec)
-        : limitReason(limitOutput, elapsed, session);
+    const stop = limitOutput ? limitReason(limitOutput, elapsed, session) : stopReason(search.stop);
     const isLimit = isStalled || stop.cause === "timeout" || stop.cause === "memory";
     const limitIndex = limitOutput?.run ?? (isLimit ? progress?.run : undefined);
     const failedResults: SegmentResult[] = [];
@@ -75,9 +75,11 @@ export const searchBatch = async (
           spec,
         );
         if (result.evaluationError !== undefined) failedResults.push(result);
-        const isStopped =
-          output === undefined || output === limitOutput || followsFailedAssumption(result, stop);
-        results.set(searchedRun.segment, isStopped ? withStopReason(result, stop) : result);
+        const isStopped = output === undefined || output === limitOutput;
+        results.set(
+          searchedRun.segment,
+          isStopped ? withStopReason(result, stop) : withAssumptionError(result, assumptionError),
+        );
       }
     }
     if (learnTypeClashes(failedResults, results, session))
@@ -90,8 +92,10 @@ export const searchBatch = async (
 };
 
 /** TLC continues after an ASSUME that it cannot evaluate. That error has a location, and comes first. */
-const followsFailedAssumption = ({ cause, evaluationError }: SegmentResult, stop: StopReason): boolean =>
-  stop.cause === "evaluation" && cause === "evaluation" && evaluationError === undefined;
+const withAssumptionError = (result: SegmentResult, error: EvaluationError | undefined): SegmentResult =>
+  error !== undefined && result.cause === "evaluation" && result.evaluationError === undefined
+    ? withStopReason(result, stopReason({ cause: "evaluation", error }))
+    : result;
 
 /** Returns the session for restarting a stalled search as a long one, with the time that remains. */
 const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession => ({
@@ -99,13 +103,6 @@ const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession
   isLong: true,
   timeoutSeconds: session.timeoutSeconds && Math.max(1, session.timeoutSeconds - elapsedMs / 1000),
 });
-
-/** Returns the problems that the user must fix before anything can be validated. */
-const inputProblems = (outcome: TlcOutcome, { specFile }: LoadedSpec): readonly Problem[] => {
-  if (outcome.kind === "inputError") return outcome.problems;
-  const isFalseAssumption = outcome.kind === "violated" && outcome.violationKind === "assumption";
-  return isFalseAssumption ? [falseAssumptionProblem(outcome.message, specFile)] : [];
-};
 
 /**
  * Updates the suspect types after evaluation errors, which may stem from comparing values of different types.
@@ -136,31 +133,12 @@ const limitReason = ({ end }: SearchOutput, elapsed: number, { memoryMiB }: Sear
     ? { cause: "timeout", reason: outOfTimeText(elapsed) }
     : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`) };
 
-const CAUSES = {
-  timeout: "timeout",
-  outOfMemory: "memory",
-  aborted: "interrupted",
-  killed: "tool-failure",
-  unknown: "tool-failure",
-} as const;
-
-/** Returns the reason why TLC exited before the search had a result for every segment. */
-const exitReason = (outcome: TlcOutcome, elapsed: number, spec: LoadedSpec): StopReason => {
-  if (outcome.kind === "stopped" && outcome.stopCause === "timeout")
-    return { cause: "timeout", reason: outOfTimeText(elapsed) };
-  if (outcome.kind === "stopped") return { cause: CAUSES[outcome.stopCause], reason: outcome.message };
-  if (outcome.kind === "evaluation" && outcome.message.includes("Conf_RunSearch"))
-    return { cause: "tool-failure", reason: `the search failed: ${toOneLineMessage(outcome.message)}` };
-  if (outcome.kind === "evaluation")
-    return {
-      cause: "evaluation",
-      reason: `TLC cannot compute the initial states: ${formatEvaluationError(toEvaluationError(outcome, spec))}`,
-    };
-  const reason =
-    outcome.kind === "violated"
-      ? `TLC stopped at a violated ${outcome.violationKind}: ${outcome.message}`
-      : "TLC ended without a result";
-  return { cause: "tool-failure", reason };
+/** Returns the reason why the search has no result for some segment. */
+const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): StopReason => {
+  if (stop === undefined) return { cause: "tool-failure", reason: "TLC ended without a result" };
+  if (stop.cause !== "evaluation") return stop;
+  const reason = `TLC cannot compute the initial states: ${formatEvaluationError(stop.error)}`;
+  return { cause: "evaluation", reason };
 };
 
 const withStopReason = (result: SegmentResult, { cause, reason }: StopReason): SegmentResult => {

@@ -1,7 +1,6 @@
 import { createNumbering } from "../../collections.ts";
+import { encodeList } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
-import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
 import { isInitialStep, type ExpandedStep } from "../input/composition.ts";
 import {
@@ -11,13 +10,10 @@ import {
   type Access,
   type Footprint,
 } from "../module/analysis/footprint.ts";
-import { planSilentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
-import { isImpure } from "../module/analysis/variablesRead.ts";
 import { createTimingSerializer, findUnreachableGoals, serializeObligations } from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
-import { type SearchProperty, searchProperties } from "./searchModule.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
 // Serializes the input that Batch.java and Run.java read, in the same order: numbers, length-prefixed lists,
@@ -26,20 +22,10 @@ import type { SearchedRun } from "./searchOutput.ts";
 export interface SearchRequest {
   readonly runs: readonly SearchedRun[];
   readonly tables: BatchTables;
-  /** The values of the tables in the generated module, keyed by name. */
-  readonly values: ReadonlyMap<string, string>;
-  /** The variables in which a step records its branches. Empty unless coverage is measured. */
-  readonly branchVariables: readonly string[];
-  readonly timeoutSeconds: number | undefined;
+  readonly wantsBranches: boolean;
   readonly firstPassBudget: number;
   readonly wantsStates: boolean;
 }
-
-/**
- * The bound on the silent steps that are relevant to a blocked event, if the user has set no bound. It is
- * higher than the default bound for other silent steps.
- */
-const MAX_RELEVANT_SILENT_STEPS = 10;
 
 /**
  * Suggested corrections change events up to `LIKELY_CAUSE_WINDOW` before a mismatch, and need as many events again for
@@ -47,21 +33,10 @@ const MAX_RELEVANT_SILENT_STEPS = 10;
  */
 const LOOK_BACK = 2 * LIKELY_CAUSE_WINDOW;
 
-const PROPERTY_KINDS = ["initial", "state", "step", "monitor"];
-
-export const encodeList = (items: readonly (number | string)[]): string =>
-  `${items.length} ${items.join(" ")}`;
-const encodeLines = (items: readonly string[]): string => [items.length, ...items].join("\n");
 const encodeFlags = (...bits: readonly boolean[]): number =>
   bits.reduce((sum, bit, index) => sum + (bit ? 1 << index : 0), 0);
 
-export const encodeProperty = (property: SearchProperty, variables: readonly string[]): string =>
-  `${PROPERTY_KINDS.indexOf(property.kind)} ${encodeList(property.variables.map((name) => variables.indexOf(name)))}`;
-
 export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): string => {
-  const { values, timeoutSeconds = Infinity, wantsStates } = request;
-  const plan = planSilentSteps(spec);
-  const dependsOnSearch = spec.warnings.some(({ code }) => code === "SPC022");
   const variables = spec.model.variables.map(({ name }) => name);
   const footprints = createNumbering(footprintKey);
   const runs = serializeRuns(request, spec, (footprint) => footprints.number(footprint) - 1);
@@ -71,34 +46,17 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
   const serializeAccess = createAccessSerializer(variables, (access) => modes.number(access) - 1);
   const footprintTexts = footprints.items.map((footprint) => encodeList(footprint.map(serializeAccess)));
   return [
-    Math.ceil(Math.min(2e9, 1000 * timeoutSeconds)),
-    serializeChoiceSettings(spec),
-    ...[!isImpure(spec), dependsOnSearch, wantsStates, plan !== undefined, plan?.isExplicit === true].map(
-      Number,
-    ),
-    plan?.max ?? 0,
-    plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
+    Number(request.wantsBranches),
+    Number(request.wantsStates),
     request.firstPassBudget,
     LOOK_BACK,
-    encodeList(variables),
-    encodeList(request.branchVariables),
-    encodeLines(searchProperties(spec).map((property) => encodeProperty(property, variables))),
-    encodeLines(serializeObligations(spec)),
-    encodeLines([...values].map(([name, text]) => `${name} ${text}`)),
-    encodeLines(
+    encodeList(serializeObligations(spec)),
+    encodeList(
       modes.items.map((left) => encodeList(modes.items.map((right) => Number(modesConflict(left, right))))),
     ),
-    encodeLines(footprintTexts),
-    encodeLines(runs),
-  ].join("\n");
-};
-
-/** Returns what ChoiceSites.java needs: the names in the cfg, and the definitions that the cfg replaces by values. */
-const serializeChoiceSettings = (spec: LoadedSpec): string => {
-  const bodies = [...spec.model.definitions.values()].map(({ body }) => body);
-  if (isImpure(spec) || !mayExposeNameOrder(bodies, spec.model)) return "0";
-  const assigned = spec.cfg.constants.flatMap(({ kind, name }) => (kind === "value" ? name : []));
-  return [1, ...[spec.cfg.names, assigned].map((names) => tupleText(names.map(stringLiteral)))].join(" ");
+    encodeList(footprintTexts),
+    encodeList(runs),
+  ].join(" ");
 };
 
 /**
@@ -184,12 +142,12 @@ const serializeRuns = (
         Number,
       ),
       encodeList(usesReductions ? findUnreachableGoals(segment, spec) : []),
-      encodeLines(tables.startStates[runIndex] ?? []),
-      encodeLines(events.map(serializeEvent)),
-      encodeLines(orderings.map(encodeList)),
+      encodeList(tables.startStates[runIndex] ?? []),
+      encodeList(events.map(serializeEvent)),
+      encodeList(orderings.map(encodeList)),
       encodeList(anomaly?.path ?? []),
       Number(anomaly?.shrinks === true),
-    ].join("\n");
+    ].join(" ");
   });
 };
 

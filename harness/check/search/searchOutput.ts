@@ -1,4 +1,5 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import {
   readEvaluationFailure,
@@ -13,7 +14,7 @@ import { parseStep } from "../module/moduleMessages.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";
-import { labelledOccurrences, searchProperties } from "./searchModule.ts";
+import { labelledOccurrences } from "./traceModule.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { slowSearchWarning, type StateCounts } from "./slowSearch.ts";
 import { parseStates, parseSearchValue } from "./states.ts";
@@ -80,7 +81,7 @@ export interface SearchOutput {
   /** Present if the cfg has obligations and the events match. */
   readonly obligations?: ObligationOutput;
   readonly anomaly?: AnomalyOutput;
-  /** Added by runSearch.ts: whether the logged start is an initial state of the spec. */
+  /** Whether the logged start is an initial state of the spec. */
   readonly isStartInitial?: boolean;
 }
 
@@ -208,7 +209,7 @@ const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec)
 const MAX_ALTERNATIVES = 50;
 
 const propertyNames = (indexes: readonly number[], spec: LoadedSpec): readonly string[] => [
-  ...new Set(indexes.flatMap((index) => searchProperties(spec)[index]?.name ?? [])),
+  ...new Set(indexes.flatMap((index) => checkedProperties(spec)[index]?.name ?? [])),
 ];
 
 /** Matches the names that can be written in a cfg without escaping. */

@@ -1,8 +1,8 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
+import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { pluralize } from "../../text.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";
 import { explainAnomalies } from "../explain/anomaly.ts";
@@ -17,6 +17,7 @@ import { toLoggedOutcome, withTypeHint } from "../result/mappedOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTraceAccumulator, type TraceOutcome, type TraceAccumulator } from "../result/traceOutcome.ts";
 import { createTypeClashes } from "../module/analysis/typeClashes.ts";
+import { completeVocabulary } from "../module/vocabulary.ts";
 
 /** A stream of traces to validate, with their total size. */
 interface TraceStream {
@@ -27,7 +28,7 @@ interface TraceStream {
 }
 
 export interface BatchSession
-  extends Pick<SearchOptions, "search" | "everyOrder" | "coverage" | "firstPassBudget">, TlcSession {
+  extends Pick<SearchOptions, "search" | "everyOrder" | "coverage" | "firstPassBudget">, EvaluatorSession {
   /** Called for each conforming run. */
   readonly onWitness?: ((witness: Witness) => void) | undefined;
   /**
@@ -194,7 +195,13 @@ interface SingleBatchSession extends BatchSession, Pick<SearchOptions, "isLong">
  * Searches the segments of a batch and explains those that did not match. If there are problems, some
  * segments have no result.
  */
-export const validateBatch = async (
+export const validateBatch = (
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  session: SingleBatchSession,
+): Promise<BatchResult> => withEvaluatorPool(session, (pooled) => searchAndExplain(segments, spec, pooled));
+
+const searchAndExplain = async (
   segments: readonly Segment[],
   spec: LoadedSpec,
   { onAccepted, onWitness, ...options }: SingleBatchSession,
@@ -202,6 +209,7 @@ export const validateBatch = async (
   const session = {
     ...options,
     clashes: createTypeClashes(spec.modelValues),
+    vocabulary: completeVocabulary(segments, spec),
     wantsWitness: onWitness !== undefined,
   };
   const searchResult = await searchAndConfirm(segments, spec, session);

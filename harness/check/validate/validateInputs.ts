@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { fileSize, makeDirectory } from "../../files.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { RunFiles, TraceSource } from "../input/traceSource.ts";
 import { planCoverage } from "../module/analysis/coveragePlan.ts";
@@ -173,7 +174,9 @@ const validateUncached = async (
     }
   }
   const stream = { sources: readAll(), bytes, onVerdict };
-  const { problems, warnings } = await validateBatches(stream, spec, session);
+  const { problems, warnings } = await withEvaluatorPool(session, (pooled) =>
+    validateBatches(stream, spec, pooled),
+  );
   return {
     ...skipped,
     orders,

@@ -241,7 +241,7 @@ test("Ctrl-C prints and saves the partial results as inconclusive", async () => 
     out,
     ownDir: runDir,
   } = await interruptCheck("late", (dir) =>
-    waitForText(path.join(dir, "batch-1", "search-1", "user.out"), String.raw`matched\":2`),
+    waitForText(path.join(dir, "batch-1", "search-1", "tlc.out"), '"matched":2'),
   );
   expect(code).toBe(2);
   expect(out).toMatch(/^inconclusive .*endless\.ndjson: 2 of 3 events matched$/mu);

@@ -1,4 +1,5 @@
 import path from "node:path";
+import type { Stop } from "../../evaluator/answer.ts";
 import { ownModuleFile } from "../../spec/toolbox.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import {
@@ -58,6 +59,15 @@ export const runStage = async (
       return stoppedWith(unfinishedProblem(outcome.message, runDir, advice), isOutOfResources);
     }
   }
+};
+
+/** Returns the problems that explain why the evaluator gave no answer. */
+export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {
+  if (stop.cause === "input") return stop.problems;
+  if (stop.cause === "evaluation") return [evaluationProblem(stop.error, spec)];
+  const isOutOfResources = stop.cause === "timeout" || stop.cause === "memory";
+  const advice = isOutOfResources ? FIX_RESOURCES : isDiskFull(stop.reason) ? FIX_DISK_SPACE : FIX_RERUN;
+  return [unfinishedProblem(stop.reason, runDir, advice)];
 };
 
 /** Creates the problem for a TLC run that stopped before it had explored everything. */

@@ -4,7 +4,7 @@ import { MAX_FAILURES } from "../failures.ts";
 import type { DifferenceReason } from "../replayReport.ts";
 import { prefixOf, statesOf, type Behaviour } from "./behaviour.ts";
 import type { BehaviourGenerator } from "./generator.ts";
-import { GeneratorError } from "./generatorConnection.ts";
+import { GeneratorError } from "./generator.ts";
 import { openActionsOf, runBehaviour, type Execution } from "./runBehaviour.ts";
 import { shrinkExecution, type ShrinkTask } from "./shrink.ts";
 

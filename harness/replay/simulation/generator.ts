@@ -1,18 +1,28 @@
 import path from "node:path";
-import { failure, success, type Result } from "../../../traces/problem.ts";
-import { encodeList } from "../../check/search/searchInput.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../collections.ts";
+import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
+import { encodeList, encodeSpecValue } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { createModelValueNames } from "../../spec/moduleText.ts";
-import { printValue, quote, type TlaValue, type ValueStyle } from "../../spec/value.ts";
+import type { TlaValue } from "../../spec/value.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { SpecState } from "../driver.ts";
 import { findInstances } from "../graph/instances.ts";
+import { problemsOfStop } from "../graph/tlcStage.ts";
 import { stateAt, type Behaviour, type RequestedStep } from "./behaviour.ts";
-import { connectGenerator, GeneratorError, type GeneratorConnection } from "./generatorConnection.ts";
-import { readBehaviour } from "./readBehaviour.ts";
+import { readBehaviour, type EncodedBehaviour } from "./readBehaviour.ts";
 import { createSimulationModel, type SimulationModel } from "./simulationModel.ts";
-import { writeSimulationModule } from "./simulationModule.ts";
+import { createSimulationModule } from "./simulationModule.ts";
+
+/** Thrown if TLC cannot generate a behaviour. */
+export class GeneratorError extends Error {
+  readonly problem: Problem;
+
+  constructor(problem: Problem) {
+    super(problem.message);
+    this.problem = problem;
+  }
+}
 
 /** What to compute in addition to the states and steps. It does not affect which steps are taken. */
 export interface Detail {
@@ -63,36 +73,38 @@ export const withGenerator = async <R>(
   const instances = await findInstances(spec, session);
   if (!instances.ok) return instances;
   const model = createSimulationModel(spec, instances.value);
-  const module = await writeSimulationModule(model, {
-    ...session,
-    runDir: path.join(session.runDir, "simulate"),
+  const module = { ...createSimulationModule(model, session), isLongRun };
+  const runDir = path.join(session.runDir, "simulate");
+  return withEvaluator(module, spec, { ...session, runDir }, async (evaluator) => {
+    const stop = await evaluator.load();
+    if (stop !== undefined) return failure(...problemsOfStop(stop, spec, runDir));
+    try {
+      return success(await use(createGenerator(model, evaluator, { seed: session.seed, runDir })));
+    } catch (error) {
+      if (error instanceof GeneratorError) return failure(error.problem);
+      throw error;
+    }
   });
-  const connection = await connectGenerator({ ...module, isLongRun }, spec, session);
-  if (!connection.ok) return connection;
-  try {
-    return success(await use(createGenerator(model, connection.value, session.seed)));
-  } catch (error) {
-    if (error instanceof GeneratorError) return failure(error.problem);
-    throw error;
-  } finally {
-    await connection.value.close();
-  }
 };
 
 /** Encodes the requests for the constructors of BehaviourWriter, SwarmWalk and PathFollower. */
 const createGenerator = (
   model: SimulationModel,
-  connection: GeneratorConnection,
-  seed: number,
+  evaluator: Evaluator,
+  { seed, runDir }: Pick<GeneratorSession, "seed" | "runDir">,
 ): BehaviourGenerator => {
   const { actions, variables, disjuncts } = model;
   const send = async (
+    method: "walk" | "follow",
     { expansionRate = 0, openActions = [], number = 0 }: Detail & { readonly number?: number },
     words: readonly (string | number)[],
   ): Promise<Behaviour> => {
     const open = actions.flatMap((action, index) => (openActions.includes(action) ? [index] : []));
     const request = [`"${expansionRate}"`, seed, number, encodeList(open), ...words].join(" ");
-    return readBehaviour(await connection.request(request), model);
+    const answer = await evaluator.request<EncodedBehaviour>(method, request, { isTransient: true });
+    if (answer.ok) return readBehaviour(answer.value, model);
+    const [problem] = problemsOfStop(answer.stop, model.spec, runDir);
+    throw new GeneratorError({ message: "TLC ended during the simulation", ...problem, code: "INC090" });
   };
   const encodeVariables = (state: SpecState): string =>
     encodeOptional(variables.map((name) => state.get(name)));
@@ -104,8 +116,7 @@ const createGenerator = (
     model,
     walk: (request) => {
       const { number, length, after } = request;
-      return send(request, [
-        "walk",
+      return send("walk", request, [
         seed,
         number,
         after?.transitions.length ?? 0,
@@ -114,8 +125,7 @@ const createGenerator = (
       ]);
     },
     follow: ({ from, steps, approximate, ...detail }) =>
-      send(detail, [
-        "follow",
+      send("follow", detail, [
         ...(approximate
           ? [0, approximate.seed, approximate.tolerance, approximate.maxLength]
           : [1, 0, 0, steps.length]),
@@ -125,19 +135,10 @@ const createGenerator = (
   };
 };
 
-/** The syntax of Input.java. SANY does not read these values, so strings need no encoding. */
-const VALUE_STYLE: ValueStyle = {
-  ...createModelValueNames().style,
-  modelValue: (name) => `Conf_Model(${quote(name)})`,
-  transformText: (text) => text,
-  literal: quote,
-  emptySequence: "<<>>",
-};
-
-const encodeValue = memoizeByIdentity((value: TlaValue): string => printValue(value, VALUE_STYLE));
-
 const encodeOptional = (values: readonly (TlaValue | undefined)[]): string =>
-  encodeList(values.map((value) => (value === undefined ? 0 : `1 ${encodeValue(value)}`)));
+  encodeList(values.map((value) => (value === undefined ? 0 : `1 ${encodeSpecValue(value)}`)));
 
 const encodeLastState = (behaviour: Behaviour): string =>
-  [1, behaviour.transitions.length, ...Array.from(stateAt(behaviour).values.values(), encodeValue)].join(" ");
+  [1, behaviour.transitions.length, ...Array.from(stateAt(behaviour).values.values(), encodeSpecValue)].join(
+    " ",
+  );

@@ -1,14 +1,12 @@
 import { memoize } from "../../collections.ts";
+import { createValueReader, itemAt, type EncodedValue } from "../../evaluator/values.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
-import { bool, fn, int, model as modelValue, seq, set, string, type TlaValue } from "../../spec/value.ts";
 import type { SpecState } from "../driver.ts";
-import { evaluationProblem } from "../graph/tlcStage.ts";
 import type { Behaviour, BehaviourEnd, BehaviourState, Step, Transition } from "./behaviour.ts";
-import { GeneratorError } from "./generatorConnection.ts";
 import type { SimulationModel } from "./simulationModel.ts";
 
 /** The JSON that BehaviourWriter.java writes. Values are referred to by their index in `values`. */
-interface EncodedBehaviour {
+export interface EncodedBehaviour {
   readonly values: readonly EncodedValue[];
   readonly start: EncodedState;
   /** For each state of the behaviour: the violated invariants, and the transitions that were not taken. */
@@ -20,16 +18,8 @@ interface EncodedBehaviour {
   readonly steps: readonly EncodedTransition[];
   readonly progress: readonly number[];
   readonly end: BehaviourEnd;
-  readonly failure: EvaluationFailure | false;
+  readonly failure: EvaluationFailure | null;
 }
-
-type EncodedValue =
-  | number
-  | boolean
-  | string
-  | readonly ["model", string]
-  | readonly ["seq" | "set", readonly number[]]
-  | readonly ["function", keys: readonly number[], images: readonly number[]];
 
 type EncodedStep = readonly [disjunct: number, ...args: number[]];
 
@@ -61,15 +51,9 @@ class LazyState implements BehaviourState {
   }
 }
 
-/** Decodes a response of the generator. Throws GeneratorError if it has no behaviour. */
-export const readBehaviour = (json: string, model: SimulationModel): Behaviour => {
+/** Decodes an answer to `walk` or `follow`. */
+export const readBehaviour = (response: EncodedBehaviour, model: SimulationModel): Behaviour => {
   const { spec, variables, invariants } = model;
-  const response = JSON.parse(json) as EncodedBehaviour | { readonly failure: EvaluationFailure };
-  if (!("states" in response))
-    throw new GeneratorError({
-      ...evaluationProblem(readEvaluationFailure(response.failure, spec), spec),
-      code: "INC090",
-    });
   const valueAt = createValueReader(response.values);
   const readStep = memoize(
     ([disjunct, ...args]: EncodedStep): Step => model.createStep(disjunct, args.map(valueAt)),
@@ -78,7 +62,7 @@ export const readBehaviour = (json: string, model: SimulationModel): Behaviour =
   const readState = ([values, fingerprint]: EncodedState): LazyState =>
     new LazyState(
       fingerprint,
-      () => new Map(values.map((value, index) => [at(variables, index), valueAt(value)])),
+      () => new Map(values.map((value, index) => [itemAt(variables, index), valueAt(value)])),
     );
   const readTransition = ([step, target, branches, isOutside]: EncodedTransition, position: number) => ({
     step: readStep(step),
@@ -90,33 +74,12 @@ export const readBehaviour = (json: string, model: SimulationModel): Behaviour =
   const [start, transitions] = [readState(response.start), response.steps.map(readTransition)];
   for (const [position, [violated, isExpanded, others]] of response.states.entries()) {
     const state = transitions[position - 1]?.target ?? start;
-    state.violated = violated.map((index) => at(invariants, index).name);
+    state.violated = violated.map((index) => itemAt(invariants, index).name);
     state.isExpanded = isExpanded;
     state.outgoing = others
       .map((other) => readTransition(other, position))
       .concat(transitions[position] ?? []);
   }
-  const error = response.failure === false ? undefined : readEvaluationFailure(response.failure, spec);
+  const error = response.failure === null ? undefined : readEvaluationFailure(response.failure, spec);
   return { start, transitions, end: response.end, error };
-};
-
-const createValueReader = (table: readonly EncodedValue[]): ((index: number) => TlaValue) => {
-  const decoded = new Array<TlaValue | undefined>(table.length);
-  const valueAt = (index: number): TlaValue => (decoded[index] ??= decode(at(table, index)));
-  const decode = (entry: EncodedValue): TlaValue => {
-    if (typeof entry === "number") return int(entry);
-    if (typeof entry === "boolean") return bool(entry);
-    if (typeof entry === "string") return string(entry);
-    if (entry[0] === "model") return modelValue(entry[1]);
-    if (entry[0] === "function")
-      return fn(entry[1].map((key, index) => [valueAt(key), valueAt(at(entry[2], index))]));
-    return (entry[0] === "set" ? set : seq)(entry[1].map(valueAt));
-  };
-  return valueAt;
-};
-
-const at = <Item>(items: readonly Item[], index: number): Item => {
-  const item = items[index];
-  if (item === undefined) throw new Error(`the generator's response refers to the unknown index ${index}`);
-  return item;
 };

@@ -7,7 +7,7 @@ import { throttleProgress } from "../../throttleProgress.ts";
 import { evaluationProblem } from "../graph/tlcStage.ts";
 import type { Behaviour } from "./behaviour.ts";
 import { withGenerator, type BehaviourGenerator, type Detail, type GeneratorSession } from "./generator.ts";
-import { GeneratorError } from "./generatorConnection.ts";
+import { GeneratorError } from "./generator.ts";
 import { createTally, type Tally } from "./statistics.ts";
 
 /** What to simulate: a number of behaviours, or as many as a time budget allows. */

@@ -1,6 +1,6 @@
 import { planCoverage } from "../../check/module/analysis/coveragePlan.ts";
-import { searchProperties } from "../../check/search/searchModule.ts";
 import { createNumbering, groupItems } from "../../collections.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
@@ -52,7 +52,7 @@ export const createSimulationModel = (spec: LoadedSpec, instances: readonly Acti
     actions: [...new Set(leafOccurrences(spec).map(({ name }) => name))],
     variables: spec.model.variables.map(({ name }) => name),
     // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
-    invariants: searchProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
+    invariants: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
       ({ kind }) => kind === "state",
     ),
     coverage: planCoverage({

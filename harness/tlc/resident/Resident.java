@@ -34,6 +34,8 @@ public final class Resident {
   /** The byte that ends the output of a run. It never occurs in UTF-8. */
   private static final int END = 0xff;
   private static final String CHECKER = "tlc2.TLC", PARSER = "tla2sany.SANY";
+  /** The first word of a request whose second word is for the standard input of the current run. */
+  private static final String INPUT = "\1";
   private static final int FLUSH_MILLISECONDS = 5;
   private static final int WIND_DOWN_MILLISECONDS = 200;
   /** The JVM exits once its heap exceeds this size, because it would not release the memory while it is idle. */
@@ -66,7 +68,13 @@ public final class Resident {
     Pristine pristine = new Pristine();
     boolean isTraining = args.length > 0;
     InputStream in = new BufferedInputStream(isTraining ? new FileInputStream(args[0]) : System.in);
+    RunInput input = new RunInput();
     for (List<String> request; (request = read(in)) != null; ) {
+      if (request.get(0).equals(INPUT)) {
+        input.add(request.get(1).getBytes(StandardCharsets.UTF_8));
+        continue;
+      }
+      System.setIn(input = new RunInput());
       requests += 1;
       Thread serving = new Serving(request, pristine, requests == 1);
       serving.start();

@@ -7,7 +7,13 @@ import { tryOrNull } from "../../files.ts";
 import { archiveOptions } from "../classArchive.ts";
 import { javaOptions } from "../java.ts";
 import { killGroup } from "../killGroup.ts";
-import { RESIDENT_ARGUMENTS, residentRequest, tlcJavaArguments, trainingSpec } from "../program.ts";
+import {
+  RESIDENT_ARGUMENTS,
+  residentInput,
+  residentRequest,
+  tlcJavaArguments,
+  trainingSpec,
+} from "../program.ts";
 import { onShutdown, REMOVE_OPTIONS } from "../shutdown.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "../supervise.ts";
 import type { Toolchain } from "../toolchain.ts";
@@ -158,6 +164,7 @@ const startResidentJvm = async (requirements: JvmRequirements): Promise<Resident
     return {
       stdout: output.stdout,
       stderr: output.stderr,
+      write: (text) => void java.stdin.write(residentInput(text)),
       stop,
       finishEarly: () => undefined,
       ended: released,

@@ -46,7 +46,7 @@ final class Anomaly {
     findEnablers();
     findObstacles();
     if (operations.size() == 1) findLastChance();
-    Map<String, Object> fields = Result.object("conflict", ids(operations), "assumed", conflict.assumed().size(),
+    Map<String, Object> fields = Json.object("conflict", ids(operations), "assumed", conflict.assumed().size(),
         "enablers", enablers, "obstacles", obstacles, "writers", ids(interfering), "concurrent", ids(concurrent));
     if (histories.run.shrinks) fields.put("kept", ids(new Shrinker(conflict, concurrent).shrink()));
     return fields;
@@ -108,7 +108,7 @@ final class Anomaly {
 
   private boolean addObstacle(Event event, Node cause, Node node) {
     return !isEnabledAfter(node, event)
-        && obstacles.add(Result.object("event", event.id, "after", cause.event.id, "state", node.state));
+        && obstacles.add(Json.object("event", event.id, "after", cause.event.id, "state", node.state));
   }
 
   private boolean isEnabledAfter(Node node, Event event) {

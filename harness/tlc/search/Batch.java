@@ -1,44 +1,37 @@
 package conformance;
 
-import conformance.Choices.Mode;
-import conformance.Evaluator.Property;
 import conformance.Search.Status;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import conformance.internals.Choice;
+import conformance.internals.Choices;
+import conformance.internals.Choices.Mode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import tlc2.value.impl.IntValue;
-import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
-import util.ToolIO;
-import util.UniqueString;
 
-/** Reads the runs of one request, searches each within the limits, and prints a result for each. */
-public final class Batch {
+/** The events and settings of a request about traces. `search` decides its runs, and sends a result for each. */
+final class Batch {
   /** The maximum number of states and steps that stay cached from one run to the next. */
   private static final int MOST_KEPT = 200_000;
   private static final int MOST_FOR_COVERAGE = 1_000_000;
 
-  final SearchModule module = new SearchModule();
-  final UniqueString[] variables;
-  /** With coverage: the variables in which a step records its branches. They are not part of a state. */
-  final UniqueString[] marks;
+  final Model model;
+  final int variableCount;
   final boolean isPure;
-  /** Whether the spec may read the length of the behaviour with TLCGet("level"). */
-  final boolean countsLevels;
-  final boolean wantsStates;
+  boolean wantsBranches;
+  boolean wantsStates;
   final boolean hasSilent;
   final boolean isBoundGiven;
   final int maxSilent;
   final int maxRelevantSilent;
   /** The move budget of the first search, which has no partial-order reduction. */
-  final int firstPassBudget;
+  int firstPassBudget;
   /** The number of steps before a mismatch at which its explanation starts. */
-  final int lookBack;
+  int lookBack;
   /** The distinct events, as values of the generated module. */
   final Value[] kinds;
   int monitors;
@@ -46,65 +39,72 @@ public final class Batch {
   /** The reductions that have pruned anything in the current run. */
   final Set<String> reductions = new TreeSet<>();
   final Watchdog watchdog;
-  final Choices choices = new Choices();
+  final Choices choices;
   /** Whether the spec has expressions that may make open choices. */
   final boolean mayChoose;
   /** The size of the largest set whose order was open in the current run. */
   int largestOrder;
 
+  /** The constraints on the initial state, by index, whose logged start is an initial state of the spec. */
+  final Set<Integer> initialStarts = new HashSet<>();
+
   private final Input in;
-  private final List<Property> properties = new ArrayList<>();
-  private final Footprint[] footprints;
+  private final List<Property> properties;
+  private Boolean isLabelled;
   private Run run;
   /** Among the searches of the whole run, the one that has matched the most events. */
   private Search furthest;
   /** A witness that ignores the obligations, while the search looks for one that meets them. */
   private Result unverified;
 
-  public Batch(String mark) throws IOException {
-    // TLC stores the directory of the root module as its "user directory".
-    in = new Input(
-        Files.readString(Path.of(ToolIO.getUserDir(), "Conf_Search.txt")), (RecordValue) module.constant("Conf_Names"));
-    watchdog = new Watchdog(mark.replace("\"", ""), in.number());
-    mayChoose = in.flag();
-    if (mayChoose) new ChoiceSites(module.tool, choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
-    isPure = in.flag();
-    countsLevels = in.flag();
-    wantsStates = in.flag();
+  Batch(Model model, Request request) {
+    this.model = model;
+    in = request.in;
+    variableCount = model.spec.variableCount();
+    isPure = model.isPure;
+    properties = model.properties;
+    for (Property property : properties)
+      if (property.kind == Property.MONITOR) monitors++;
+    mayChoose = model.mayChoose;
+    choices = model.choices;
+    choices.reset();
+    watchdog = new Watchdog(request);
     hasSilent = in.flag();
     isBoundGiven = in.flag();
     maxSilent = in.number();
     maxRelevantSilent = in.number();
-    firstPassBudget = in.number();
-    lookBack = in.number();
-    variables = in.names();
-    marks = in.names();
-    for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
-    for (Property property : properties)
-      if (property.kind == Property.MONITOR) monitors++;
-    for (int i = 0, count = in.number(); i < count; i++) obligations.add(new Obligation(i, in));
-    for (int count = in.number(); count > 0; count--) module.define(in.word(), in.value());
-    kinds = ((TupleValue) module.constant("Conf_E").toTuple()).elems;
-    int[][] modeConflicts = new int[in.number()][];
-    for (int i = 0; i < modeConflicts.length; i++) modeConflicts[i] = in.numbers();
-    footprints = new Footprint[in.number()];
-    for (int i = 0; i < footprints.length; i++) footprints[i] = new Footprint(in, modeConflicts);
+    for (int count = in.number(); count > 0; count--) model.spec.define(in.word(), in.value());
+    kinds = ((TupleValue) model.spec.value("Conf_E", null, null, null).toTuple()).elems;
   }
 
-  public void run() throws InterruptedException {
+  /** Determines whether the step for an event computes its arguments, which costs time and may fail. */
+  void setLabelled(Boolean value) {
+    if (!value.equals(isLabelled)) model.spec.define("Conf_IsLabelled", value ? BoolValue.ValTrue : BoolValue.ValFalse);
+    isLabelled = value;
+  }
+
+  /** Returns whether all runs were searched to their end. */
+  boolean search() throws InterruptedException {
+    wantsBranches = in.flag();
+    wantsStates = in.flag();
+    firstPassBudget = in.number();
+    lookBack = in.number();
+    for (int i = 0, count = in.number(); i < count; i++) obligations.add(new Obligation(i, in));
+    int[][] modeConflicts = new int[in.number()][];
+    for (int i = 0; i < modeConflicts.length; i++) modeConflicts[i] = in.numbers();
+    Footprint[] footprints = new Footprint[in.number()];
+    for (int i = 0; i < footprints.length; i++) footprints[i] = new Footprint(in, modeConflicts);
     watchdog.start();
     try {
-      searchAll();
+      return searchAll(footprints);
     } finally {
       watchdog.interrupt();
       watchdog.join();
     }
-    // TLC then model-checks the generated module, which now has no initial state.
-    module.define("Conf_given", IntValue.gen(0));
   }
 
   /** Searches the runs in order, and stops after a run that reaches a limit. */
-  private void searchAll() {
+  private boolean searchAll(Footprint[] footprints) {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number(); number < count; number++) {
       if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, Mode.EXACT);
@@ -114,13 +114,15 @@ public final class Batch {
       reductions.clear();
       watchdog.begin(number);
       try {
-        watchdog.end(run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator));
-      } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+        Result result = run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator);
+        watchdog.end(result.withInitialStart(initialStarts.contains(run.first)));
+      } catch (Request.Cancelled | OutOfMemoryError limit) {
         Result reached = unverified == null ? Result.cut(furthest) : unverified;
         watchdog.end(reached.endedBy(limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
-        return;
+        return false;
       }
     }
+    return true;
   }
 
   /** Obligations make the search more expensive, so they are only enforced if the first witness does not meet them. */
@@ -146,7 +148,7 @@ public final class Batch {
   private Result decide(Evaluator evaluator) {
     if (!mayChoose) return search(evaluator);
     if (run.starts.length > 0
-        && Choice.hasFixedOrder(Choice.findIn(((TupleValue) run.starts[0]).elems, variables.length)))
+        && Choice.hasFixedOrder(Choice.findIn(((TupleValue) run.starts[0]).elems, variableCount)))
       return search(new Evaluator(this, properties, Mode.FIXED_ORDER));
     largestOrder = 0;
     Result result = search(evaluator.withFirstChoices());
@@ -176,8 +178,8 @@ public final class Batch {
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
       try {
         // Coverage also reports the branches that other matching states could take.
-        if (marks.length > 0 && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
-      } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+        if (wantsBranches && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
+      } catch (Request.Cancelled | OutOfMemoryError limit) {
         // The result remains valid.
       }
       return Result.of(first, first);
@@ -197,7 +199,7 @@ public final class Batch {
             partition.refuted.catchUp();
             guided.guide = partition.order();
             guided.advance(Portfolio.TRIAL);
-          } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+          } catch (Request.Cancelled | OutOfMemoryError limit) {
             // The refutation remains valid.
             guided = first;
           }
@@ -213,7 +215,7 @@ public final class Batch {
     Search shown = portfolio.leader;
     try {
       shown = portfolio.longest();
-    } catch (Watchdog.OutOfTime | OutOfMemoryError limit) {
+    } catch (Request.Cancelled | OutOfMemoryError limit) {
       // The refutation remains valid.
     }
     return Result.of(

@@ -3,6 +3,7 @@ package conformance;
 import conformance.Evaluator.State;
 import conformance.Search.Node;
 import conformance.Search.Status;
+import conformance.internals.Cells;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -121,7 +122,7 @@ final class EagerEvents {
 
   /** Whether an event writes a variable of a property that has ruled out a step. */
   private boolean isVisible(Event event, Search search) {
-    boolean[] visible = new boolean[evaluator.batch.variables.length];
+    boolean[] visible = new boolean[evaluator.batch.variableCount];
     for (int property : search.violated)
       for (int variable : evaluator.properties.get(property).variables) visible[variable] = true;
     return event.footprint.writesAny(visible);
@@ -151,14 +152,14 @@ final class EagerEvents {
   private boolean mayAffect(Node node, Event event) {
     Node before = node.parent;
     while (before.isInsideEvent()) before = before.parent;
-    boolean[] changed = new boolean[evaluator.batch.variables.length];
+    boolean[] changed = new boolean[evaluator.batch.variableCount];
     for (int i = 0; i < changed.length; i++) changed[i] = before.state.fingerprints[i] != node.state.fingerprints[i];
     return node.event == event || node.event.footprint.writesPartOf(event.footprint, changed);
   }
 
   /** Returns a state without the changes of an effect, or null if the state does not have these changes. */
   private State undo(State state, State[] effect) {
-    Value[] values = new Value[evaluator.batch.variables.length];
+    Value[] values = new Value[evaluator.batch.variableCount];
     for (int i = 0; i < values.length; i++) {
       if (effect[0].fingerprints[i] == effect[1].fingerprints[i]) values[i] = state.values[i];
       else if (state.fingerprints[i] == effect[1].fingerprints[i]) values[i] = effect[0].values[i];
@@ -170,7 +171,7 @@ final class EagerEvents {
   }
 
   private boolean isSame(State left, State right) {
-    int count = evaluator.batch.variables.length;
+    int count = evaluator.batch.variableCount;
     return left != null && Arrays.equals(left.fingerprints, 0, count, right.fingerprints, 0, count);
   }
 }

@@ -1,7 +1,7 @@
 package conformance;
 
 import conformance.Evaluator.State;
-import tlc2.tool.TLCState;
+import conformance.internals.Spec;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
@@ -34,12 +34,12 @@ final class Obligation {
     return deadline < Double.POSITIVE_INFINITY;
   }
 
-  ValueVec triggeredIn(State state, SearchModule module) {
-    return ((SetEnumValue) module.value("Conf_Triggered" + number, state.tlc, TLCState.Empty, null).toSetEnum()).elems;
+  ValueVec triggeredIn(State state, Spec spec) {
+    return ((SetEnumValue) spec.value("Conf_Triggered" + number, state.source, null, null).toSetEnum()).elems;
   }
 
-  boolean isMetIn(State state, Value instance, SearchModule module) {
-    return ((BoolValue) module.value("Conf_Goal" + number, state.tlc, TLCState.Empty, instance)).val;
+  boolean isMetIn(State state, Value instance, Spec spec) {
+    return ((BoolValue) spec.value("Conf_Goal" + number, state.source, null, instance)).val;
   }
 
   boolean canDistinguish(State left, State right) {

@@ -1,6 +1,7 @@
 package conformance;
 
 import conformance.Search.Node;
+import conformance.internals.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -215,7 +216,7 @@ final class Obligations {
       if (isEnforced(obligation) || nanoseconds[obligation.number] < OPTIONAL_NANOSECONDS) return after;
       abandoned.put(obligation.number, "it takes too long; declare the run complete to check it anyway");
     } catch (RuntimeException | StackOverflowError error) {
-      abandoned.put(obligation.number, String.valueOf(SearchModule.failure(error, null).getCause().getMessage()));
+      abandoned.put(obligation.number, String.valueOf(Failure.of(error).getCause().getMessage()));
     } finally {
       batch.choices.end();
     }
@@ -227,7 +228,7 @@ final class Obligations {
     Map<Long, Instance> candidates = new LinkedHashMap<>();
     for (Instance instance : before) candidates.put(instance.fingerprint, instance);
     if (obligation.isRecurring || (node.parent == null && node.start == null)) {
-      ValueVec triggered = obligation.triggeredIn(node.state, batch.module);
+      ValueVec triggered = obligation.triggeredIn(node.state, batch.model.spec);
       for (int i = 0; i < triggered.size(); i++) {
         Instance instance = new Instance(obligation, triggered.elementAt(i), MET, NEVER);
         candidates.putIfAbsent(instance.fingerprint, instance);
@@ -235,7 +236,7 @@ final class Obligations {
     }
     List<Instance> after = new ArrayList<>();
     for (Instance instance : candidates.values())
-      if (!obligation.isMetIn(node.state, instance.value, batch.module))
+      if (!obligation.isMetIn(node.state, instance.value, batch.model.spec))
         after.add(instance.isPending() ? instance : pendingFrom(node, instance));
       else if (obligation.isPersistent)
         after.add(instance.isPending() ? new Instance(obligation, instance.value, MET, NEVER) : instance);

@@ -24,7 +24,7 @@ final class Portfolio {
   Portfolio(Run run, Evaluator evaluator) {
     this.run = run;
     this.evaluator = evaluator;
-    visible = new boolean[evaluator.batch.variables.length];
+    visible = new boolean[evaluator.batch.variableCount];
     for (Obligation obligation : evaluator.batch.obligations)
       if (run.enforced != null && !obligation.isMemoryless)
         for (int variable : obligation.variables) visible[variable] = true;

@@ -1,10 +1,14 @@
 package conformance;
 
+import static conformance.Json.object;
+
 import conformance.Evaluator.State;
 import conformance.Evaluator.Successors;
 import conformance.Search.Node;
 import conformance.Search.Obstacle;
 import conformance.Search.Status;
+import conformance.internals.Choices;
+import conformance.internals.Failure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,7 +39,7 @@ final class Result {
     boolean isBounded = (!isWitness || decisive.run.continues) && decisive.wasBounded();
     if (!isWitness && decisive.evaluator.mode == Choices.Mode.FIXED_ORDER) {
       Successors untried = new Successors();
-      untried.failure = new SearchModule.Failure(ChoiceSites.tooManyChoices(), null);
+      untried.failure = Failure.of(Choices.tooMany());
       untried.hasChoice = true;
       decisive.failure = new Obstacle(decisive.best, null, untried);
       mismatch = null;
@@ -101,12 +105,15 @@ final class Result {
     return this;
   }
 
-  String toJson(int run, long moves) {
+  Result withInitialStart(boolean isStartInitial) {
+    fields.put("isStartInitial", isStartInitial);
+    return this;
+  }
+
+  Map<String, Object> toJson(int run, long moves) {
     fields.put("run", run);
     fields.put("moves", moves);
-    StringBuilder text = new StringBuilder();
-    append(fields, text);
-    return text.toString();
+    return fields;
   }
 
   /** In a single trace, the first steps of the event that does not match belong to the path. */
@@ -148,7 +155,7 @@ final class Result {
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
-    if (search.evaluator.batch.marks.length > 0) addBranches(search, path);
+    if (search.evaluator.batch.wantsBranches) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
 
@@ -210,7 +217,7 @@ final class Result {
   private void addWitness(Search search) {
     Set<String> ends = new LinkedHashSet<>();
     if (search.run.continues)
-      for (Node node : search.ends) ends.add(node.state.toStart());
+      for (Node node : search.ends) ends.add(node.state.toStart().toString());
     fields.put("ends", ends);
     fields.put("isIdle", isIdle(search));
     if (!search.evaluator.batch.wantsStates) return;
@@ -305,49 +312,14 @@ final class Result {
 
   private void addFailure(Search search) {
     Node node = search.failure.node;
-    SearchModule.Failure failure = search.failure.successors.failure;
-    Batch batch = search.evaluator.batch;
-    Map<String, Object> found = batch.module.describe(failure, batch.variables);
+    Failure failure = search.failure.successors.failure;
+    Map<String, Object> found = search.evaluator.batch.model.describe(failure);
     if (node != null) {
-      if (failure.query == null || failure.query.from == null) found.put("values", List.of(node.state.values));
+      if (failure.stateTexts().isEmpty()) found.put("values", List.of(node.state.values));
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
       found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly",
           search.firstFailure == node.depth() && !search.failure.successors.hasChoice));
     }
     fields.put("failure", found);
-  }
-
-  static String json(Object... keysAndValues) {
-    StringBuilder text = new StringBuilder();
-    append(object(keysAndValues), text);
-    return text.toString();
-  }
-
-  static Map<String, Object> object(Object... keysAndValues) {
-    Map<String, Object> object = new LinkedHashMap<>();
-    for (int i = 0; i < keysAndValues.length; i += 2) object.put((String) keysAndValues[i], keysAndValues[i + 1]);
-    return object;
-  }
-
-  private static void append(Object value, StringBuilder text) {
-    if (value instanceof Number || value instanceof Boolean) text.append(value);
-    else if (value instanceof Map || value instanceof Collection) {
-      boolean isMap = value instanceof Map;
-      String separator = "";
-      text.append(isMap ? '{' : '[');
-      for (Object item : isMap ? ((Map<?, ?>) value).keySet() : (Collection<?>) value) {
-        append(isMap ? item.toString() : item, text.append(separator));
-        if (isMap) append(((Map<?, ?>) value).get(item), text.append(':'));
-        separator = ",";
-      }
-      text.append(isMap ? '}' : ']');
-    } else {
-      text.append('"');
-      for (char c : value.toString().toCharArray())
-        if (c == '"' || c == '\\') text.append('\\').append(c);
-        else if (c < ' ' || c > '~') text.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
-        else text.append(c);
-      text.append('"');
-    }
   }
 }

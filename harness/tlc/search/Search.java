@@ -445,7 +445,7 @@ final class Search {
     SilentRules rules = node.event.rules;
     for (int rule = 0; rule < rules.size(); rule++) {
       if (!rules.allowsMore(rule, node.ruleCounts)) continue;
-      Successors successors = evaluator.step(node.state, Evaluator.TAKE_SILENTLY, rules.kind(rule));
+      Successors successors = evaluator.step(node.state, Evaluator.TAKE_LABELLED, rules.kind(rule));
       List<State> states = note(node, null, successors);
       for (int i = 0; i < states.size(); i++) {
         Node child = silentChild(node, states.get(i));
@@ -461,7 +461,7 @@ final class Search {
   Successors silentStepsTo(Node node) {
     if (node.ruleCounts == null) return allSilent(node.parent);
     int rule = Arrays.mismatch(node.ruleCounts, node.parent.ruleCounts);
-    return evaluator.step(node.parent.state, Evaluator.TAKE_SILENTLY, node.event.rules.kind(rule));
+    return evaluator.step(node.parent.state, Evaluator.TAKE_LABELLED, node.event.rules.kind(rule));
   }
 
   private Successors allSilent(Node node) {

@@ -3,17 +3,12 @@ package conformance;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
-import util.ToolIO;
 
 /**
- * Enforces the time and memory limits, and prints progress and results. It runs in its own thread, because a single
+ * Enforces the limits of a search, and sends its progress and results. It runs in its own thread, because a single
  * evaluation may never return.
  */
 final class Watchdog extends Thread {
-  static final class OutOfTime extends RuntimeException {
-    private static final long serialVersionUID = 1;
-  }
-
   /** Ends one of the searches that explain a verdict. The run continues. */
   static final class OverBudget extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -21,20 +16,17 @@ final class Watchdog extends Thread {
 
   private static final int INTERVAL_MILLISECONDS = 250;
 
-  private final String mark;
-  private final long deadline;
+  private final Request request;
   /** The number of the run that is being searched, or -1. */
   private int run = -1;
   private volatile long moves;
   private volatile int matched;
-  private volatile boolean isOutOfTime;
   private volatile boolean isOutOfMemory;
   private long lastMove = Long.MAX_VALUE;
   private long budgetEnd;
 
-  Watchdog(String mark, long milliseconds) {
-    this.mark = mark;
-    deadline = System.nanoTime() + milliseconds * 1_000_000;
+  Watchdog(Request request) {
+    this.request = request;
     setDaemon(true);
   }
 
@@ -43,9 +35,8 @@ final class Watchdog extends Thread {
     try {
       while (true) {
         Thread.sleep(INTERVAL_MILLISECONDS);
-        isOutOfTime = System.nanoTime() - deadline > 0;
         isOutOfMemory = isHeapFull();
-        printProgress();
+        sendProgress();
       }
     } catch (InterruptedException finished) {
       // The batch is done.
@@ -57,13 +48,13 @@ final class Watchdog extends Thread {
   synchronized void begin(int number) {
     run = number;
     moves = matched = 0;
-    printProgress();
+    sendProgress();
   }
 
   /** Counts a move, or throws if a limit has been reached. */
   void move(int matchedEvents) {
     matched = matchedEvents;
-    if (isOutOfTime) throw new OutOfTime();
+    if (request.isCancelled) throw new Request.Cancelled();
     if (isOutOfMemory) throw new OutOfMemoryError();
     moves++;
     if (lastMove < Long.MAX_VALUE && (moves > lastMove || System.nanoTime() - budgetEnd > 0)) throw new OverBudget();
@@ -79,12 +70,12 @@ final class Watchdog extends Thread {
   }
 
   synchronized void end(Result result) {
-    print(result.toJson(run, moves));
+    request.sendPart(result.toJson(run, moves));
     run = -1;
   }
 
-  private synchronized void printProgress() {
-    if (run >= 0) print(Result.json("run", run, "matched", matched, "moves", moves));
+  private synchronized void sendProgress() {
+    if (run >= 0) request.sendProgress(Json.object("run", run, "matched", matched, "moves", moves));
   }
 
   /** Detects a nearly full heap early, because the JVM would collect garbage for minutes before it failed. */
@@ -96,11 +87,5 @@ final class Watchdog extends Thread {
       if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null)
         return pool.getCollectionUsage().getUsed() > 0.95 * pool.getUsage().getMax();
     return false;
-  }
-
-  /** Prints a value in the same format as `Conf_Print`. */
-  private void print(String json) {
-    String escaped = json.replace("\\", "\\\\").replace("\"", "\\\"");
-    ToolIO.out.println("\"<<\\\"" + mark + "\\\", " + escaped + ">>\"");
   }
 }

@@ -1,20 +1,16 @@
 package conformance;
 
-import conformance.Evaluator.Property;
+import conformance.internals.Failure;
+import conformance.internals.Spec;
+import conformance.internals.SpecState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import tlc2.tool.StateVec;
-import tlc2.tool.TLCState;
-import tlc2.util.FP64;
-import tlc2.value.RandomEnumerableValues;
-import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
-import util.UniqueString;
 
 /**
  * The states and transitions of a model (simulationModule.ts), evaluated on demand for one disjunct of Next at a time.
@@ -23,38 +19,28 @@ import util.UniqueString;
 final class StateSpace {
   private static final int MAX_CACHED_INVARIANTS = 200_000;
 
-  final SearchModule module = new SearchModule();
+  final Model model;
   /** For each disjunct of Next, the number of its action. */
   final int[] actions;
-  private final boolean isPure;
-  private final UniqueString[] variables;
-  private final UniqueString[] marks;
-  private final UniqueString arguments = UniqueString.uniqueStringOf("Conf_args");
-  private final List<Property> invariants = new ArrayList<>();
+  private final Spec spec;
   private final Map<Long, Boolean> invariantCache = new ConcurrentHashMap<>();
   private List<State> initial;
 
-  StateSpace(Input in) {
-    // By default, TLC chooses its fingerprint function and its seed at random.
-    FP64.Init(0);
-    RandomEnumerableValues.setSeed(in.number());
-    isPure = in.flag();
-    actions = in.numbers();
-    variables = in.names();
-    marks = in.names();
-    for (int i = 0, count = in.number(); i < count; i++) invariants.add(new Property(i, in));
+  StateSpace(Model model) {
+    this.model = model;
+    spec = model.spec;
+    actions = model.actions;
   }
 
   /** Returns the initial states that satisfy the constraints. They are shared, so a behaviour must start in a copy. */
   synchronized List<State> initialStates() {
     if (initial != null) return initial;
     List<State> states = new ArrayList<>();
-    StateVec found = module.successors(null, null, null);
-    for (int i = 0; i < found.size(); i++) {
-      State state = new State(found.elementAt(i), null);
-      if (holds("Conf_Bound", state.tlc, TLCState.Empty)) states.add(state);
+    for (SpecState found : spec.initialStates(IntValue.gen(1))) {
+      State state = new State(found);
+      if (spec.holds("Conf_Bound", found, null)) states.add(state);
     }
-    if (states.isEmpty()) throw new IllegalStateException("no initial state satisfies the constraints");
+    if (states.isEmpty()) throw Failure.of(new IllegalStateException("no initial state satisfies the constraints"));
     return (initial = states);
   }
 
@@ -68,29 +54,10 @@ final class StateSpace {
   /** Reads an optional state, and the number of steps that precede it. */
   State readState(Input in) {
     if (!in.flag()) return null;
-    TLCState state = TLCState.Empty.createEmpty();
-    for (int steps = in.number(); steps > 0 && !isPure; steps--) {
-      TLCState next = TLCState.Empty.createEmpty();
-      Evaluator.setPredecessor(next, state);
-      state = next;
-    }
-    for (UniqueString variable : variables) state = state.bind(variable, in.value());
-    return new State(state, null);
-  }
-
-  /** The disjuncts are instrumented copies, so only the spec's own Next tells where their errors are. */
-  Map<String, Object> describe(SearchModule.Failure failure) {
-    SearchModule.Query query = failure.query;
-    try {
-      if (query != null && query.from != null && query.to == null) module.successors("Conf_SpecNext", query.from, null);
-    } catch (SearchModule.Failure located) {
-      return module.describe(located, variables);
-    }
-    return module.describe(failure, variables);
-  }
-
-  private boolean holds(String definition, TLCState from, TLCState to) {
-    return ((BoolValue) module.value(definition, from, to, null)).val;
+    int steps = in.number();
+    Value[] values = new Value[spec.variableCount()];
+    for (int i = 0; i < values.length; i++) values[i] = in.value();
+    return new State(spec.stateOf(values, steps));
   }
 
   static long mix(long hash, long value) {
@@ -106,39 +73,34 @@ final class StateSpace {
   }
 
   final class State {
-    final Value[] values = new Value[variables.length];
+    final Value[] values;
     final long fingerprint;
     /** The first evaluation error in this state. If there is one, transitions may be missing. */
-    SearchModule.Failure failure;
-    private final TLCState tlc;
-    private final long[] fingerprints = new long[variables.length];
+    Failure failure;
+    private final SpecState source;
     private final List<List<Transition>> transitions = new ArrayList<>(Collections.nCopies(actions.length, null));
 
-    /** Computing a fingerprint also normalizes the value, which TLC relies on in the next step. */
-    private State(TLCState tlc, State similar) {
-      this.tlc = tlc;
+    private State(SpecState source) {
+      this.source = source;
+      values = source.values();
       long hash = 0;
-      for (int i = 0; i < values.length; i++) {
-        values[i] = Evaluator.valueOf(variables[i], tlc);
-        boolean isSame = similar != null && similar.values[i] == values[i];
-        hash = mix(hash, (fingerprints[i] = isSame ? similar.fingerprints[i] : values[i].fingerPrint(FP64.New())));
-      }
+      for (long part : source.fingerprints()) hash = mix(hash, part);
       fingerprint = hash;
     }
 
     State copy() {
-      return new State(tlc, this);
+      return new State(source);
     }
 
     /** Returns the transitions of one disjunct, including those that violate the constraints. */
     List<Transition> transitions(int disjunct) {
       if (transitions.get(disjunct) != null) return transitions.get(disjunct);
-      if (Thread.currentThread().isInterrupted()) throw new CancellationException();
+      Request.checkCancelled();
       List<Transition> result = new ArrayList<>();
       try {
-        StateVec found = module.successors("Conf_Disjunct" + disjunct, tlc, null);
-        for (int i = 0; i < found.size(); i++) result.add(new Transition(this, disjunct, found.elementAt(i)));
-      } catch (SearchModule.Failure error) {
+        for (SpecState found : spec.successors("Conf_Disjunct" + disjunct, source, null, null))
+          result.add(new Transition(this, disjunct, found));
+      } catch (Failure error) {
         if (failure == null) failure = error;
       }
       transitions.set(disjunct, result);
@@ -156,12 +118,12 @@ final class StateSpace {
     /** In a pure spec, an invariant depends only on the values of its variables, so the result is cached for them. */
     List<Integer> violatedInvariants() {
       List<Integer> violated = new ArrayList<>();
-      if (!isPure || invariantCache.size() > MAX_CACHED_INVARIANTS) invariantCache.clear();
-      for (Property invariant : invariants) {
+      if (!model.isPure || invariantCache.size() > MAX_CACHED_INVARIANTS) invariantCache.clear();
+      for (Property invariant : model.properties) {
         long key = invariant.number;
-        for (int variable : invariant.variables) key = mix(key, fingerprints[variable]);
+        for (int variable : invariant.variables) key = mix(key, source.fingerprints()[variable]);
         Boolean isTrue = invariantCache.get(key);
-        if (isTrue == null) invariantCache.put(key, (isTrue = holds(invariant.definition, tlc, TLCState.Empty)));
+        if (isTrue == null) invariantCache.put(key, (isTrue = spec.holds(invariant.definition, source, null)));
         if (!isTrue) violated.add(invariant.number);
       }
       return violated;
@@ -171,32 +133,31 @@ final class StateSpace {
   final class Transition {
     final int disjunct;
     final Value[] args;
-    private final State source;
-    private final TLCState tlc;
+    private final State from;
+    private final SpecState to;
     private State target;
     private Boolean isInside;
 
-    private Transition(State source, int disjunct, TLCState tlc) {
-      this.source = source;
+    private Transition(State from, int disjunct, SpecState to) {
+      this.from = from;
       this.disjunct = disjunct;
-      this.tlc = tlc;
-      args = ((TupleValue) tlc.lookup(arguments)).elems;
-      if (!isPure) Evaluator.setPredecessor(tlc, source.tlc);
+      this.to = to;
+      args = ((TupleValue) to.label()).elems;
     }
 
     State target() {
-      return target == null ? (target = new State(tlc, source)) : target;
+      return target == null ? (target = new State(to)) : target;
     }
 
     /** Returns whether the transition satisfies the state and action constraints. */
     boolean isInside() {
       if (isInside == null)
-        isInside = holds("Conf_Bound", tlc, TLCState.Empty) && holds("Conf_Inside", source.tlc, tlc);
+        isInside = spec.holds("Conf_Bound", to, null) && spec.holds("Conf_Inside", from.source, to);
       return isInside;
     }
 
     List<Integer> branches() {
-      return Evaluator.branchesIn(tlc, marks);
+      return to.branches();
     }
 
     /** Returns a hash of the action and its arguments. */

@@ -20,7 +20,7 @@ import {
   type Scope,
   type SpecFacts,
 } from "./terms.ts";
-import { isImpure, variablesRead } from "./variablesRead.ts";
+import { isImpure, variablesRead } from "../../../spec/variablesRead.ts";
 
 export type { Access };
 

@@ -9,7 +9,7 @@ import {
 import { findOverriddenDefinitions, type LoadedSpec } from "../../../spec/loadSpec.ts";
 import { unqualifiedName } from "../../../spec/scope.ts";
 import { definingModule } from "../../../spec/specModel.ts";
-import { dependenciesOf } from "./variablesRead.ts";
+import { dependenciesOf } from "../../../spec/variablesRead.ts";
 
 // A term is an expression together with the bindings of its symbols, as used by the footprint analysis. Every
 // function in this file either rewrites a term to an equal term or reports that the result is unknown.

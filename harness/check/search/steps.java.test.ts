@@ -1,0 +1,91 @@
+import { execSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { bool, int, printValue } from "../../spec/value.ts";
+import { createTestSession, loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
+import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
+import type { TraceSession } from "./traceEvaluator.ts";
+
+const header = { format: "tla-trace", version: 1, spec: "Gate" } as const;
+const step = (action: string, args = {}) => ({ line: 1, event: { seq: 1, action, args } });
+const show = ({ occurrence, args, state, violated }: SpecStep) =>
+  `${occurrence?.name ?? ""}(${args.map((value) => printValue(value)).join()}) ${printValue(state[0] ?? int(-1))} ${violated ?? "allowed"}`;
+const ZERO = [int(0), bool(false)];
+
+type Ask = (
+  queries: readonly StepQuery[],
+  overrides?: Partial<TraceSession>,
+  limit?: number,
+) => ReturnType<typeof listSteps>;
+
+const withGate = (use: (ask: Ask, directory: string) => Promise<void>) =>
+  withTempDir(async (directory) => {
+    const spec = await loadFixtureSpec("Gate", directory);
+    const { toolchain: cached, ...session } = createTestSession(path.join(directory, "run"));
+    const uncached = {
+      ...session,
+      toolchain: { ...cached, outputCache: undefined },
+      clashes: NEVER_TYPE_SAFE,
+    };
+    await withEvaluatorPool(uncached, (pooled) =>
+      use(
+        (queries, overrides, limit = 50) =>
+          listSteps({ header, queries, limit }, spec, { ...pooled, ...overrides }),
+        session.runDir,
+      ),
+    );
+  });
+
+const listsOf = (answer: Awaited<ReturnType<Ask>>): readonly StepList[] => {
+  if (!answer.ok) throw new Error(JSON.stringify(answer.stop));
+  return answer.value;
+};
+
+test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and truncated lists", () =>
+  withGate(async (ask, directory) => {
+    const first = await ask([
+      { first: [] },
+      ...[
+        step("Add"),
+        step("Jump", { to: 5 }),
+        step("Divide"),
+        step("Jump"),
+        step("Spin"),
+        step("Toggle"),
+      ].map((event) => ({ from: ZERO, step: event })),
+    ]);
+    const [initial, add, jump, divide, anyJump, spin, lock] = listsOf(first);
+    expect(initial?.steps.map(show)).toEqual(["() 0 allowed", "() 1 allowed"]);
+    expect(add?.steps.map(show)).toEqual(["Add(1) 1 allowed", "Add(9) 9 Small"]);
+    expect(jump).toMatchObject({ isTruncated: false, error: undefined, steps: [{ args: [int(5)] }] });
+    expect(divide).toMatchObject({ steps: [], error: { operator: "Divide", at: { line: 7 } } });
+    expect(anyJump?.isTruncated).toBe(true);
+    expect(anyJump?.steps.length).toBeLessThan(60);
+    expect(spin).toMatchObject({ steps: [], isTruncated: true });
+
+    // The state carries the monitor of the temporal property from one request to the next.
+    const second = await ask([{ from: lock?.steps[0]?.state ?? [], step: step("Toggle") }]);
+    expect(listsOf(second)[0]?.steps.map(show)).toEqual(["Toggle() 0 StaysLocked"]);
+    expect([first.runs, second.runs]).toEqual([1, 0]);
+
+    if (process.platform === "win32") return;
+    const repeated = execSync(readFileSync(path.join(directory, "command.txt"), "utf8"), {
+      encoding: "utf8",
+    });
+    expect(repeated.match(/:\d+ answer /g)).toHaveLength(2);
+  }),
+);
+
+test.skipIf(!toolchain.ok)(
+  "an evaluation that does not end is killed, and the next request loads the module again",
+  { tags: "nightly" },
+  () =>
+    withGate(async (ask) => {
+      const endless = await ask([{ from: ZERO, step: step("Spin") }], { timeoutSeconds: 0.5 }, 2e9);
+      expect(endless).toMatchObject({ ok: false, stop: { cause: "timeout" } });
+      expect(await ask([{ from: ZERO, step: step("Add") }])).toMatchObject({ ok: true, runs: 1 });
+    }),
+);

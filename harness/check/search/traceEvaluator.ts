@@ -1,0 +1,69 @@
+import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
+import type { EvaluatorSession } from "../../evaluator/pool.ts";
+import { encodeList, LOGGED_VALUES } from "../../evaluator/values.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { tupleText } from "../../spec/moduleText.ts";
+import type { Segment } from "../input/composition.ts";
+import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
+import type { ComparisonPolicy } from "../module/analysis/typeClashes.ts";
+import { planSilentSteps } from "../module/silentSteps.ts";
+import { valueTables } from "../module/stepModule.ts";
+import { buildTables, type BatchTables } from "../module/tables.ts";
+import { completeVocabulary, type Vocabulary } from "../module/vocabulary.ts";
+import { relevantSilentSteps } from "./relevantSilentSteps.ts";
+import { createTraceModule } from "./traceModule.ts";
+
+export interface TraceSession extends EvaluatorSession {
+  readonly clashes: ComparisonPolicy;
+  /** The vocabulary of earlier requests. With it, a request about fewer names can use the same loaded module. */
+  readonly vocabulary?: Vocabulary | undefined;
+  /** If set, the steps record the branches of the spec that they take. */
+  readonly coverage?: CoveragePlan | undefined;
+  /** Whether the work is known to be long enough for the JVM's optimizing compiler to pay off. */
+  readonly isLong?: boolean | undefined;
+}
+
+/** An evaluator that can match the events of some segments. */
+export interface TraceEvaluator {
+  readonly evaluator: Evaluator;
+  readonly tables: BatchTables;
+  /** The start of every request about these events, which the constructor of Batch.java reads. */
+  readonly events: string;
+}
+
+/**
+ * The bound on the silent steps that are relevant to a blocked event, if the user has set no bound. It is
+ * higher than the default bound for other silent steps.
+ */
+const MAX_RELEVANT_SILENT_STEPS = 10;
+
+/** All segments must have the same constants. */
+export const withTraceEvaluator = <Result>(
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  session: TraceSession,
+  use: (traceEvaluator: TraceEvaluator) => Promise<Result>,
+): Promise<Result> => {
+  const vocabulary = completeVocabulary(segments, spec, session.vocabulary);
+  const tables = buildTables(segments, spec, { names: LOGGED_VALUES, clashes: session.clashes, vocabulary });
+  const plan = planSilentSteps(spec);
+  const values = new Map([...valueTables(tables)].map(([name, texts]) => [name, tupleText(texts)]));
+  values.set("Conf_First", tupleText(tables.initialValues));
+  if (plan !== undefined)
+    values.set("Conf_Relevant", relevantSilentSteps(tables.representativeEvents, plan, spec));
+  const events = [
+    Number(plan !== undefined),
+    Number(plan?.isExplicit === true),
+    plan?.max ?? 0,
+    plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
+    encodeList([...values].map(([name, text]) => `${name} ${text}`)),
+  ].join(" ");
+  const module = createTraceModule(segments, spec, {
+    vocabulary,
+    tableNames: [...values.keys()],
+    coverage: session.coverage,
+  });
+  return withEvaluator({ ...module, isLongRun: session.isLong }, spec, session, (evaluator) =>
+    use({ evaluator, tables, events }),
+  );
+};

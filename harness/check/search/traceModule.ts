@@ -1,0 +1,121 @@
+import type { EvaluatorModule } from "../../evaluator/module.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
+import type { ActionOccurrence } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { createModelValueNames } from "../../spec/moduleText.ts";
+import { isImpure } from "../../spec/variablesRead.ts";
+import { createRegisters } from "../../spec/writeModule.ts";
+import type { Segment } from "../input/composition.ts";
+import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
+import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
+import { constantDefinitions } from "../module/batch.ts";
+import { createBranchRecorder } from "../module/branchRecorder.ts";
+import { initialPredicateText } from "../module/initialValues.ts";
+import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
+import { eventTable, conjunctionLines, specSteps, stepLines } from "../module/stepModule.ts";
+import type { StepTexts } from "../module/stepRecorder.ts";
+import type { Vocabulary } from "../module/vocabulary.ts";
+import { obligationDefinitions } from "./obligationInput.ts";
+
+interface TraceModuleOptions {
+  readonly vocabulary: Vocabulary;
+  readonly tableNames: readonly string[];
+  readonly coverage: CoveragePlan | undefined;
+}
+
+/**
+ * Returns the module with the step function, which Evaluator.java calls. The module contains no events: its tables
+ * are empty, and each request fills them, so that SANY never has to parse them. `Conf_given` is the current event.
+ */
+export const createTraceModule = (
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  { vocabulary, tableNames, coverage }: TraceModuleOptions,
+): EvaluatorModule => {
+  const recorder = coverage && createBranchRecorder(spec, coverage);
+  const steps = recorder?.steps ?? specSteps(spec);
+  const plan = planSilentSteps(spec);
+  const names = createModelValueNames();
+  const registers = createRegisters();
+  registers.allocate("Conf_Begun", "0");
+  const isPure = !isImpure(spec);
+  const bodies = [...spec.model.definitions.values()].map(({ body }) => body);
+  return {
+    name: "Conf_Check",
+    names,
+    registers,
+    constants: constantDefinitions(segments, spec, names),
+    data: [
+      ...tableNames.map((name) => `${name} == <<>>`),
+      eventTable(vocabulary),
+      "Conf_IsLabelled == FALSE",
+    ],
+    // The label marks a logged start that is an initial state.
+    init: initialPredicateText(spec, { ...vocabulary, hasInitialValues: true }, "Conf_label = 1"),
+    lines: [
+      ...(recorder?.lines ?? []),
+      ...stepLines(spec, vocabulary, withLabels(steps, spec)),
+      ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
+      ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
+      ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, steps.forOccurrence)),
+      ...obligationDefinitions(spec),
+    ],
+    properties: checkedProperties(spec),
+    branchVariables: recorder?.variables ?? [],
+    isPure,
+    countsLevels: spec.warnings.some(({ code }) => code === "SPC022"),
+    hasOpenChoices: isPure && mayExposeNameOrder(bodies, spec.model),
+  };
+};
+
+/** The occurrences that the labels of steps refer to: first the silent actions, then all actions. */
+export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence[] => [
+  ...(planSilentSteps(spec)?.occurrences ?? []),
+  ...spec.shape.occurrences,
+];
+
+const labelText = ({ args }: ActionOccurrence, index: number): string =>
+  `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
+
+/** Makes every step report its action and arguments on request, because an event may leave them open. */
+const withLabels = (steps: StepTexts, spec: LoadedSpec): StepTexts => ({
+  ...steps,
+  forOccurrence: (occurrence, constraints = { beforeAction: [], afterAction: [] }) => {
+    const label = `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
+    return occurrence.args.length === 0
+      ? `(${steps.forOccurrence(occurrence, constraints)}) /\\ ${label}`
+      : steps.forOccurrence(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
+  },
+});
+
+const eventAction = (name: string, step: string): readonly string[] =>
+  conjunctionLines(name, ["Conf_CompleteState(Conf_e)", step], "\\E Conf_e \\in {Conf_given} :");
+
+/**
+ * Defines the silent steps. `Conf_RelevantSilent` allows only those that are relevant to the events whose
+ * numbers are in `Conf_given`.
+ */
+const silentStepLines = (
+  { occurrences }: SilentPlan,
+  step: StepTexts["forOccurrence"],
+): readonly string[] => {
+  const steps = (isFiltered: boolean): string =>
+    occurrences
+      .map((occurrence, index) => {
+        const label = labelText(occurrence, index);
+        // Non-constant arguments may only be defined where the action is enabled.
+        const constantArgs = occurrence.args.map(({ text, constant }) => (constant ? text : "0")).join(", ");
+        const relevanceCheck = isFiltered
+          ? [`Conf_IsRelevant(${index + 1}, <<${constantArgs}>>) = TRUE`]
+          : [];
+        return `(${step(occurrence, { beforeAction: relevanceCheck, afterAction: [label] })})`;
+      })
+      .join(" \\/ ") || "FALSE";
+  return [
+    "Conf_IsRelevant(Conf_k, Conf_a) ==",
+    "  \\E Conf_n \\in DOMAIN Conf_given : \\E Conf_w \\in {Conf_Relevant[Conf_given[Conf_n]][Conf_k]} : \\E Conf_i \\in DOMAIN Conf_w :",
+    "    \\A Conf_q \\in DOMAIN Conf_w[Conf_i] : Conf_Text(Conf_a[Conf_w[Conf_i][Conf_q][1]]) \\in Conf_w[Conf_i][Conf_q][2]",
+    `Conf_AnySilent == ${steps(false)}`,
+    `Conf_RelevantSilent == ${steps(true)}`,
+  ];
+};

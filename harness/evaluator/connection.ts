@@ -1,0 +1,146 @@
+import { appendFileSync } from "node:fs";
+import path from "node:path";
+import type { EvaluationError } from "../spec/evaluationError.ts";
+import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { outcomeOf, runGenerated } from "../spec/runModule.ts";
+import type { GeneratedFiles } from "../spec/writeModule.ts";
+import type { TlcSession } from "../tlc/job.ts";
+import { isError, type ToolMessage } from "../tlc/messages.ts";
+import { emptyRun } from "../tlc/run.ts";
+import { toStop, type Stop } from "./answer.ts";
+
+/** A line that Server.java sends. Every request ends with an `answer` or an `error`. */
+export interface Reply {
+  readonly kind: "ready" | "progress" | "part" | "answer" | "error";
+  readonly json: string;
+}
+
+export interface Message {
+  readonly method: string;
+  readonly args: string;
+  /** Whether the request is saved in the run directory, and its replies in tlc.out. */
+  readonly isLogged: boolean;
+  readonly onReply: (reply: Reply) => void;
+}
+
+export interface Load extends GeneratedFiles {
+  readonly settings: string;
+  readonly isLongRun: boolean;
+}
+
+/** The file from which the command in command.txt reads the requests again. */
+const REQUEST_LOG = "Conf_Requests.txt";
+
+/** One TLC run that answers requests on its standard input. */
+export class Connection {
+  /** Resolves when TLC has loaded the module. It stays pending if TLC ends instead. */
+  readonly ready: Promise<void>;
+  /** Resolves when TLC has ended. Rejects if the run directory is not writable. */
+  readonly ended: Promise<Stop>;
+  /** The error of an ASSUME that TLC could not evaluate. TLC continues after it. */
+  assumptionError: EvaluationError | undefined;
+
+  readonly #spec: LoadedSpec;
+  readonly #files: GeneratedFiles;
+  readonly #logFile: string;
+  readonly #killer = new AbortController();
+  readonly #pending = new Map<number, Message & { readonly finish: (end?: Promise<Stop>) => void }>();
+  readonly #errors: ToolMessage[] = [];
+  readonly #unsentLines: string[] = [];
+  #write: (line: string) => void = (line) => this.#unsentLines.push(line);
+  #onReady: () => void = () => undefined;
+  #lastId = 0;
+  #isOpen = true;
+  #isRejected = false;
+
+  constructor({ settings, ...run }: Load, spec: LoadedSpec, session: TlcSession) {
+    const runDir = path.dirname(run.module);
+    this.#spec = spec;
+    this.#files = run;
+    this.#logFile = path.join(runDir, REQUEST_LOG);
+    this.ready = new Promise((resolve) => (this.#onReady = resolve));
+    this.#send("0 attach", false);
+    this.#send(`0 load ${settings}`, true);
+    const dialogue = {
+      inputFile: this.#logFile,
+      onStart: (write: (line: string) => void): void => {
+        this.#write = write;
+        this.#unsentLines.splice(0).forEach(write);
+      },
+      onReply: (line: string): boolean => this.#receive(line),
+    };
+    const onMessage = (message: ToolMessage): void => {
+      if (isError(message)) this.#errors.push(message);
+    };
+    // The limits apply to each use of the evaluator, not to the whole run.
+    const limits = { runDir, signal: this.#killer.signal, limiter: undefined, timeoutSeconds: undefined };
+    this.ended = runGenerated({ ...run, dialogue, onMessage }, spec, { ...session, ...limits })
+      .then((result) => toStop(outcomeOf(result, spec), spec))
+      .finally(() => (this.#isOpen = false));
+    const finishAll = (): void => this.#pending.forEach(({ finish }) => finish(this.ended));
+    this.ended.then(finishAll, finishAll);
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Resolves after the last reply, or with the reason why TLC has ended before it. */
+  request(message: Message): Promise<Stop | undefined> {
+    if (!this.#isOpen) return this.ended;
+    this.#lastId += 1;
+    const id = this.#lastId;
+    this.#send(`${id} ${message.method} ${message.args}`, message.isLogged);
+    return new Promise((finish) => this.#pending.set(id, { ...message, finish }));
+  }
+
+  /** Asks all open requests to end. An evaluation that has begun cannot be interrupted. */
+  cancel(): void {
+    for (const id of this.#pending.keys()) this.#send(`${id} cancel`, false);
+  }
+
+  /** Lets TLC end in an orderly way, so that a resident JVM can be used again. */
+  close(): void {
+    this.cancel();
+    this.#send("0 close", false);
+    this.#isOpen = false;
+  }
+
+  kill(): void {
+    this.#isOpen = false;
+    this.#killer.abort();
+  }
+
+  #send(text: string, isLogged: boolean): void {
+    if (!this.#isOpen) return;
+    // A NUL can only occur in a string, and a line break only outside strings.
+    const line = `${text.replaceAll("\n", " ").replaceAll("\0", "\\0")}\n`;
+    if (isLogged) appendFileSync(this.#logFile, line);
+    this.#write(line);
+  }
+
+  /** Returns whether the line belongs in tlc.out. */
+  #receive(line: string): boolean {
+    const [id = "", kind = ""] = line.split(" ", 2);
+    const reply = { kind: kind as Reply["kind"], json: line.slice(id.length + kind.length + 2) };
+    if (reply.kind === "ready") this.#checkLoad();
+    const request = this.#pending.get(Number(id));
+    if (request === undefined || this.#isRejected) return false;
+    request.onReply(reply);
+    if (reply.kind === "answer" || reply.kind === "error") {
+      this.#pending.delete(Number(id));
+      request.finish();
+    }
+    return request.isLogged;
+  }
+
+  /** TLC starts the service even after an earlier ASSUME has failed. */
+  #checkLoad(): void {
+    const run = { ...emptyRun({ ...this.#files, runDir: "" }), messages: this.#errors };
+    const stop = this.#errors.length === 0 ? undefined : toStop(outcomeOf(run, this.#spec), this.#spec);
+    if (stop?.cause === "evaluation") this.assumptionError = stop.error;
+    this.#isRejected = stop !== undefined && stop.cause !== "evaluation";
+    if (this.#isRejected) this.close();
+    else this.#onReady();
+  }
+}

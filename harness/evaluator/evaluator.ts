@@ -1,0 +1,171 @@
+import type { EvaluationError } from "../spec/evaluationError.ts";
+import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../spec/runModule.ts";
+import { outOfMemoryText, outOfTimeText } from "../tlc/outcome.ts";
+import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
+import { formatSeconds } from "../text.ts";
+import type { Answer, Stop } from "./answer.ts";
+import type { Connection, Reply } from "./connection.ts";
+import type { LoadedModule } from "./loadedModule.ts";
+import type { EvaluatorModule } from "./module.ts";
+import { withEvaluatorPool, type EvaluatorSession } from "./pool.ts";
+
+export interface RequestOptions {
+  /** Receives the parts of the answer as they arrive. They stay valid even if the request is stopped. */
+  readonly onPart?: (part: unknown) => void;
+  readonly onProgress?: (progress: unknown) => void;
+  /** Set this for frequent requests that are cheap to repeat. They are neither cached nor logged. */
+  readonly isTransient?: boolean;
+}
+
+/** The body of an `error` reply. */
+type ErrorReply =
+  | { readonly cause: "cancelled" | "memory" }
+  | { readonly cause: "evaluation"; readonly failure: EvaluationFailure }
+  | { readonly cause: "bug"; readonly message: string };
+
+/** How long a cancelled request may take to end. An evaluation may never terminate, so TLC is then killed. */
+const GRACE_MILLISECONDS = 3000;
+
+/** Asks questions about a spec, within the time limit of a session. README.md lists the methods. */
+export class Evaluator {
+  /** The number of TLC runs that this use accounts for: 0 if the module was already loaded. */
+  readonly runs: number;
+
+  readonly #loaded: LoadedModule;
+  readonly #spec: LoadedSpec;
+  readonly #session: EvaluatorSession;
+  readonly #startTime = performance.now();
+  readonly #open = new Set<Promise<unknown>>();
+  readonly #timeLimit: NodeJS.Timeout;
+  #grace: NodeJS.Timeout | undefined;
+  #isCancelled = false;
+
+  constructor(loaded: LoadedModule, spec: LoadedSpec, session: EvaluatorSession, isNew: boolean) {
+    this.runs = Number(isNew);
+    this.#loaded = loaded;
+    this.#spec = spec;
+    this.#session = session;
+    const milliseconds = Math.min(1000 * (session.timeoutSeconds ?? Infinity), MAX_TIMER_MILLISECONDS);
+    this.#timeLimit = setTimeout(() => this.cancel(), milliseconds);
+    session.signal?.addEventListener("abort", this.#interrupt);
+  }
+
+  get assumptionError(): EvaluationError | undefined {
+    return this.#loaded.connection?.assumptionError;
+  }
+
+  /** Starts TLC now. Returns the reason if it cannot load the module. */
+  async load(): Promise<Stop | undefined> {
+    if (this.#isStopped()) return this.#cancellation();
+    const { ready, ended } = this.#connect();
+    const stop = await Promise.race([ready, ended]);
+    return stop ? this.#explain(stop) : undefined;
+  }
+
+  /** The answer depends only on the module and the request. Requests may be open concurrently. */
+  async request<Value>(method: string, args: string, options: RequestOptions = {}): Promise<Answer<Value>> {
+    if (this.#isStopped()) return { ok: false, stop: this.#cancellation() };
+    const cache = this.#session.toolchain.outputCache;
+    const key = options.isTransient === true ? undefined : this.#loaded.cacheKey(method, args);
+    const replies: Reply[] = [];
+    const onReply = (reply: Reply): void => {
+      if (reply.kind === "progress") options.onProgress?.(JSON.parse(reply.json));
+      else replies.push(reply);
+      if (reply.kind === "part") options.onPart?.(JSON.parse(reply.json));
+    };
+    const cached = key === undefined ? undefined : cache?.getText(key);
+    if (cached !== undefined) (JSON.parse(cached) as Reply[]).forEach(onReply);
+    else {
+      const sent = this.#connect().request({ method, args, onReply, isLogged: options.isTransient !== true });
+      this.#open.add(sent);
+      const stop = await sent.finally(() => this.#open.delete(sent));
+      if (stop !== undefined) return { ok: false, stop: this.#explain(stop) };
+    }
+    const { kind, json = "null" } = replies.at(-1) ?? {};
+    if (kind !== "answer") return { ok: false, stop: this.#readError(JSON.parse(json) as ErrorReply) };
+    const isRepeatable = cached === undefined && !this.#isCancelled && this.assumptionError === undefined;
+    if (key !== undefined && isRepeatable) cache?.putText(key, JSON.stringify(replies));
+    return { ok: true, value: JSON.parse(json) as Value };
+  }
+
+  /** Ends the open requests as the time limit does, and refuses further ones. */
+  cancel(graceMilliseconds: number = GRACE_MILLISECONDS): void {
+    if (this.#isCancelled) return;
+    this.#isCancelled = true;
+    this.#loaded.connection?.cancel();
+    this.#grace = setTimeout(() => this.#loaded.connection?.kill(), graceMilliseconds);
+  }
+
+  /** Ends this use. Afterward, TLC is idle or has ended. */
+  async release(): Promise<void> {
+    if (this.#open.size > 0) this.cancel(1000);
+    await Promise.allSettled(this.#open);
+    this.#isCancelled = true;
+    clearTimeout(this.#timeLimit);
+    clearTimeout(this.#grace);
+    this.#session.signal?.removeEventListener("abort", this.#interrupt);
+  }
+
+  readonly #interrupt = (): void => this.#loaded.connection?.kill();
+
+  #isStopped(): boolean {
+    return this.#isCancelled || this.#session.signal?.aborted === true;
+  }
+
+  /** Loading the module does not use up the time limit, but it may not take longer than that either. */
+  #connect(): Connection {
+    if (this.#loaded.connection === undefined)
+      void this.#loaded.connect().ready.then(() => this.#isCancelled || this.#timeLimit.refresh());
+    return this.#loaded.connect();
+  }
+
+  #cancellation(): Stop {
+    const elapsed = performance.now() - this.#startTime;
+    return this.#session.signal?.aborted === true
+      ? { cause: "interrupted", reason: `TLC was stopped on request after ${formatSeconds(elapsed)}` }
+      : { cause: "timeout", reason: outOfTimeText(elapsed) };
+  }
+
+  /** To the connection, a kill at the time limit looks like an interrupt. */
+  #explain(stop: Stop): Stop {
+    return stop.cause === "interrupted" && this.#isStopped() ? this.#cancellation() : stop;
+  }
+
+  #readError(error: ErrorReply): Stop {
+    if (error.cause === "cancelled") return this.#cancellation();
+    if (error.cause === "evaluation")
+      return { cause: "evaluation", error: readEvaluationFailure(error.failure, this.#spec) };
+    // The JVM may be in any state.
+    this.#loaded.connection?.close();
+    if (error.cause === "bug")
+      return { cause: "tool-failure", reason: `the evaluator failed: ${error.message}` };
+    const heap = `-Xmx${this.#session.memoryMiB}m`;
+    return { cause: "memory", reason: outOfMemoryText(performance.now() - this.#startTime, heap) };
+  }
+}
+
+/**
+ * Gives a callback the exclusive use of an evaluator. This counts as one of the session's jobs, and
+ * `session.timeoutSeconds` limits the whole use. If the module is not loaded yet, its files go to `session.runDir`.
+ */
+export const withEvaluator = <Result>(
+  module: EvaluatorModule,
+  spec: LoadedSpec,
+  session: EvaluatorSession,
+  use: (evaluator: Evaluator) => Promise<Result>,
+): Promise<Result> => {
+  const { limiter = (task) => task() } = session;
+  return limiter(() =>
+    withEvaluatorPool(session, async ({ evaluators }) => {
+      const { entry, isNew } = await evaluators.take(module, spec, session);
+      const evaluator = new Evaluator(entry.loaded, spec, session, isNew);
+      try {
+        return await use(evaluator);
+      } finally {
+        await evaluator.release();
+        evaluators.put(entry);
+      }
+    }),
+  );
+};

@@ -1,0 +1,73 @@
+import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { stringLiteral, tupleText } from "../spec/moduleText.ts";
+import type { GeneratedModule } from "../spec/writeModule.ts";
+import type { CheckedProperty } from "./properties.ts";
+import { encodeList } from "./values.ts";
+
+/** What the evaluator loads: a root module that extends the spec, and what static analysis says about it. */
+export interface EvaluatorModule extends Pick<
+  GeneratedModule,
+  "name" | "lines" | "names" | "constants" | "registers" | "data"
+> {
+  /** The initial predicate. It may refer to `Conf_tid`, a number that a request chooses. */
+  readonly init: string;
+  readonly properties: readonly CheckedProperty[];
+  /** The variables in which a step records its branches. */
+  readonly branchVariables: readonly string[];
+  /** For each `Conf_Disjunct<i>` that the module defines, the number of its action. */
+  readonly actions?: readonly number[];
+  /** Whether a step depends only on the state, so that it may be cached. */
+  readonly isPure: boolean;
+  /** Whether the spec may read TLCGet("level"). */
+  readonly countsLevels: boolean;
+  /** Whether the spec may expose TLC's order of logged strings, so that every order has to be tried. */
+  readonly hasOpenChoices?: boolean;
+  /** The number of requests that are answered concurrently. The default is 1. */
+  readonly threads?: number;
+  /** The seed for the spec's random operators. */
+  readonly seed?: number;
+  /** Whether the JVM's optimizing compiler pays off. */
+  readonly isLongRun?: boolean | undefined;
+}
+
+/** Completes the module, so that TLC runs the service while it checks the assumptions. */
+export const toGeneratedModule = (module: EvaluatorModule): Omit<GeneratedModule, "runDir"> => ({
+  ...module,
+  bundled: ["Conf_Service"],
+  data: [...(module.data ?? []), "Conf_given == 0"],
+  lines: [
+    ...module.lines,
+    ...module.properties.flatMap(({ define }, index) => define(`Conf_Property${index}`)),
+    // TLC requires an initial predicate and a next-state action that use a variable. Its own model checker finds no
+    // states in this module.
+    `Conf_Init == IF Conf_given = 0 THEN Conf_label = 0 /\\ FALSE ELSE \\E Conf_tid \\in {Conf_given} : ${module.init}`,
+    "Conf_Next == FALSE /\\ Conf_label' = 0",
+    "ASSUME Conf_Serve(Conf_Mark)",
+  ],
+});
+
+const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", "step", "monitor"];
+
+/** Returns the arguments of `load`, which Server.java and Model.java read. */
+export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): string => {
+  const variables = spec.model.variables.map(({ name }) => name);
+  const encodeProperty = ({ kind, variables: read }: CheckedProperty): string =>
+    `${PROPERTY_KINDS.indexOf(kind)} ${encodeList(read.map((name) => variables.indexOf(name)))}`;
+  return [
+    module.threads ?? 1,
+    module.seed ?? 1,
+    Number(module.countsLevels),
+    encodeList(variables),
+    encodeList(module.branchVariables),
+    Number(module.isPure),
+    encodeList(module.properties.map(encodeProperty)),
+    encodeList(module.actions ?? []),
+    module.hasOpenChoices === true ? `1 ${encodeOwnNames(spec)}` : 0,
+  ].join(" ");
+};
+
+/** Returns what ChoiceSites.java needs: the names in the cfg, and the definitions that the cfg replaces by values. */
+const encodeOwnNames = ({ cfg }: LoadedSpec): string => {
+  const assigned = cfg.constants.flatMap(({ kind, name }) => (kind === "value" ? name : []));
+  return [cfg.names, assigned].map((names) => tupleText(names.map(stringLiteral))).join(" ");
+};

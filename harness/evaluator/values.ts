@@ -1,0 +1,61 @@
+import { memoizeByIdentity } from "../collections.ts";
+import { createModelValueNames, type ModelValueNames } from "../spec/moduleText.ts";
+import { bool, fn, int, model, printValue, quote, seq, set, string } from "../spec/value.ts";
+import type { TlaValue, ValueStyle } from "../spec/value.ts";
+
+// A request consists of numbers, words, length-prefixed lists and values, which Input.java reads. An answer is JSON,
+// in which values refer to a table that ValueTable.java writes.
+
+export const encodeList = (items: readonly (number | string)[]): string =>
+  `${items.length} ${items.join(" ")}`;
+
+/**
+ * Prints logged values for a request. Their strings are encoded as in a module, because they must equal the strings in
+ * the constants of a trace. `decodeStrings` reverses that.
+ */
+export const LOGGED_VALUES: Pick<ModelValueNames, "style"> = {
+  style: { ...createModelValueNames().style, modelValue: (name) => `@${quote(name)}`, literal: quote },
+};
+
+const SPEC_STYLE: ValueStyle = {
+  ...LOGGED_VALUES.style,
+  transformText: (text) => text,
+  emptySequence: "<<>>",
+};
+
+/** Prints a value for a module without traces, which has no encoded strings. */
+export const encodeSpecValue: (value: TlaValue) => string = memoizeByIdentity((value: TlaValue): string =>
+  printValue(value, SPEC_STYLE),
+);
+
+/** An entry of an answer's table. It refers to its parts by their indexes. */
+export type EncodedValue =
+  | number
+  | boolean
+  | string
+  | readonly ["model", string]
+  | readonly ["seq" | "set", readonly number[]]
+  | readonly ["function", keys: readonly number[], images: readonly number[]];
+
+/** Returns a function that decodes the entries of a table on demand. */
+export const createValueReader = (table: readonly EncodedValue[]): ((index: number) => TlaValue) => {
+  const decoded = new Array<TlaValue | undefined>(table.length);
+  const valueAt = (index: number): TlaValue => (decoded[index] ??= decode(itemAt(table, index)));
+  const decode = (entry: EncodedValue): TlaValue => {
+    if (typeof entry === "number") return int(entry);
+    if (typeof entry === "boolean") return bool(entry);
+    if (typeof entry === "string") return string(entry);
+    if (entry[0] === "model") return model(entry[1]);
+    if (entry[0] === "function")
+      return fn(entry[1].map((key, index) => [valueAt(key), valueAt(itemAt(entry[2], index))]));
+    return (entry[0] === "set" ? set : seq)(entry[1].map(valueAt));
+  };
+  return valueAt;
+};
+
+/** Returns the item that an index in an answer refers to. */
+export const itemAt = <Item>(items: readonly Item[], index: number): Item => {
+  const item = items[index];
+  if (item === undefined) throw new Error(`the evaluator's answer refers to the unknown index ${index}`);
+  return item;
+};

@@ -1,0 +1,201 @@
+package conformance.internals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import tla2sany.semantic.OpDefNode;
+import tlc2.TLCGlobals;
+import tlc2.tool.Action;
+import tlc2.tool.StateVec;
+import tlc2.tool.TLCState;
+import tlc2.tool.impl.CallStackTool;
+import tlc2.tool.impl.Tool;
+import tlc2.util.Context;
+import tlc2.util.FP64;
+import tlc2.util.IdThread;
+import tlc2.value.RandomEnumerableValues;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/**
+ * The root module, as TLC has loaded it. All evaluation goes through this class, and throws a Failure if TLC cannot
+ * evaluate something. Threads may evaluate concurrently, as long as none of them defines or passes a value.
+ */
+public final class Spec {
+  /** An evaluation, with everything that is needed to repeat it. */
+  static final class Query {
+    /** The name of a definition, or null for the initial states. */
+    final String name;
+    final boolean isAction;
+    final SpecState from;
+    final SpecState to;
+    /** The value of Conf_given, or null. */
+    final Value given;
+
+    Query(String name, boolean isAction, SpecState from, SpecState to, Value given) {
+      this.name = name;
+      this.isAction = isAction;
+      this.from = from;
+      this.to = to;
+      this.given = given;
+    }
+  }
+
+  final Tool tool = loadedTool();
+  final UniqueString[] variables;
+  /** The variables in which a step records its branches and its label. They are not part of a state. */
+  final UniqueString[] marks;
+  final UniqueString label = UniqueString.uniqueStringOf("Conf_label");
+  /** Whether the spec may read the length of the behaviour with TLCGet("level"). */
+  final boolean countsLevels;
+  private final Map<String, Action> actions = new ConcurrentHashMap<>();
+
+  public Spec(int seed, boolean countsLevels, List<String> variables, List<String> marks) {
+    // By default, TLC chooses its fingerprint function and its seed at random.
+    FP64.Init(0);
+    RandomEnumerableValues.setSeed(seed);
+    this.countsLevels = countsLevels;
+    this.variables = intern(variables);
+    this.marks = intern(marks);
+  }
+
+  /** After the service has ended, TLC model-checks the root module. This leaves it without an initial state. */
+  public static void finish() {
+    definitionOf("Conf_given").setToolObject(loadedTool().getId(), IntValue.gen(0));
+  }
+
+  public int variableCount() {
+    return variables.length;
+  }
+
+  /** Overrides the value of a definition without parameters, in the same way as TLC stores the values of constants. */
+  public void define(String name, Value value) {
+    action(name).getOpDef().setToolObject(tool.getId(), value);
+  }
+
+  /** Lets `choices` decide the expressions that can expose TLC's order of logged names. See ChoiceSites. */
+  public void observeChoices(Choices choices, List<String> cfgNames, List<String> assigned) {
+    new ChoiceSites(tool, choices, cfgNames, assigned);
+  }
+
+  /** Evaluates a definition. `from` and `to` are null if it does not depend on them. */
+  public Value value(String name, SpecState from, SpecState to, Value given) {
+    return (Value) evaluate(new Query(name, false, from, to, given), tool);
+  }
+
+  public boolean holds(String name, SpecState from, SpecState to) {
+    Value value = value(name, from, to, null);
+    if (value instanceof BoolValue) return ((BoolValue) value).val;
+    throw Failure.of(new IllegalStateException("A formula has the value " + value + ", which is not a Boolean"));
+  }
+
+  /** `given` must not be 0. */
+  public List<SpecState> initialStates(Value given) {
+    return statesOf((StateVec) evaluate(new Query(null, true, null, null, given), tool), null);
+  }
+
+  /** Returns the successors of a state under an action. `observer` may be null. */
+  public List<SpecState> successors(String name, SpecState from, Value given, Observer observer) {
+    Query query = new Query(name, true, from, null, given);
+    return statesOf((StateVec) evaluate(query, observer == null ? tool : observer), from);
+  }
+
+  /** Returns the state with the given values of the variables, after a number of steps. */
+  public SpecState stateOf(Value[] values, int steps) {
+    TLCState state = TLCState.Empty.createEmpty();
+    for (int step = 0; step < steps && countsLevels; step++) {
+      TLCState next = TLCState.Empty.createEmpty();
+      setPredecessor(next, state);
+      state = next;
+    }
+    for (int i = 0; i < variables.length; i++) state = state.bind(variables[i], values[i]);
+    return new SpecState(this, state, null);
+  }
+
+  /** Returns the failure of another action in the same state, or the given failure if there is none. */
+  public Failure repeatWith(String name, Failure failure) {
+    Query query = failure.query;
+    try {
+      if (query != null && query.isAction && query.from != null) successors(name, query.from, null, null);
+    } catch (Failure other) {
+      return other;
+    }
+    return failure;
+  }
+
+  /** Returns TLC's list of the nested expressions in which an evaluation failed. Only a slower evaluator records it. */
+  public String locationsOf(Failure failure) {
+    if (failure.query == null || failure.getCause() instanceof StackOverflowError) return "";
+    CallStackTool recording = new CallStackTool(tool);
+    try {
+      evaluate(failure.query, recording);
+    } catch (Failure again) {
+      return recording.toString();
+    }
+    return "";
+  }
+
+  private Object evaluate(Query query, Tool evaluator) {
+    if (query.given != null) define("Conf_given", query.given);
+    if (query.from != null) IdThread.setCurrentState(query.from.tlc);
+    try {
+      if (query.name == null) return evaluator.getInitStates();
+      Action action = action(query.name);
+      if (!query.isAction) return evaluator.eval(action.pred, Context.Empty, tlcOf(query.from), tlcOf(query.to), 0);
+      if (evaluator instanceof Observer) return ((Observer) evaluator).observe(action, query.from.tlc);
+      return evaluator.getNextStates(action, query.from.tlc);
+    } catch (RuntimeException | StackOverflowError error) {
+      throw Failure.of(error, query);
+    } finally {
+      IdThread.resetCurrentState();
+    }
+  }
+
+  private List<SpecState> statesOf(StateVec found, SpecState from) {
+    List<SpecState> states = new ArrayList<>(found.size());
+    for (int i = 0; i < found.size(); i++) {
+      if (from != null && countsLevels) setPredecessor(found.elementAt(i), from.tlc);
+      states.add(new SpecState(this, found.elementAt(i), from));
+    }
+    return states;
+  }
+
+  private static TLCState tlcOf(SpecState state) {
+    return state == null ? TLCState.Empty : state.tlc;
+  }
+
+  /** The return type of this method differs between the builds of TLC, so it cannot be called directly. */
+  private static void setPredecessor(TLCState state, TLCState predecessor) {
+    try {
+      TLCState.class.getMethod("setPredecessor", TLCState.class).invoke(state, predecessor);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException("TLC cannot count the levels of states", error);
+    }
+  }
+
+  private Action action(String name) {
+    Action action = actions.get(name);
+    if (action == null) {
+      OpDefNode definition = definitionOf(name);
+      actions.put(name, (action = new Action(definition.getBody(), Context.Empty, definition)));
+    }
+    return action;
+  }
+
+  private static OpDefNode definitionOf(String name) {
+    return loadedTool().getSpecProcessor().getRootModule().getOpDef(name);
+  }
+
+  private static Tool loadedTool() {
+    return (Tool) TLCGlobals.mainChecker.tool;
+  }
+
+  private static UniqueString[] intern(List<String> names) {
+    UniqueString[] interned = new UniqueString[names.size()];
+    for (int i = 0; i < interned.length; i++) interned[i] = UniqueString.uniqueStringOf(names.get(i));
+    return interned;
+  }
+}

@@ -1,0 +1,76 @@
+package conformance.internals;
+
+import java.util.ArrayList;
+import java.util.List;
+import tlc2.tool.TLCState;
+import tlc2.util.FP64;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** A state of the spec, with what the step that led to it has recorded. Threads must not share an unread state. */
+public final class SpecState {
+  final TLCState tlc;
+  private final Spec spec;
+  /** A state that probably has many of the same values. Null once the values have been read. */
+  private SpecState similar;
+  private Value[] values;
+  private long[] fingerprints;
+
+  SpecState(Spec spec, TLCState tlc, SpecState similar) {
+    this.spec = spec;
+    this.tlc = tlc;
+    this.similar = similar;
+  }
+
+  /** Returns the values of the variables. Throws a Failure if one is missing, or is no valid value of a state. */
+  public Value[] values() {
+    if (values == null) read();
+    return values;
+  }
+
+  public long[] fingerprints() {
+    if (values == null) read();
+    return fingerprints;
+  }
+
+  /** Returns the length of the behaviour up to this state, if the spec counts levels. */
+  public int level() {
+    return spec.countsLevels ? tlc.getLevel() : 0;
+  }
+
+  /** Returns the value that the step has assigned to Conf_label, or null. */
+  public Value label() {
+    return (Value) tlc.lookup(spec.label);
+  }
+
+  /** Returns the branches that the step has taken. */
+  public List<Integer> branches() {
+    List<Integer> branches = new ArrayList<>(spec.marks.length);
+    for (UniqueString mark : spec.marks) {
+      IntValue branch = (IntValue) tlc.lookup(mark);
+      if (branch != null && branch.val > 0) branches.add(branch.val);
+    }
+    return branches;
+  }
+
+  /** Computing a fingerprint also normalizes the value, which TLC relies on in the next step. */
+  private void read() {
+    Value[] found = new Value[spec.variables.length];
+    fingerprints = new long[found.length];
+    try {
+      for (int i = 0; i < found.length; i++) {
+        found[i] = (Value) tlc.lookup(spec.variables[i]);
+        if (found[i] == null)
+          throw new IllegalStateException(
+              "The state is not completely specified: the variable " + spec.variables[i] + " is not assigned");
+        boolean isSame = similar != null && similar.values()[i] == found[i];
+        fingerprints[i] = isSame ? similar.fingerprints[i] : found[i].fingerPrint(FP64.New());
+      }
+    } catch (RuntimeException | StackOverflowError error) {
+      throw Failure.of(error);
+    }
+    values = found;
+    similar = null;
+  }
+}

@@ -1,0 +1,45 @@
+package conformance;
+
+import conformance.internals.Cells;
+import conformance.internals.Choices;
+import conformance.internals.Failure;
+import conformance.internals.Spec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The loaded spec, and what the client knows about it from static analysis (module.ts). All requests share it. */
+final class Model {
+  final Spec spec;
+  /** Whether a step depends only on the state, so that it may be cached. */
+  final boolean isPure;
+  final List<Property> properties = new ArrayList<>();
+  /** For each disjunct of Next that the module defines, the number of its action. */
+  final int[] actions;
+  final Choices choices = new Choices();
+  /** Whether the spec has expressions that may make open choices. */
+  final boolean mayChoose;
+  private StateSpace space;
+
+  Model(Input in) {
+    spec = new Spec(in.number(), in.flag(), in.words(), in.words());
+    isPure = in.flag();
+    for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
+    actions = in.numbers();
+    mayChoose = in.flag();
+    if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
+  }
+
+  synchronized StateSpace space() {
+    if (space == null) space = new StateSpace(this);
+    return space;
+  }
+
+  /** Returns the fields of an `EvaluationFailure` (runModule.ts). */
+  Map<String, Object> describe(Failure failure) {
+    // The disjuncts are instrumented copies, so only the spec's own Next tells where their errors are.
+    Failure located = actions.length == 0 ? failure : spec.repeatWith("Conf_SpecNext", failure);
+    return Json.object(
+        "message", located.description(), "locations", spec.locationsOf(located), "values", located.stateTexts());
+  }
+}

@@ -1,0 +1,121 @@
+package conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conformance.internals.Failure;
+import conformance.internals.Spec;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import util.FileUtil;
+
+/** Reads requests from stdin and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
+public final class Server {
+  private final String mark;
+  private final Map<Integer, Request> pending = new ConcurrentHashMap<>();
+  private Model model;
+
+  public Server(String mark) {
+    this.mark = mark;
+  }
+
+  public void run() throws IOException, InterruptedException {
+    BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8), 1 << 16);
+    ExecutorService workers = null;
+    boolean hasClient = false;
+    reply(0, "ready", true);
+    try {
+      while (true) {
+        String line = lines.readLine();
+        if (line == null && hasClient) exitWithoutClient();
+        if (line == null) break;
+        Input in = new Input(line);
+        int id = in.number();
+        String method = in.word();
+        if (method.equals("close")) break;
+        if (method.equals("attach")) hasClient = true;
+        else if (method.equals("cancel")) cancel(id);
+        else if (method.equals("load")) {
+          workers = Executors.newFixedThreadPool(in.number());
+          model = new Model(in);
+        } else {
+          Request request = new Request(this, id, method, in);
+          pending.put(id, request);
+          workers.execute(request);
+        }
+      }
+    } finally {
+      if (workers != null) {
+        workers.shutdown();
+        workers.awaitTermination(Long.MAX_VALUE, TimeUnit.SECONDS);
+      }
+      Spec.finish();
+    }
+  }
+
+  /** The methods of the service. Each returns its answer. */
+  private Object dispatch(Request request) throws InterruptedException {
+    switch (request.method) {
+      case "search":
+        return new Batch(model, request).search();
+      case "steps":
+        return new Steps(new Batch(model, request)).answer(request.in);
+      case "walk":
+      case "follow":
+        return new BehaviourWriter(model.space(), request.in).answer(request);
+      default:
+        throw new IllegalArgumentException("unknown method " + request.method);
+    }
+  }
+
+  /** Ends every request with an answer or an error. */
+  void answer(Request request) {
+    try {
+      Request.checkCancelled();
+      reply(request.id, "answer", dispatch(request));
+    } catch (Request.Cancelled cancelled) {
+      reply(request.id, "error", Json.object("cause", "cancelled"));
+    } catch (InterruptedException | RuntimeException | Error error) {
+      reply(request.id, "error", describe(error));
+    } finally {
+      pending.remove(request.id);
+    }
+  }
+
+  private Map<String, Object> describe(Throwable error) {
+    try {
+      if (Failure.isOutOfMemory(error)) return Json.object("cause", "memory");
+      if (error instanceof Failure || Failure.isFromTlc(error))
+        return Json.object("cause", "evaluation", "failure", model.describe(Failure.of(error)));
+    } catch (OutOfMemoryError full) {
+      return Json.object("cause", "memory");
+    }
+    error.printStackTrace();
+    return Json.object("cause", "bug", "message", error.toString());
+  }
+
+  private void cancel(int id) {
+    Request request = pending.get(id);
+    if (request != null) request.isCancelled = true;
+  }
+
+  /** One call writes the whole line, so that it cannot be mixed with what the spec prints. */
+  void reply(int id, String kind, Object value) {
+    byte[] line = (mark + ":" + id + " " + kind + " " + Json.text(value) + "\n").getBytes(UTF_8);
+    System.out.write(line, 0, line.length);
+    System.out.flush();
+  }
+
+  /** The client was killed, so nobody else can end an evaluation or remove the JVM's directory. */
+  private static void exitWithoutClient() {
+    String scratch = System.getProperty("tlaconformance.scratch");
+    if (scratch != null) FileUtil.deleteDir(new File(scratch), true);
+    Runtime.getRuntime().halt(1);
+  }
+}

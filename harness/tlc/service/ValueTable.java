@@ -1,0 +1,55 @@
+package conformance;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+
+/**
+ * The values of an answer, which values.ts reads. States share most of their values, so each distinct value is written
+ * once, and referred to by its index.
+ */
+final class ValueTable {
+  final List<Object> entries = new ArrayList<>();
+  private final Map<Object, Integer> indexByEntry = new HashMap<>();
+  private final Map<Value, Integer> indexByIdentity = new IdentityHashMap<>();
+
+  List<Integer> indexes(Value[] values) {
+    List<Integer> indexes = new ArrayList<>(values.length + 1);
+    for (Value value : values) indexes.add(index(value));
+    return indexes;
+  }
+
+  Integer index(Value value) {
+    Integer index = indexByIdentity.get(value);
+    if (index != null) return index;
+    Object entry = entry(value);
+    index = indexByEntry.putIfAbsent(entry, entries.size());
+    if (index == null) {
+      index = entries.size();
+      entries.add(entry);
+    }
+    indexByIdentity.put(value, index);
+    return index;
+  }
+
+  private Object entry(Value value) {
+    if (value instanceof IntValue) return ((IntValue) value).val;
+    if (value instanceof BoolValue) return ((BoolValue) value).val;
+    if (value instanceof StringValue) return ((StringValue) value).val.toString();
+    if (value instanceof TupleValue) return List.of("seq", indexes(((TupleValue) value).elems));
+    if (value instanceof Enumerable) return List.of("set", indexes(((SetEnumValue) value.toSetEnum()).elems.toArray()));
+    FcnRcdValue function = (FcnRcdValue) value.toFcnRcd();
+    if (function == null) return List.of("model", value.toString());
+    return List.of("function", indexes(function.getDomainAsValues()), indexes(function.values));
+  }
+}

@@ -1,7 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
-import type { Dialogue } from "./dialogue.ts";
 import { distributedArguments, type ServerEndpoint } from "./distributed/distributedArguments.ts";
 import type { ToolMessage } from "./messages.ts";
 import type { Toolchain } from "./toolchain.ts";
@@ -67,6 +66,16 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress"> {
    * module's directory.
    */
   readonly workingDirectory?: string;
+}
+
+/** The client of a TLC run that answers requests on its standard input. */
+export interface Dialogue {
+  /** The file that replaces the client in command.txt. */
+  readonly inputFile: string;
+  /** Called when TLC has been started, with the function that writes to its standard input. */
+  readonly onStart: (write: (text: string) => void) => void;
+  /** Receives each reply, after all earlier output has been handled. Returns whether to save it in tlc.out. */
+  readonly onReply: (line: string) => boolean;
 }
 
 /** The directory to which TLC writes a checkpoint once a minute. */

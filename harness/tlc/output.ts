@@ -3,7 +3,7 @@ import path from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Child, ChildExit } from "./supervise.ts";
-import { separateReplies } from "./dialogue.ts";
+import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
 import {
   CODE,

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { bool, int, printValue } from "../../spec/value.ts";
+import { bool, int, canonicalText } from "../../spec/value.ts";
 import { createTestSession, loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
 import { NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
 import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
@@ -12,7 +12,7 @@ import type { TraceSession } from "./traceEvaluator.ts";
 const header = { format: "tla-trace", version: 1, spec: "Gate" } as const;
 const step = (action: string, args = {}) => ({ line: 1, event: { seq: 1, action, args } });
 const show = ({ occurrence, args, state, violated }: SpecStep) =>
-  `${occurrence?.name ?? ""}(${args.map((value) => printValue(value)).join()}) ${printValue(state[0] ?? int(-1))} ${violated ?? "allowed"}`;
+  `${occurrence?.name ?? ""}(${args.map((value) => canonicalText(value)).join()}) ${canonicalText(state[0] ?? int(-1))} ${violated ?? "allowed"}`;
 const ZERO = [int(0), bool(false)];
 
 type Ask = (

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { separateReplies } from "./dialogue.ts";
+import { separateReplies } from "./replies.ts";
 import { PRINT_MARK } from "./outputCache.ts";
 
 const OUTPUT = Buffer.from(`é\n${PRINT_MARK}:1 a\nno break${PRINT_MARK}:2 b\nlast\n${PRINT_MARK}:3 cut`);

@@ -1,15 +1,5 @@
 import { PRINT_MARK } from "./outputCache.ts";
 
-/** The client of a TLC run that answers requests on its standard input. */
-export interface Dialogue {
-  /** The file that replaces the client in command.txt. */
-  readonly inputFile: string;
-  /** Called when TLC has been started, with the function that writes to its standard input. */
-  readonly onStart: (write: (text: string) => void) => void;
-  /** Receives each reply, after all earlier output has been handled. Returns whether to save it in tlc.out. */
-  readonly onReply: (line: string) => boolean;
-}
-
 const REPLY_MARK = Buffer.from(`${PRINT_MARK}:`);
 const LINE_FEED = 0x0a;
 

@@ -11,8 +11,8 @@ import { findInstances } from "../graph/instances.ts";
 import { problemsOfStop } from "../graph/tlcStage.ts";
 import { stateAt, type Behaviour, type RequestedStep } from "./behaviour.ts";
 import { readBehaviour, type EncodedBehaviour } from "./readBehaviour.ts";
-import { createSimulationModel, type SimulationModel } from "./simulationModel.ts";
-import { createSimulationModule } from "./simulationModule.ts";
+import { createNumberedModel, type NumberedModel } from "../model/numberedModel.ts";
+import { createModelModule } from "../model/modelModule.ts";
 
 /** Thrown if TLC cannot generate a behaviour. */
 export class GeneratorError extends Error {
@@ -53,7 +53,7 @@ export interface FollowRequest extends Detail {
 
 /** Computes behaviours of a model with TLC's evaluator. Requests run concurrently. */
 export interface BehaviourGenerator {
-  readonly model: SimulationModel;
+  readonly model: NumberedModel;
   readonly walk: (request: WalkRequest) => Promise<Behaviour>;
   readonly follow: (request: FollowRequest) => Promise<Behaviour>;
 }
@@ -72,8 +72,8 @@ export const withGenerator = async <R>(
 ): Promise<Result<R>> => {
   const instances = await findInstances(spec, session);
   if (!instances.ok) return instances;
-  const model = createSimulationModel(spec, instances.value);
-  const module = { ...createSimulationModule(model, session), isLongRun };
+  const model = createNumberedModel(spec, instances.value);
+  const module = { ...createModelModule(model, session), isLongRun };
   const runDir = path.join(session.runDir, "simulate");
   return withEvaluator(module, spec, { ...session, runDir }, async (evaluator) => {
     const stop = await evaluator.load();
@@ -89,7 +89,7 @@ export const withGenerator = async <R>(
 
 /** Encodes the requests for the constructors of BehaviourWriter, SwarmWalk and PathFollower. */
 const createGenerator = (
-  model: SimulationModel,
+  model: NumberedModel,
   evaluator: Evaluator,
   { seed, runDir }: Pick<GeneratorSession, "seed" | "runDir">,
 ): BehaviourGenerator => {

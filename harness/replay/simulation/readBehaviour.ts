@@ -3,7 +3,7 @@ import { createValueReader, itemAt, type EncodedValue } from "../../evaluator/va
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
 import type { SpecState } from "../driver.ts";
 import type { Behaviour, BehaviourEnd, BehaviourState, Step, Transition } from "./behaviour.ts";
-import type { SimulationModel } from "./simulationModel.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
 
 /** The JSON that BehaviourWriter.java writes. Values are referred to by their index in `values`. */
 export interface EncodedBehaviour {
@@ -52,7 +52,7 @@ class LazyState implements BehaviourState {
 }
 
 /** Decodes an answer to `walk` or `follow`. */
-export const readBehaviour = (response: EncodedBehaviour, model: SimulationModel): Behaviour => {
+export const readBehaviour = (response: EncodedBehaviour, model: NumberedModel): Behaviour => {
   const { spec, variables, invariants } = model;
   const valueAt = createValueReader(response.values);
   const readStep = memoize(

@@ -7,12 +7,12 @@ import { stateAt, type Behaviour, type Step } from "./behaviour.ts";
 import { behaviourPath } from "./behaviourGraph.ts";
 import type { BehaviourGenerator } from "./generator.ts";
 import { parseValues, type PathFile, type SavedPath } from "./pathFile.ts";
-import type { SimulationModel } from "./simulationModel.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
 
 /** A saved path as a behaviour of the current spec. */
 export interface ResolvedPath {
   readonly saved: PathFile;
-  readonly model: SimulationModel;
+  readonly model: NumberedModel;
   readonly behaviour: Behaviour;
   readonly graph: StateGraph;
   readonly path: TestPath;
@@ -53,7 +53,7 @@ const stepText = ({ action, args }: SavedStep): string =>
   actionText({ action, args: Object.fromEntries(parseValues(args)) });
 
 /** Returns the disjunct that has the action and parameters of a step. Internal choices may be omitted. */
-const findDisjunct = ({ action, args = {} }: SavedStep, { disjuncts }: SimulationModel): number =>
+const findDisjunct = ({ action, args = {} }: SavedStep, { disjuncts }: NumberedModel): number =>
   disjuncts.findIndex(
     ({ label, parameters }) =>
       label.action === action &&
@@ -61,10 +61,10 @@ const findDisjunct = ({ action, args = {} }: SavedStep, { disjuncts }: Simulatio
       parameters.every((name) => name in args || label.own?.includes(name)),
   );
 
-const findUnknownStep = ({ steps, disabled }: SavedPath, model: SimulationModel): SavedStep | undefined =>
+const findUnknownStep = ({ steps, disabled }: SavedPath, model: NumberedModel): SavedStep | undefined =>
   steps.concat(disabled ?? []).find((step) => findDisjunct(step, model) < 0);
 
-const toStep = (step: SavedStep, model: SimulationModel): Step | undefined => {
+const toStep = (step: SavedStep, model: NumberedModel): Step | undefined => {
   const [disjunct, args] = [findDisjunct(step, model), parseValues(step.args)];
   const values = model.disjuncts[disjunct]?.parameters.flatMap((name) => args.get(name) ?? []);
   return values && model.createStep(disjunct, values);
@@ -74,7 +74,7 @@ const toStep = (step: SavedStep, model: SimulationModel): Step | undefined => {
 const isStillViolated = (
   { initial, violates = "" }: SavedPath,
   behaviour: Behaviour,
-  { spec }: SimulationModel,
+  { spec }: NumberedModel,
 ): boolean => {
   const { violated, outgoing } = stateAt(behaviour);
   const hasSameStart = [...parseValues(initial)].every(([name, value]) =>

@@ -1,6 +1,6 @@
 import { branchLabels } from "../../check/module/analysis/coveragePlan.ts";
 import { statesOf, type Behaviour, type BehaviourEnd } from "./behaviour.ts";
-import type { SimulationModel } from "./simulationModel.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
 
 /** Counters by name. */
 export type Counts = Record<string, number>;
@@ -68,7 +68,7 @@ const SHORT_LENGTH = 50;
 
 /** Creates an accumulator, whose memory does not grow with the number of behaviours. */
 export const createTally = (
-  { spec, actions, labels, coverage, invariants }: SimulationModel,
+  { spec, actions, labels, coverage, invariants }: NumberedModel,
   depth: number,
 ) => {
   const counts: Tally["counts"] = {

@@ -13,7 +13,7 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * The states and transitions of a model (simulationModule.ts), evaluated on demand for one disjunct of Next at a time.
+ * The states and transitions of a model (modelModule.ts), evaluated on demand for one disjunct of Next at a time.
  * Threads share this object, but not its states.
  */
 final class StateSpace {

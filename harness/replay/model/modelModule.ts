@@ -4,11 +4,11 @@ import { stateRestriction } from "../../spec/behaviour.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
 import { conjunction } from "../../spec/writeModule.ts";
-import type { SimulationModel } from "./simulationModel.ts";
+import type { NumberedModel } from "./numberedModel.ts";
 
 /** Returns a module with one action for each disjunct of Next. A step records its arguments and branches. */
-export const createSimulationModule = (
-  { spec, disjuncts, actions, invariants, coverage }: SimulationModel,
+export const createModelModule = (
+  { spec, disjuncts, actions, invariants, coverage }: NumberedModel,
   { seed, jobs }: { readonly seed: number; readonly jobs: number },
 ): EvaluatorModule => {
   const { constraints, actionConstraints } = spec.cfg;

@@ -1,0 +1,67 @@
+import { planCoverage } from "../../check/module/analysis/coveragePlan.ts";
+import { createNumbering, groupItems } from "../../collections.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
+import { leafOccurrences } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { TlaValue } from "../../spec/value.ts";
+import type { ActionInstance } from "../graph/instances.ts";
+import { actionText, createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
+import type { Step } from "../simulation/behaviour.ts";
+
+/** The parts of a model, numbered as the evaluator refers to them. */
+export type NumberedModel = ReturnType<typeof createNumberedModel>;
+
+export const createNumberedModel = (spec: LoadedSpec, instances: readonly ActionInstance[]) => {
+  const disjuncts = groupItems(instances, ({ unfolded }) => unfolded).map(([{ unfolded, label }]) => ({
+    occurrence: unfolded,
+    label,
+    parameters: unfolded.args.map(({ parameter }) => parameter),
+  }));
+  const labels = createNumbering<GraphLabel>(({ text }) => text);
+  const constantSteps = new Map<string, Step>();
+  for (const { label } of instances) {
+    const step = { key: label.text, label: labels.number(label) - 1, named: label, requested: label };
+    if (label.chosen === undefined) constantSteps.set(step.key, step);
+  }
+
+  /** Creates a step of a disjunct from the values of its parameters. */
+  const createStep = (disjunct: number, values: readonly TlaValue[]): Step => {
+    const { label, parameters } = disjuncts[disjunct] ?? unknownDisjunct(disjunct);
+    const { action, chosen = [], own = [] } = label;
+    const bindings = zipNames(parameters, values);
+    const argsWithout = (names: readonly string[]): GraphLabel["args"] =>
+      Object.fromEntries(bindings.filter(([name]) => !names.includes(name)));
+    const [constantArgs, namedArgs] = [argsWithout([...chosen, ...own]), argsWithout(own)];
+    const key = actionText({ action, args: namedArgs });
+    // An implementation cannot tell whether the spec took the arguments from the state or from constants.
+    const constantStep = constantSteps.get(key);
+    const named = constantStep?.named ?? createLabel(action, { ...constantArgs, ...namedArgs }, chosen);
+    return {
+      key,
+      label: constantStep?.label ?? labels.number(createLabel(action, constantArgs, chosen, own)) - 1,
+      named,
+      requested: own.length === 0 ? named : createLabel(action, argsWithout([]), chosen, own),
+    };
+  };
+  return {
+    spec,
+    disjuncts,
+    labels: labels.items,
+    constantSteps: [...constantSteps.values()],
+    createStep,
+    actions: [...new Set(leafOccurrences(spec).map(({ name }) => name))],
+    variables: spec.model.variables.map(({ name }) => name),
+    // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
+    invariants: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
+      ({ kind }) => kind === "state",
+    ),
+    coverage: planCoverage({
+      ...spec,
+      shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) },
+    }),
+  };
+};
+
+const unknownDisjunct = (disjunct: number): never => {
+  throw new Error(`the model has no disjunct ${disjunct}`);
+};

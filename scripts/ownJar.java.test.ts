@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseClassFile } from "../harness/tlc/patches/classFile.ts";
-import { readZip } from "../harness/tlc/zipDirectory.ts";
+import { readZip } from "../harness/tlc/zip.ts";
 import { compileOwnClasses, findCompileTarget, OWN_JAR } from "./ownJar.ts";
 
 const tlcJar = await findCompileTarget();

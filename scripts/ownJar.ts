@@ -3,9 +3,9 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
-import { zipSync } from "fflate/browser";
 import { MAVEN_RELEASE } from "../harness/tlc/install/releases.ts";
 import { withScratch } from "../harness/tlc/shutdown.ts";
+import { writeZip } from "../harness/tlc/zip.ts";
 import { findDefaultJar } from "./defaultJar.ts";
 
 // Rebuilds own.jar from the Java sources in harness/tlc. Run it with `npm run jar`.
@@ -44,6 +44,5 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
   const tlcJar = await findCompileTarget();
   if (tlcJar === null)
     throw new Error("rebuilding own.jar requires JDK 17, and TLC 2.18 from Maven as the default build");
-  const classes = Object.fromEntries(await compileOwnClasses(tlcJar));
-  await writeFile(OWN_JAR, zipSync(classes, { level: 9, mtime: new Date(2000, 0) }));
+  await writeFile(OWN_JAR, writeZip(await compileOwnClasses(tlcJar), 9));
 }

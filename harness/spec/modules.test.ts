@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { FILE_ENCODINGS } from "../../traces/fixtures/fileEncodings.ts";
-import { writeZip } from "../tlc/writeZip.ts";
+import { writeZip } from "../tlc/zip.ts";
 import { readCfg } from "./loadSpec.ts";
 import { createModuleDirectory, readModules, writeModules, type SpecModules } from "./modules.ts";
 import { mapToUserFiles } from "./loadModel.ts";

@@ -11,7 +11,7 @@ import { moduleCode } from "../tlc/comments.ts";
 import type { SourceRange } from "../tlc/messages.ts";
 import { normalizeText } from "../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../tlc/jar.ts";
-import { readZip } from "../tlc/zipDirectory.ts";
+import { readZip } from "../tlc/zip.ts";
 import { DEFINITIONS_MODULE, definitionsModuleText, type ConfigDefinitions } from "./configDefinitions.ts";
 
 /**

@@ -4,7 +4,7 @@ import { makeDirectory, cacheDirectory, type Environment } from "../files.ts";
 import { findToolchain, type Toolchain, type ToolchainRequest } from "./toolchain.ts";
 import { jarFiles, type Jar } from "./jar.ts";
 import { formatIssues, probeUnpatched } from "./probe.ts";
-import { zipEntries } from "./zipDirectory.ts";
+import { zipEntries } from "./zip.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { errorToString } from "../text.ts";
 
@@ -94,7 +94,7 @@ const REQUIRED_FEATURE = "XML export";
 /** Reports which optional features a jar has. Exported for tests. */
 export const checkFeatures = async (jar: Jar): Promise<DoctorCheck> => {
   const listings = await Promise.all(jarFiles(jar).map((file) => zipEntries(file.path)));
-  const entries = new Set(listings.flatMap((listing) => [...(listing?.keys() ?? [])]));
+  const entries = new Set(listings.flatMap((listing) => [...(listing ?? [])]));
   const features = Object.entries(FEATURES);
   const present = features.filter(([, entry]) => entries.has(entry)).map(([name]) => name);
   const absent = features.filter(([, entry]) => !entries.has(entry)).map(([name]) => name);

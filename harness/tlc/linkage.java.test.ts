@@ -5,8 +5,7 @@ import { openJarAt } from "./jar.ts";
 import { withScratch } from "./shutdown.ts";
 import { findSupportJar } from "./supportJar.ts";
 import { findToolchain } from "./toolchain.ts";
-import { writeZip } from "./writeZip.ts";
-import { readZip } from "./zipDirectory.ts";
+import { readZip, writeZip } from "./zip.ts";
 
 const toolchain = await findToolchain({ env: process.env });
 

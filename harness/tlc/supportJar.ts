@@ -12,7 +12,7 @@ import { applyPatches, PATCHES } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
 import { REMOVE_OPTIONS } from "./shutdown.ts";
-import { readZip, zipEntries } from "./zipDirectory.ts";
+import { readZip, writeZip, zipEntries } from "./zip.ts";
 
 /**
  * The jar that precedes TLC on the class path. It is built for each build of TLC, and contains this tool's
@@ -75,7 +75,7 @@ const buildSupportJar = async (jar: Jar) => {
   const modules: string[] = [];
   // As on the class path, the first jar takes precedence.
   for (const { path: file } of jarFiles(jar).toReversed()) {
-    for (const name of (await zipEntries(file))?.keys() ?? [])
+    for (const name of (await zipEntries(file)) ?? [])
       modules.push(...(JAR_MODULE_PATH.exec(name)?.slice(1) ?? []));
     const entries = await readZip(file, {
       filter: (name) => TLC_PACKAGES.test(name) && name.endsWith(".class"),
@@ -89,7 +89,6 @@ const buildSupportJar = async (jar: Jar) => {
   const ownClasses = [...entries.values()].filter(isClassFile).map(parseClassFile);
   for (const { name, bytes } of classes) entries.set(`${name}.class`, bytes);
   entries.set(STATEFUL_CLASSES_ENTRY, Buffer.from(listStatefulClasses(originals.values())));
-  const { writeZip } = await import("./writeZip.ts");
   return {
     bytes: writeZip(entries),
     patchedIssues: issues,

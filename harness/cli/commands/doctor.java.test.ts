@@ -6,8 +6,7 @@ import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { serve } from "../../tlc/fixtures/server.ts";
-import { writeZip } from "../../tlc/writeZip.ts";
-import { readZip } from "../../tlc/zipDirectory.ts";
+import { readZip, writeZip } from "../../tlc/zip.ts";
 
 const installedJar = toolchain.ok ? toolchain.value.jar.path : "";
 

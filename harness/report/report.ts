@@ -16,7 +16,10 @@ import type { DoctorCheck } from "../tlc/doctor.ts";
 import type { Verdict } from "../verdict.ts";
 
 /** The result of a command. It is printed by `--json`, and every other report format is derived from it. */
-export type Report = BaseReport &
+export type Report = ResultReport | (BaseReport & FailedReport);
+
+/** The report of a command that has run. Its tag is `command`. */
+type ResultReport = BaseReport &
   (
     | CheckReport
     | MultiSpecReport
@@ -35,7 +38,6 @@ export type Report = BaseReport &
     | CoverageFilesReport
     | DriftReport
     | ReportWithoutVerdict
-    | FailedReport
   );
 
 /** The fields that any report may have. */
@@ -206,9 +208,14 @@ type ReportWithoutVerdict =
       readonly notes: readonly string[];
     };
 
+/** Returns whether a command has run. The report of one that could not start has neither a verdict nor a duration. */
+export const hasResults = (report: Report): report is ResultReport =>
+  report.verdict !== null || report.durationMs !== undefined;
+
 /** Returns the trace validation reports contained in a report. */
 export const checkReportsIn = (report: Report): readonly CheckReport[] => {
-  if ("targets" in report) return report.targets.flatMap(({ check }) => check ?? []);
-  if ("checks" in report && Array.isArray(report.checks)) return report.checks as readonly CheckReport[];
-  return report.command === "check" && "traces" in report ? [report] : [];
+  if (!hasResults(report)) return [];
+  if (report.command === "run") return report.targets.flatMap(({ check }) => check ?? []);
+  if (report.command !== "check") return [];
+  return "checks" in report ? report.checks : [report];
 };

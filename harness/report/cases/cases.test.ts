@@ -101,7 +101,14 @@ describe("CI reports", () => {
   it("never reports a failure as a pass, for any command", () => {
     const verdictsOf = (json: object) => toCases(json as Report).cases.map(({ verdict }) => verdict);
     expect(
-      verdictsOf({ command: "replay", verdict: "diverges", path: "Inc", steps: [], durationMs: 1 }),
+      verdictsOf({
+        command: "replay",
+        verdict: "diverges",
+        path: "Inc",
+        failures: [],
+        warnings: [],
+        durationMs: 1,
+      }),
     ).toEqual(["diverges"]);
     expect(verdictsOf({ command: "run", verdict: "diverges", targets: [], durationMs: 1 })).toEqual([
       "diverges",

@@ -7,7 +7,7 @@ import { type Case, type Cases, makeNamesUnique } from "./case.ts";
 import { groupByCause, buildExplainCommand, formatTimeline, formatTrace } from "../checkText.ts";
 import { formatCounterexample } from "../modelText.ts";
 import { formatReplayFailure } from "../replayText.ts";
-import type { ProjectReport, Report, SelfTestReport } from "../report.ts";
+import { hasResults, type ProjectReport, type Report, type SelfTestReport } from "../report.ts";
 
 /**
  * Converts a report to a list of cases. A result that has no cases of its own (a single test path, a random
@@ -35,12 +35,21 @@ export const toCases = (report: Report): Cases => {
 };
 
 const extractCases = (report: Report): readonly Case[] => {
-  if ("targets" in report) return report.targets.flatMap(toProjectCases);
-  if ("models" in report) return report.models.map((model) => toModelCase("models", model));
-  if (report.command === "check" && "checks" in report)
-    return report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check));
-  if (report.command === "replay" && "failures" in report) return toReplayCases("replay", report);
-  return report.command === "check" && "traces" in report ? toTraceCases("traces", report) : [];
+  if (!hasResults(report)) return [];
+  switch (report.command) {
+    case "run":
+      return report.targets.flatMap(toProjectCases);
+    case "model":
+      return report.models.map((model) => toModelCase("models", model));
+    case "replay":
+      return toReplayCases("replay", report);
+    case "check":
+      return "checks" in report
+        ? report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check))
+        : toTraceCases("traces", report);
+    default:
+      return [];
+  }
 };
 
 /** Makes names unique within each suite, because several kinds of failure may occur at the same step. */

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createLineSplitter } from "./output.ts";
 import { createMessageParser, readMessages, type ToolMessage } from "./messages.ts";
 
 const start = (code: number, severity = 0): string => `@!@!@STARTMSG ${code}:${severity} @!@!@`;
@@ -113,36 +112,6 @@ describe("message parser", () => {
         expect(text.split("\n").filter((line) => line !== "")).toEqual(
           lines.filter((line) => line.startsWith("garbage")),
         );
-      }),
-    );
-  });
-});
-
-describe("line splitter", () => {
-  const split = (chunks: readonly Buffer[]): readonly string[] => {
-    const splitter = createLineSplitter();
-    return [...chunks.flatMap(splitter.push), ...splitter.end()];
-  };
-
-  it("accepts CRLF and LF", () => {
-    expect(split([Buffer.from("a\r\nb\nc")])).toEqual(["a", "b", "c"]);
-  });
-
-  it("returns the same lines however the bytes are split, even inside characters", () => {
-    const lines = fc.array(
-      fc.string({ unit: "grapheme" }).filter((line) => !/[\n\r]/.test(line)),
-      { minLength: 1 },
-    );
-    fc.assert(
-      fc.property(lines, fc.array(fc.nat({ max: 200 })), (inputLines, cuts) => {
-        const bytes = Buffer.from(inputLines.map((line) => `${line}\n`).join(""));
-        const offsets = [
-          0,
-          ...cuts.map((cut) => Math.min(cut, bytes.length)).sort((a, b) => a - b),
-          bytes.length,
-        ];
-        const chunks = offsets.slice(1).map((endOffset, index) => bytes.subarray(offsets[index], endOffset));
-        expect(split(chunks)).toEqual(inputLines);
       }),
     );
   });

@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, openSync } from "node:fs";
 import path from "node:path";
-import { StringDecoder } from "node:string_decoder";
 import { setTimeout as wait } from "node:timers/promises";
+import { createLineSplitter, lineText } from "../../traces/files/textEncoding.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
@@ -53,12 +53,12 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
     for (const value of values) job.onUserLine?.(value);
   };
   const readStdout = async (): Promise<void> => {
-    for await (const chunk of (job.dialogue ? separateReplies : coalesceChunks)(child.stdout)) {
+    for await (const chunk of job.dialogue ? separateReplies(child.stdout) : coalesceChunks(child.stdout)) {
       if (typeof chunk === "string") {
         if (job.dialogue?.onReply(chunk) === true) appendFileSync(outFile, `${chunk}\n`);
         continue;
       }
-      if (keepPrints) appendFileSync(outFile, chunk);
+      if (keepPrints && chunk.length > 0) appendFileSync(outFile, chunk);
       emitValues(router.push(chunk));
     }
     emitValues(router.end());
@@ -123,7 +123,7 @@ const SANY_LIMIT = 1024 * 1024;
  * `-userFile` option is not used, because its buffer is lost if TLC is killed. See README.md.
  */
 export const createOutputRouter = (onMessage?: (message: ToolMessage) => void) => {
-  const splitter = createLineSplitter();
+  const splitter = createLineSplitter(Infinity);
   const parser = createMessageParser();
   const store = createMessageStore();
   const prints = createPrintAssembler();
@@ -141,42 +141,18 @@ export const createOutputRouter = (onMessage?: (message: ToolMessage) => void) =
     if (sanyText.length < SANY_LIMIT) sanyText += `${item}\n`;
     return [];
   };
-  const push = (chunk: Buffer): readonly string[] => splitter.push(chunk).flatMap(parser.push).flatMap(route);
+  const push = (chunk: Buffer): readonly string[] =>
+    splitter.push(chunk).map(lineText).flatMap(parser.push).flatMap(route);
   /**
    * Flushes the remaining output. An unterminated last line may be a truncated value, so it does not count as
    * output of the spec.
    */
   const end = (): readonly string[] =>
-    [...splitter.end().flatMap(parser.push), ...parser.end()]
+    [...splitter.end().map(lineText).flatMap(parser.push), ...parser.end()]
       .filter((item) => typeof item !== "string" || !sanyDone)
       .flatMap(route);
   return { push, end, messages: store.all, sanyText: () => sanyText };
 };
-
-/**
- * Creates a splitter that turns chunks of bytes into lines without their terminators (LF or CRLF). `end`
- * returns the unterminated last line. A multi-byte character may span two chunks.
- */
-export const createLineSplitter = () => {
-  const decoder = new StringDecoder("utf8");
-  let partialLine: string[] = [];
-  const push = (chunk: Buffer): readonly string[] => {
-    const [first = "", ...laterLines] = decoder.write(chunk).split("\n");
-    partialLine.push(first);
-    const last = laterLines.pop();
-    if (last === undefined) return [];
-    const lines = [partialLine.join(""), ...laterLines].map(stripCarriageReturn);
-    partialLine = [last];
-    return lines;
-  };
-  const end = (): readonly string[] => {
-    const line = partialLine.join("") + decoder.end();
-    return line === "" ? [] : [stripCarriageReturn(line)];
-  };
-  return { push, end };
-};
-
-const stripCarriageReturn = (line: string): string => (line.endsWith("\r") ? line.slice(0, -1) : line);
 
 /**
  * Creates a store for the messages of a run that retains only the latest progress line and coverage report,

@@ -1,33 +1,26 @@
+import { splitLines } from "../../traces/files/textEncoding.ts";
 import { PRINT_MARK } from "./outputCache.ts";
 
 const REPLY_MARK = Buffer.from(`${PRINT_MARK}:`);
-const LINE_FEED = 0x0a;
+const NEWLINE = Buffer.from("\n");
 
 /**
  * Splits TLC's output into replies, which become strings, and everything else. A reply extends from the mark to the
  * end of the line. One without its line break was cut off when TLC was killed, and is dropped.
  */
-export async function* separateReplies(stream: AsyncIterable<unknown>): AsyncGenerator<Buffer | string> {
-  let partialLine: Buffer[] = [];
-  for await (const chunk of stream) {
-    if (!Buffer.isBuffer(chunk)) continue;
-    const end = chunk.lastIndexOf(LINE_FEED) + 1;
-    if (end > 0) {
-      yield* splitLines(Buffer.concat([...partialLine, chunk.subarray(0, end)]));
-      partialLine = [];
+export async function* separateReplies(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer | string> {
+  for await (const lines of splitLines(stream, Infinity)) {
+    const output: Buffer[] = [];
+    for (const { bytes, terminated } of lines) {
+      const mark = bytes.indexOf(REPLY_MARK);
+      output.push(mark < 0 ? bytes : bytes.subarray(0, mark));
+      if (!terminated) continue;
+      if (mark < 0) output.push(NEWLINE);
+      else {
+        yield Buffer.concat(output.splice(0));
+        yield bytes.toString("latin1", mark + REPLY_MARK.length);
+      }
     }
-    partialLine.push(chunk.subarray(end));
+    yield Buffer.concat(output);
   }
-  const rest = Buffer.concat(partialLine);
-  yield rest.includes(REPLY_MARK) ? rest.subarray(0, rest.indexOf(REPLY_MARK)) : rest;
-}
-
-function* splitLines(lines: Buffer): Generator<Buffer | string> {
-  let position = 0;
-  for (let mark = lines.indexOf(REPLY_MARK); mark >= 0; mark = lines.indexOf(REPLY_MARK, position)) {
-    if (mark > position) yield lines.subarray(position, mark);
-    position = lines.indexOf(LINE_FEED, mark) + 1;
-    yield lines.toString("latin1", mark + REPLY_MARK.length, position - 1);
-  }
-  if (position < lines.length) yield lines.subarray(position);
 }

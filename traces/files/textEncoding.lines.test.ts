@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { excerpt, scanJson } from "../format/jsonValue.ts";
-import { createLineSplitter, type RawLine } from "./textEncoding.ts";
+import { createLineSplitter, lineText, type RawLine } from "./textEncoding.ts";
 
 const split = (chunks: readonly string[], limit = 1000): readonly RawLine[] => {
   const splitter = createLineSplitter(limit);
@@ -66,4 +66,10 @@ test("excerpt truncates long values and escapes terminal control characters", ()
   expect(excerpt("\u009b31m\u001b")).toBe('"\\u009b31m\\u001b"');
   expect(excerpt(undefined)).toBe("nothing");
   expect(excerpt(Infinity)).toBe("Infinity");
+});
+
+test("a line is decoded without its CRLF, even if a chunk ends inside a character", () => {
+  const splitter = createLineSplitter(10);
+  const lines = [...Buffer.from("é\r\n\r\nb\n")].flatMap((byte) => splitter.push(Buffer.from([byte])));
+  expect(lines.map(lineText)).toEqual(["é", "", "b"]);
 });

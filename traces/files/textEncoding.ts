@@ -212,10 +212,16 @@ export const createLineSplitter = (maxLineBytes: number) => {
       else append(chunk.subarray(start));
       return lines;
     },
+    /** Returns whether the line that has no newline yet is already too long. */
+    isOverflowing: (): boolean => length > maxLineBytes,
     /** Returns the last line if it had no newline. */
     end: (): readonly RawLine[] => (length > 0 ? [take(false)] : []),
   };
 };
+
+/** Decodes a line that may end in CRLF. */
+export const lineText = ({ bytes }: RawLine): string =>
+  bytes.toString("utf8", 0, bytes.at(-1) === CARRIAGE_RETURN ? bytes.length - 1 : bytes.length);
 
 /**
  * Yields the lines of a text, grouped by the chunk in which they end. Each group is valid until the next one

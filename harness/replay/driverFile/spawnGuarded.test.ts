@@ -19,7 +19,7 @@ test.each([
 });
 
 test("reads lines that end in CRLF, even across chunks", async () => {
-  const stream = Readable.from(["a\r\nb\r", "\nc\n"]);
+  const stream = Readable.from(["a\r\nb\r", "\nc\n"].map((text) => Buffer.from(text)));
   const lines: string[] = [];
   readLines(stream, (line) => void lines.push(line));
   await once(stream, "end");

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from "node:child_process";
 import path from "node:path";
 import crossSpawn from "cross-spawn";
+import { createLineSplitter, lineText, type RawLine } from "../../../traces/files/textEncoding.ts";
 import { killGroup } from "../../tlc/killGroup.ts";
 
 export interface SpawnOptions {
@@ -64,21 +65,13 @@ export const readLines = (
   onLine: (line: string) => void,
   { afterChunk, onOverflow }: LineEvents = {},
 ): void => {
-  let partialLine = "";
-  stream.setEncoding("utf8");
-  stream.on("data", (chunk: string) => {
-    const lines = chunk.split("\n");
-    lines[0] = partialLine + (lines[0] ?? "");
-    partialLine = lines.pop() ?? "";
-    for (const line of lines) onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
+  const splitter = createLineSplitter(MAX_LINE_LENGTH);
+  const handle = (lines: readonly RawLine[]): void => {
+    for (const line of lines) if (!line.tooLong) onLine(lineText(line));
     afterChunk?.();
-    if (partialLine.length <= MAX_LINE_LENGTH) return;
-    if (onOverflow === undefined) partialLine = "";
-    else onOverflow(MAX_LINE_LENGTH);
-  });
-  stream.on("end", () => {
-    if (partialLine !== "") onLine(partialLine);
-    afterChunk?.();
-  });
+    if (splitter.isOverflowing() || lines.some(({ tooLong }) => tooLong)) onOverflow?.(MAX_LINE_LENGTH);
+  };
+  stream.on("data", (chunk: Buffer) => handle(splitter.push(chunk)));
+  stream.on("end", () => handle(splitter.end()));
   stream.on("error", () => undefined);
 };

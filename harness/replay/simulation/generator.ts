@@ -104,7 +104,12 @@ const createGenerator = (
     const answer = await evaluator.request<EncodedBehaviour>(method, request, { isTransient: true });
     if (answer.ok) return readBehaviour(answer.value, model);
     const [problem] = problemsOfStop(answer.stop, model.spec, runDir);
-    throw new GeneratorError({ message: "TLC ended during the simulation", ...problem, code: "INC090" });
+    throw new GeneratorError({
+      message: "TLC ended during the simulation",
+      repair: "Run the command again. TLC's output is in the run directory.",
+      ...problem,
+      code: "INC090",
+    });
   };
   const encodeVariables = (state: SpecState): string =>
     encodeOptional(variables.map((name) => state.get(name)));

@@ -20,12 +20,6 @@ import {
 import { isAllowedInAlternative, type Exchange } from "./hiddenChoices.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
-/** A negative test: the implementation in some state, and a label that is disabled in that state. */
-export interface NegativeTest<World> extends ReplayPoint<World> {
-  readonly state: number;
-  readonly label: number;
-}
-
 /** The result of a disabled step that the implementation did not reject. */
 export type NegativeOutcome =
   | { readonly kind: "excused"; readonly deviation: Deviation }
@@ -45,41 +39,42 @@ const NO_OUTCOMES: readonly NegativeOutcome[] = [];
  */
 export const checkDisabledStep = <World>(
   engine: ReplayEngine<World>,
-  test: NegativeTest<World>,
-  onFailure?: (exchange: Exchange<World>) => void,
-): readonly NegativeOutcome[] => {
+  point: ReplayPoint<World>,
+  label: number,
+): { readonly outcomes: readonly NegativeOutcome[]; readonly exchange: Exchange<World> } => {
   const { driver, graph } = engine;
-  const { world, before, label } = test;
+  const { world, before, alternatives } = point;
   const { action, args, chosen, own, text } = labelOf(graph, label);
   const step = { action, args, chosen, own, before };
   const checkResult = (performed: StepResult<World>): readonly NegativeOutcome[] => {
     if (performed.kind === "refused") return NO_OUTCOMES;
-    if (performed.kind === "taken") return checkTakenStep(engine, test, performed);
+    if (performed.kind === "taken") return checkTakenStep(engine, point, label, performed);
     const reason = `${text} is not enabled in the spec and must be rejected, but ${performed.reason}`;
     return [{ kind: "forbidden", why: { kind: "forbidden", reason, paths: [], failed: true } }];
   };
   const results = possibleResults(driver, world, step);
   const outcomes =
     results.length === 1 && results[0] ? checkResult(results[0]) : results.flatMap(checkResult);
-  if (outcomes.length === 0 || outcomes.every(({ kind }) => kind !== "forbidden")) return outcomes;
   const exchange = { request: step, results };
-  if (isAllowedInAlternative(engine, test.alternatives, exchange)) return [{ kind: "undecided" }];
-  onFailure?.(exchange);
-  return outcomes;
+  const isUndecided =
+    outcomes.some(({ kind }) => kind === "forbidden") &&
+    isAllowedInAlternative(engine, alternatives, exchange);
+  return { outcomes: isUndecided ? [{ kind: "undecided" }] : outcomes, exchange };
 };
 
 const checkTakenStep = <World>(
   engine: ReplayEngine<World>,
-  test: NegativeTest<World>,
+  point: ReplayPoint<World>,
+  label: number,
   performed: TakenStep<World>,
 ): readonly NegativeOutcome[] => {
   const { driver, graph } = engine;
-  const { before, label } = test;
+  const { before } = point;
   const requested = labelOf(graph, label);
   const isSubstitute = !isSameAction(requested, performed);
   // An implementation may pick its own state-dependent arguments, and may ignore input that it cannot use.
   const maySubstitute = isSubstitute || requested.chosen !== undefined;
-  const substitute = maySubstitute ? checkSubstitute(engine, test, performed) : "unknown";
+  const substitute = maySubstitute ? checkSubstitute(engine, point, performed) : "unknown";
   if (substitute === "allowed") return NO_OUTCOMES;
   const { action, args } = isSubstitute ? performed : requested;
   const taken = new LazyDisabledStep({ action, args, before }, () => driver.project(performed.world));
@@ -133,7 +128,7 @@ type SubstituteResult = "allowed" | "unknown" | readonly LeafDifference[];
  */
 const checkSubstitute = <World>(
   { graph, driver }: ReplayEngine<World>,
-  { world, before, state }: NegativeTest<World>,
+  { world, before, state }: ReplayPoint<World>,
   performed: TakenStep<World>,
 ): SubstituteResult => {
   const actual = driver.project(performed.world);

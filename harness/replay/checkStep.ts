@@ -14,6 +14,7 @@ import type {
 } from "./driver.ts";
 import type { Alternatives } from "./hiddenChoices.ts";
 import type { DifferenceReason } from "./replayReport.ts";
+import type { Trail } from "./testPath.ts";
 
 /** A state graph and the driver of the implementation under test. */
 export interface ReplayEngine<World> {
@@ -24,7 +25,10 @@ export interface ReplayEngine<World> {
 /** A point in a replay: the implementation's world and the corresponding spec state. */
 export interface ReplayPoint<World> {
   readonly world: World;
+  readonly state: number;
   readonly before: SpecState;
+  /** The path that led to the point. */
+  readonly trail: Trail;
   /** The other states in which the implementation may be, after choices that its driver does not report. */
   readonly alternatives?: Alternatives | undefined;
 }
@@ -142,13 +146,15 @@ export const checkInitialState = <World>(
  * loaded world does not project to that state, which is a bug in the driver.
  */
 export const loadPoint = <World>(
-  driver: ReplayDriver<World>,
-  before: SpecState,
+  { graph, driver }: ReplayEngine<World>,
+  state: number,
+  trail: Trail,
 ): ReplayPoint<World> | null => {
   if (driver.load === undefined) return null;
+  const before = graph.stateOf(state);
   const world = driver.load(before);
   const [difference] = projectionDifferences(before, driver.project(world));
-  if (difference === undefined) return { world, before };
+  if (difference === undefined) return { state, trail, before, world };
   const { path, expected, logged } = difference;
   throw new Error(`the driver loaded the wrong state: ${path} is ${logged} instead of ${expected}`);
 };

@@ -49,6 +49,10 @@ export const isCompleteProjection = (state: SpecState, actual: SpecState): boole
 export const isUnchanged = (before: SpecState, after: SpecState): boolean =>
   [...after.keys()].every((name) => before.has(name)) && matchesState(before, after);
 
+/** Returns the new values of the variables that differ between two states of the spec. */
+export const changedVariables = (before: SpecState, after: SpecState): SpecState =>
+  new Map([...after].filter(([name, value]) => !sameValue(before.get(name) ?? value, value)));
+
 /** Returns the part of a spec state that is compared, which is the part that the driver reports. */
 export const comparedPart = (state: SpecState, actual: SpecState): SpecState =>
   new Map([...actual].map(([name, value]) => [name, expectedValue(state, name, value)]));

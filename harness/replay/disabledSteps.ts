@@ -1,6 +1,7 @@
 import { canonicalText, childValues, type TlaValue } from "../spec/value.ts";
 import {
   edgesFrom,
+  isExplored,
   labelOf,
   stepNumber,
   type GraphLabel,
@@ -60,11 +61,11 @@ export const createDisabledSteps = (graph: StateGraph) => {
   return {
     count: (state: number): number =>
       constantLabels.length - markEnabled(state) + disabledChosenSteps(state).length,
-    /** Visits the disabled steps of a state in order. Steps are numbered as for `labelOf`. */
-    forEach: (state: number, visit: (step: number) => void): void => {
+    /** Returns the disabled steps of a state in order, numbered as for `labelOf`. An unexplored state has none. */
+    at: (state: number): readonly number[] => {
+      if (!isExplored(graph, state)) return NONE;
       markEnabled(state);
-      for (const label of constantLabels) if (isDisabled(label)) visit(label);
-      for (const step of disabledChosenSteps(state)) visit(step);
+      return constantLabels.filter(isDisabled).concat(disabledChosenSteps(state));
     },
   };
 };

@@ -1,10 +1,9 @@
-import { atEdge, edgesFrom, type GraphLabel, requestedStep, stepNumber } from "./graph/stateGraph.ts";
+import { atEdge, edgesFrom, requestedStep, stepNumber } from "./graph/stateGraph.ts";
 import type { LeafDifference } from "../spec/value.ts";
 import { isSameAction } from "./compare.ts";
 import {
   ACTION_PATH,
   checkStepResult,
-  loadPoint,
   possibleResults,
   type EdgeOutcome,
   type ReplayEngine,
@@ -13,51 +12,85 @@ import {
   leafToReason,
 } from "./checkStep.ts";
 import { pluralize } from "../text.ts";
-import type { EdgeStep, StepResult, TakenStep } from "./driver.ts";
-import { alternativesAfter, isAllowedInAlternative, isOpenAction, type Exchange } from "./hiddenChoices.ts";
+import type { EdgeStep, SpecState, StepResult, TakenStep } from "./driver.ts";
+import { isAllowedInAlternative, isOpenAction, type Exchange } from "./hiddenChoices.ts";
+import { edgeStep } from "./predictRequests.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** The result of running one edge of the state graph against the implementation. */
-export interface TakenEdge<World> {
-  readonly step: EdgeStep & GraphLabel;
+export interface CheckedEdge<World> {
+  /** The requested edge, or the one that the implementation chose instead. */
+  readonly edge: number;
+  readonly after: SpecState;
   readonly outcome: EdgeOutcome<World>;
   /** The request and its results. If the edge was taken, only the result that took it. */
   readonly exchange: Exchange<World>;
-  /**
-   * Returns the point from which to continue. After a difference, this loads the spec's state, or returns
-   * null if the driver cannot load states.
-   */
-  readonly next: () => ReplayPoint<World> | null;
 }
 
+/** Decides whether the implementation may take `edge` instead of an edge with the same label and this outcome. */
+export type DiversionRule = (edge: number, outcome: EdgeOutcome<unknown>) => boolean;
+
 /** Runs the step of an edge against the implementation and checks the result. */
-export const takeEdge = <World>(
+export const checkEdge = <World>(
   engine: ReplayEngine<World>,
   { world, before, alternatives }: ReplayPoint<World>,
   edge: number,
-): TakenEdge<World> => {
+  mayDivert?: DiversionRule,
+): CheckedEdge<World> => {
   const { graph, driver } = engine;
-  const after = graph.stateOf(atEdge(graph.to, edge));
-  const step = { ...requestedStep(graph, edge), before, after };
+  const step = edgeStep(graph, edge, before);
+  const request = { world, step, edge };
   const results = possibleResults(driver, world, step);
   const [first] = results;
-  let outcome =
+  const outcome =
     first === undefined || isOpenAction(driver, step.action)
-      ? checkOutcomes(engine, { world, step, edge }, results)
-      : checkRequestedOutcome(engine, { world, step, edge }, first);
+      ? checkOutcomes(engine, request, results)
+      : checkRequestedOutcome(engine, request, first);
   const exchange = { request: step, results: resultsOf(outcome, results) };
-  if (mayDependOnState(outcome) && isAllowedInAlternative(engine, alternatives, exchange))
-    outcome = { kind: "undecided" };
-  const next = (): ReplayPoint<World> | null =>
-    outcome.kind === "same"
-      ? {
-          world: outcome.world,
-          before: after,
-          alternatives: alternativesAfter(engine, alternatives, edge, exchange),
-        }
-      : loadPoint(driver, after);
-  return { step, outcome, exchange, next };
+  const checked = { edge, after: step.after, outcome, exchange };
+  if (outcome.kind === "same") return checked;
+  const diversion = mayDivert && findDiversion(engine, request, checked, mayDivert);
+  if (diversion !== undefined) return diversion;
+  return mayDependOnState(outcome) && isAllowedInAlternative(engine, alternatives, exchange)
+    ? { ...checked, outcome: { kind: "undecided" } }
+    : checked;
 };
+
+/** Returns another edge with the same source and label that explains a result of the requested edge. */
+const findDiversion = <World>(
+  { graph, driver }: ReplayEngine<World>,
+  { world, step: request, edge: requested }: EdgeRequest<World>,
+  { outcome: original, exchange: { results } }: CheckedEdge<World>,
+  mayDivert: DiversionRule,
+): CheckedEdge<World> | undefined => {
+  // One allowed result does not make up for another that the spec does not allow.
+  if (original.kind === "different" && results.length > 1) return undefined;
+  const siblings = [...edgesFrom(graph, atEdge(graph.from, requested))].filter(
+    (edge) => edge !== requested && graph.label[edge] === graph.label[requested] && mayDivert(edge, original),
+  );
+  const candidates = results
+    .filter((result) => result.kind === "taken")
+    .flatMap((result) =>
+      siblings.map((edge) => {
+        const step = edgeStep(graph, edge, request.before);
+        // A driver that only confirms the request does not say which arguments the implementation chose.
+        const performed = isSameAction(request, result) ? { ...result, args: step.args } : result;
+        const outcome = checkStepResult(driver, world, step, performed);
+        const exchange = { request, results: [result] };
+        return { edge, after: step.after, outcome, exchange, isReported: isSameAction(step, result) };
+      }),
+    );
+  const matching = candidates.filter(({ outcome }) => outcome.kind === "same" || isViolation(outcome));
+  return (
+    matching.find(({ isReported }) => isReported) ??
+    matching[0] ??
+    candidates.find(({ outcome }) => outcome.kind === "excused" && original.kind === "different")
+  );
+};
+
+/** Returns whether a step matches the spec, but violates one of the driver's own properties. */
+const isViolation = <World>(outcome: EdgeOutcome<World>): boolean =>
+  outcome.kind === "different" && outcome.reasons.every(({ kind }) => kind === "promise");
 
 interface EdgeRequest<World> {
   readonly world: World;

@@ -1,5 +1,5 @@
 import type { Deviation } from "./driver.ts";
-import { atEdge, breadthFirstSearch, shortestPath, type SearchTree } from "./graph/stateGraph.ts";
+import { breadthFirstSearch, shortestPath, type SearchTree } from "./graph/stateGraph.ts";
 import {
   labelOfFinding,
   createFailureSignature,
@@ -9,7 +9,7 @@ import {
   type FindingRank,
 } from "./failureGroups.ts";
 import type { ReplayEngine } from "./checkStep.ts";
-import { pathToFinding, labelsAlong, pathText, statesAlong } from "./pathText.ts";
+import { describeFailure, labelsAlong, pathText } from "./pathText.ts";
 import {
   RESTART_BUDGET_MS,
   findPassingInIsolation,
@@ -17,7 +17,8 @@ import {
   reproduceFailure,
 } from "./reproduce.ts";
 import type { ReplayFailure, DifferenceReason } from "./replayReport.ts";
-import { pathAlong, type TestPath, type Finding, type Path } from "./testPath.ts";
+import { shrinkInGraph } from "./shrinkInGraph.ts";
+import { failedPathOf, pathAlong, type FailedPath, type Finding, type TestPath } from "./testPath.ts";
 
 /** The number of failure groups that are reported in full. The rest are only counted. */
 export const MAX_FAILURES = 20;
@@ -195,12 +196,12 @@ const reproduceGroup = <World>(
  * original path passes too, only the whole replay can reproduce the failure.
  */
 const reproduceOriginal = <World>(context: Context<World>, finding: Finding): ReplayFailure => {
-  const path = pathToFinding(finding);
+  const { graph, path } = failedPathOf(context.engine.graph, finding);
   const reasons = replayForReasons(context, path);
   if (reasons?.length === 0)
     return { ...toFailure(context, finding, null), passesAlone: true, command: context.commandFor(null) };
   const reproduction = isSameFailure(context, finding, reasons)
-    ? shrink(context, finding, { path, reasons })
+    ? shrink(context, finding, { graph, path, reasons })
     : null;
   return toFailure(context, finding, reproduction);
 };
@@ -212,51 +213,31 @@ const reproduceOriginal = <World>(context: Context<World>, finding: Finding): Re
 const toFailure = <World>(
   { engine, seed, commandFor, reproducedOn }: Context<World>,
   finding: Finding,
-  reproduction: Reproduction | null,
+  reproduction: FailedPath | null,
 ): ReplayFailure => {
-  const originalPath = pathToFinding(finding);
-  const labels = labelsAlong(engine.graph, originalPath);
-  const shortest = reproduction === null ? null : labelsAlong(engine.graph, reproduction.path);
-  const failure = {
-    path: labels,
-    step: labels.length,
-    why: reproduction?.reasons ?? finding.reasons,
-    shortest,
-    counterexample: statesAlong(engine.graph, reproduction?.path ?? originalPath),
-    count: 1,
-    examples: [shortest ?? labels],
-    seed,
-    command: commandFor(pathText(engine.graph, reproduction?.path ?? originalPath)),
-  };
+  const original = failedPathOf(engine.graph, finding);
+  const command = commandFor(pathText(engine.graph, (reproduction ?? original).path));
+  const failure = { ...describeFailure(original, reproduction), seed, command };
   if (reproduction !== null) reproducedOn.set(failure, reproduction.path);
   return failure;
 };
-
-interface Reproduction {
-  readonly path: TestPath;
-  readonly reasons: readonly DifferenceReason[];
-}
 
 /** The maximum number of steps spent on shrinking one path. */
 const MAX_SHRINK_STEPS = 50_000;
 
 /** Shrinks the path of a failure for as long as the same failure occurs. */
-const shrink = <World>(context: Context<World>, finding: Finding, original: Reproduction): Reproduction => {
-  const reusingContext = { ...context, usesNewProcess: false };
-  let reproduction = original;
-  let stepBudget = MAX_SHRINK_STEPS;
-  for (let best: Reproduction | null = reproduction; best !== null && stepBudget > 0;) {
-    reproduction = best;
-    best = null;
-    for (const candidate of shrinkCandidates(context, reproduction.path)) {
-      stepBudget -= candidate.edges.length + 1;
-      best = tryReproduce(reusingContext, finding, { ...candidate, disabledStep: finding.disabledStep });
-      if (best !== null || stepBudget <= 0) break;
-    }
-  }
-  if (reproduction === original || !context.usesNewProcess || context.engine.driver.restart === undefined)
-    return reproduction;
-  return tryReproduce(context, finding, reproduction.path) ?? original;
+const shrink = <World>(context: Context<World>, finding: Finding, original: FailedPath): FailedPath => {
+  const { engine, searchTree, signature, deadline } = context;
+  const signatureOf = (step: Finding): string => signature(labelOfFinding(engine.graph, step), step.reasons);
+  const { shortest } = shrinkInGraph(engine, original, {
+    searchTree,
+    accepts: (candidate) => signatureOf(candidate) === signatureOf(finding),
+    isStopped: (steps) => steps >= MAX_SHRINK_STEPS || performance.now() > deadline,
+    includesRandom: false,
+  });
+  if (shortest === original || !context.usesNewProcess || engine.driver.restart === undefined)
+    return shortest;
+  return tryReproduce(context, finding, shortest.path) ?? original;
 };
 
 /** Replays a path, and returns null unless it ends with the same failure as the finding. */
@@ -264,9 +245,9 @@ const tryReproduce = <World>(
   context: Context<World>,
   finding: Finding,
   path: TestPath,
-): Reproduction | null => {
+): FailedPath | null => {
   const reasons = replayForReasons(context, path);
-  return isSameFailure(context, finding, reasons) ? { path, reasons } : null;
+  return isSameFailure(context, finding, reasons) ? { graph: context.engine.graph, path, reasons } : null;
 };
 
 const replayForReasons = <World>({ engine, deadline, usesNewProcess }: Context<World>, path: TestPath) => {
@@ -283,24 +264,4 @@ const isSameFailure = <World>(
   return (
     reasons !== null && reasons.length > 0 && signature(label, reasons) === signature(label, finding.reasons)
   );
-};
-
-/**
- * Returns shorter paths with the same last edge or final state, shortest first. A candidate either replaces a
- * prefix with a shortest path, or removes the cycle between two visits to a state.
- */
-const shrinkCandidates = <World>(
-  { engine: { graph }, searchTree }: Context<World>,
-  { start, edges }: Path,
-): readonly Path[] => {
-  // The last edge is the failing step, so it is always kept.
-  const states = [start, ...edges.slice(0, -1).map((edge) => atEdge(graph.to, edge))];
-  const lastVisit = new Map(states.map((state, index) => [state, index]));
-  return states
-    .flatMap((state, index) => [
-      pathAlong(graph, [...shortestPath(graph, searchTree, state), ...edges.slice(index)], state),
-      pathAlong(graph, [...edges.slice(0, index), ...edges.slice(lastVisit.get(state))], state),
-    ])
-    .filter((candidate) => candidate.edges.length < edges.length)
-    .sort((left, right) => left.edges.length - right.edges.length);
 };

@@ -1,7 +1,7 @@
 import type { EdgeCover, StateGraph } from "./graph/stateGraph.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { labelOfFinding } from "./failureGroups.ts";
-import { createNegativeTester } from "./negativeTests.ts";
+import { NegativeTester } from "./negativeTests.ts";
 import { runTestPaths } from "./runTestPaths.ts";
 import { createSample } from "./sample.ts";
 import type { Finding } from "./testPath.ts";
@@ -23,12 +23,12 @@ export const firstDifference = <World>(
     throw new Error("the replay stops at the first difference");
   };
   const sample = includeNegative ? createSample(graph, undefined, 1) : { rate: 0, includes: () => false };
-  const negativeTester = createNegativeTester(engine, sample, onFinding);
+  const negativeTester = new NegativeTester(engine, sample, onFinding);
   try {
     runTestPaths(engine, cover, {
-      onVisit: negativeTester.testState,
+      onVisit: (point) => negativeTester.testState(point),
       onFinding,
-      predictDisabled: negativeTester.predict,
+      predictDisabled: () => negativeTester.predict(),
     });
     return null;
   } catch (error) {

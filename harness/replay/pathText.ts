@@ -8,16 +8,29 @@ import {
   stepOf,
 } from "./graph/stateGraph.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import type { TestPath, Finding } from "./testPath.ts";
+import type { FailedPath, TestPath } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import { canonicalText, type TlaValue } from "../spec/value.ts";
-import type { DifferenceReason, ReplayResult } from "./replayReport.ts";
+import type { DifferenceReason, ReplayFailure, ReplayResult } from "./replayReport.ts";
 
-/** Returns the path that leads to a finding. */
-export const pathToFinding = (finding: Finding): TestPath => ({
-  ...finding.path(),
-  disabledStep: finding.disabledStep,
-});
+/** Builds the report entry for a failure. `shortest` is null if no path was confirmed to reproduce it. */
+export const describeFailure = (
+  original: FailedPath,
+  shortest: FailedPath | null,
+): Omit<ReplayFailure, "seed" | "command"> => {
+  const { graph, path, reasons } = shortest ?? original;
+  const originalLabels = labelsAlong(original.graph, original.path);
+  const labels = labelsAlong(graph, path);
+  return {
+    path: originalLabels,
+    step: originalLabels.length,
+    why: reasons,
+    shortest: shortest && labels,
+    counterexample: statesAlong(graph, path),
+    count: 1,
+    examples: [labels],
+  };
+};
 
 /** Returns the label text of each step of a path. */
 export const labelsAlong = (graph: StateGraph, { edges, disabledStep }: TestPath): readonly string[] => [

@@ -6,7 +6,7 @@ import { earlyEndProblem } from "./earlyEnd.ts";
 import { reproduceFailures } from "./failures.ts";
 import { createFailureGroups, type FailureGroups } from "./failureGroups.ts";
 import { loadPoint, type ReplayEngine } from "./checkStep.ts";
-import { createNegativeTester, type NegativeTester } from "./negativeTests.ts";
+import { NegativeTester } from "./negativeTests.ts";
 import { runTestPathsTask, type CoverResult } from "./runTestPaths.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { buildReplayReport, type ReplayShardResult } from "./shardResult.ts";
@@ -77,7 +77,7 @@ function* replayTask<World>(
   const engine = { graph, driver };
   const sample = createSample(graph, negative, seed);
   const groups = createFailureGroups(graph);
-  const { coverResult, negativeCounts, endReason } = yield* runAllTests(engine, request, sample, groups);
+  const { coverResult, negativeTester, endReason } = yield* runAllTests(engine, request, sample, groups);
   // After an interrupt, only a short time is spent on shrinking.
   const deadline = signal?.aborted === true ? performance.now() + SHRINK_AFTER_ABORT_MS : Infinity;
   const reportedGroups = reproduceFailures(engine, groups, {
@@ -86,7 +86,7 @@ function* replayTask<World>(
     deadline,
     isSharded: onShardResult !== undefined,
   });
-  const { exempt, excused, undecided, ...counts } = negativeCounts;
+  const { checked, ignored, exempt, excused, undecided } = negativeTester.counts;
   return {
     edges: {
       states: graph.states,
@@ -110,7 +110,9 @@ function* replayTask<World>(
       again: commandFor(null),
     },
     forbidden: {
-      ...counts,
+      checked,
+      missed: negativeTester.missed,
+      ignored,
       exempt: Object.fromEntries(exempt),
       excused: driver.deviations.map((deviation) => excused.get(deviation) ?? 0),
       kinds: reportedGroups.filter(({ isForbidden }) => isForbidden),
@@ -132,21 +134,21 @@ function* runAllTests<World>(
   groups: FailureGroups,
 ) {
   const countProgress = createProgressCounter(request);
-  const negativeTester = createNegativeTester(engine, sample, groups.add, request.shard);
+  const negativeTester = new NegativeTester(engine, sample, groups.add, request.shard);
   let endReason: Problem | undefined;
   const onError = (error: unknown): void => {
     endReason = earlyEndProblem(error, groups.totals.edges + groups.totals.disabledSteps > 0);
   };
   const coverResult = yield* runTestPathsTask(engine, request.cover, {
-    onVisit: (visit) => {
-      negativeTester.testState(visit);
+    onVisit: (point) => {
+      negativeTester.testState(point);
       countProgress("state");
     },
     onFinding: (finding) => {
       groups.add(finding, negativeTester.nextSequenceNumber());
       countProgress("difference");
     },
-    predictDisabled: negativeTester.predict,
+    predictDisabled: () => negativeTester.predict(),
     onError,
   });
   try {
@@ -156,7 +158,7 @@ function* runAllTests<World>(
   } catch (error) {
     onError(error);
   }
-  return { coverResult, negativeCounts: negativeTester.counts(), endReason };
+  return { coverResult, negativeTester, endReason };
 }
 
 /** Returns a finding for a failure after the last response, which cannot be attributed to a step. */
@@ -164,7 +166,7 @@ const lateFinding = <World>(engine: ReplayEngine<World>): Finding | null => {
   const [state] = engine.graph.initial;
   const reasons = lateFailureReasons(engine);
   if (state === undefined || reasons.length === 0) return null;
-  return { state, edge: null, disabledStep: null, reasons, path: () => ({ start: state, edges: [] }) };
+  return { state, edge: null, disabledStep: null, reasons, trail: state };
 };
 
 /** Creates a function that counts states and differences and reports progress every few seconds. */
@@ -187,15 +189,14 @@ function* testUnvisitedStates<World>(
   coverResult: CoverResult,
   negativeTester: NegativeTester<World>,
 ): PausableTask<void> {
-  const { graph, driver } = engine;
-  for (let state = 0; state < graph.states; state += 1) {
+  for (let state = 0; state < engine.graph.states; state += 1) {
     if (coverResult.isVisited(state)) continue;
-    const point = driver.load && loadPoint(driver, graph.stateOf(state));
-    if (!point) {
+    const point = loadPoint(engine, state, state);
+    if (point === null) {
       negativeTester.skipState(state);
       continue;
     }
-    negativeTester.testState({ state, ...point, path: () => ({ start: state, edges: [] }) });
+    negativeTester.testState(point);
     yield;
   }
 }

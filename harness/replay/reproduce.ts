@@ -1,10 +1,9 @@
+import type { ReplayEngine } from "./checkStep.ts";
 import { ReplayAborted, type ReplayDriver } from "./driver.ts";
 import { DriverError, PromiseError } from "./driverFile/driverContext.ts";
-import { takeEdge, type TakenEdge } from "./edge.ts";
-import { checkDisabledStep } from "./checkDisabledStep.ts";
-import { checkInitialState, type ReplayEngine, type ReplayPoint } from "./checkStep.ts";
-import { lastState, type TestPath } from "./testPath.ts";
 import type { DifferenceReason } from "./replayReport.ts";
+import { runPath } from "./runPath.ts";
+import { alongEdges, lengthOf, type TestPath } from "./testPath.ts";
 
 /**
  * Replays a path and returns the reasons why its last step fails, or an empty array if it passes. Returns
@@ -14,7 +13,15 @@ import type { DifferenceReason } from "./replayReport.ts";
 export const reproduceFailure = <World>(
   engine: ReplayEngine<World>,
   path: TestPath,
-): readonly DifferenceReason[] | null => nullIfDriverFails(() => checkLastStep(engine, path));
+): readonly DifferenceReason[] | null =>
+  nullIfDriverFails(() => {
+    let position = 0;
+    for (const { reasons } of runPath(engine, path.start, alongEdges(path.edges, path.disabledStep))) {
+      if (position === lengthOf(path)) return reasons;
+      position += 1;
+    }
+    return null;
+  });
 
 /**
  * Replays a path in a new process, as the printed command will. A late failure is attributed to the last
@@ -53,41 +60,13 @@ export const lateFailureReasons = <World>({ driver }: ReplayEngine<World>): read
   return failure === null ? [] : [{ kind: "failed", reason: `the implementation ${failure}` }];
 };
 
-const nullIfDriverFails = (
-  getReasons: () => readonly DifferenceReason[] | null,
-): readonly DifferenceReason[] | null => {
+/** Runs a path after a failure has been found, which is still reported if the driver has become unusable. */
+export const nullIfDriverFails = <T>(run: () => T): T | null => {
   try {
-    return getReasons();
+    return run();
   } catch (error) {
     const isAsynchronous = error instanceof PromiseError;
     if (error instanceof ReplayAborted || (error instanceof DriverError && !isAsynchronous)) return null;
     throw error;
   }
-};
-
-const checkLastStep = <World>(
-  engine: ReplayEngine<World>,
-  path: TestPath,
-): readonly DifferenceReason[] | null => {
-  const { graph, driver } = engine;
-  const { start, edges, disabledStep } = path;
-  const before = graph.stateOf(start);
-  const world = driver.initial(before);
-  const initialReasons = checkInitialState(driver, world, before);
-  let point: ReplayPoint<World> | null = initialReasons.length === 0 ? { world, before } : null;
-  for (const [index, edge] of edges.entries()) {
-    if (point === null) return null;
-    const { outcome, next }: TakenEdge<World> = takeEdge(engine, point, edge);
-    const isLast = disabledStep === null && index === edges.length - 1;
-    if (isLast) return outcome.kind === "different" ? outcome.reasons : [];
-    point = outcome.kind === "same" || outcome.kind === "excused" ? next() : null;
-  }
-  if (disabledStep === null) return initialReasons;
-  if (point === null) return null;
-  const outcomes = checkDisabledStep(engine, {
-    ...point,
-    state: lastState(graph, path),
-    label: disabledStep,
-  });
-  return outcomes.flatMap((outcome) => (outcome.kind === "forbidden" ? [outcome.why] : []));
 };

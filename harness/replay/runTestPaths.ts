@@ -1,22 +1,25 @@
 import { type EdgeCover, atEdge, edgesFrom } from "./graph/stateGraph.ts";
 import type { Deviation, SystemRequest } from "./driver.ts";
-import { takeEdge, type TakenEdge } from "./edge.ts";
-import {
-  commonPrefixLength,
-  disabledStepRequests,
-  predictRequests,
-  edgeRequest,
-  type ReplayPosition,
-} from "./predictRequests.ts";
-import {
-  checkInitialState,
-  loadPoint,
-  type EdgeOutcome,
-  type ReplayEngine,
-  type ReplayPoint,
-} from "./checkStep.ts";
+import { disabledRequests, edgeStep } from "./predictRequests.ts";
+import type { ReplayEngine, ReplayPoint } from "./checkStep.ts";
 import { runToCompletion, type PausableTask } from "./pausableTask.ts";
-import { pathAlong, incrementCount, type ReplayObserver, type Path, type Visit } from "./testPath.ts";
+import { runPath, startPath, type CheckedStep, type RunOptions } from "./runPath.ts";
+import { alongEdges, incrementCount, pathOfTrail, type Finding } from "./testPath.ts";
+
+/** Callbacks for the events of a replay. */
+export interface ReplayObserver<World> {
+  /** Called on the first visit to a state. */
+  readonly onVisit: (point: ReplayPoint<World>) => void;
+  /** Called at most once per initial state and edge. */
+  readonly onFinding: (finding: Finding) => void;
+  /** Returns a function that predicts the disabled steps that `onVisit` will test in a state. */
+  readonly predictDisabled: () => (state: number) => readonly number[];
+  /**
+   * Receives an error that ends the replay early. It rethrows the error unless the results so far should be
+   * reported.
+   */
+  readonly onError?: (error: unknown) => void;
+}
 
 /** The result of running the test paths. */
 export type CoverResult = ReturnType<typeof summarize>;
@@ -49,10 +52,8 @@ interface CoverRun<World> extends ReplayEngine<World> {
   readonly firstVisits: Int32Array;
   /** For each state, the number of edges of that test path that lead to it. */
   readonly visitDepths: Int32Array;
-  /** For each state that was first reached after the test paths had run, the edge that led to it. */
-  readonly parentEdges: Map<number, number>;
-  /** The worlds of the initial states that match the spec. */
-  readonly initialWorlds: Map<number, World>;
+  /** The points of the initial states that match the spec. */
+  readonly initialPoints: Map<number, ReplayPoint<World>>;
   performed: number;
 }
 
@@ -80,13 +81,12 @@ export function* runTestPathsTask<World>(
     observer,
     statuses: new Uint8Array(graph.edges),
     deviationNumbers: new Uint8Array(graph.edges),
-    parentEdges: new Map(),
-    initialWorlds: new Map(),
+    initialPoints: new Map(),
     firstVisits: new Int32Array(graph.states).fill(-1),
     visitDepths: new Int32Array(graph.states),
     performed: 0,
   };
-  prefetch(run, () => ({ testIndex: -1, trail: NONE, isStuck: false, isAtTrailEnd: false }));
+  engine.driver.prefetch?.(() => predictRequests(run, -1, 0));
   try {
     for (const state of graph.initial) {
       visitInitialState(run, state);
@@ -106,7 +106,7 @@ const summarize = <World>({
   statuses,
   deviationNumbers,
   driver,
-  initialWorlds,
+  initialPoints,
   performed,
 }: CoverRun<World>) => {
   const excused = new Map<Deviation, number>();
@@ -135,35 +135,25 @@ const summarize = <World>({
     /** The number of steps requested. A common prefix of several test paths counts once. */
     performed,
     /** The variables that were compared after every step. */
-    compared: [...initialWorlds.values()].slice(0, 1).flatMap((world) => [...driver.project(world).keys()]),
+    compared: [...initialPoints.values()]
+      .slice(0, 1)
+      .flatMap(({ world }) => [...driver.project(world).keys()]),
   };
 };
 
 const visitInitialState = <World>(run: CoverRun<World>, state: number): void => {
-  const { graph, driver } = run;
-  const before = graph.stateOf(state);
-  const world = driver.initial(before);
-  const reasons = checkInitialState(driver, world, before);
-  const path = (): Path => ({ start: state, edges: [] });
-  if (reasons.length > 0) run.observer.onFinding({ state, edge: null, disabledStep: null, path, reasons });
-  const point = reasons.length === 0 ? { world, before } : loadPoint(driver, before);
+  const step = startPath(run, state);
+  if (step.reasons.length > 0) run.observer.onFinding(step);
+  const point = step.next();
   if (point === null) return;
-  run.initialWorlds.set(state, point.world);
+  run.initialPoints.set(state, point);
   run.firstVisits[state] = 0;
-  run.observer.onVisit({ state, ...point, path });
+  run.observer.onVisit(point);
 };
 
-/**
- * Returns the starting point of a test path, or null if the path is empty or its initial state did not match.
- */
-const startingPoint = <World>(
-  { graph, initialWorlds }: CoverRun<World>,
-  test: Int32Array,
-): ReplayPoint<World> | null => {
-  const state = graph.from[test[0] ?? -1] ?? -1;
-  const world = initialWorlds.get(state);
-  return world === undefined ? null : { world, before: graph.stateOf(state) };
-};
+/** Returns the starting point of a test path, unless the path is empty or its initial state did not match. */
+const startingPoint = <World>({ graph, initialPoints }: CoverRun<World>, test: Int32Array) =>
+  initialPoints.get(graph.from[test[0] ?? -1] ?? -1);
 
 /** Orders test paths lexicographically, so that those with a common prefix are adjacent. */
 const compareTests = (left: Int32Array, right: Int32Array): number => {
@@ -173,96 +163,98 @@ const compareTests = (left: Int32Array, right: Int32Array): number => {
     : left.length - right.length;
 };
 
-const NONE = new Int32Array(0);
-
-/** Announces the predicted requests from the given position onward to the driver. */
-const prefetch = <World>(
-  { driver, graph, tests, firstVisits, observer }: CoverRun<World>,
-  position: () => Pick<ReplayPosition, "testIndex" | "trail" | "isStuck" | "isAtTrailEnd">,
-): void =>
-  driver.prefetch?.(() =>
-    predictRequests(graph, {
-      ...position(),
-      tests,
-      isVisited: (state) => firstVisits[state] !== -1,
-      forEachDisabled: observer.predictDisabled(),
-    }),
-  );
+const commonPrefixLength = (left: Int32Array, right: Int32Array): number => {
+  const end = Math.min(left.length, right.length);
+  let common = 0;
+  while (common < end && left[common] === right[common]) common += 1;
+  return common;
+};
 
 /**
- * The point after each step of a test path that has run. Null marks a step after which it could not continue.
+ * Predicts the requests that a stateful system will receive from a step of a test path onward, assuming that it
+ * conforms to the spec. With a test index of -1, the prediction begins with the initial states.
  */
-type Trail<World> = (ReplayPoint<World> | null)[];
+function* predictRequests<World>(
+  { graph, tests, firstVisits, observer }: CoverRun<World>,
+  testIndex: number,
+  depth: number,
+): Generator<SystemRequest> {
+  const disabledAt = observer.predictDisabled();
+  const visited = new Set<number>();
+  const visit = (state: number): readonly SystemRequest[] => {
+    if (visited.has(state) || firstVisits[state] !== -1) return [];
+    visited.add(state);
+    return disabledRequests(graph, state, disabledAt(state));
+  };
+  for (const state of testIndex < 0 ? graph.initial : [])
+    yield* [{ start: graph.stateOf(state) }, ...visit(state)];
+  let previous = tests[testIndex]?.subarray(0, depth) ?? NONE;
+  for (let index = Math.max(0, testIndex); index < tests.length; index += 1) {
+    const test = tests[index] ?? NONE;
+    const start = graph.from[test[0] ?? -1];
+    if (start === undefined) continue;
+    const canContinue =
+      previous === NONE
+        ? start === graph.initial.at(-1)
+        : commonPrefixLength(previous, test) === previous.length;
+    if (!canContinue) yield { start: graph.stateOf(start) };
+    for (const edge of test.subarray(canContinue ? previous.length : 0))
+      yield* [{ step: edgeStep(graph, edge) }, ...visit(atEdge(graph.to, edge))];
+    previous = test;
+  }
+}
+
+const NONE = new Int32Array(0);
+
+const runEdges = <World>(
+  run: CoverRun<World>,
+  from: ReplayPoint<World> | null | undefined,
+  edges: ArrayLike<number>,
+  predict?: RunOptions["predict"],
+): Iterable<CheckedStep<World>> =>
+  from ? runPath(run, from, alongEdges(edges), { continuesAfterFailure: true, predict }) : [];
 
 function* runAllPaths<World>(run: CoverRun<World>): PausableTask<void> {
-  const trail: Trail<World> = [];
+  const { firstVisits, visitDepths, observer } = run;
+  /** The point after each step of the previous test path. Null marks a step after which it could not continue. */
+  const points: (ReplayPoint<World> | null)[] = [];
   let previous: Int32Array = NONE;
   for (const [testIndex, test] of run.tests.entries()) {
     if (test.length === 0) continue;
-    const [previousTrail, isStuck] = [previous.subarray(0, trail.length), trail.at(-1) === null];
-    prefetch(run, () => ({ testIndex, trail: previousTrail, isStuck, isAtTrailEnd: false }));
-    trail.length = commonPrefixLength(previous, test, trail.length);
+    const shared = Math.min(points.length, commonPrefixLength(previous, test));
+    points.length = shared;
     previous = test;
-    yield* runPath(run, testIndex, test, trail);
+    const steps = runEdges(
+      run,
+      shared === 0 ? startingPoint(run, test) : points.at(-1),
+      test.subarray(shared),
+      (_, index) => predictRequests(run, testIndex, shared + index),
+    );
+    for (const step of steps) {
+      run.performed += 1;
+      const point = recordStep(run, step);
+      points.push(point);
+      yield;
+      if (point === null || firstVisits[point.state] !== -1) continue;
+      firstVisits[point.state] = testIndex + 1;
+      visitDepths[point.state] = points.length;
+      observer.onVisit(point);
+    }
   }
 }
 
-/** Runs the rest of a test path, starting at the end of its trail. */
-function* runPath<World>(
-  run: CoverRun<World>,
-  testIndex: number,
-  test: Int32Array,
-  trail: Trail<World>,
-): PausableTask<void> {
-  const { graph, firstVisits, visitDepths, observer } = run;
-  let point = trail.length === 0 ? startingPoint(run, test) : (trail.at(-1) ?? null);
-  while (point !== null && trail.length < test.length) {
-    const steps = trail.length + 1;
-    const edge = test[steps - 1] ?? -1;
-    const state = atEdge(graph.to, edge);
-    prefetch(run, () => ({
-      testIndex,
-      trail: test.subarray(0, steps - 1),
-      isStuck: false,
-      isAtTrailEnd: true,
-    }));
-    const path = (): Path => pathAlong(graph, [...test.subarray(0, steps)], state);
-    point = testEdge(run, point, edge, path);
-    trail.push(point);
-    yield;
-    if (point === null || firstVisits[state] !== -1) continue;
-    firstVisits[state] = testIndex + 1;
-    visitDepths[state] = steps;
-    observer.onVisit({ state, ...point, path });
-  }
-}
-
-/** Tests an edge and returns the point after it, or null if the test path cannot continue. */
-const testEdge = <World>(run: CoverRun<World>, point: ReplayPoint<World>, edge: number, path: () => Path) => {
-  const { outcome, next } = takeEdge(run, point, edge);
-  run.performed += 1;
-  recordOutcome(run, edge, outcome, path);
-  return next();
-};
-
-const recordOutcome = <World>(
-  run: CoverRun<World>,
-  edge: number,
-  outcome: EdgeOutcome<World>,
-  path: () => Path,
-): void => {
-  const { graph, driver, statuses, deviationNumbers, observer } = run;
-  if (outcome.kind === "different" && statuses[edge] !== FAILED)
-    observer.onFinding({
-      state: atEdge(graph.from, edge),
-      edge,
-      disabledStep: null,
-      path,
-      reasons: outcome.reasons,
-    });
+/** Updates the status of an edge and returns the point after it, or null if the test path cannot continue. */
+const recordStep = <World>(
+  { driver, statuses, deviationNumbers, observer }: CoverRun<World>,
+  step: CheckedStep<World>,
+): ReplayPoint<World> | null => {
+  if (step.kind !== "edge") return step.next();
+  const { edge, outcome } = step;
+  if (outcome.kind === "different" && statuses[edge] !== FAILED) observer.onFinding(step);
   statuses[edge] = Math.max(statuses[edge] ?? UNTRIED, STATUS_BY_OUTCOME[outcome.kind]);
   if (outcome.kind === "excused" && deviationNumbers[edge] === 0)
     deviationNumbers[edge] = 1 + driver.deviations.indexOf(outcome.deviation);
+  return step.next();
 };
 
 /**
@@ -271,11 +263,10 @@ const recordOutcome = <World>(
  * rerun once.
  */
 function* testMissedEdges<World>(run: CoverRun<World>): PausableTask<void> {
-  const { graph, tests, initialWorlds, statuses } = run;
+  const { tests, initialPoints, statuses } = run;
   for (const test of tests) for (const edge of test) if (statuses[edge] === UNTRIED) statuses[edge] = MISSED;
   if (!statuses.includes(MISSED)) return;
-  for (const [state, world] of initialWorlds)
-    yield* testMissedFrom(run, { state, world, before: graph.stateOf(state) });
+  for (const point of initialPoints.values()) yield* testMissedFrom(run, point);
   const ends = rerunLengths(run);
   for (const [testIndex, test] of tests.entries())
     yield* rerunPath(run, testIndex, test.subarray(0, ends[testIndex]));
@@ -303,47 +294,40 @@ const rerunLengths = <World>({
 
 /** Reruns a test path, and tests the missed edges of every state that it reached first. */
 function* rerunPath<World>(run: CoverRun<World>, testIndex: number, test: Int32Array): PausableTask<void> {
-  const { graph, firstVisits, visitDepths } = run;
-  let point = startingPoint(run, test);
-  for (const [index, edge] of test.entries()) {
-    if (point === null) return;
-    const { outcome, next }: TakenEdge<World> = takeEdge(run, point, edge);
-    const path = (): Path => pathAlong(graph, [...test.subarray(0, index + 1)], atEdge(graph.to, edge));
+  const { firstVisits, visitDepths } = run;
+  let depth = 0;
+  for (const step of runEdges(run, startingPoint(run, test), test)) {
+    depth += 1;
     // The step may have passed the first time.
-    if (outcome.kind === "different") recordOutcome(run, edge, outcome, path);
-    point = next();
+    const point = step.reasons.length > 0 ? recordStep(run, step) : step.next();
     yield;
-    const state = atEdge(graph.to, edge);
-    if (point !== null && firstVisits[state] === testIndex + 1 && visitDepths[state] === index + 1)
-      yield* testMissedFrom(run, { state, ...point });
+    if (point !== null && firstVisits[point.state] === testIndex + 1 && visitDepths[point.state] === depth)
+      yield* testMissedFrom(run, point);
   }
 }
-
-/** A state to continue from. */
-type ResumePoint<World> = Omit<Visit<World>, "path">;
 
 /** The number of states whose requests are predicted together. */
 const PREFETCH_STATES = 64;
 
 /** Tests the missed edges of a state, and of each new state that they lead to. */
-function* testMissedFrom<World>(run: CoverRun<World>, origin: ResumePoint<World>): PausableTask<void> {
-  const { graph, driver, firstVisits, parentEdges, observer } = run;
+function* testMissedFrom<World>(run: CoverRun<World>, origin: ReplayPoint<World>): PausableTask<void> {
+  const { firstVisits, observer } = run;
   const queue = [origin];
   while (queue.length > 0) {
     const batch = queue.splice(-PREFETCH_STATES).reverse();
     for (const [index, point] of batch.entries())
-      for (const edge of missedEdges(run, point.state)) {
-        driver.prefetch?.(() => predictMissedRequests(run, batch.slice(index)));
-        const path = (): Path => pathThrough(run, edge);
-        const nextPoint = testEdge(run, point, edge, path);
-        yield;
-        const state = atEdge(graph.to, edge);
-        if (nextPoint === null || firstVisits[state] !== -1) continue;
-        firstVisits[state] = 0;
-        parentEdges.set(state, edge);
-        observer.onVisit({ state, ...nextPoint, path });
-        queue.push({ state, ...nextPoint });
-      }
+      for (const edge of missedEdges(run, point.state))
+        for (const step of runEdges(run, point, [edge], () =>
+          predictMissedRequests(run, batch.slice(index)),
+        )) {
+          run.performed += 1;
+          const next = recordStep(run, step);
+          yield;
+          if (next === null || firstVisits[next.state] !== -1) continue;
+          firstVisits[next.state] = 0;
+          observer.onVisit(next);
+          queue.push(next);
+        }
   }
 }
 
@@ -355,31 +339,16 @@ function* missedEdges<World>({ graph, statuses }: CoverRun<World>, state: number
 /** Predicts the requests for the missed edges of these states. Each edge needs a restart and a full path. */
 function* predictMissedRequests<World>(
   run: CoverRun<World>,
-  points: readonly ResumePoint<World>[],
+  points: readonly ReplayPoint<World>[],
 ): Generator<SystemRequest> {
   const { graph, firstVisits, observer } = run;
-  const forEachDisabled = observer.predictDisabled();
-  for (const { state } of points)
+  const disabledAt = observer.predictDisabled();
+  for (const { state, trail } of points)
     for (const edge of missedEdges(run, state)) {
-      const { start, edges } = pathThrough(run, edge);
+      const { start, edges } = pathOfTrail({ previous: trail, edge });
       yield { start: graph.stateOf(start) };
-      for (const step of edges) yield edgeRequest(graph, step);
+      for (const taken of edges) yield { step: edgeStep(graph, taken) };
       const target = atEdge(graph.to, edge);
-      if (firstVisits[target] === -1) yield* disabledStepRequests(graph, target, forEachDisabled);
+      if (firstVisits[target] === -1) yield* disabledRequests(graph, target, disabledAt(target));
     }
 }
-
-/** Returns the path on which an edge's source state was first reached, followed by the edge. */
-const pathThrough = <World>(
-  { graph, tests, firstVisits, visitDepths, parentEdges }: CoverRun<World>,
-  last: number,
-): Path => {
-  const backwards: number[] = [];
-  let state = -1;
-  for (let edge: number | undefined = last; edge !== undefined; edge = parentEdges.get(state)) {
-    backwards.push(edge);
-    state = atEdge(graph.from, edge);
-  }
-  const test = tests[(firstVisits[state] ?? 0) - 1]?.subarray(0, visitDepths[state]) ?? [];
-  return pathAlong(graph, [...test, ...backwards.reverse()], state);
-};

@@ -1,5 +1,4 @@
 import { atEdge, type StateGraph } from "./graph/stateGraph.ts";
-import type { ReplayPoint } from "./checkStep.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** A path through the graph from an initial state. */
@@ -25,11 +24,38 @@ export const lastState = (graph: StateGraph, { start, edges }: Path): number => 
   return last === undefined ? start : atEdge(graph.to, last);
 };
 
-/** The first visit to a state, and the path that led there. */
-export interface Visit<World> extends ReplayPoint<World> {
-  readonly state: number;
-  readonly path: () => Path;
+/** Returns the number of steps in a path, including a disabled step. */
+export const lengthOf = ({ edges, disabledStep }: TestPath): number =>
+  edges.length + (disabledStep === null ? 0 : 1);
+
+/** What a path does in one state: it runs negative tests, and then takes an edge or ends. */
+export interface Move {
+  readonly disabled?: readonly number[];
+  readonly edge?: number | undefined;
+  /** The index of the next move (default: one more). */
+  readonly nextIndex?: number;
 }
+
+/**
+ * Supplies a path move by move, because the implementation may choose the outcome of a step. It must be a pure
+ * function, so that the runner can look ahead.
+ */
+export type PathSource = (state: number, index: number) => Move;
+
+/** Returns the source of a fixed path. */
+export const alongEdges =
+  (edges: ArrayLike<number>, disabledStep: number | null = null): PathSource =>
+  (_, index) =>
+    index < edges.length || disabledStep === null ? { edge: edges[index] } : { disabled: [disabledStep] };
+
+/** A path as a linked list, which shares its prefix with other paths. A number is the state in which it starts. */
+export type Trail = number | { readonly previous: Trail; readonly edge: number };
+
+export const pathOfTrail = (trail: Trail): Path => {
+  const edges: number[] = [];
+  for (; typeof trail !== "number"; trail = trail.previous) edges.push(trail.edge);
+  return { start: trail, edges: edges.reverse() };
+};
 
 /** A difference on an edge, in a disabled step or, if both are null, in an initial state. */
 export interface Finding {
@@ -38,24 +64,22 @@ export interface Finding {
   readonly edge: number | null;
   readonly disabledStep: number | null;
   readonly reasons: readonly DifferenceReason[];
-  /** Returns the path on which the difference was found, including the failing edge if there is one. */
-  readonly path: () => Path;
+  /** The path on which the difference was found, including the failing edge if there is one. */
+  readonly trail: Trail;
 }
 
-/** Callbacks for the events of a replay. */
-export interface ReplayObserver<World> {
-  /** Called at most once per state. */
-  readonly onVisit: (visit: Visit<World>) => void;
-  /** Called at most once per initial state and edge. */
-  readonly onFinding: (finding: Finding) => void;
-  /** Returns a function that predicts the disabled steps that `onVisit` will test in a state. */
-  readonly predictDisabled: () => (state: number, visit: (label: number) => void) => void;
-  /**
-   * Receives an error that ends the replay early. It rethrows the error unless the results so far should be
-   * reported.
-   */
-  readonly onError?: (error: unknown) => void;
+/** A path through a graph, and the reasons why its last step failed. */
+export interface FailedPath {
+  readonly graph: StateGraph;
+  readonly path: TestPath;
+  readonly reasons: readonly DifferenceReason[];
 }
+
+export const failedPathOf = (graph: StateGraph, { trail, disabledStep, reasons }: Finding): FailedPath => ({
+  graph,
+  path: { ...pathOfTrail(trail), disabledStep },
+  reasons,
+});
 
 /** Increments a counter in a map. */
 export const incrementCount = <Key>(counts: Map<Key, number>, key: Key, times = 1): void =>

@@ -149,7 +149,7 @@ export const formatRandomReport = ({
     `negative tests: ${negative.checked} run${formatExcused(negative)}, ${negative.exempt} exempt because only a budget disables the action`,
     report.failures.flatMap((failure) => [
       ...formatReplayFailure(failure),
-      `    shrunk ${pluralize(failure.fastCheck.shrinks, "time")} by fast-check (seed ${failure.fastCheck.seed}, path ${failure.fastCheck.path})`,
+      `    shrunk ${pluralize(failure.fastCheck.shrinks, "time")}`,
       ...(failure.passesAlone === true ? [] : [`    show each step: ${failure.follow}`]),
     ]),
     warningLines(report.warnings),

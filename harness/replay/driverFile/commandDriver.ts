@@ -12,7 +12,7 @@ import {
 import { loadDriver, type LoadedDriver, type DriverOptions } from "./loadDriver.ts";
 import { plainArgs, stateJson } from "./plainValue.ts";
 import { selectOutputLines } from "./driverOutput.ts";
-import { createRequestPipeline } from "./requestPipeline.ts";
+import { RequestPipeline } from "./requestPipeline.ts";
 import { resolveCommand } from "./resolveCommand.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
 import {
@@ -165,7 +165,7 @@ const createSystem = (
   read: ResponseReader,
   toRequest: (step: SpecStep) => DriverRequest,
 ): Omit<System, "canLoad"> & { readonly hasFailed: () => boolean } => {
-  const pipeline = createRequestPipeline(connection);
+  const pipeline = new RequestPipeline(connection);
   let currentState: SpecState | undefined;
   /** The steps taken since the last start or load. */
   let history: SpecStep[] = [];
@@ -174,7 +174,8 @@ const createSystem = (
       pipeline.markFailed();
       return throwFailure(context, failure, step);
     };
-    const readNext = (): DriverResponse => read(connection.next(onFailure), step, pipeline.markFailed);
+    const readNext = (): DriverResponse =>
+      read(connection.next(onFailure), step, () => pipeline.markFailed());
     let repeatedState: SpecState | undefined;
     for (let remaining = pipeline.send(request); remaining > 0; remaining -= 1)
       repeatedState = readNext().state ?? repeatedState;
@@ -202,8 +203,8 @@ const createSystem = (
       if (refused !== undefined)
         context.fail("DRV004", `the driver rejected the ${mode} request: ${refused}`);
     },
-    restart: pipeline.scheduleRestart,
-    hasFailed: pipeline.hasFailed,
+    restart: () => pipeline.scheduleRestart(),
+    hasFailed: () => pipeline.hasFailed(),
     perform: (step) => send(toRequest(step), step).resultFor(step),
     observe: () =>
       currentState ?? context.fail("DRV004", "the response to a start request must include a state"),

@@ -2,77 +2,106 @@ import type { CancelMode, DriverRequest } from "./commandHost.ts";
 import type { Connection } from "./connection.ts";
 
 /**
- * Creates a pipeline that sends the requests that the engine predicts before the engine makes them. After a
- * difference, the prefetched steps run from the wrong state until the next start. Their responses are
- * discarded, and a driver that fails at them is restarted.
+ * Sends the requests that the engine predicts before the engine makes them. After a difference, the prefetched
+ * steps run from the wrong state until the next start. Their responses are discarded, and a driver that fails at
+ * them is restarted.
  */
-export const createRequestPipeline = (connection: Connection) => {
-  let plan: Iterator<DriverRequest> | null = null;
-  /**
-   * The requests that have been sent or are about to be. The responses before index `next` have been read.
-   */
-  let [sent, next]: [readonly DriverRequest[], number] = [[], 0];
+export class RequestPipeline {
+  readonly #connection: Connection;
+  /** The predicted requests that have yet to be sent. */
+  #plan: Iterator<DriverRequest> | null = null;
+  /** The requests that have been sent or are about to be. */
+  #sent: readonly DriverRequest[] = [];
+  /** The index in `#sent` of the first request whose response has not been read. */
+  #nextUnread = 0;
   /** The predictions that the engine has made since its last request. */
-  let predictions: (() => Iterator<DriverRequest>)[] = [];
+  #predictions: (() => Iterator<DriverRequest>)[] = [];
   /** The requests that led to the current state. */
-  let history: DriverRequest[] = [];
-  let lookahead = INITIAL_LOOKAHEAD;
+  #history: DriverRequest[] = [];
+  #lookahead = INITIAL_LOOKAHEAD;
   /** The number of prefetched responses that were used since prefetching last began. */
-  let hits = INITIAL_LOOKAHEAD;
-  let isPrefetchUnsafe = false;
+  #hits = INITIAL_LOOKAHEAD;
+  #isPrefetchUnsafe = false;
   /** How to replace the driver process before the next request, if at all. */
-  let replacement: CancelMode | null = null;
+  #replacement: CancelMode | null = null;
 
-  const nextBatch = (): readonly DriverRequest[] => {
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  prefetch(requests: () => Iterator<DriverRequest>, isCertain: boolean): void {
+    if (isCertain) this.#predictions.unshift(requests);
+    else if (!this.#isPrefetchUnsafe) this.#predictions.push(requests);
+  }
+
+  /** Sends a request unless it was prefetched. Returns the number of responses that precede its own. */
+  send(request: DriverRequest): number {
+    const connection = this.#connection;
+    if (this.#replacement !== null) {
+      connection.cancel(this.#replacement);
+      this.#replacement = null;
+      this.#startPlan(null);
+    }
+    if (this.#plan !== null && this.#sent.length - this.#nextUnread <= this.#lookahead / 2)
+      connection.send(this.#nextBatch());
+    const isReset = request.kind !== "step";
+    if (isReset) this.#history = [];
+    const predictions = this.#predictions;
+    this.#predictions = [];
+    const index = findPrefetched(request, this.#sent, this.#nextUnread);
+    if (index >= 0 && connection.skip(index - this.#nextUnread)) {
+      this.#nextUnread = index + 1;
+      this.#hits += 1;
+      return 0;
+    }
+    const isInSync = this.#nextUnread === this.#sent.length;
+    if (!isInSync && connection.cancel()) this.#isPrefetchUnsafe = true;
+    const repeats = isInSync || isReset ? [] : this.#history;
+    this.#startPlan(findPlan(request, predictions));
+    this.#lookahead = Math.min(INITIAL_LOOKAHEAD, Math.max(MIN_LOOKAHEAD, this.#hits));
+    this.#hits = 0;
+    connection.send([...repeats, request, ...this.#nextBatch()]);
+    return repeats.length;
+  }
+
+  /** Marks the driver as failed, so that it is restarted at the next request. */
+  markFailed(): void {
+    this.#replacement = "restart";
+  }
+
+  /** Schedules the replacement of a working driver, and drops the predictions that were made for it. */
+  scheduleRestart(): void {
+    this.#replacement ??= "gracefulRestart";
+    this.#predictions = [];
+  }
+
+  hasFailed(): boolean {
+    return this.#replacement === "restart";
+  }
+
+  record(request: DriverRequest): void {
+    this.#history.push(request);
+  }
+
+  #startPlan(plan: Iterator<DriverRequest> | null): void {
+    this.#plan = plan;
+    this.#sent = [];
+    this.#nextUnread = 0;
+  }
+
+  #nextBatch(): readonly DriverRequest[] {
     const requests: DriverRequest[] = [];
-    while (plan !== null && requests.length < lookahead) {
-      const step = plan.next();
-      if (step.done === true) plan = null;
+    while (this.#plan !== null && requests.length < this.#lookahead) {
+      const step = this.#plan.next();
+      if (step.done === true) this.#plan = null;
       else requests.push(step.value);
     }
-    lookahead = Math.min(MAX_LOOKAHEAD, lookahead * 2);
-    sent = [...sent.slice(next), ...requests];
-    next = 0;
+    this.#lookahead = Math.min(MAX_LOOKAHEAD, this.#lookahead * 2);
+    this.#sent = [...this.#sent.slice(this.#nextUnread), ...requests];
+    this.#nextUnread = 0;
     return requests;
-  };
-  return {
-    prefetch: (requests: () => Iterator<DriverRequest>, isCertain: boolean): void => {
-      if (isCertain) predictions.unshift(requests);
-      else if (!isPrefetchUnsafe) predictions.push(requests);
-    },
-    /** Sends a request unless it was prefetched. Returns the number of responses that precede its own. */
-    send: (request: DriverRequest): number => {
-      if (replacement !== null) {
-        connection.cancel(replacement);
-        [plan, sent, next, replacement] = [null, [], 0, null];
-      }
-      if (plan !== null && sent.length - next <= lookahead / 2) connection.send(nextBatch());
-      const isReset = request.kind !== "step";
-      if (isReset) history = [];
-      const index = findPrefetched(request, sent, next);
-      if (index >= 0 && connection.skip(index - next)) {
-        next = index + 1;
-        hits += 1;
-        predictions = [];
-        return 0;
-      }
-      const isInSync = next === sent.length;
-      if (!isInSync && connection.cancel()) isPrefetchUnsafe = true;
-      const repeats = isInSync || isReset ? [] : history;
-      plan = findPlan(request, predictions);
-      lookahead = Math.min(INITIAL_LOOKAHEAD, Math.max(MIN_LOOKAHEAD, hits));
-      [sent, next, hits, predictions] = [[], 0, 0, []];
-      connection.send([...repeats, request, ...nextBatch()]);
-      return repeats.length;
-    },
-    /** Marks the driver as failed, so that it is restarted at the next request. */
-    markFailed: (): void => void (replacement = "restart"),
-    /** Schedules the replacement of a working driver, and drops the predictions that were made for it. */
-    scheduleRestart: (): void => void ([replacement, predictions] = [replacement ?? "gracefulRestart", []]),
-    hasFailed: (): boolean => replacement === "restart",
-    record: (request: DriverRequest): void => void history.push(request),
-  };
-};
+  }
+}
 
 /** Returns the index of a request among those already sent, or -1 if it was not prefetched. */
 const findPrefetched = (

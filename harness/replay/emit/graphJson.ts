@@ -69,10 +69,10 @@ function* graphJsonLines({ header, graph: sourceGraph }: Suite, directory: strin
     const outside = graph
       .cutLabels(state)
       .flatMap((label) => (labelOf(graph, label).chosen ? [] : [stepId(label)]));
-    const disabledIds: string[] = [];
-    disabledSteps.forEach(state, (step) => {
-      if (step >= labelCount) disabledIds.push(stepId(step));
-    });
+    const disabledIds = disabledSteps
+      .at(state)
+      .filter((step) => step >= labelCount)
+      .map(stepId);
     const entry = {
       values: plainState(graph.stateOf(state)),
       next,

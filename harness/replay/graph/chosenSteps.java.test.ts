@@ -95,9 +95,9 @@ describe.skipIf(!toolchain.ok)("state-dependent arguments", () => {
     expect(graphContent({ header: head, graph }, root).ok).toBe(true);
     const disabledLabels: string[] = [];
     for (let state = 0; state < graph.states; state += 1)
-      createDisabledSteps(graph).forEach(state, (step) =>
-        disabledLabels.push(`${lastOf(graph, state)}: ${labelOf(graph, step).text}`),
-      );
+      createDisabledSteps(graph)
+        .at(state)
+        .forEach((step) => disabledLabels.push(`${lastOf(graph, state)}: ${labelOf(graph, step).text}`));
     expect(disabledLabels.sort()).toEqual([
       "0: Pick(n = 2)",
       "0: Pick(n = 3)",
@@ -151,7 +151,7 @@ describe.skipIf(!toolchain.ok)("state-dependent arguments", () => {
     const testedLabels = new Set<string>();
     for (let state = 0; state < graph.states; state += 1) {
       let count = 0;
-      disabledSteps.forEach(state, (step) => {
+      disabledSteps.at(state).forEach((step) => {
         count += 1;
         const { action, args, text } = labelOf(graph, step);
         if (action !== "Receive") return;

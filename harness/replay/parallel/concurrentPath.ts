@@ -1,12 +1,5 @@
 import { success, type Result } from "../../../traces/problem.ts";
-import {
-  allSteps,
-  atEdge,
-  labelOf,
-  shortestPath,
-  type SearchTree,
-  type StateGraph,
-} from "../graph/stateGraph.ts";
+import { allSteps, labelOf, shortestPath, type SearchTree, type StateGraph } from "../graph/stateGraph.ts";
 import {
   STEP_SEPARATOR,
   pathText,
@@ -42,12 +35,6 @@ export const withShortestPrefix = (
   ...pathAlong(graph, shortestPath(graph, searchTree, state), state),
   steps,
 });
-
-/** Returns the state at the end of a path. */
-export const stateAfter = (graph: StateGraph, { start, edges }: Path): number => {
-  const last = edges.at(-1);
-  return last === undefined ? start : atEdge(graph.to, last);
-};
 
 /**
  * Formats a path in the syntax that `--path` accepts with `--parallel`, as in `Open > Put(item = a) | Take`.

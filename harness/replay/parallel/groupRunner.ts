@@ -8,8 +8,9 @@ import {
   stepNumber,
   type StateGraph,
 } from "../graph/stateGraph.ts";
-import type { TestPath } from "../testPath.ts";
-import { stateAfter, type ConcurrentPath } from "./concurrentPath.ts";
+import { edgeStep } from "../predictRequests.ts";
+import { lastState, type TestPath } from "../testPath.ts";
+import type { ConcurrentPath } from "./concurrentPath.ts";
 import { createLinearizabilityChecker, edgesOfStep, type Exemptions } from "./linearizations.ts";
 import type { Race, RaceOutcome, Racer } from "./race.ts";
 
@@ -64,7 +65,7 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
         const step = prefix[outcome.prefixIndex ?? -1];
         const edges = group.edges.slice(0, outcome.prefixIndex);
         const failedGroup = step === undefined ? group : { ...group, edges, steps: [step] };
-        violations.push({ group: failedGroup, state: stateAfter(graph, failedGroup), outcome, runs });
+        violations.push({ group: failedGroup, state: lastState(graph, failedGroup), outcome, runs });
         continue;
       }
       const { prefixResponses, before, observed } = outcome;
@@ -85,7 +86,7 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
 };
 
 const toRace = (graph: StateGraph, group: ConcurrentPath): Race => {
-  const state = stateAfter(graph, group);
+  const state = lastState(graph, group);
   const groupEdges = [...edgesFrom(graph, state)].filter((edge) =>
     group.steps.includes(stepNumber(graph, edge)),
   );
@@ -102,12 +103,6 @@ const toRace = (graph: StateGraph, group: ConcurrentPath): Race => {
     concurrent,
   };
 };
-
-const edgeStep = (graph: StateGraph, edge: number): SpecStep => ({
-  ...requestedStep(graph, edge),
-  before: graph.stateOf(atEdge(graph.from, edge)),
-  after: graph.stateOf(atEdge(graph.to, edge)),
-});
 
 /** Returns the request for a step in a state, and the state that the step leads to on its own. */
 const stepInState = (
@@ -131,7 +126,7 @@ export const reproducesSequentially = (
   { group, state: from, outcome }: RaceViolation,
   order: readonly number[],
 ): boolean | RaceViolation => {
-  const sequence = group.edges.map((edge) => edgeStep(graph, edge));
+  const sequence: SpecStep[] = group.edges.map((edge) => edgeStep(graph, edge));
   /** For each step of `sequence`, a group with only that step and the edges before it. */
   const singleSteps: ConcurrentPath[] = group.edges.map((edge, index) => ({
     ...group,
@@ -149,7 +144,7 @@ export const reproducesSequentially = (
   const first = outcomes[0]?.outcome;
   const failedGroup = first?.kind === "crashed" ? singleSteps.at(first.prefixIndex ?? -1) : undefined;
   if (first !== undefined && failedGroup !== undefined)
-    return { group: failedGroup, state: stateAfter(graph, failedGroup), outcome: first, runs: 1 };
+    return { group: failedGroup, state: lastState(graph, failedGroup), outcome: first, runs: 1 };
   if (outcome.kind === "crashed") return false;
   return outcomes.some(({ outcome: sequential }) => {
     if (sequential.kind === "crashed" || !matchesState(sequential.observed, outcome.observed)) return false;
@@ -174,7 +169,7 @@ export const toSequentialPath = (
   const edges = [...violation.group.edges];
   for (const index of order) {
     const step = steps[index] ?? -1;
-    const [edge] = edgesOfStep(graph, stateAfter(graph, { start, edges }), step);
+    const [edge] = edgesOfStep(graph, lastState(graph, { start, edges }), step);
     if (edge !== undefined) edges.push(edge);
     else if (rejectionAt(violation, index) === null) return { start, edges, disabledStep: step };
   }

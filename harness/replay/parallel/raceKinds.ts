@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { MAX_FAILURES } from "../failures.ts";
 import { isExplored, labelOf, type SearchTree, type StateGraph } from "../graph/stateGraph.ts";
-import { withShortestPrefix, stateAfter, type ConcurrentPath } from "./concurrentPath.ts";
+import { lastState } from "../testPath.ts";
+import { withShortestPrefix, type ConcurrentPath } from "./concurrentPath.ts";
 import { permutations, enabledSteps } from "./linearizations.ts";
 import {
   reproducesSequentially,
@@ -221,7 +222,7 @@ const smallerGroups = (
 ): readonly ConcurrentPath[] => {
   const fewer =
     steps.length > 2 ? steps.map((_, index) => ({ ...prefix, steps: steps.toSpliced(index, 1) })) : [];
-  const enabledKey = enabledSignature(graph, stateAfter(graph, prefix), steps);
+  const enabledKey = enabledSignature(graph, lastState(graph, prefix), steps);
   const shallower: ConcurrentPath[] = [];
   for (const state of searchTree.order) {
     if ((searchTree.depth[state] ?? 0) >= prefix.edges.length || shallower.length === MAX_SHALLOWER_STATES)

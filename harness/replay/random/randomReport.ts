@@ -1,4 +1,4 @@
-import { pathToFinding, labelsAlong, pathText, statesAlong } from "../pathText.ts";
+import { describeFailure, pathText } from "../pathText.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { StateGraph } from "../graph/stateGraph.ts";
 import type { ReplayFailure, ReplayReport, ReplayResult } from "../replayReport.ts";
@@ -25,7 +25,10 @@ export interface RandomReport extends ReplayResult, Pick<ReplayReport, "states" 
 }
 
 interface RandomFailure extends ReplayFailure {
-  /** fast-check's reproduction data: the seed, the counterexample path and the number of shrinks. */
+  /**
+   * The seed, the index of the failing walk among those of that seed, and the number of edits that shortened it.
+   * The names are those of fast-check, and are part of the JSON format.
+   */
   readonly fastCheck: { readonly seed: number; readonly path: string; readonly shrinks: number };
   /** The command that replays the shrunk walk and prints every step. */
   readonly follow: string;
@@ -48,7 +51,7 @@ export const randomReport = (
   const { walks: requested, length, seed } = run.options;
   const { difference, ...stats } = result;
   const { refused, excused, exempt, ignored } = result.asked;
-  const failures = difference === null ? [] : [toFailure(graph, difference, run.commands)];
+  const failures = difference === null ? [] : [toFailure(difference, run.commands)];
   const warnings = randomWarnings(result, requested);
   return {
     command: "replay",
@@ -73,27 +76,16 @@ export const randomReport = (
 };
 
 const toFailure = (
-  graph: StateGraph,
-  { finding, seed, walks, path, shrinks, passesAlone }: ShrunkDifference,
+  { shortest, seed, walks, shrinks, passesAlone }: ShrunkDifference,
   { repeatWalks, replayPath }: RandomCommands,
-): RandomFailure => {
-  const testPath = pathToFinding(finding);
-  const labels = labelsAlong(graph, testPath);
-  return {
-    path: labels,
-    step: labels.length,
-    why: finding.reasons,
-    shortest: labels,
-    ...(passesAlone && { passesAlone }),
-    counterexample: statesAlong(graph, testPath),
-    count: 1,
-    examples: [labels],
-    seed,
-    command: repeatWalks({ walks, seed }),
-    fastCheck: { seed, path, shrinks },
-    follow: replayPath(pathText(graph, testPath)),
-  };
-};
+): RandomFailure => ({
+  ...describeFailure(shortest, shortest),
+  ...(passesAlone && { passesAlone }),
+  seed,
+  command: repeatWalks({ walks, seed }),
+  fastCheck: { seed, path: String(walks - 1), shrinks },
+  follow: replayPath(pathText(shortest.graph, shortest.path)),
+});
 
 const randomWarnings = ({ stopped, walks, open }: RandomWalks, requested: number): readonly Problem[] => {
   const warnings: Problem[] = [];

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { int } from "../../spec/value.ts";
 import type { ReplayDriver, SpecStep } from "../driver.ts";
-import { pathToFinding, pathText } from "../pathText.ts";
+import { pathText } from "../pathText.ts";
 import { randomReport } from "./randomReport.ts";
 import { runRandomWalks, type RandomWalks } from "./randomWalks.ts";
 
@@ -75,7 +75,7 @@ const stuckAtTop = driverOf((floor, action) =>
 
 const textOf = ({ difference }: RandomWalks): string => {
   if (difference === null) return "none";
-  return pathText(lift, pathToFinding(difference.finding));
+  return pathText(lift, difference.shortest.path);
 };
 
 const walk = (driver: ReplayDriver<number>, options: Partial<Parameters<typeof runRandomWalks>[2]> = {}) =>
@@ -111,6 +111,59 @@ describe("runRandomWalks", () => {
     }
   });
 
+  it("shrinks a failure that depends on earlier steps, keeping the cycle that causes it", async () => {
+    const wearsOut: ReplayDriver<{ readonly floor: number; readonly descents: number }> = {
+      initial: () => ({ floor: 0, descents: 0 }),
+      perform: ({ floor, descents }, { action, args }) => {
+        const next = action === "Idle" && descents >= 3 ? null : move(floor, action);
+        if (next === null) return { kind: "refused", reason: "no" };
+        const world = { floor: next, descents: descents + Number(action === "Down") };
+        return { kind: "taken", world, action, args };
+      },
+      project: ({ floor }) => new Map([["floor", int(floor)]]),
+      deviations: [],
+    };
+    for (const seed of [1, 2, 3, 4, 5])
+      expect(textOf(await runRandomWalks(lift, wearsOut, { walks: 60, length: 40, seed }))).toBe(
+        "Call#3 > Down > Down > Down > Idle",
+      );
+  });
+
+  it("checks the driver's own properties in an outcome that was not requested", async () => {
+    const driver = { ...driverOf(), violations: (floor: number) => (floor === 3 ? ["overloaded"] : []) };
+    const result = await walk(driver, { length: 1 });
+    expect(textOf(result)).toBe("Call#3");
+    expect(result.difference?.shortest.reasons).toEqual([{ kind: "promise", reason: "overloaded" }]);
+  });
+
+  it("rejects an outcome that no edge allows, even next to an allowed one", async () => {
+    const driver = driverOf();
+    const outcomes: typeof driver.outcomes = (floor, step) => [
+      driver.perform(floor, step),
+      ...(step.action === "Call" && floor === 0 ? [{ ...step, kind: "taken", world: 7 } as const] : []),
+    ];
+    expect(textOf(await walk({ ...driver, outcomes }))).toMatch(/^Call#\d$/);
+  });
+
+  it("announces each request before it makes it", async () => {
+    const driver = driverOf();
+    const announced: (string | undefined)[] = [];
+    const made: string[] = [];
+    await walk(
+      {
+        ...driver,
+        prefetch: (requests) => {
+          const [next] = requests();
+          if (next && "step" in next) announced.push(next.step.action);
+        },
+        perform: (floor, step) => (made.push(step.action), driver.perform(floor, step)),
+      },
+      { walks: 5 },
+    );
+    expect(made.length).toBeGreaterThan(200);
+    expect(announced).toEqual(made);
+  });
+
   it("reproduces a failure from the reported seed and number of walks", async () => {
     const rareBug = driverOf((floor, action) => (floor === 4 && action === "Down" ? 2 : move(floor, action)));
     const first = await walk(rareBug, { walks: 400, length: 8, seed: 11 });
@@ -121,7 +174,6 @@ describe("runRandomWalks", () => {
     expect(repeated.difference).toMatchObject({
       seed,
       walks,
-      path: difference.path,
       shrinks: difference.shrinks,
     });
     expect(textOf(repeated)).toBe(textOf(first));
@@ -132,13 +184,16 @@ describe("runRandomWalks", () => {
       floor === 4 && action === "Up" ? 0 : move(floor, action),
     );
     const result = await walk(wrapsAround);
-    expect(result.difference?.finding.disabledStep).not.toBeNull();
+    expect(result.difference?.shortest.path.disabledStep).not.toBeNull();
     expect(["Call#3 > Up > Up", "Up > Up > Up > Up > Up"]).toContain(textOf(result));
   });
 
   it("reports a wrong initial state, and starts from each of several initial states", async () => {
     const wrongStart = { ...driverOf(), initial: () => 1 };
-    expect((await walk(wrongStart)).difference?.finding).toMatchObject({ edge: null, disabledStep: null });
+    expect((await walk(wrongStart)).difference?.shortest.path).toMatchObject({
+      edges: [],
+      disabledStep: null,
+    });
     const twoInitialStates = graphOf(liftEdges, [1, 4]);
     const result = await runRandomWalks(twoInitialStates, driverOf(), { walks: 50, length: 1, seed: 1 });
     expect(result.statesSeen).toBeGreaterThan(3);
@@ -179,7 +234,7 @@ describe("randomReport", () => {
     });
   };
 
-  it("reports the path, the seed, fast-check's path and two commands for a failure", async () => {
+  it("reports the path, the seed, the number of the walk and two commands for a failure", async () => {
     const report = await reportOf(stuckAtTop);
     expect(report.verdict).toBe("diverges");
     const [failure] = report.failures;
@@ -213,5 +268,5 @@ it("reports a crash even though the step succeeds when a different outcome is re
     { ...driver, perform },
     { walks: 50, length: 20, seed: 1 },
   );
-  expect(difference).toMatchObject({ finding: { reasons: [{ kind: "failed" }] } });
+  expect(difference).toMatchObject({ shortest: { reasons: [{ kind: "failed" }] } });
 });

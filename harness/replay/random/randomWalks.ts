@@ -1,14 +1,16 @@
 import { setImmediate } from "node:timers/promises";
-import type { Command } from "fast-check";
-import { edgesFrom, atEdge, isExplored, labelOf, type StateGraph } from "../graph/stateGraph.ts";
+import type { ReplayEngine } from "../checkStep.ts";
+import { createDisabledSteps } from "../disabledSteps.ts";
 import { ReplayAborted, type ReplayDriver } from "../driver.ts";
-import { type ReplayEngine, checkInitialState, type ReplayPoint } from "../checkStep.ts";
-import type { Finding, Path } from "../testPath.ts";
-import { pathToFinding } from "../pathText.ts";
+import { atEdge, breadthFirstSearch, edgesFrom, type StateGraph } from "../graph/stateGraph.ts";
+import { NegativeCounts } from "../negativeTests.ts";
+import { predictNextRequests } from "../predictRequests.ts";
 import { findPassingInIsolation } from "../reproduce.ts";
-import { takeEdge } from "../edge.ts";
-import type { DifferenceReason } from "../replayReport.ts";
-import { checkDisabledStep } from "../checkDisabledStep.ts";
+import { isInconclusive, runPath } from "../runPath.ts";
+import { createRandomFraction } from "../sample.ts";
+import { SHRINK_SECONDS } from "../shrinker.ts";
+import { shrinkInGraph } from "../shrinkInGraph.ts";
+import { failedPathOf, type FailedPath, type Finding, type PathSource } from "../testPath.ts";
 
 export interface WalksOptions {
   readonly walks: number;
@@ -22,7 +24,7 @@ export interface WalksOptions {
 
 /** The results of the random walks. */
 export interface RandomWalks {
-  /** The number of walks started, excluding those that fast-check ran while shrinking. */
+  /** The number of walks started. */
   readonly walks: number;
   readonly steps: number;
   readonly longest: number;
@@ -33,284 +35,147 @@ export interface RandomWalks {
   readonly open: number;
   /** The number of disabled steps that were requested, by result. */
   readonly asked: Readonly<Record<"refused" | "excused" | "exempt" | "ignored", number>>;
-  /** The first difference, shrunk by fast-check, or null if there was none. */
+  /** The first difference after shrinking, or null if there was none. */
   readonly difference: ShrunkDifference | null;
   readonly stopped: "aborted" | "timeout" | null;
 }
 
 export interface ShrunkDifference {
-  readonly finding: Finding;
-  /** A seed with which one of the first `walks` walks reproduces the difference. */
+  readonly shortest: FailedPath;
+  /** A seed with which the last of `walks` walks reproduces the difference. */
   readonly seed: number;
   readonly walks: number;
-  /** fast-check's path to the shrunk counterexample. */
-  readonly path: string;
   readonly shrinks: number;
   /** Whether the same steps passed in a new process. */
   readonly passesAlone: boolean;
 }
 
-/** The number of walks per fast-check run. Ctrl-C and the time limit are checked between runs. */
+/** The number of walks per seed. Ctrl-C and the time limit are checked between batches. */
 const BATCH_SIZE = 50;
 
+/** A walk accepts every outcome that the spec allows, even if the driver does not declare it in `chooses`. */
+const mayDivert = (): boolean => true;
+
 /**
- * Runs random walks through an existing graph, without TLC. A walk is a sequence of fast-check commands, with
- * one kind of command per label, and the first failing walk is shrunk. The batch with seed s is also the
- * first batch of a run with seed s, so a failure can be reproduced without the earlier batches.
+ * Runs random walks through an existing graph, without TLC, and shrinks the first failing walk. The batch with
+ * seed s is also the first batch of a run with seed s, so a failure can be reproduced without the earlier batches.
  */
 export const runRandomWalks = async <World>(
   graph: StateGraph,
   driver: ReplayDriver<World>,
-  options: WalksOptions,
+  { walks, length, seed: firstSeed, signal, timeoutSeconds = Infinity }: WalksOptions,
 ): Promise<RandomWalks> => {
-  const { walks, length, seed, signal, timeoutSeconds } = options;
-  const walker = { graph, driver, length, tally: createTally(graph) };
-  const deadline = performance.now() + (timeoutSeconds ?? Infinity) * 1000;
-  let difference: ShrunkDifference | null = null;
-  let stopped: RandomWalks["stopped"] = null;
-  const walkCount = graph.initial.length === 0 ? 0 : walks;
-  for (
-    let started = 0;
-    started < walkCount && difference === null && stopped === null;
-    started += BATCH_SIZE
-  ) {
-    await setImmediate();
-    if (signal?.aborted === true) stopped = "aborted";
-    else if (performance.now() > deadline) stopped = "timeout";
-    if (stopped !== null) break;
-    difference = await runBatch(walker, Math.min(BATCH_SIZE, walks - started), seed + started / BATCH_SIZE);
-    // If there was no difference, only an interrupt can have aborted the driver.
-    if (difference === null && walker.tally.statsAtFailure !== null) stopped = "aborted";
-  }
-  return { ...(walker.tally.statsAtFailure ?? snapshotStats(walker)), difference, stopped };
-};
-
-const runBatch = async <World>(
-  walker: Walker<World>,
-  walks: number,
-  seed: number,
-): Promise<ShrunkDifference | null> => {
-  const fc = await import("./fastCheck.ts");
-  const { start, command } = walkArbitraries(fc, walker);
-  const commands = fc.commands([command], { maxCommands: walker.length, size: "max" });
-  const property = fc.property(start, commands, (state, sequence) => {
+  const engine = { graph, driver };
+  const walker = new Walker(engine, length);
+  const deadline = performance.now() + timeoutSeconds * 1000;
+  for (let started = 0; started < walks && graph.initial.length > 0; started += 1) {
+    const seed = firstSeed + Math.floor(started / BATCH_SIZE);
+    const number = started % BATCH_SIZE;
+    if (number === 0) {
+      await setImmediate();
+      if (signal?.aborted === true) return walker.result(null, "aborted");
+      if (performance.now() > deadline) return walker.result(null, "timeout");
+    }
+    let finding: Finding | null;
     try {
-      fc.modelRun(() => ({ model: beginWalk(walker, state), real: null }), sequence);
+      finding = walker.walk(seed, number);
     } catch (error) {
-      walker.tally.statsAtFailure ??= snapshotStats(walker);
-      // Once the replay is aborted, every walk passes, which ends the shrinking.
-      if (!(error instanceof ReplayAborted)) throw error;
+      if (error instanceof ReplayAborted) return walker.result(null, "aborted");
+      throw error;
     }
+    if (finding !== null)
+      return walker.result({ ...shrinkWalk(engine, finding), seed, walks: number + 1 }, null);
+  }
+  return walker.result(null, null);
+};
+
+/** Only one failure is reported, so any shorter failure may replace the original one. */
+const shrinkWalk = <World>(engine: ReplayEngine<World>, finding: Finding) => {
+  const deadline = performance.now() + 1000 * SHRINK_SECONDS;
+  const { shortest, shrinks } = shrinkInGraph(engine, failedPathOf(engine.graph, finding), {
+    searchTree: breadthFirstSearch(engine.graph),
+    accepts: () => true,
+    isStopped: () => performance.now() > deadline,
+    includesRandom: true,
+    mayDivert,
   });
-  const details = fc.check(property, { seed, numRuns: walks });
-  if (!details.failed) return null;
-  const { errorInstance: error, numRuns, counterexamplePath: path, numShrinks: shrinks } = details;
-  // Any other exception is a bug in the driver or the graph, not a difference.
-  if (!(error instanceof WalkDifference)) throw error;
-  const { finding } = error;
-  const passesAlone = findPassingInIsolation(walker, [pathToFinding(finding)]).size > 0;
-  return { finding, seed: details.seed, walks: numRuns, path: path ?? "", shrinks, passesAlone };
+  return { shortest, shrinks, passesAlone: findPassingInIsolation(engine, [shortest.path]).size > 0 };
 };
 
-/** The state that all walks share. */
-interface Walker<World> extends ReplayEngine<World>, Pick<WalksOptions, "length"> {
-  readonly tally: ReturnType<typeof createTally>;
-}
+/** The number of negative tests per step, and per step that a walk cannot take because its state is terminal. */
+const NEGATIVE_TESTS = { perStep: 1 / 16, perUnusedStep: 1 / 4 };
 
-type WalkStats = Omit<RandomWalks, "difference" | "stopped">;
-
-/** Creates the counters for the walks. */
-const createTally = (graph: StateGraph) => ({
-  counts: { walks: 0, steps: 0, longest: 0, open: 0 },
-  asked: { refused: 0, excused: 0, exempt: 0, ignored: 0 },
+/** Runs walks and keeps their statistics. */
+class Walker<World> {
+  readonly #engine: ReplayEngine<World>;
+  readonly #length: number;
+  readonly #disabledSteps: ReturnType<typeof createDisabledSteps>;
+  readonly #counts = { walks: 0, steps: 0, longest: 0, open: 0 };
+  readonly #negative = new NegativeCounts();
   /** 1 for each edge or state that a walk has visited. */
-  edges: new Uint8Array(graph.edges),
-  states: new Uint8Array(graph.states),
-  /**
-   * A snapshot of the statistics at the first failure, so that the walks run while shrinking are not counted.
-   */
-  statsAtFailure: null as WalkStats | null,
-});
+  readonly #edges: Uint8Array;
+  readonly #states: Uint8Array;
 
-const snapshotStats = <World>({
-  graph,
-  tally: { counts, asked, edges, states },
-}: Walker<World>): WalkStats => ({
-  ...counts,
-  edgesTaken: edges.reduce((sum, taken) => sum + taken, 0),
-  statesSeen: states.reduce((sum, seen) => sum + seen, 0),
-  labelsTaken: new Set(graph.label.filter((_, edge) => edges[edge] === 1)).size,
-  asked: { ...asked },
-});
-
-/** One command in this many uses an arbitrary label, which may be disabled in the current state. */
-const ARBITRARY_LABEL_PERIOD = 8;
-
-const PICK_RANGE = 64;
-
-/**
- * Creates the arbitraries for a walk. The generator tracks its position in the graph, so at most about one
- * command in eight is skipped, whereas a random label would be enabled only one time in twenty. A start must
- * be generated before the commands of its walk. The result depends only on fast-check's seed, and fast-check
- * shrinks a failing walk by dropping commands.
- */
-const walkArbitraries = <World>(fc: typeof import("./fastCheck.ts"), walker: Walker<World>) => {
-  const { graph } = walker;
-  const cursor = { state: 0 };
-  const cache = new Map<number, WalkCommand<World>>();
-  const command = (label: number, pick: number): WalkCommand<World> => {
-    const key = label * PICK_RANGE + pick;
-    const cached = cache.get(key) ?? walkCommand(walker, label, pick);
-    cache.set(key, cached);
-    return cached;
-  };
-  const randomNumber = fc.noBias(fc.noShrink(fc.nat(MAX_RANDOM)));
-  return {
-    start: randomNumber.map((number) => {
-      cursor.state = graph.initial[number % graph.initial.length] ?? 0;
-      return cursor.state;
-    }),
-    command: randomNumber.map((number) => {
-      const pick = number % PICK_RANGE;
-      const labelRoll = Math.floor(number / PICK_RANGE) % ARBITRARY_LABEL_PERIOD;
-      const choice = Math.floor(number / PICK_RANGE / ARBITRARY_LABEL_PERIOD);
-      const edges = edgesFrom(graph, cursor.state);
-      const edge = edges[choice % edges.length];
-      if (edge === undefined || labelRoll === 0) return command(choice % graph.labels.length, pick);
-      cursor.state = atEdge(graph.to, edge);
-      return command(atEdge(graph.label, edge), pick);
-    }),
-  };
-};
-
-/** A range large enough that the choices derived from one number are practically uniform. */
-const MAX_RANDOM = 2 ** 31 - 1;
-
-/** The position of a walk, which serves as the model for fast-check's commands. */
-interface WalkModel<World> {
-  readonly start: number;
-  state: number;
-  readonly edges: number[];
-  point: ReplayPoint<World>;
-  /** Whether the walk has ended because the implementation chose an outcome outside the graph. */
-  hasLeftGraph: boolean;
-}
-
-type WalkCommand<World> = Command<WalkModel<World>, null>;
-
-/** Thrown for a difference, so that fast-check shrinks the walk. */
-class WalkDifference extends Error {
-  readonly finding: Finding;
-  constructor(finding: Omit<Finding, "path">, path: Path) {
-    super("the implementation differs from the spec");
-    this.finding = { ...finding, path: () => path };
+  constructor(engine: ReplayEngine<World>, length: number) {
+    this.#engine = engine;
+    this.#length = length;
+    this.#disabledSteps = createDisabledSteps(engine.graph);
+    this.#edges = new Uint8Array(engine.graph.edges);
+    this.#states = new Uint8Array(engine.graph.states);
   }
-}
 
-/** Starts a walk in an initial state. Throws WalkDifference if the implementation's state does not match. */
-const beginWalk = <World>({ graph, driver, tally }: Walker<World>, start: number): WalkModel<World> => {
-  tally.counts.walks += 1;
-  tally.states[start] = 1;
-  const before = graph.stateOf(start);
-  const world = driver.initial(before);
-  const reasons = checkInitialState(driver, world, before);
-  if (reasons.length > 0)
-    throw new WalkDifference({ state: start, edge: null, disabledStep: null, reasons }, { start, edges: [] });
-  return { start, state: start, edges: [], point: { world, before }, hasLeftGraph: false };
-};
-
-/**
- * Creates the command for a label. If the label is enabled, the implementation must reach one of the spec's
- * successor states, and `pick` selects which is tried first. If it is disabled, half of the commands run a
- * negative test and the others are skipped.
- */
-const walkCommand = <World>(walker: Walker<World>, label: number, pick: number): WalkCommand<World> => {
-  const { graph, length } = walker;
-  const testsDisabled = pick % 2 === 0;
-  return {
-    check: ({ state, edges, hasLeftGraph }) =>
-      !hasLeftGraph &&
-      edges.length < length &&
-      (edgesWithLabel(graph, state, label).length > 0 || (testsDisabled && isDisabled(graph, state, label))),
-    run: (model) => {
-      const choices = edgesWithLabel(graph, model.state, label);
-      if (choices.length === 0) testDisabledStep(walker, model, label);
-      else takeStep(walker, model, rotate(choices, pick));
-    },
-    toString: () => labelOf(graph, label).text,
-  };
-};
-
-const takeStep = <World>(
-  walker: Walker<World>,
-  model: WalkModel<World>,
-  choices: readonly number[],
-): void => {
-  const { graph, tally } = walker;
-  const { start, state, edges } = model;
-  let taken: { readonly edge: number; readonly next: () => ReplayPoint<World> | null } | undefined;
-  let difference: { readonly edge: number; readonly reasons: readonly DifferenceReason[] } | undefined;
-  for (const edge of choices) {
-    const { outcome, next } = takeEdge(walker, model.point, edge);
-    if (outcome.kind === "different" && outcome.reasons[0]?.kind === "failed") {
-      // A crash is a failure even if the step succeeds for another successor.
-      [taken, difference] = [undefined, { edge, reasons: outcome.reasons }];
-      break;
+  /** Runs the walk that a seed and a number determine, and returns its failure, if any. */
+  walk(seed: number, number: number): Finding | null {
+    const { graph } = this.#engine;
+    const fraction = createRandomFraction(seed);
+    const random = (draw: number): number => fraction(number, draw);
+    const start = graph.initial[Math.floor(random(-1) * graph.initial.length)] ?? 0;
+    const options = { mayDivert, predict: predictNextRequests };
+    const counts = this.#counts;
+    counts.walks += 1;
+    this.#states[start] = 1;
+    let length = 0;
+    for (const step of runPath(this.#engine, start, this.#createSource(random), options)) {
+      if (step.reasons.length > 0) return step;
+      if (step.kind === "disabled") this.#negative.add(step.outcomes);
+      if (isInconclusive(step) || step.next() === null) counts.open += 1;
+      else if (step.kind === "edge") {
+        length += 1;
+        counts.steps += 1;
+        counts.longest = Math.max(counts.longest, length);
+        this.#edges[step.edge] = 1;
+        this.#states[atEdge(graph.to, step.edge)] = 1;
+      }
     }
-    if (outcome.kind === "excused") taken ??= { edge, next };
-    if (outcome.kind === "different") difference ??= { edge, reasons: outcome.reasons };
-    if (outcome.kind !== "same") continue;
-    taken = { edge, next };
-    break;
+    return null;
   }
-  const point = taken?.next();
-  if (taken !== undefined && point != null) {
-    model.state = atEdge(graph.to, taken.edge);
-    model.point = point;
-    edges.push(taken.edge);
-    tally.counts.steps += 1;
-    tally.counts.longest = Math.max(tally.counts.longest, edges.length);
-    tally.edges[taken.edge] = 1;
-    tally.states[model.state] = 1;
-    return;
+
+  #createSource(random: (draw: number) => number): PathSource {
+    return (state, index) => {
+      if (index === this.#length) return {};
+      const edges = edgesFrom(this.#engine.graph, state);
+      const edge = edges[Math.floor(random(3 * index) * edges.length)];
+      if (edge !== undefined && random(3 * index + 1) >= NEGATIVE_TESTS.perStep) return { edge };
+      const disabled = this.#disabledSteps.at(state);
+      const first = Math.floor(random(3 * index + 2) * disabled.length);
+      const rotated = [...disabled.slice(first), ...disabled.slice(0, first)];
+      const count = edge === undefined ? Math.ceil((this.#length - index) * NEGATIVE_TESTS.perUnusedStep) : 1;
+      return { disabled: rotated.slice(0, count), edge };
+    };
   }
-  if (difference !== undefined)
-    throw new WalkDifference(
-      { ...difference, state, disabledStep: null },
-      { start, edges: [...edges, difference.edge] },
-    );
-  leaveGraph(walker, model);
-};
 
-const leaveGraph = <World>({ tally }: Walker<World>, model: WalkModel<World>): void => {
-  model.hasLeftGraph = true;
-  tally.counts.open += 1;
-};
-
-const testDisabledStep = <World>(walker: Walker<World>, model: WalkModel<World>, label: number): void => {
-  const { start, state, edges, point } = model;
-  const outcomes = checkDisabledStep(walker, { ...point, state, label });
-  if (outcomes.length === 0) walker.tally.asked.refused += 1;
-  for (const outcome of outcomes) {
-    if (outcome.kind === "forbidden")
-      throw new WalkDifference(
-        { state, edge: null, disabledStep: label, reasons: [outcome.why] },
-        { start, edges },
-      );
-    if (outcome.kind === "undecided") leaveGraph(walker, model);
-    else walker.tally.asked[outcome.kind] += 1;
+  result(difference: RandomWalks["difference"], stopped: RandomWalks["stopped"]): RandomWalks {
+    const sum = (counts: Iterable<number>): number => [...counts].reduce((total, count) => total + count, 0);
+    const { refused, excused, exempt, ignored } = this.#negative;
+    const takenLabels = this.#engine.graph.label.filter((_, edge) => this.#edges[edge] === 1);
+    return {
+      ...this.#counts,
+      edgesTaken: takenLabels.length,
+      statesSeen: this.#states.filter(Boolean).length,
+      labelsTaken: new Set(takenLabels).size,
+      asked: { refused, excused: sum(excused.values()), exempt: sum(exempt.values()), ignored },
+      difference,
+      stopped,
+    };
   }
-};
-
-const isDisabled = (graph: StateGraph, state: number, label: number): boolean =>
-  isExplored(graph, state) &&
-  !graph.cutLabels(state).includes(label) &&
-  labelOf(graph, label).chosen === undefined;
-
-const edgesWithLabel = (graph: StateGraph, state: number, label: number): readonly number[] =>
-  [...edgesFrom(graph, state)].filter((edge) => graph.label[edge] === label);
-
-const rotate = (choices: readonly number[], pick: number): readonly number[] => {
-  const offset = pick % choices.length;
-  return [...choices.slice(offset), ...choices.slice(0, offset)];
-};
+}

@@ -1,5 +1,5 @@
 import type { EvaluationError } from "../../spec/evaluationError.ts";
-import { sameValue } from "../../spec/value.ts";
+import { changedVariables } from "../compare.ts";
 import type { SpecState } from "../driver.ts";
 import type { GraphLabel } from "../graph/stateGraph.ts";
 
@@ -91,11 +91,12 @@ export interface RequestedStep extends Partial<Pick<GraphLabel, "action" | "args
   readonly changes: SpecState;
 }
 
-export const requestedSteps = (behaviour: Behaviour): readonly Required<RequestedStep>[] =>
+/** Returns the steps of a behaviour. `source` is the fingerprint of the state in which a step starts. */
+export const requestedSteps = (
+  behaviour: Behaviour,
+): readonly (Required<RequestedStep> & { readonly source: number })[] =>
   behaviour.transitions.map(({ step: { requested }, target }, position) => {
-    const before = stateAt(behaviour, position).values;
-    const changes = [...target.values].filter(
-      ([name, value]) => !sameValue(before.get(name) ?? value, value),
-    );
-    return { action: requested.action, args: requested.args, changes: new Map(changes) };
+    const before = stateAt(behaviour, position);
+    const changes = changedVariables(before.values, target.values);
+    return { action: requested.action, args: requested.args, changes, source: before.fingerprint };
   });

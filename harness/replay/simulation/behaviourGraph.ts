@@ -28,7 +28,10 @@ export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly Graph
     return number;
   };
   const graph: StateGraph = indexGraph({
-    ...{ states: edges.length + 1, initial: [0], labels, beyond: 0 },
+    states: edges.length + 1,
+    initial: [0],
+    labels,
+    beyond: 0,
     from: Int32Array.from(edges, ({ from }) => from),
     to: Int32Array.from(edges, (_, edge) => edge + 1),
     label: Int32Array.from(steps, ({ label }) => label),
@@ -41,7 +44,7 @@ export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly Graph
     isBehaviour: true,
     stateOf: (state) => (edges[state - 1]?.transition.target ?? start).values,
   });
-  return { graph, numberOf };
+  return { graph, numberOf, transitionOf: (edge: number) => edges[edge]?.transition };
 };
 
 /** Returns a graph and the path through it that takes a whole behaviour, and then perhaps a disabled step. */

@@ -42,7 +42,9 @@ export const replayPathFile = <World>(
 ): ((session: GeneratorSession) => Promise<Result<PathFileReport>>) => {
   const { model, behaviour, graph, path } = resolved;
   const exchanges: Exchange<World>[] = [];
-  const result = replayPath({ graph, driver }, path, (exchange) => exchanges.push(exchange));
+  const result = replayPath({ graph, driver }, path, (step) => {
+    if (step.kind !== "initial") exchanges.push(step.exchange);
+  });
   const report = (final: PathReport): PathFileReport => toFileReport(resolved, final, command);
   const { step = 0, why = [] } = result.failures[0] ?? {};
   const last = exchanges[step - 1];

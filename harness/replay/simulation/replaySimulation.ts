@@ -1,6 +1,7 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { ReplayDriver } from "../driver.ts";
 import { earlyEndProblem } from "../earlyEnd.ts";
+import { NegativeCounts } from "../negativeTests.ts";
 import type { DeviationReport } from "../replayReport.ts";
 import { createRandomFraction } from "../sample.ts";
 import type { Behaviour } from "./behaviour.ts";
@@ -52,18 +53,21 @@ export const replaySimulation = async <World>(
     expansionRate: Math.max(negativeRate, MIN_EXPANSION_RATE),
     openActions: openActionsOf(driver, model),
   };
-  const { observer, counts, compared } = createCounter();
+  const { observer, totals, finalCounts, compared } = createCounter();
   const findings = createFindings();
   let endReason: Problem | undefined;
   const run: BehaviourConsumer["run"] = async (generated, number, isStopped) => {
     const random = createRandomFraction(request.seed + number);
     const execution = await runBehaviour(generated, {
-      ...{ driver, generator, observer, isStopped },
+      driver,
+      generator,
+      observer,
+      isStopped,
       nextPart: createPartGenerator(request.depth, (after, length) =>
         generator.walk({ ...detail, number, after, length }),
       ),
       selectDisabled: (steps, fingerprint) => {
-        addCount(counts.totals, "pairs", steps.length);
+        addCount(totals, "pairs", steps.length);
         return steps.filter((_, index) => random(fingerprint, index) < negativeRate / detail.expansionRate);
       },
     }).catch((error: unknown) => void (endReason = earlyEndProblem(error, findings.failures.size > 0)));
@@ -71,7 +75,7 @@ export const replaySimulation = async <World>(
     findings.add(execution, number);
     const { behaviour, reasons, disabledStep } = execution;
     if (reasons.length > 0 && !disabledStep && behaviour.transitions.length > 0)
-      addCount(counts.totals, "failedSteps");
+      addCount(totals, "failedSteps");
     return behaviour;
   };
   const isDone = (): boolean => request.seconds !== undefined && findings.failures.size > 0;
@@ -82,7 +86,7 @@ export const replaySimulation = async <World>(
   return {
     replayed: {
       ...simulation,
-      counts,
+      counts: finalCounts(),
       negativeRate,
       deviations,
       compared: [...compared],
@@ -107,26 +111,29 @@ const createPartGenerator = (
 };
 
 const createCounter = () => {
-  const counts: ReplayedSimulation["counts"] = {
+  const counts: Record<"totals" | "unobserved" | "excusedSteps", Counts> = {
     totals: {},
-    exempt: {},
     unobserved: {},
     excusedSteps: {},
-    excusedNegative: {},
   };
   const compared = new Set<string>();
+  const negative = new NegativeCounts();
   const observer: BehaviourObserver = {
     onProjection: (projection) => projection.forEach((_, name) => compared.add(name)),
-    onDeviation: ({ id }) => addCount(counts.excusedSteps, id),
-    onOtherOutcome: (action) => addCount(counts.unobserved, action),
     onUndecided: () => addCount(counts.totals, "undecided"),
-    onNegativeTest: (outcomes) => {
-      addCount(counts.totals, "checked");
-      for (const outcome of outcomes)
-        if (outcome.kind === "excused") addCount(counts.excusedNegative, outcome.deviation.id);
-        else if (outcome.kind === "exempt") addCount(counts.exempt, outcome.reason);
-        else if (outcome.kind === "ignored") addCount(counts.totals, "ignored");
+    onStep: (step) => {
+      if (step.kind === "disabled") negative.add(step.outcomes);
+      if (step.kind !== "edge") return;
+      const { outcome, exchange, isDiverted } = step;
+      if (outcome.kind === "excused") addCount(counts.excusedSteps, outcome.deviation.id);
+      if (outcome.kind === "unobserved" || isDiverted) addCount(counts.unobserved, exchange.request.action);
     },
   };
-  return { observer, counts, compared };
+  const finalCounts = (): ReplayedSimulation["counts"] => ({
+    ...counts,
+    totals: { ...counts.totals, checked: negative.checked, ignored: negative.ignored },
+    exempt: Object.fromEntries(negative.exempt),
+    excusedNegative: Object.fromEntries([...negative.excused].map(([{ id }, count]) => [id, count])),
+  });
+  return { observer, totals: counts.totals, finalCounts, compared };
 };

@@ -1,15 +1,16 @@
 import { pluralize } from "../../text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { ReplayDriver } from "../driver.ts";
-import { labelsAlong, statesAlong } from "../pathText.ts";
+import { describeFailure } from "../pathText.ts";
 import type { ReplayFailure } from "../replayReport.ts";
 import { reproduceInNewProcess } from "../reproduce.ts";
+import { SHRINK_SECONDS } from "../shrinker.ts";
 import { behaviourPath } from "./behaviourGraph.ts";
-import { shrinkFailure, shrinkViolation, type Findings, type SimulationFinding } from "./findings.ts";
+import type { Findings, SimulationFinding } from "./findings.ts";
 import type { BehaviourGenerator } from "./generator.ts";
 import { executionToPath, type SavedPath } from "./pathFile.ts";
 import type { Execution } from "./runBehaviour.ts";
-import { SHRINK_SECONDS } from "./simulate.ts";
+import { shrinkFailure, shrinkViolation } from "./shrink.ts";
 
 export interface SimulationFailure extends ReplayFailure {
   /** What similar failures have in common. */
@@ -97,23 +98,13 @@ const toFailure = async (
   confirmed: Execution | undefined,
   { generator, seed, save, repeatCommand }: FindingsContext,
 ): Promise<SimulationFailure> => {
-  const describe = ({ behaviour, disabledStep, reasons }: Execution) => {
-    const { graph, path } = behaviourPath(behaviour, disabledStep, generator.model.labels);
-    return { labels: labelsAlong(graph, path), counterexample: statesAlong(graph, path), why: reasons };
-  };
-  const { labels, ...shown } = describe(confirmed ?? execution);
-  const path = describe(execution).labels;
-  const failure = {
-    path,
-    step: path.length,
-    ...shown,
-    count,
-    examples: [labels],
-    seed,
-    kind,
-    behaviour: number,
-  };
+  const toFailedPath = ({ behaviour, disabledStep, reasons }: Execution) => ({
+    ...behaviourPath(behaviour, disabledStep, generator.model.labels),
+    reasons,
+  });
+  const description = describeFailure(toFailedPath(execution), confirmed ? toFailedPath(confirmed) : null);
+  const failure = { ...description, count, seed, kind, behaviour: number };
   return confirmed === undefined
-    ? { ...failure, shortest: null, passesAlone: true, command: repeatCommand(number) }
-    : { ...failure, shortest: labels, ...(await save(executionToPath(confirmed))) };
+    ? { ...failure, passesAlone: true, command: repeatCommand(number) }
+    : { ...failure, ...(await save(executionToPath(confirmed))) };
 };

@@ -1,16 +1,16 @@
-import { checkDisabledStep, type NegativeOutcome } from "../checkDisabledStep.ts";
-import { checkInitialState, type ReplayPoint } from "../checkStep.ts";
-import { isSameAction, matchesState } from "../compare.ts";
 import { createAvailableStepFinder } from "../disabledSteps.ts";
-import type { Deviation, ReplayDriver, SpecState, SystemRequest, TakenStep } from "../driver.ts";
-import { mayDependOnState, takeEdge } from "../edge.ts";
+import type { ReplayDriver, SpecState } from "../driver.ts";
+import { mayDependOnState } from "../edge.ts";
 import { mainResult, type Exchange } from "../hiddenChoices.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
+import { predictNextRequests } from "../predictRequests.ts";
 import type { DifferenceReason } from "../replayReport.ts";
+import { isInconclusive, runPath, type CheckedStep } from "../runPath.ts";
+import type { Finding, PathSource, Trail } from "../testPath.ts";
 import { findAlternativeBehaviours, type Observations } from "./alternativeBehaviours.ts";
 import { append, prefixOf, stateAt, statesOf, type Behaviour, type Step } from "./behaviour.ts";
 import { behaviourGraph } from "./behaviourGraph.ts";
 import type { BehaviourGenerator } from "./generator.ts";
-import type { SimulationModel } from "./simulationModel.ts";
 
 /** The behaviour that an implementation executed. If there are reasons, its last step failed. */
 export interface Execution {
@@ -25,11 +25,9 @@ export interface Execution {
 export interface BehaviourObserver {
   /** Receives some of the states that the driver reports. */
   readonly onProjection: (projection: SpecState) => void;
-  readonly onDeviation: (deviation: Deviation) => void;
-  readonly onOtherOutcome: (action: string) => void;
+  readonly onStep: (step: CheckedStep<unknown>) => void;
   /** Called if a behaviour ends because it is unknown whether a response is allowed. */
   readonly onUndecided: () => void;
-  readonly onNegativeTest: (outcomes: readonly NegativeOutcome[]) => void;
 }
 
 export interface BehaviourTest<World> {
@@ -51,7 +49,7 @@ export interface BehaviourTest<World> {
 /** Returns the actions whose outcome the implementation picks. All their outcomes must be known. */
 export const openActionsOf = <World>(
   { outcomes, chooses }: ReplayDriver<World>,
-  { actions }: SimulationModel,
+  { actions }: NumberedModel,
 ): readonly string[] => (outcomes === undefined ? [...(chooses ?? [])] : actions);
 
 /** Drives an implementation along a behaviour, up to the first difference. */
@@ -59,61 +57,17 @@ export const runBehaviour = async <World>(
   first: Behaviour,
   test: BehaviourTest<World>,
 ): Promise<Execution> => {
-  const { driver, observer } = test;
-  const before = first.start.values;
-  let requests = planRequests(first, test);
-  driver.prefetch?.(() => [{ start: before }, ...predict(requests, 0)]);
-  const world = driver.initial(before);
-  observer?.onProjection(driver.project(world));
-  const reasons = checkInitialState(driver, world, before);
-  if (reasons.length > 0) return { behaviour: prefixOf(first, 0, "failure"), reasons };
-  let [executed, part] = [prefixOf(first, 0), first];
-  let point: ReplayPoint<World> = { world, before };
-  const observations: Observations<World> = { driver, exchanges: [] };
+  const observations: Observations<World> = { driver: test.driver, exchanges: [] };
+  let partResult = runPart(first, null, observations, test);
   for (;;) {
-    const partResult: PartResult<World> = runPart(part, requests, point, { ...test, observations });
-    const whole = { ...partResult, behaviour: append(executed, partResult.behaviour) };
-    const {
-      resume,
-      ...result
-    }: Omit<PartResult<World>, "difference"> = await reconsider(whole, observations, test);
-    executed = result.behaviour;
+    const { resume, ...execution } = await reconsider(partResult, observations, test);
+    const executed = execution.behaviour;
     const next =
       resume && executed.end === "complete" ? await test.nextPart(executed, resume.isDiverted) : null;
-    if (resume === undefined || next === null) return { ...result, behaviour: executed };
-    [part, point, requests] = [next, resume.point, planRequests(next, test)];
+    if (resume === undefined || next === null) return execution;
+    const result = runPart(next, resume.at, observations, test);
+    partResult = { ...result, behaviour: append(executed, result.behaviour) };
   }
-};
-
-/** A request in the state at `position`: a negative test, or else the transition from that state. */
-interface PlannedRequest {
-  readonly position: number;
-  readonly disabledStep?: Step;
-  readonly request: SystemRequest;
-}
-
-/** The requests after a known deviation or another outcome are wasted, so only this many are sent ahead. */
-const MAX_PREDICTED = 32;
-
-const predict = (requests: readonly PlannedRequest[], from: number): readonly SystemRequest[] =>
-  requests.slice(from, from + MAX_PREDICTED).map(({ request }) => request);
-
-const planRequests = <World>(part: Behaviour, test: BehaviourTest<World>): readonly PlannedRequest[] => {
-  const negativeTestsAt = createNegativeTestFinder(part, test);
-  return statesOf(part).flatMap(({ values: before }, position) => {
-    const planned: PlannedRequest[] = negativeTestsAt(position).map((disabledStep) => ({
-      position,
-      disabledStep,
-      request: { step: { ...disabledStep.named, before } },
-    }));
-    const next = part.transitions[position];
-    if (next)
-      planned.push({
-        position,
-        request: { step: { ...next.step.requested, before, after: next.target.values } },
-      });
-    return planned;
-  });
 };
 
 /** A step is only known to be disabled in a state that lists all its enabled steps. */
@@ -145,7 +99,7 @@ const createNegativeTestFinder = <World>(
 
 interface PartResult<World> extends Execution {
   /** Where the implementation is, if it can continue. */
-  readonly resume?: { readonly point: ReplayPoint<World>; readonly isDiverted: boolean };
+  readonly resume?: { readonly at: { readonly world: World }; readonly isDiverted: boolean };
   /** The exchange that failed and the world before it, if another state of the spec might allow it. */
   readonly difference?: { readonly exchange: Exchange<World>; readonly world: World } | undefined;
 }
@@ -184,88 +138,75 @@ const reconsider = async <World>(
   observations.exchanges.length = inside.transitions.length;
   const response = mainResult(last.results);
   const world = response.kind === "taken" && !isNegative ? response.world : difference.world;
-  const point = { world, before: stateAt(inside).values };
-  return { behaviour: { ...inside, end: "complete" }, reasons: [], resume: { point, isDiverted: true } };
+  return {
+    behaviour: { ...inside, end: "complete" },
+    reasons: [],
+    resume: { at: { world }, isDiverted: true },
+  };
 };
 
-interface RunningTest<World> extends BehaviourTest<World> {
-  readonly observations: Observations<World>;
-}
+/** Presents a part of a behaviour as a path for the runner, with its negative tests. */
+const planPart = <World>(part: Behaviour, test: BehaviourTest<World>) => {
+  const { graph, numberOf, transitionOf } = behaviourGraph(part, test.generator.model.labels);
+  // After an evaluation error, the spec may allow outcomes that are missing from the graph.
+  const cutLabels = (state: number): readonly number[] =>
+    part.error && !stateAt(part, state).isExpanded ? [...graph.labels.keys()] : [];
+  const negativeTests = Array.from(statesOf(part).keys(), createNegativeTestFinder(part, test));
+  const source: PathSource = (state) => ({
+    disabled: negativeTests[state]?.map(numberOf),
+    edge: state < part.transitions.length ? state : undefined,
+  });
+  const disabledStepOf = ({ state, disabledStep }: Finding): Step | undefined =>
+    negativeTests[state]?.find((step) => numberOf(step) === disabledStep);
+  return { graph: { ...graph, cutLabels }, source, transitionOf, disabledStepOf };
+};
 
+/** Runs a part of a behaviour, from a world in its first state or else from the start of the implementation. */
 const runPart = <World>(
   part: Behaviour,
-  requests: readonly PlannedRequest[],
-  start: ReplayPoint<World>,
-  test: RunningTest<World>,
+  from: { readonly world: World } | null,
+  { exchanges }: Observations<World>,
+  test: BehaviourTest<World>,
 ): PartResult<World> => {
-  const { driver, observer, observations } = test;
-  const mayChoose = openActionsOf(driver, test.generator.model).length > 0;
-  const { graph, numberOf } = behaviourGraph(part, test.generator.model.labels);
-  // After an evaluation error, the spec may allow outcomes that are missing from the graph.
-  const edgeGraph = part.error ? { ...graph, cutLabels: () => [...graph.labels.keys()] } : graph;
-  let point = start;
-  const testDisabled = (position: number, disabledStep: Step): PartResult<World> | null => {
-    let difference: PartResult<World>["difference"];
-    const outcomes = checkDisabledStep(
-      { graph, driver },
-      { ...point, state: position, label: numberOf(disabledStep) },
-      (exchange) => (difference = { exchange, world: point.world }),
-    );
-    observer?.onNegativeTest(outcomes);
-    const reasons = outcomes.flatMap((outcome) => (outcome.kind === "forbidden" ? [outcome.why] : []));
-    return reasons.length === 0
-      ? null
-      : { behaviour: prefixOf(part, position, "failure"), reasons, disabledStep, difference };
-  };
-  const takeTransition = (position: number): PartResult<World> | null => {
-    const { outcome, exchange, next } = takeEdge({ graph: edgeGraph, driver }, point, position);
-    if (outcome.kind === "different")
+  const { driver, observer, generator } = test;
+  const mayChoose = openActionsOf(driver, generator.model).length > 0;
+  const { graph, source, transitionOf, disabledStepOf } = planPart(part, test);
+  let point = from && { state: 0, trail: 0 as Trail, before: part.start.values, world: from.world };
+  const steps = runPath({ graph, driver }, point ?? 0, source, {
+    mayDivert: (edge, { kind }) => kind === "unobserved" && transitionOf(edge)?.isOutside !== true,
+    predict: predictNextRequests,
+  });
+  for (const step of steps) {
+    observer?.onStep(step);
+    if (step.kind === "initial") observer?.onProjection(driver.project(step.from.world));
+    const taken = step.edge === null ? [] : (transitionOf(step.edge) ?? []);
+    const upToStep = (end: Behaviour["end"]): Behaviour => ({
+      ...part,
+      transitions: part.transitions.slice(0, step.state).concat(taken),
+      end,
+    });
+    if (step.reasons.length > 0)
       return {
-        behaviour: prefixOf(part, position + 1, "failure"),
-        reasons: outcome.reasons,
-        difference: mayDependOnState(outcome) ? { exchange, world: point.world } : undefined,
+        behaviour: upToStep("failure"),
+        reasons: step.reasons,
+        disabledStep: disabledStepOf(step),
+        difference: differenceOf(step),
       };
-    if (outcome.kind === "unobserved") return divert(prefixOf(part, position + 1), outcome.results, test);
-    if (mayChoose) observations.exchanges.push(outcome.kind === "same" ? exchange : null);
-    if (outcome.kind === "excused") observer?.onDeviation(outcome.deviation);
-    const nextPoint = next();
-    if (nextPoint === null) return { behaviour: prefixOf(part, position + 1, "deviation"), reasons: [] };
-    point = nextPoint;
-    return null;
-  };
-  for (const [index, { position, disabledStep }] of requests.entries()) {
-    if (test.isStopped()) return { behaviour: prefixOf(part, position, "stopped"), reasons: [] };
-    driver.prefetch?.(() => predict(requests, index));
-    const result = disabledStep ? testDisabled(position, disabledStep) : takeTransition(position);
-    if (result !== null) return result;
+    if (isInconclusive(step)) return { behaviour: prefixOf(part, step.state, "constraint"), reasons: [] };
+    if (step.kind === "edge" && mayChoose)
+      exchanges.push(step.outcome.kind === "same" ? step.exchange : null);
+    point = step.next();
+    if (point === null) return { behaviour: upToStep("deviation"), reasons: [] };
+    if (step.kind === "edge" && step.isDiverted)
+      return { behaviour: upToStep("complete"), reasons: [], resume: { at: point, isDiverted: true } };
+    if (test.isStopped()) return { behaviour: upToStep("stopped"), reasons: [] };
   }
+  if (point === null) throw new Error("a behaviour without a first state");
   observer?.onProjection(driver.project(point.world));
-  return { behaviour: part, reasons: [], resume: { point, isDiverted: false } };
+  return { behaviour: part, reasons: [], resume: { at: point, isDiverted: false } };
 };
 
-/** Replaces the last transition by the alternative that the implementation took. */
-const divert = <World>(
-  behaviour: Behaviour,
-  results: readonly TakenStep<World>[],
-  { driver, observer, observations }: RunningTest<World>,
-): PartResult<World> => {
-  const requested = behaviour.transitions.at(-1);
-  if (requested === undefined) throw new Error("an outcome without a transition");
-  observer?.onOtherOutcome(requested.step.named.action);
-  const outcomes = stateAt(behaviour, behaviour.transitions.length - 1).outgoing.filter(
-    ({ step }) => step.label === requested.step.label,
-  );
-  for (const result of results) {
-    const actual = driver.project(result.world);
-    const matches = outcomes.filter(
-      ({ target, isOutside }) => !isOutside && matchesState(target.values, actual),
-    );
-    const taken = matches.find(({ step }) => isSameAction(step.requested, result)) ?? matches[0];
-    if (taken === undefined) continue;
-    observations.exchanges.push({ request: requested.step.requested, results: [result] });
-    const transitions = behaviour.transitions.with(-1, taken);
-    const point = { world: result.world, before: taken.target.values };
-    return { behaviour: { ...behaviour, transitions }, reasons: [], resume: { point, isDiverted: true } };
-  }
-  return { behaviour: prefixOf(behaviour, behaviour.transitions.length - 1, "constraint"), reasons: [] };
-};
+const differenceOf = <World>(step: CheckedStep<World>): PartResult<World>["difference"] =>
+  step.kind === "initial" || (step.kind === "edge" && !mayDependOnState(step.outcome))
+    ? undefined
+    : { exchange: step.exchange, world: step.from.world };

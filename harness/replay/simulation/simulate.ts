@@ -5,6 +5,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import { evaluationProblem } from "../graph/tlcStage.ts";
+import { SHRINK_SECONDS } from "../shrinker.ts";
 import type { Behaviour } from "./behaviour.ts";
 import { withGenerator, type BehaviourGenerator, type Detail, type GeneratorSession } from "./generator.ts";
 import { GeneratorError } from "./generator.ts";
@@ -28,9 +29,6 @@ export interface Simulation {
   /** The reasons why the simulation is incomplete. */
   readonly problems: readonly Problem[];
 }
-
-/** The time for shrinking failures, in addition to the time for finding them. */
-export const SHRINK_SECONDS = 60;
 
 /** A time budget starts with the first behaviour, which may take this much longer than the budget. */
 const WARM_UP_SECONDS = 30;

@@ -50,7 +50,7 @@ describe("replay --random", () => {
     const [reproducedFailure] = reportOf(await runRandomWalks(rerunOptions)).failures;
     expect(reproducedFailure).toEqual(failure);
     expect(parseOptions(failure.follow)).toMatchObject({ mutant: "stuck", path: failure.path.join(" > ") });
-    expect(result.text).toContain("by fast-check");
+    expect(result.text).toMatch(/shrunk \d+ time/);
   });
 
   it("is inconclusive when aborted", async () => {

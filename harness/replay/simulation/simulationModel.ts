@@ -1,1 +1,0 @@
-export type { NumberedModel as SimulationModel } from "../model/numberedModel.ts";

@@ -2,7 +2,7 @@ import { leafOccurrences, type ActionOccurrence, type NextShape } from "./action
 import { unfoldNext } from "./actions.ts";
 import type { SpecModel } from "./expression.ts";
 import { unqualifiedName } from "./scope.ts";
-import type { Behaviour } from "./behaviour.ts";
+import type { SpecFormula } from "./behaviour.ts";
 
 /**
  * How to name the steps of a wrapper, which is an operator that only calls one other action. For
@@ -13,7 +13,7 @@ export type ActionNames = "inner" | "outer";
 
 interface NamedSpec {
   readonly model: SpecModel;
-  readonly behaviour: Pick<Behaviour, "next">;
+  readonly behaviour: Pick<SpecFormula, "next">;
   readonly shape: NextShape;
   readonly actionNames?: ActionNames;
 }

@@ -15,7 +15,7 @@ import { bind, ifPrintable, rootScope } from "./scope.ts";
 import { globalDefinition } from "./specModel.ts";
 
 /** The behaviours that a cfg selects, given by an initial predicate and a next-state relation. */
-export interface Behaviour {
+export interface SpecFormula {
   /** The initial predicate as TLA+ text that is valid in a module that extends the spec. */
   readonly init: string;
   /** The conjuncts of the initial predicate. */
@@ -39,7 +39,7 @@ interface SpecWithCfg {
  * SPECIFICATION formula (`Init /\ [][Next]_v /\ fairness`). Fails with CFG010 if the cfg names neither,
  * CFG011 if a name is undefined, and CFG012 if the formula has another form.
  */
-export const findBehaviour = (cfg: Cfg, model: SpecModel): Result<Behaviour> => {
+export const findBehaviour = (cfg: Cfg, model: SpecModel): Result<SpecFormula> => {
   if (cfg.specification !== null) return fromSpecification(cfg, cfg.specification, model);
   if (cfg.init === null || cfg.next === null)
     return failure(behaviourProblem(cfg, "CFG010", "specifies neither SPECIFICATION nor both INIT and NEXT"));
@@ -61,7 +61,7 @@ export const findBehaviour = (cfg: Cfg, model: SpecModel): Result<Behaviour> => 
   return success(model.exported.has(cfg.init) ? { ...behaviour, init: cfg.init } : behaviour);
 };
 
-const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<Behaviour> => {
+const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<SpecFormula> => {
   const definition = globalDefinition(name, model);
   if (definition === undefined) return failure(undefinedNameProblem(cfg, name));
   const { initial, step } = classifyFormulas([[name, makeCall(definition)]], model);
@@ -151,7 +151,7 @@ const toBehaviour = (
   initConjuncts: readonly Expression[],
   next: Expression,
   model: SpecModel,
-): Behaviour | null => {
+): SpecFormula | null => {
   const scope = rootScope(model);
   return ifPrintable(() => {
     const init = initConjuncts.map((conjunct) => `(${printExpression(conjunct, scope)})`).join(" /\\ ");
@@ -164,7 +164,7 @@ const toBehaviour = (
  * variables that are primed directly, so the definitions are inlined. Throws an `UnprintableError` if that fails.
  */
 export const initialAction = (
-  { behaviour, model }: { readonly behaviour: Behaviour; readonly model: SpecModel },
+  { behaviour, model }: { readonly behaviour: SpecFormula; readonly model: SpecModel },
   omitted: ReadonlySet<Expression> = new Set(),
 ): string => {
   const prune = (expression: Expression): Expression => {

@@ -6,7 +6,7 @@ import {
   findBehaviour,
   ignoredConjunctProblems,
   restrictionExpressions,
-  type Behaviour,
+  type SpecFormula,
 } from "./behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
@@ -46,7 +46,7 @@ export interface LoadedSpec {
   readonly modules: SpecModules;
   readonly model: SpecModel;
   readonly cfg: Cfg;
-  readonly behaviour: Behaviour;
+  readonly behaviour: SpecFormula;
   /** The next-state relation, decomposed into actions. */
   readonly shape: NextShape;
   /** The naming of the leaf occurrences in `shape` (default: inner). Change it with `withActionNames`. */

@@ -109,7 +109,7 @@ export const leadershipMutants: readonly Mutant[] = [
   adoptsTermOfCession,
 ];
 
-// Additional mutants of leaders, their followers and the end of leadership.
+// Mutants of a change of leader: following a new leader, meeting a rival, and ceding.
 
 const desertsLeaderForProposal: Mutant = {
   name: "deserts-leader-for-proposal",
@@ -304,7 +304,7 @@ const yieldsToEqualAnswer: Mutant = {
   }),
 };
 
-export const moreLeadershipMutants: readonly Mutant[] = [
+export const leaderChangeMutants: readonly Mutant[] = [
   desertsLeaderForProposal,
   obeysOldHeartbeat,
   followsSilently,

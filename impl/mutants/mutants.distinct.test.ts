@@ -14,7 +14,7 @@ import type {
   StepFunction,
   TimerKind,
 } from "../elector/types.ts";
-import { everyMutant, furtherMutants } from "./mutants.ts";
+import { everyMutant, transitionMutants } from "./mutants.ts";
 import { disabledActionMutants } from "./lifecycle.ts";
 
 // Checks that every mutant differs from the correct elector and from every other mutant, both on reachable
@@ -202,8 +202,8 @@ test(
   TIMEOUT_MS,
 );
 
-test("the further mutants also ignore their own messages, term 0, and unknown nodes", () => {
-  for (const { step: mutantStep, name } of furtherMutants)
+test("the transition mutants also ignore their own messages, term 0, and unknown nodes", () => {
+  for (const { step: mutantStep, name } of transitionMutants)
     for (const state of [e.dormant(), e.scouting(), e.voted("S2"), e.candidate(), e.leader()])
       for (const event of [
         ...KINDS.flatMap((kind) => [

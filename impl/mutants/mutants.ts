@@ -1,6 +1,6 @@
 import { electionMutants, votingMutants } from "./voting.ts";
 import { faultMutants, lifecycleMutants, disabledActionMutants } from "./lifecycle.ts";
-import { leadershipMutants, moreLeadershipMutants } from "./leadership.ts";
+import { leadershipMutants, leaderChangeMutants } from "./leadership.ts";
 import type { Mutant } from "./mutant.ts";
 import { roundMutants, scoutingMutants, timingMutants } from "./scouting.ts";
 
@@ -10,10 +10,10 @@ import { roundMutants, scoutingMutants, timingMutants } from "./scouting.ts";
  */
 export const mutants: readonly Mutant[] = [...electionMutants, ...leadershipMutants, ...scoutingMutants];
 
-/** Additional mutants, which cover the remaining transitions of the elector and the output for its driver. */
-export const furtherMutants: readonly Mutant[] = [
+/** The mutants that cover the elector's remaining transitions, and the output for its driver. */
+export const transitionMutants: readonly Mutant[] = [
   ...votingMutants,
-  ...moreLeadershipMutants,
+  ...leaderChangeMutants,
   ...roundMutants,
   ...lifecycleMutants,
   ...timingMutants,
@@ -21,4 +21,4 @@ export const furtherMutants: readonly Mutant[] = [
 ];
 
 /** All mutants. A checker that misses one of them has a bug. */
-export const everyMutant: readonly Mutant[] = [...mutants, ...faultMutants, ...furtherMutants];
+export const everyMutant: readonly Mutant[] = [...mutants, ...faultMutants, ...transitionMutants];

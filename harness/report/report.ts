@@ -161,6 +161,10 @@ export interface MutantReport {
   readonly where: string | null;
 }
 
+/** Returns the mutants that fail a run. If slow models were skipped, one of them might still kill a mutant. */
+export const survivingMutants = ({ selfTest, leftOut }: ProjectReport): readonly MutantReport[] =>
+  leftOut > 0 ? [] : (selfTest.mutants ?? []).filter(({ caughtBy }) => caughtBy === null);
+
 export interface CodeLocation {
   readonly file: string;
   readonly line: number;

@@ -13,7 +13,14 @@ import { overallVerdict } from "../verdict.ts";
 import { describeRecordCounts } from "./recordsText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
-import type { DriftReport, MutantReport, ProjectReport, RunReport, WitnessTally } from "./report.ts";
+import {
+  survivingMutants,
+  type DriftReport,
+  type MutantReport,
+  type ProjectReport,
+  type RunReport,
+  type WitnessTally,
+} from "./report.ts";
 
 /** One line of the summary. */
 type Row = readonly [check: string, result: string, details: string];
@@ -186,14 +193,14 @@ const witnessRow = ({ accepted, rejected, unevaluated }: WitnessTally): Row => [
 ];
 
 /** Returns the rows that show whether the checks are able to fail. */
-const selfTestRows = ({ leftOut: skippedModelCount, selfTest }: ProjectReport): readonly Row[] => {
+const selfTestRows = (project: ProjectReport): readonly Row[] => {
   const {
     badTraces: negativeTraces,
     mistakes: traceMutations,
     mutants,
     untried: skippedMutantCount,
     witnesses,
-  } = selfTest;
+  } = project.selfTest;
   const rows: Row[] = witnesses === undefined ? [] : [witnessRow(witnesses)];
   if (negativeTraces !== null) {
     const { refused: rejectedCount, total } = negativeTraces;
@@ -211,9 +218,10 @@ const selfTestRows = ({ leftOut: skippedModelCount, selfTest }: ProjectReport): 
   }
   if (mutants !== null) {
     const survivors = mutants.filter(({ caughtBy: killedBy }) => killedBy === null).length;
-    // If slow models were skipped, one of them might still kill a survivor.
     const result =
-      survivors === 0 ? "killed" : `${survivors} ${skippedModelCount > 0 ? "need --all" : "SURVIVED"}`;
+      survivors === 0
+        ? "killed"
+        : `${survivors} ${survivingMutants(project).length > 0 ? "SURVIVED" : "need --all"}`;
     const remainder = skippedMutantCount === 0 ? "" : `; ${skippedMutantCount} more with --all`;
     rows.push(["mutants", result, `${mutants.length - survivors} of ${mutants.length} killed${remainder}`]);
   }
@@ -222,7 +230,7 @@ const selfTestRows = ({ leftOut: skippedModelCount, selfTest }: ProjectReport): 
 
 /** Formats the full reports of a system's failed checks. Their warnings appear in the summary instead. */
 const failureLines = (project: ProjectReport, verbose: boolean): readonly string[] => {
-  const { name, model, check, replays, selfTest, failures, leftOut: skippedModelCount } = project;
+  const { name, model, check, replays, selfTest, failures } = project;
   return [
     ...(model.models.every(({ verdict }) => verdict === "conforms") ? [] : [formatModelReport(model, false)]),
     ...failures.map((failure) => `${name}: recording: ${failure}`),
@@ -241,11 +249,9 @@ const failureLines = (project: ProjectReport, verbose: boolean): readonly string
           : [formatPathReport(report)]),
       ]),
     ...(selfTest.badTraces?.missed ?? []).map((text) => `${name}: ${text}`),
-    ...(selfTest.mutants ?? [])
-      .filter(({ caughtBy: killedBy }) => verbose || (killedBy === null && skippedModelCount === 0))
-      .map(
-        (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
-      ),
+    ...(verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).map(
+      (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
+    ),
   ];
 };
 

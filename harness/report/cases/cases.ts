@@ -7,7 +7,7 @@ import { type Case, type Cases, makeNamesUnique } from "./case.ts";
 import { groupByCause, buildExplainCommand, formatTimeline, formatTrace } from "../checkText.ts";
 import { formatCounterexample } from "../modelText.ts";
 import { formatReplayFailure } from "../replayText.ts";
-import { hasResults, type ProjectReport, type Report, type SelfTestReport } from "../report.ts";
+import { hasResults, survivingMutants, type ProjectReport, type Report } from "../report.ts";
 
 /**
  * Converts a report to a list of cases. A result that has no cases of its own (a single test path, a random
@@ -70,14 +70,14 @@ const withRelativePaths = ({ location, name, duplicateOf, ...testCase }: Case): 
 });
 
 const toProjectCases = (project: ProjectReport): readonly Case[] => {
-  const { name, model, check, replays, failures, selfTest, leftOut: skippedModelCount } = project;
+  const { name, model, check, replays, failures } = project;
   return [
     ...model.models.map((modelResult) => toModelCase(`${name}: models`, modelResult)),
     ...(check === null ? [] : toTraceCases(`${name}: traces`, check)),
     ...replays.flatMap((replay) => toReplayCases(`${name}: replay ${replay.name}`, replay)),
     ...(project.regressions ?? []).flatMap((replay) => toReplayCases(`${name}: regression tests`, replay)),
     ...failures.map((message) => createSystemFailure(`${name}: recording`, message, model)),
-    ...listSelfTestFailures(selfTest, skippedModelCount).map((message) =>
+    ...listSelfTestFailures(project).map((message) =>
       createSystemFailure(`${name}: self-test`, message, model),
     ),
   ];
@@ -96,20 +96,15 @@ const createSystemFailure = (suite: string, message: string, { models }: ModelRe
   location: models[0] && { file: models[0].cfg },
 });
 
-const listSelfTestFailures = (
-  { badTraces: negativeTraces, mutants }: SelfTestReport,
-  skippedModelCount: number,
-): readonly string[] => [
-  ...(negativeTraces !== null && negativeTraces.refused < negativeTraces.total
-    ? (negativeTraces.missed ?? [
-        `${negativeTraces.total - negativeTraces.refused} of the negative traces were not rejected`,
-      ])
-    : []),
-  ...(mutants ?? []).flatMap(({ name, description, caughtBy: killedBy }) =>
-    // If some checks were skipped, one of them might have detected the mutant.
-    killedBy === null && skippedModelCount === 0 ? [`mutant ${name} was not detected: ${description}`] : [],
-  ),
-];
+const listSelfTestFailures = (project: ProjectReport): readonly string[] => {
+  const { total = 0, refused = 0, missed } = project.selfTest.badTraces ?? {};
+  return [
+    ...(refused < total ? (missed ?? [`${total - refused} of the negative traces were not rejected`]) : []),
+    ...survivingMutants(project).map(
+      ({ name, description }) => `mutant ${name} was not detected: ${description}`,
+    ),
+  ];
+};
 
 const toTraceCases = (suite: string, { traces, spec, explain }: CheckReport): readonly Case[] => {
   const representatives = new Map(

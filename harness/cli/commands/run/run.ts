@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
 import { listModuleFiles } from "../../../report/html/page.ts";
-import type { ProjectReport, RunReport } from "../../../report/report.ts";
+import { survivingMutants, type ProjectReport, type RunReport } from "../../../report/report.ts";
 import { formatRunReport, projectWarnings } from "../../../report/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
 import { sha256 } from "../../../tlc/cache/store.ts";
@@ -150,24 +150,13 @@ export const summarizeRun = (
  * The system is inconclusive if its traces could not be validated, or if no trace mutation was detected.
  */
 const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verdict[] => {
-  const {
-    model,
-    check,
-    replays,
-    regressions = [],
-    selfTest,
-    failures,
-    notDeclared: unsetKeys,
-    leftOut: skippedModelCount,
-  } = report;
-  const { badTraces: negativeTraces, mistakes: traceMutations, mutants } = selfTest;
+  const { model, check, replays, regressions = [], selfTest, failures, notDeclared: unsetKeys } = report;
+  const { badTraces: negativeTraces, mistakes: traceMutations } = selfTest;
   const hasTraces = !unsetKeys.includes("traces") || !unsetKeys.includes("record");
-  // If slow models were skipped, one of them might still kill a surviving mutant.
-  const hasSurvivor = skippedModelCount === 0 && mutants?.some(({ caughtBy }) => caughtBy === null) === true;
   const diverges =
     failures.length > 0 ||
     (negativeTraces !== null && negativeTraces.refused < negativeTraces.total) ||
-    hasSurvivor;
+    survivingMutants(report).length > 0;
   // In a sharded run, another shard may validate the traces.
   const isInconclusive = (check === null && hasTraces && !isShard) || traceMutations?.killed === 0;
   return [

@@ -103,19 +103,6 @@ export const argumentConstraints = (
 
 const stripParentheses = ({ text }: ActionArgument): string => text.replace(/^\(+|\)+$/gu, "");
 
-/** Returns whether the logged value of a parameter can replace the domain of a binder. */
-export const canReplaceDomain = ({ binders, args }: ActionOccurrence, parameter: string): boolean => {
-  const loggedNames = {
-    parameters: args.map((argument) => argument.parameter),
-    constants: new Set<string>(),
-  };
-  return binders.some(
-    (binder) =>
-      boundArgumentsOf(binder, args, [parameter]).some(({ position }) => position !== null) &&
-      symbolicDomains(binder, args, loggedNames).some(({ values }) => values !== null),
-  );
-};
-
 /**
  * Returns the binders of an occurrence. `domainText` provides the replacement for each domain that TLC does
  * not have to enumerate.

@@ -1,4 +1,4 @@
-import { isCompleteValue } from "../../../traces/format/itf.ts";
+import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
 import { occurrencesOf } from "../../spec/actionContext.ts";
 import { collectReachable, isConjunction, type Expression } from "../../spec/expression.ts";
@@ -43,7 +43,7 @@ const FIRST_EVENT = { step: 0, initial: 1, either: 2, start: 3 } as const;
 export const encodeInitialValues = (
   { events, order }: Segment,
   spec: LoadedSpec,
-  { anyValue, print }: ValueEncoder,
+  encoder: ValueEncoder,
 ): string => {
   const choices = initialChoices(spec);
   const parts = startParts(events, spec);
@@ -62,9 +62,12 @@ export const encodeInitialValues = (
   const mayBeInitial = first?.event.action === undefined && variables.every((name) => state.has(name));
   const isSingleProcess = (order?.processes.length ?? 1) === 1;
   if (!isInitial && !(mayBeInitial && isSingleProcess)) return `<<${FIRST_EVENT.step}>>`;
-  const values = (names: readonly string[]): string => tuple(names.map((name) => anyValue(state.get(name))));
+  const encode = (logged: ItfValue | undefined): string =>
+    encoder.argument(logged !== undefined && isCompleteValue(logged) ? logged : undefined);
+  const values = (names: readonly string[]): string => tuple(names.map((name) => encode(state.get(name))));
   const chosenValues = values(choices.map(({ variable }) => variable));
-  if (parts.length > 0) return tuple([FIRST_EVENT.start, chosenValues, encodeStartParts(parts, spec, print)]);
+  if (parts.length > 0)
+    return tuple([FIRST_EVENT.start, chosenValues, encodeStartParts(parts, spec, encoder)]);
   return tuple(
     isInitial
       ? [FIRST_EVENT.initial, chosenValues, "<<>>"]

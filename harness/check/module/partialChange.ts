@@ -3,7 +3,7 @@ import { canonicalText as loggedText } from "../../../traces/format/jsonValue.ts
 import { canonicalText, entriesOf, type TlaValue } from "../../spec/value.ts";
 
 // Explains why a change with partial elements does not describe a step. The verdict comes from
-// Conf_SetChanged and Conf_BagChanged in Conf_Lib.tla, which apply the same rules.
+// ElementChange.java, which applies the same rules.
 
 type BySide<T> = Readonly<Record<"added" | "removed", T>>;
 type Matches = (logged: ItfValue, element: TlaValue) => boolean;

@@ -1,135 +1,88 @@
-import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
-import { entriesOf, int, seq, string, type TlaValue } from "../../spec/value.ts";
-import type { Change } from "./requiredValue.ts";
-import { tlaSet, tlaBoolean, tuple } from "./tlaText.ts";
+import {
+  containsChange,
+  excludedValues,
+  isCompleteValue,
+  type ItfValue,
+} from "../../../traces/format/itf.ts";
+import { isRepresentable } from "../../spec/comparable.ts";
+import { entriesOf, fromItf, string, type ModelValues, type TlaValue } from "../../spec/value.ts";
+import { asChange, loggedEntries, type Change } from "./requiredValue.ts";
+import { tlaBoolean, tuple } from "./tlaText.ts";
 
-// A pattern describes a value as data in a generated module. `Conf_Is(v, p)` in Conf_Lib.tla matches a value
-// of the spec against a pattern. Patterns are the only mechanism for comparing logged values with the spec's
-// values.
+// A pattern describes a logged value as a TLA+ tuple of its kind and operands. Patterns.java matches the values of
+// the spec against patterns, and a value of another type simply does not match.
 
-/** The pattern kinds, numbered as in Conf_Lib.tla. */
+/** The kinds, numbered as in Patterns.java. Those from 7 on also depend on the value before the step. */
 const KIND = {
-  /** Compares with `=`. This is fast, and either gives the correct result or causes a TLC error. */
-  exact: 1,
-  /** Matches a value whose string form is in the given set. */
-  text: 2,
-  setOfTexts: 3,
-  set: 4,
-  sequence: 5,
-  functionOfTexts: 6,
-  function: 7,
-  /** Matches a function that has the given value at the given key. */
-  entry: 8,
-  domain: 9,
-  /** Matches a function that also matches the nested pattern. */
-  anyFunction: 10,
-  /** Matches a value that matches all nested patterns. */
-  all: 11,
-  // The next four kinds also depend on the previous value (see Conf_MatchesChange).
-  changedEntry: 12,
-  appended: 13,
-  items: 14,
-  changed: 15,
-  size: 16,
-  noneOf: 17,
-  /** Like `items`, for a change in which some elements are partial. */
-  partialItems: 18,
+  value: 1,
+  /** A text that may be either a model value or a string. */
+  name: 2,
+  /** The patterns of the elements of a set that TLC cannot represent. */
+  set: 3,
+  /** Pairs of the patterns of a key and its image, and whether the function has no other keys. */
+  entries: 4,
+  size: 5,
+  noneOf: 6,
+  entriesWithChange: 7,
+  appended: 8,
+  changed: 9,
+  /** Two lists of elements. Each has a pattern, and whether it is complete. */
+  addedAndRemoved: 10,
 } as const;
 
-/** Returns the TLA+ text of a pattern with the given kind and operands. */
-export const pattern = (kind: keyof typeof KIND, ...parts: readonly string[]): string =>
-  tuple([KIND[kind], ...parts]);
+const pattern = (kind: keyof typeof KIND, ...operands: readonly (number | string)[]): string =>
+  tuple([KIND[kind], ...operands]);
 
-export const isExact = (text: string): boolean => text.startsWith(`<<${KIND.exact}, `);
+/** Converts logged values to the TLA+ text of patterns. */
+export class PatternEncoder {
+  readonly #modelValues: ModelValues;
+  readonly #ranks: ReadonlyMap<string, number>;
+  readonly #print: (value: TlaValue) => string;
 
-export const allOf = (patterns: readonly string[]): string => {
-  const [first] = patterns;
-  return patterns.length === 1 && first !== undefined ? first : pattern("all", tuple(patterns));
-};
+  /** `order` is TLC's order of the spec's names and strings. */
+  constructor(modelValues: ModelValues, order: readonly string[], print: (value: TlaValue) => string) {
+    this.#modelValues = modelValues;
+    this.#ranks = new Map(order.map((name, rank) => [name, rank]));
+    this.#print = print;
+  }
 
-/** Prints a value for a generated module. */
-type PrintValue = (value: TlaValue) => string;
+  readonly decode = (value: ItfValue): TlaValue => fromItf(value, this.#modelValues);
 
-/**
- * Returns a type-safe pattern, for a value that may be compared with a value of another type or that TLC
- * cannot even represent. TLC fails when it compares values of different types, such as an integer and a
- * string. The one exception is that it equates a string with the sequence of its characters, but only if the
- * sequence is on the left (`<<"a">> = "a"`).
- *
- * Matching a type-safe pattern never fails. Scalars are compared by their string form. The type of a compound
- * value is read from the start of its string form, once TLC has enumerated it: `{..}` is a set, `<<..>>` a
- * sequence, `[..]` a record and `(..)` any other function.
- */
-export const typeSafePattern = (value: TlaValue, print: PrintValue): string => {
-  const parts = (values: readonly TlaValue[]): string =>
-    tuple(values.map((part) => typeSafePattern(part, print)));
-  switch (value.kind) {
-    case "model":
-    case "int":
-    case "bool":
-    case "string":
-      return pattern("text", tlaSet(stringForms(value, print)));
-    case "set":
-      return value.elements.every(hasUniqueStringForm)
-        ? pattern("setOfTexts", tlaSet(value.elements.flatMap((element) => stringForms(element, print))))
-        : pattern("set", parts(value.elements));
-    case "seq":
-      return pattern("sequence", parts(value.elements));
-    case "record":
-    case "function": {
-      const entries = entriesOf(value);
-      if (!entries.every(([key]) => hasUniqueStringForm(key)))
-        return pattern("function", parts(entries.map(seq)));
-      // The keys can be compared by their string forms.
-      const keys = entries.flatMap(([key]) => stringForms(key, print));
-      const images = entries.map(([key, image]) => tuple([print(key), typeSafePattern(image, print)]));
-      return pattern("functionOfTexts", tlaSet(keys), tuple(images));
+  readonly isRepresentable = (value: TlaValue): boolean => isRepresentable(value, this.#ranks);
+
+  readonly ofValue = (value: TlaValue): string => {
+    if (this.isRepresentable(value)) return pattern("value", this.#print(value));
+    if (value.kind === "model") return pattern("name", this.#print(string(value.name)));
+    if (value.kind === "set") return pattern("set", tuple(value.elements.map(this.ofValue)));
+    const entries = entriesOf(value).map((entry) => tuple(entry.map(this.ofValue)));
+    return pattern("entries", tuple(entries), tlaBoolean(true));
+  };
+
+  readonly ofLogged = (logged: ItfValue): string => {
+    if (isCompleteValue(logged)) return this.ofValue(this.decode(logged));
+    const change = asChange(logged);
+    if (change !== null) return this.#ofChange(change);
+    const excluded = excludedValues(logged);
+    if (excluded !== undefined) return pattern("noneOf", tuple(excluded.map(this.ofLogged)));
+    if (typeof logged === "object" && "#size" in logged) return pattern("size", Number(logged["#size"]));
+    const { entries, isComplete } = loggedEntries(logged, this.decode);
+    return pattern(
+      containsChange(logged) ? "entriesWithChange" : "entries",
+      tuple(entries.map(([key, image]) => tuple([this.ofValue(key), this.ofLogged(image)]))),
+      tlaBoolean(isComplete),
+    );
+  };
+
+  #ofChange(change: Change): string {
+    const { "#appended": appended, "#changed": changed } = change;
+    if (appended !== undefined) return pattern("appended", tuple(appended.map(this.ofLogged)));
+    if (changed !== undefined) {
+      // If a key is repeated, the last entry wins.
+      const entries = new Map(changed.map(([key, image]) => [this.ofLogged(key), this.ofLogged(image)]));
+      return pattern("changed", tuple([...entries].map(tuple)));
     }
+    const elements = (items: readonly ItfValue[] = []): string =>
+      tuple(items.map((item) => tuple([this.ofLogged(item), tlaBoolean(isCompleteValue(item))])));
+    return pattern("addedAndRemoved", elements(change["#added"]), elements(change["#removed"]));
   }
-};
-
-const hasUniqueStringForm = (value: TlaValue): boolean =>
-  value.kind === "model" ? value.mayBeString !== true : SCALARS.has(value.kind);
-
-const SCALARS: ReadonlySet<TlaValue["kind"]> = new Set(["int", "bool", "string"]);
-
-/**
- * Returns the possible string forms of a scalar. There are two if it may be either a model value or a string.
- */
-const stringForms = (value: TlaValue, print: PrintValue): readonly string[] => {
-  const isAmbiguous = value.kind === "model" && value.mayBeString === true;
-  const interpretations = isAmbiguous ? [value, string(value.name)] : [value];
-  return interpretations.map((interpretation) => `Conf_Text(${print(interpretation)})`);
-};
-
-/** Returns the pattern for a value that is logged as a change. */
-export const changePattern = (
-  { "#appended": appended, "#changed": changed, "#added": added = [], "#removed": removed = [] }: Change,
-  isTypeSafe: boolean,
-  patternOf: (value: ItfValue) => string,
-  print: PrintValue,
-): string => {
-  const change = (kind: "appended" | "items" | "changed", parts: readonly string[]): string =>
-    pattern(kind, tuple(parts), tlaBoolean(isTypeSafe));
-  if (appended !== undefined) return change("appended", appended.map(patternOf));
-  if (changed !== undefined) {
-    // If a key is repeated, the last entry wins.
-    const entries = new Map(changed.map(([key, image]) => [patternOf(key), patternOf(image)]));
-    return change("changed", [...entries].map(tuple));
-  }
-  const [addedPatterns, removedPatterns] = [added.map(patternOf), removed.map(patternOf)];
-  if (![...added, ...removed].every(isCompleteValue)) {
-    const texts = [...addedPatterns, ...removedPatterns];
-    const item = (value: ItfValue): string =>
-      tuple([patternOf(value), isCompleteValue(value) ? texts.indexOf(patternOf(value)) + 1 : 0]);
-    return pattern("partialItems", tuple(added.map(item)), tuple(removed.map(item)), tlaBoolean(isTypeSafe));
-  }
-  const parts = [...new Set([...addedPatterns, ...removedPatterns])].map((item) => {
-    const difference = countOccurrences(addedPatterns, item) - countOccurrences(removedPatterns, item);
-    return tuple([item, tlaBoolean(addedPatterns.includes(item)), print(int(difference))]);
-  });
-  return change("items", parts);
-};
-
-const countOccurrences = (items: readonly string[], item: string): number =>
-  items.filter((candidate) => candidate === item).length;
+}

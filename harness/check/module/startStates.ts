@@ -3,9 +3,9 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { fromItf, int, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
 import { startEvents } from "../input/loggedStart.ts";
-import { typeSafePattern } from "./patterns.ts";
 import { loggedEntries } from "./requiredValue.ts";
 import { tuple } from "./tlaText.ts";
+import type { ValueEncoder } from "./valueEncoder.ts";
 
 // A logged start is an initial state of the spec in which the logged parts are replaced. The Init events are then
 // matched against it as usual, which detects logs that contradict each other and keys that do not exist.
@@ -42,10 +42,9 @@ export const startParts = (events: readonly LocatedEvent[], spec: LoadedSpec): r
 export const encodeStartParts = (
   parts: readonly StartPart[],
   { model }: LoadedSpec,
-  print: (value: TlaValue) => string,
+  { print, pattern }: ValueEncoder,
 ): string => {
-  const patterns = (values: readonly TlaValue[]): string =>
-    tuple(values.map((value) => typeSafePattern(value, print)));
+  const patterns = (values: readonly TlaValue[]): string => tuple(values.map(pattern));
   const paths = parts.map(({ variable, keys }) =>
     patterns([int(model.variables.findIndex(({ name }) => name === variable) + 1), ...keys]),
   );

@@ -1,11 +1,9 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { ModelValueNames } from "../../spec/moduleText.ts";
 import { eventOfRule, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { createNumbering, memoize } from "../../collections.ts";
-import { canReplaceDomain } from "./binders.ts";
 import { encodeInitialValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
@@ -95,22 +93,15 @@ export const buildTables = (
   const { actions, parameters, variables, stateVariables, predicates } = vocabulary;
   const [args, events] = [createNumbering(), createNumbering()];
   const columns = variables.map((name) => createColumn(name, encoder, stateVariables.includes(name), spec));
-  const argumentEncoders = ["", ...actions].map((action, number) => {
-    const occurrences = occurrencesOf(action, spec.shape);
-    const loggedParameters = parameters[number - 1] ?? [];
-    const domainParameters = loggedParameters.filter((name) =>
-      occurrences.some((occurrence) => canReplaceDomain(occurrence, name)),
-    );
-    return memoize(([logged, where]: readonly [TraceEvent["args"], TraceEvent["where"]]) => {
-      const texts = loggedParameters.map((name) =>
-        encoder.argument(action, name, logged?.[name], domainParameters.includes(name)),
-      );
+  const argumentEncoders = [[], ...parameters].map((loggedParameters) =>
+    memoize(([logged, where]: readonly [TraceEvent["args"], TraceEvent["where"]]) => {
+      const texts = loggedParameters.map((name) => encoder.argument(logged?.[name]));
       const calls = predicateOperands(where, spec).map(([name, operands]) =>
         tuple([predicates.indexOf(name) + 1, encoder.print(operands)]),
       );
       return args.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
-    });
-  });
+    }),
+  );
   const hasOptionalEvents = traces.some((trace) =>
     trace.events.some((step) => optionalMode(step) !== OPTIONAL.never),
   );

@@ -5,9 +5,9 @@ import { toBehaviour, type Behaviour } from "../report/behaviour/behaviour.ts";
 import { loadSpec, type LoadedSpec } from "../spec/loadSpec.ts";
 import { fromItf, canonicalText, stateText } from "../spec/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
-import { createTraceNavigator } from "./traceNavigator.ts";
-import { formatState, type QueryContext } from "./state.ts";
-import { buildTraceGraph, type Transition } from "./traceGraph.ts";
+import { findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
+import { formatState } from "./state.ts";
+import { segmentOf } from "./traceNavigator.ts";
 
 /**
  * The maximum length of a counterexample to annotate. Longer ones take too long, and their arguments are
@@ -39,11 +39,8 @@ export const addActionArguments = async (
     line,
     event: names.has(action) ? { ...event, action } : event,
   }));
-  const navigator = createNavigator({ file: specFile, header, events: traceEvents }, spec, {
-    ...session,
-    runDir,
-  });
-  const transitions = await navigator.pathTo(events.length);
+  const trace = { file: specFile, header, events: traceEvents };
+  const transitions = await findPathTo(events.length, trace, spec, { ...session, runDir });
   if (transitions === null) return model;
   // The first state is an initial state, so it gets no step, even if some action could also produce it.
   const steps = counterexample.map((step, index) =>
@@ -58,11 +55,15 @@ export const addActionArguments = async (
  */
 export const computeSpecStates = async (
   trace: Trace,
-  { specNames, session, matched }: Pick<QueryContext, "specNames" | "session"> & { readonly matched: number },
+  {
+    spec,
+    session,
+    matched,
+  }: { readonly spec: LoadedSpec; readonly session: TlcSession; readonly matched: number },
 ): Promise<Behaviour | null> => {
   if (matched < 1 || matched > MAX_EVENTS) return null;
   const runDir = path.join(session.runDir, "states");
-  const transitions = await createNavigator(trace, specNames, { ...session, runDir }).pathTo(matched);
+  const transitions = await findPathTo(matched, trace, spec, { ...session, runDir });
   if (transitions === null) return null;
   // Skip events that only log the current state, as the first event often does.
   const changingTransitions = transitions.filter(
@@ -72,23 +73,28 @@ export const computeSpecStates = async (
   const steps = changingTransitions.map((transition, index) => ({
     ...(index === 0
       ? { action: "initial state" }
-      : (describeLastStep(transition, specNames) ?? { action: "a step" })),
-    state: formatState(transition.state, specNames),
+      : (describeLastStep(transition, spec) ?? { action: "a step" })),
+    state: formatState(transition.state, spec).variables,
   }));
-  return toBehaviour(steps, specNames.model.rootModule, trace.header.purpose ?? "");
+  return toBehaviour(steps, spec.model.rootModule, trace.header.purpose ?? "");
 };
 
-const createNavigator = (trace: Trace, spec: LoadedSpec, session: TlcSession) =>
-  createTraceNavigator(trace, spec, (segment, firstPosition) =>
-    buildTraceGraph(segment, spec, { ...session, firstPosition }),
-  );
+const findPathTo = (
+  position: number,
+  trace: Trace,
+  spec: LoadedSpec,
+  session: TlcSession,
+): Promise<readonly Match[] | null> => {
+  const segment = segmentOf(trace, spec, 0, position);
+  return findPath(segment, spec, withVocabularyOf([segment], spec, session));
+};
 
-/** The maximum number of events. Every 25 events take one TLC run. */
+/** The maximum number of events, because every state of the result has all variables. */
 const MAX_EVENTS = 1000;
 
 /** Returns the last step that led to a state, with its arguments, or null for a stuttering step. */
 const describeLastStep = (
-  transition: Transition | undefined,
+  transition: Match | undefined,
   { modelValues }: LoadedSpec,
 ): Pick<CounterexampleStep, "action" | "args"> | null => {
   const step = transition?.steps.at(-1);

@@ -15,6 +15,7 @@ import {
 } from "../check/fixtures/validate.ts";
 import { computeSpecStates } from "./counterexampleSteps.ts";
 import { Debugger } from "./debugger.ts";
+import type { State } from "./protocol.ts";
 
 let directory = "";
 const openDebuggers: Debugger[] = [];
@@ -30,8 +31,7 @@ const open = async (name: string, events: readonly Event[]): Promise<Debugger> =
   const [trace, [report]] = [await readTrace(file), traces];
   if (!trace.ok || report === undefined) throw new Error(JSON.stringify(trace));
   const system = { options: { files: {}, values: {} }, hasDriver: false };
-  // With two jobs, the debugger prefetches the enabled steps.
-  const session = createTestSession(path.join(runDir, "queries"), { jobs: 2 });
+  const session = createTestSession(path.join(runDir, "queries"));
   const debug = new Debugger({ trace: trace.value, report }, spec, { session, system });
   openDebuggers.push(debug);
   return debug;
@@ -41,6 +41,8 @@ const valueOf = <T>(result: Result<T>): T => {
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.value;
 };
+
+const stateOf = (variables: State["variables"]): State => ({ variables, history: [] });
 
 beforeAll(async () => {
   directory = await mkdtemp(path.join(os.tmpdir(), "conf-debug-"));
@@ -66,18 +68,22 @@ describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => 
     const { states, incompleteReason } = valueOf(await statesAt(2));
     expect(incompleteReason).toBeUndefined();
     expect(states).toHaveLength(3);
-    expect(states[0]).toEqual({ shown: "0", secret: "3" });
-    expect(valueOf(await statesAt(3)).states).toEqual([{ shown: "13", secret: "3" }]);
+    expect(states[0]).toEqual(stateOf({ shown: "0", secret: "3" }));
+    expect(valueOf(await statesAt(3)).states).toEqual([stateOf({ shown: "13", secret: "3" })]);
     expect(valueOf(await statesAt(4)).states).toEqual([]);
     expect(await statesAt(5)).toMatchObject({ ok: false, problems: [{ code: "USE062" }] });
   });
 
   test("returns the successor states of an event, or the reason why there are none", async () => {
-    const [first = {}] = valueOf(await debug.states({ trace: 0, position: 1 })).states;
+    const [first = stateOf({})] = valueOf(await debug.states({ trace: 0, position: 1 })).states;
     const next = valueOf(await debug.next(first, { trace: 0, position: 1 }));
     expect(next.states.map(({ steps }) => steps.map(({ text }) => text))).toEqual([["Shuffle"], ["Shuffle"]]);
-    expect(next.states[0]?.changes).toContainEqual({ path: "shown", before: first["shown"], after: "0" });
-    const revealedState = { shown: "13", secret: "3" };
+    expect(next.states[0]?.changes).toContainEqual({
+      path: "shown",
+      before: first.variables["shown"],
+      after: "0",
+    });
+    const revealedState = stateOf({ shown: "13", secret: "3" });
     const { states, divergence } = valueOf(await debug.next(revealedState, { action: "Shuffle" }));
     expect(states).toEqual([]);
     expect(divergence?.why).toMatchObject([{ kind: "guard", conjunct: "shown < 10" }]);
@@ -88,9 +94,9 @@ describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => 
   });
 
   test("validates an edited trace that includes steps of the spec", { tags: "nightly" }, async () => {
-    const state = { shown: "13", secret: "3" };
+    const state = stateOf({ shown: "13", secret: "3" });
     const { steps } = valueOf(await debug.steps(state));
-    expect(steps.map(({ text, after }) => `${text} ${after["shown"] ?? ""}`)).toEqual([
+    expect(steps.map(({ text, after }) => `${text} ${after.variables["shown"] ?? ""}`)).toEqual([
       "Guess 1",
       "Guess 2",
       "Guess 3",
@@ -102,7 +108,7 @@ describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => 
     );
     expect(validation).toMatchObject({ number: 1, report: { verdict: "conforms", matched: 5 } });
     expect(valueOf(await debug.states({ trace: 1, position: 4 })).states).toEqual([
-      { shown: "1", secret: "3" },
+      stateOf({ shown: "1", secret: "3" }),
     ]);
     expect(await debug.validate([{ state: { shwon: 1 } }])).toMatchObject({
       ok: false,
@@ -117,11 +123,11 @@ test.skipIf(!toolchain.ok)(
   async () => {
     const events = [{ state: { x: 0 } }, { action: "Up" }, { state: { x: 0 } }];
     const debug = await open("Light", events);
-    const next = valueOf(await debug.next({ x: "0" }, { trace: 0, position: 0 }));
+    const next = valueOf(await debug.next(stateOf({ x: "0" }), { trace: 0, position: 0 }));
     expect(next.states[0]).toMatchObject({ steps: [], changes: [] });
     const runDir = path.join(directory, "Light");
     const context = {
-      specNames: await loadFixtureSpec("Light", runDir),
+      spec: await loadFixtureSpec("Light", runDir),
       session: createTestSession(runDir),
       matched: 3,
     };
@@ -139,7 +145,7 @@ describe.skipIf(!toolchain.ok)(
   "the debugger on a spec whose steps can violate a property",
   { tags: "nightly" },
   () => {
-    const state = { owner: "c1", ready: "{c1}", word: '"b\\"c"', n: "1" };
+    const state = stateOf({ owner: "c1", ready: "{c1}", word: '"b\\"c"', n: "1" });
     let debug: Debugger;
     beforeAll(async () => {
       debug = await open("Takes", [{ action: "Wake", args: { c: "c1" } }]);
@@ -150,7 +156,7 @@ describe.skipIf(!toolchain.ok)(
       const say = steps.find(({ text }) => text === 'Say(text = "hi")');
       expect(say).toMatchObject({ action: "Say", args: { text: "hi" }, violates: ["Short"] });
       expect(steps.find(({ text }) => text === "Pass(from = c1, to = c2)")?.violates).toEqual([]);
-      expect(valueOf(await debug.steps(say?.after ?? {}))).toMatchObject({
+      expect(valueOf(await debug.steps(say?.after ?? state))).toMatchObject({
         steps: [],
         incompleteReason: expect.stringContaining("this state violates a property") as string,
       });
@@ -174,7 +180,13 @@ describe.skipIf(!toolchain.ok)(
     });
 
     test("rejects an invalid state", async () => {
-      for (const invalidState of [{}, { ...state, n: "1 /\\ TRUE" }, { ...state, owner: "c1)" }])
+      const invalidStates = [
+        stateOf({}),
+        stateOf({ ...state.variables, n: "1 /\\ TRUE" }),
+        stateOf({ ...state.variables, owner: "c1)" }),
+        { ...state, history: ["{"] },
+      ];
+      for (const invalidState of invalidStates)
         expect(await debug.steps(invalidState)).toMatchObject({ ok: false, problems: [{ code: "USE061" }] });
     });
 

@@ -1,21 +1,18 @@
 import path from "node:path";
 import { decodeTrace } from "../../traces/format/decode.ts";
 import { allOf, failure, success, type Result } from "../../traces/problem.ts";
-import type { LocatedEvent, Trace } from "../../traces/format/trace.ts";
-import type { TraceReport } from "../check/checkReport.ts";
-import { explainTraces } from "../check/explain/explain.ts";
+import type { Trace } from "../../traces/format/trace.ts";
+import type { Divergence, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
-import { describeTlcFailure } from "../check/explain/corrections/tlcFailure.ts";
-import type { SegmentResult } from "../check/search/segmentResult.ts";
-import { expandEvent, type Segment } from "../check/input/composition.ts";
+import type { Segment } from "../check/input/composition.ts";
 import { checkTraceNames } from "../check/input/checkNames.ts";
+import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
+import { validateBatch } from "../check/validate/batches.ts";
 import { validateTraces } from "../check/validate/validateTraces.ts";
-import { createTypeClashes } from "../check/module/analysis/typeClashes.ts";
 import { toEventLevelResult } from "../check/result/traceOutcome.ts";
-import { NO_DECLARATIONS } from "../spec/actionContext.ts";
+import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { toItf } from "../spec/value.ts";
-import type { TlcSession } from "../tlc/job.ts";
 import type {
   DebuggedTrace,
   EventOrStep,
@@ -30,8 +27,8 @@ import type {
   TakenStep,
 } from "./protocol.ts";
 import { evaluate, listSpecNames } from "./evaluate.ts";
-import { STATE_VIOLATES_PROPERTY, computeEnabledSteps } from "./enabledSteps.ts";
-import { createTraceNavigator, type TraceNavigator } from "./traceNavigator.ts";
+import { computeEnabledSteps } from "./enabledSteps.ts";
+import { segmentOf, TraceNavigator } from "./traceNavigator.ts";
 import { formatTestPath, saveTrace, type SystemSettings } from "./save.ts";
 import {
   diffStates,
@@ -41,7 +38,6 @@ import {
   type QueryContext,
   type StateValues,
 } from "./state.ts";
-import { buildTraceGraph, type Transition } from "./traceGraph.ts";
 import { mapWithoutStandIns } from "../check/input/values/mapValues.ts";
 
 interface TraceWithReport {
@@ -54,49 +50,54 @@ interface LoadedTrace extends TraceWithReport {
   readonly navigator: TraceNavigator;
 }
 
-/** The time limit for a TLC run. It is short because the user is waiting. */
+/** The time limit for a query. It is short because the user is waiting. */
 const TIMEOUT_SECONDS = 60;
 
-/**
- * The maximum number of successor states whose steps are prefetched. When there are more, each tends to have
- * many steps too.
- */
-const MAX_PREFETCH_STATES = 20;
+/** After this time without a query, the module is unloaded, because a loaded module keeps this process alive. */
+const IDLE_MILLISECONDS = 60_000;
+
+const STATE_VIOLATES_PROPERTY = "this state violates a property in the cfg, so no trace can continue from it";
+
+interface DebuggerOptions {
+  /** If it has a pool, the debugger takes it over and closes it. */
+  readonly session: EvaluatorSession;
+  readonly system: SystemSettings;
+}
 
 /**
- * An interactive debugger for a trace and its spec, backed by TLC. Requests and responses are plain JSON, and
- * requests are untrusted. A request takes a second or two the first time, and the response is then cached.
+ * An interactive debugger for a trace and its spec, backed by the evaluator. Requests and responses are plain JSON,
+ * and requests are untrusted.
  */
 export class Debugger {
   /** The trace that was opened. Its number is 0. */
   readonly openedTrace: DebuggedTrace;
   readonly specNames: SpecNames;
   readonly #originalTrace: Trace;
-  readonly #loadedSpec: LoadedSpec;
-  readonly #session: TlcSession;
+  readonly #spec: LoadedSpec;
   readonly #system: SystemSettings;
+  readonly #evaluators: EvaluatorPool;
   /** All traces, indexed by number. */
   readonly #traces: LoadedTrace[] = [];
   readonly #nextStatesCache = createResponseCache<NextStates>();
   readonly #enabledStepsCache = createResponseCache<EnabledSteps>();
-  readonly #evaluationCache = createResponseCache<string>();
   readonly #closing = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
+  readonly #idleTimer = setTimeout(() => this.#unload(), IDLE_MILLISECONDS).unref();
+  /** Its vocabulary has the names of all traces. */
+  #session: QueryContext["session"];
   #runCount = 0;
 
-  constructor(
-    opened: TraceWithReport,
-    spec: LoadedSpec,
-    { session, system }: { readonly session: TlcSession; readonly system: SystemSettings },
-  ) {
+  constructor(opened: TraceWithReport, spec: LoadedSpec, { session, system }: DebuggerOptions) {
     this.#originalTrace = opened.trace;
-    this.#loadedSpec = spec;
+    this.#spec = spec;
     this.#system = system;
-    this.#session = {
+    this.#evaluators = session.evaluators ?? new EvaluatorPool();
+    this.#session = withVocabularyOf([], spec, {
       ...session,
+      evaluators: this.#evaluators,
       signal: AbortSignal.any([this.#closing.signal, ...(session.signal ? [session.signal] : [])]),
       timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS),
-    };
+    });
     this.openedTrace = this.#addTrace(opened);
     this.specNames = { names: listSpecNames(spec), modelValues: [...spec.modelValues] };
   }
@@ -105,8 +106,8 @@ export class Debugger {
   async states(location: Position): Promise<Result<MatchingStates>> {
     const trace = this.#traceAt(location);
     if (!trace.ok) return trace;
-    const { states, incompleteReason } = await trace.value.navigator.statesAt(location.position);
-    return success({ states: states.map((state) => formatState(state, this.#loadedSpec)), incompleteReason });
+    const { matches, incompleteReason } = await trace.value.navigator.statesAt(location.position);
+    return success({ states: matches.map(({ state }) => formatState(state, this.#spec)), incompleteReason });
   }
 
   /**
@@ -114,72 +115,54 @@ export class Debugger {
    * at a position in a trace or a draft.
    */
   async next(state: State, event: Position | EventDraft): Promise<Result<NextStates>> {
-    const before = parseState(state, this.#loadedSpec);
+    const before = parseState(state, this.#spec);
     if (!before.ok) return before;
-    if (!("position" in event)) {
-      const draft = await parseDraftTrace(this.#originalTrace, [event], this.#loadedSpec);
-      if (!draft.ok) return draft;
-      const [traceEvent] = draft.value.events;
-      return traceEvent === undefined ? failure() : this.#nextStatesFor(before.value, traceEvent);
-    }
-    const trace = this.#traceAt(event);
-    if (!trace.ok) return trace;
-    const traceEvent = trace.value.trace.events[event.position];
-    if (traceEvent === undefined) return success({ states: [], incompleteReason: "end of the trace" });
-    const knownStates = findKnownNextStates(before.value, event.position, {
-      ...trace.value,
-      specNames: this.#loadedSpec,
+    if (state.history === null) return success({ states: [], incompleteReason: STATE_VIOLATES_PROPERTY });
+    return this.#nextStatesCache.getOrCompute([state, event], async () => {
+      if (!("position" in event)) {
+        const { file, header } = this.#originalTrace;
+        const draft = await parseDraftTrace({ file, header }, [event], this.#spec);
+        return draft.ok ? success(await this.#nextStates(before.value, draft.value, 0)) : draft;
+      }
+      const loaded = this.#traceAt(event);
+      if (!loaded.ok) return loaded;
+      const { trace, report } = loaded.value;
+      if (event.position === trace.events.length)
+        return success({ states: [], incompleteReason: "end of the trace" });
+      const reported = event.position === report.matched ? divergenceIn(state, report) : undefined;
+      return success(await this.#nextStates(before.value, trace, event.position, reported));
     });
-    return knownStates === null ? this.#nextStatesFor(before.value, traceEvent) : success(knownStates);
   }
 
-  #nextStatesFor(state: StateValues, traceEvent: LocatedEvent): Promise<Result<NextStates>> {
-    const { file } = this.#originalTrace;
-    return this.#nextStatesCache.getOrCompute([formatState(state, this.#loadedSpec), traceEvent], async () =>
-      success(await this.#run((context) => computeNextStates(state, traceEvent, { ...context, file }))),
-    );
+  /** `reported` is the known reason for the case that the event has no successor state. */
+  async #nextStates(
+    state: StateValues,
+    trace: Trace,
+    position: number,
+    reported?: Divergence,
+  ): Promise<NextStates> {
+    const { matches, incompleteReason } = await this.#navigate(trace).statesAfter(position, state);
+    const states = matches.map((match) => toNextState(state, match, this.#spec));
+    if (states.length === 0 && reported !== undefined) return { states, divergence: reported };
+    if (states.length > 0 || incompleteReason !== undefined) return { states, incompleteReason };
+    const segment = { ...segmentOf(trace, this.#spec, position, position + 1), start: [state] };
+    return this.#run((context) => explainMismatch(segment, context));
   }
 
   /** Returns all steps that are enabled in a state. */
   async steps(state: State): Promise<Result<EnabledSteps>> {
-    const values = parseState(state, this.#loadedSpec);
+    const values = parseState(state, this.#spec);
     if (!values.ok) return values;
-    const result = await this.#enabledStepsCache.getOrCompute(state, async () => {
-      const [steps] = await this.#run((context) => computeEnabledSteps([values.value], context));
-      return steps === undefined ? failure() : success(steps);
-    });
-    if (result.ok && this.#session.jobs > 1) this.#prefetchSteps(result.value);
-    return result;
-  }
-
-  /**
-   * Prefetches the enabled steps of all successor states in one TLC run, because the user will probably take
-   * one of the steps.
-   */
-  #prefetchSteps({ steps }: EnabledSteps): void {
-    const states = [...new Map(steps.map(({ after }) => [JSON.stringify(after), after])).values()];
-    const uncachedStates = states.flatMap((state) => {
-      const values = parseState(state, this.#loadedSpec);
-      return values.ok && !this.#enabledStepsCache.has(state) ? [{ state, values: values.value }] : [];
-    });
-    if (uncachedStates.length === 0 || states.length > MAX_PREFETCH_STATES) return;
-    const uncachedValues = uncachedStates.map(({ values }) => values);
-    const promise = this.#run((context) => computeEnabledSteps(uncachedValues, context));
-    for (const [index, { state }] of uncachedStates.entries())
-      void this.#enabledStepsCache.getOrCompute(state, async () => {
-        // Errors can be ignored here, because they recur when the steps are actually requested.
-        const steps = (await promise.catch(() => []))[index];
-        return steps === undefined ? failure() : success(steps);
-      });
+    if (state.history === null) return success({ steps: [], incompleteReason: STATE_VIOLATES_PROPERTY });
+    return this.#enabledStepsCache.getOrCompute(state, async () =>
+      success(await this.#run((context) => computeEnabledSteps(values.value, context))),
+    );
   }
 
   /** Evaluates a TLA+ expression in a state and returns the value in TLA+ syntax. */
   async evaluate(state: State, expression: string): Promise<Result<string>> {
-    const values = parseState(state, this.#loadedSpec);
-    if (!values.ok) return values;
-    return this.#evaluationCache.getOrCompute([state, expression], () =>
-      this.#run((context) => evaluate(values.value, expression, context)),
-    );
+    const values = parseState(state, this.#spec);
+    return values.ok ? this.#run((context) => evaluate(values.value, expression, context)) : values;
   }
 
   /** Validates an edited trace and assigns it a new number. */
@@ -187,9 +170,9 @@ export class Debugger {
     const { file, header, events: originalEvents } = this.#originalTrace;
     // Keep the trailing gap only if the edited trace is at least as long as the original.
     const original = events.length < originalEvents.length ? { file, header } : this.#originalTrace;
-    const trace = await parseDraftTrace(original, events, this.#loadedSpec);
+    const trace = await parseDraftTrace(original, events, this.#spec);
     if (!trace.ok) return trace;
-    const result = await this.#run(({ session }) => validateTraces([trace.value], this.#loadedSpec, session));
+    const result = await this.#run(({ session }) => validateTraces([trace.value], this.#spec, session));
     const [validatedTrace] = result.traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
     const report = { file: validatedTrace.file, ...validatedTrace.outcome.report };
@@ -203,28 +186,41 @@ export class Debugger {
   async save(number: number, file: string): Promise<Result<readonly string[]>> {
     const loadedTrace = this.#traceAt({ trace: number, position: 0 });
     if (!loadedTrace.ok) return loadedTrace;
-    const { trace, report, navigator } = loadedTrace.value;
+    const { trace, report } = loadedTrace.value;
     const { hasDriver, options } = this.#system;
     // A trace that sets its own constants may not match the model used for model-based testing.
     const canReplay = hasDriver && trace.header.constants === undefined;
-    const transitions = canReplay ? await navigator.pathTo(report.matched) : null;
-    const steps = transitions?.flatMap((transition) => transition.steps);
-    const path = steps ? formatTestPath(steps, trace.events[report.matched]?.event, this.#loadedSpec) : null;
+    const prefix = segmentOf(trace, this.#spec, 0, report.matched);
+    const matches = canReplay
+      ? await this.#run(({ spec, session }) => findPath(prefix, spec, session))
+      : null;
+    const steps = matches?.flatMap((match) => match.steps);
+    const path = steps ? formatTestPath(steps, trace.events[report.matched]?.event, this.#spec) : null;
     return saveTrace({ file, trace, report, options, path });
   }
 
-  /** Stops all TLC runs and waits for them to exit. */
+  /** Stops all queries, and waits until TLC has ended. */
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.allSettled(this.#running);
+    clearTimeout(this.#idleTimer);
+    await this.#evaluators.close();
+  }
+
+  /** The pool only closes the modules that no query is using. The next query loads its module again. */
+  #unload(): void {
+    this.#track(this.#evaluators.close()).catch(() => undefined);
+  }
+
+  #navigate(trace: Trace): TraceNavigator {
+    return new TraceNavigator(trace, this.#spec, (segment, position) =>
+      this.#run(({ spec, session }) => findMatchingStates(segment, position, spec, session)),
+    );
   }
 
   #addTrace({ trace, report }: TraceWithReport): DebuggedTrace {
-    const navigator = createTraceNavigator(trace, this.#loadedSpec, (segment, first) =>
-      this.#run(({ session }) =>
-        buildTraceGraph(segment, this.#loadedSpec, { ...session, firstPosition: first }),
-      ),
-    );
+    this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
+    const navigator = this.#navigate(trace);
     const number = this.#traces.push({ trace, report, navigator }) - 1;
     return { number, file: trace.file, header: trace.header, events: trace.events, report };
   }
@@ -242,12 +238,15 @@ export class Debugger {
         });
   }
 
-  /** Runs a TLC query in its own directory. */
+  /** Runs a query. If it loads a module, the files go to a new directory. */
   #run<T>(query: (context: QueryContext) => Promise<T>): Promise<T> {
     this.#runCount += 1;
-    const runDir = path.join(this.#session.runDir, `query-${this.#runCount}`);
-    const session = { ...this.#session, runDir };
-    const promise = query({ header: this.#originalTrace.header, specNames: this.#loadedSpec, session });
+    const session = { ...this.#session, runDir: path.join(this.#session.runDir, `query-${this.#runCount}`) };
+    const promise = query({ header: this.#originalTrace.header, spec: this.#spec, session });
+    return this.#track(promise).finally(() => this.#idleTimer.refresh());
+  }
+
+  #track<T>(promise: Promise<T>): Promise<T> {
     this.#running.add(promise);
     return promise.finally(() => this.#running.delete(promise));
   }
@@ -296,100 +295,48 @@ const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
   return success({ action, args, state: Object.fromEntries(state) });
 };
 
-/** Computes the successor states of an event. If there are none, runs TLC again to explain why. */
-const computeNextStates = async (
-  state: StateValues,
-  event: LocatedEvent,
-  { file, header, specNames, session }: QueryContext & { readonly file: string },
-): Promise<NextStates> => {
-  const events = expandEvent(event, specNames.declarations ?? NO_DECLARATIONS);
-  const segment: Segment = { file, header, events, start: [state] };
-  const graph = await buildTraceGraph(segment, specNames, { ...session, firstPosition: 0 });
-  const transitions = graph.transitionsFrom(0, state, events.length);
-  const states = transitions.map((transition) => toNextState(state, transition, specNames));
-  if (graph.outcome.kind !== "finished")
-    return { states, incompleteReason: describeTlcFailure(graph.outcome).reason };
-  if (states.length > 0)
-    return { states, incompleteReason: graph.isTruncated(events.length) ? TOO_MANY_STATES : undefined };
-  if (graph.statesAt(0).length === 0) return { states, incompleteReason: STATE_VIOLATES_PROPERTY };
-  const matched = events.findLastIndex((_, index) => graph.statesAt(index).length > 0);
-  const unmatchedResult = { ...UNUSED_RESULT_FIELDS, input: segment, trace: segment, matched };
-  const explanation = await explainTraces([unmatchedResult], specNames, {
+/** Explains why the only event of a segment has no successor state. */
+const explainMismatch = async (segment: Segment, { spec, session }: QueryContext): Promise<NextStates> => {
+  const { results, problems } = await validateBatch([segment], spec, {
     ...session,
-    runDir: path.join(session.runDir, "why"),
-    clashes: createTypeClashes(specNames.modelValues),
     includeLikelyCauses: false,
   });
-  const explained = explanation.explained[0]?.explanation;
-  const { divergence, reason } = toEventLevelResult(
-    { ...unmatchedResult, explanation: explained, hitSilentBound: explained?.boundReached === true },
-    specNames,
-  );
-  return divergence === null || explained?.divergence === null
+  const { divergence, reason } =
+    results[0] === undefined
+      ? { divergence: null, reason: problems[0]?.message }
+      : toEventLevelResult(results[0], spec);
+  return divergence === null
     ? { states: [], incompleteReason: reason ?? "TLC did not report why the event has no successor state" }
     : { states: [], divergence };
 };
 
-/**
- * Returns the successor states if they are known from exploring the trace or from its verdict, and null
- * otherwise.
- */
-const findKnownNextStates = (
-  state: StateValues,
-  position: number,
-  { navigator, report, specNames }: LoadedTrace & { readonly specNames: LoadedSpec },
-): NextStates | null => {
-  const transitions = navigator.transitionsFrom(position, state) ?? [];
-  if (transitions.length > 0)
-    return { states: transitions.map((transition) => toNextState(state, transition, specNames)) };
-  const { matched, divergence } = report;
-  if (matched !== position || divergence?.frontierStates !== 1) return null;
+/** Returns the divergence of a report, which includes its possible causes, if it is about just this state. */
+const divergenceIn = ({ variables }: State, { divergence }: TraceReport): Divergence | undefined => {
+  if (divergence?.frontierStates !== 1) return undefined;
   // Compare only the variables, because a frontier state may also contain the values of definitions.
   const [frontier = {}] = divergence.frontier;
-  const isFrontierState = Object.entries(formatState(state, specNames)).every(
-    ([name, value]) => frontier[name] === value,
-  );
-  return isFrontierState ? { states: [], divergence } : null;
+  return Object.entries(variables).every(([name, value]) => frontier[name] === value)
+    ? divergence
+    : undefined;
 };
 
-const TOO_MANY_STATES = "the event is underspecified and has more successor states than are shown";
-
-const toNextState = (before: StateValues, { state, steps }: Transition, spec: LoadedSpec): NextState => ({
+const toNextState = (before: StateValues, { state, steps }: Match, spec: LoadedSpec): NextState => ({
   state: formatState(state, spec),
   steps: steps.map((step) => ({ ...step, text: formatActionCall(step, spec.modelValues) })),
   changes: diffStates(before, state, spec),
 });
 
-/** Placeholder values for the fields that the explanation does not use. */
-const UNUSED_RESULT_FIELDS: Omit<SegmentResult, "input" | "trace" | "matched"> = {
-  ...{ outcome: "rejected", hitSilentBound: false, search: { mode: "exhaustive", reductions: [], moves: 0 } },
-  ...{
-    order: [],
-    silent: [],
-    cycles: [],
-    stuttering: 0,
-    canAllStutter: false,
-    finalStates: [],
-    blockingProperties: [],
-  },
-};
-
 /** The maximum number of cached responses. Each may contain a few hundred states. */
 const MAX_CACHED_RESPONSES = 300;
 
 /** Creates a bounded cache of responses by request. Failed and incomplete responses are recomputed. */
-const createResponseCache = <T extends string | { readonly incompleteReason?: string | undefined }>() => {
+const createResponseCache = <T extends { readonly incompleteReason?: string | undefined }>() => {
   const responses = new Map<string, Promise<Result<T>>>();
   return {
-    has: (request: unknown): boolean => responses.has(JSON.stringify(request)),
     getOrCompute: async (request: unknown, compute: () => Promise<Result<T>>): Promise<Result<T>> => {
       const key = JSON.stringify(request);
       const cachedResult = await responses.get(key);
-      if (
-        cachedResult?.ok === true &&
-        (typeof cachedResult.value === "string" || cachedResult.value.incompleteReason === undefined)
-      )
-        return cachedResult;
+      if (cachedResult?.ok === true && cachedResult.value.incompleteReason === undefined) return cachedResult;
       const promise = compute();
       responses.delete(key);
       responses.set(key, promise);

@@ -1,80 +1,65 @@
+import { listSteps, type SpecStep } from "../check/search/steps.ts";
+import { actionText } from "../replay/graph/stateGraph.ts";
+import { leafOccurrences } from "../spec/actionContext.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import type { EnabledSteps, EnabledStep } from "./protocol.ts";
-import { diffStates, toItfFields, formatState, type QueryContext, type StateValues } from "./state.ts";
-import { createTypeClashes } from "../check/module/analysis/typeClashes.ts";
-import { NO_DECLARATIONS } from "../spec/actionContext.ts";
-import { STATE_TOO_LARGE } from "../check/explain/divergence.ts";
-import { runProbe, type ProbeFindings, type Successor } from "../check/explain/probeRun.ts";
-import { actionText } from "../replay/graph/stateGraph.ts";
-import { describeTlcError } from "./evaluate.ts";
-
-/** Computes the enabled steps of each state, in a single TLC run. */
-export const computeEnabledSteps = async (
-  states: readonly StateValues[],
-  { header, specNames, session }: QueryContext,
-): Promise<readonly EnabledSteps[]> => {
-  // An empty event matches any step.
-  const events = [{ line: 2, event: { seq: 1 } }];
-  const traces = states.map((state, index) => ({
-    file: `state ${index + 1}`,
-    header,
-    events,
-    start: [state],
-  }));
-  // Drop the declarations so that silent actions are listed like any other action.
-  const plainSpec = { ...specNames, declarations: NO_DECLARATIONS };
-  const clashes = createTypeClashes(specNames.modelValues);
-  const run = await runProbe(traces, plainSpec, {
-    session: { ...session, clashes },
-    depths: traces.map(() => 0),
-  });
-  const failureReason =
-    run.outcome.kind === "finished" ? undefined : describeTlcError(run.outcome, specNames);
-  return run.findings.map((findings) => collectSteps(findings, specNames, failureReason));
-};
-
-export const STATE_VIOLATES_PROPERTY =
-  "this state violates a property in the cfg, so no trace can continue from it";
+import {
+  describeStop,
+  diffStates,
+  toItfFields,
+  formatState,
+  type QueryContext,
+  type StateValues,
+} from "./state.ts";
 
 /** The maximum number of steps listed per state. */
 const MAX_STEPS = 1000;
 
-const collectSteps = (
-  findings: ProbeFindings,
-  spec: LoadedSpec,
-  failureReason: string | undefined,
-): EnabledSteps => {
-  const allSteps = findings.successors.flatMap((successor) => toEnabledStep(successor, findings, spec) ?? []);
-  const steps = new Map(allSteps.map((step) => [`${step.text} ${JSON.stringify(step.after)}`, step]));
-  const listedSteps = [...steps.values()].slice(0, MAX_STEPS);
-  const isTruncated = findings.truncatedLists.size > 0 || steps.size > MAX_STEPS;
-  const truncationReason = isTruncated ? `there are more than ${listedSteps.length} steps` : undefined;
-  if (findings.truncatedLists.has("states")) return { steps: listedSteps, incompleteReason: STATE_TOO_LARGE };
+/** Lists the steps of all actions in a state, including the silent actions and the steps that a property rules out. */
+export const computeEnabledSteps = async (
+  state: StateValues,
+  { header, spec, session }: QueryContext,
+): Promise<EnabledSteps> => {
+  const actions = new Set(leafOccurrences(spec).map(({ name }) => name));
+  const queries = [...actions].map((action) => ({
+    from: state,
+    step: { line: 1, event: { seq: 1, action } },
+  }));
+  const answer = await listSteps({ header, queries, limit: MAX_STEPS }, spec, session);
+  if (!answer.ok) return { steps: [], incompleteReason: describeStop(answer.stop) };
+  const allSteps = answer.value.flatMap(({ steps }) =>
+    steps.flatMap((step) => toEnabledStep(step, state, spec) ?? []),
+  );
+  const distinctSteps = new Map(allSteps.map((step) => [`${step.text} ${JSON.stringify(step.after)}`, step]));
+  const steps = [...distinctSteps.values()].slice(0, MAX_STEPS);
+  const error = answer.value.find((list) => list.error !== undefined)?.error;
+  if (error !== undefined) return { steps, incompleteReason: describeStop({ cause: "evaluation", error }) };
+  const isTruncated = distinctSteps.size > MAX_STEPS || answer.value.some((list) => list.isTruncated);
   return {
-    steps: listedSteps,
-    incompleteReason:
-      failureReason ?? (findings.frontier.length === 0 ? STATE_VIOLATES_PROPERTY : truncationReason),
+    steps,
+    incompleteReason: isTruncated ? `there may be more than these ${steps.length} steps` : undefined,
   };
 };
 
 const toEnabledStep = (
-  { probe: probeNumber, args, before, after, broken: violations }: Successor,
-  { probes }: ProbeFindings,
+  { occurrence, args, state, violated }: SpecStep,
+  before: StateValues,
   spec: LoadedSpec,
 ): EnabledStep | null => {
-  const probe = probes[probeNumber - 1];
-  if (probe === undefined) return null;
-  const { name: action } = probe;
-  const values = probe.args.flatMap(({ parameter }, index) => {
+  if (occurrence === undefined) return null;
+  const { name: action } = occurrence;
+  const values = occurrence.args.flatMap(({ parameter }, index) => {
     const value = args[index];
     return value === undefined ? [] : [[parameter, value] as const];
   });
+  const violates = [violated ?? []].flat().toSorted();
+  const after = formatState(state, spec);
   return {
     action,
     args: toItfFields(values),
     text: actionText({ action, args: Object.fromEntries(values) }),
-    after: formatState(after, spec),
-    changes: diffStates(before, after, spec),
-    violates: violations.map(({ name }) => name).toSorted(),
+    after: violates.length === 0 ? after : { ...after, history: null },
+    changes: diffStates(before, state, spec),
+    violates,
   };
 };

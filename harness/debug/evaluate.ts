@@ -1,17 +1,15 @@
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import { constantDefinitions } from "../check/module/batch.ts";
-import { describeTlcFailure } from "../check/explain/corrections/tlcFailure.ts";
-import { PRINT_TAG, parsePrintedTuple } from "../check/module/moduleMessages.ts";
-import { toEvaluationError, formatEvaluationError, outcomeOf, runGenerated } from "../spec/runModule.ts";
-import { stateTuple, writeModule } from "../spec/writeModule.ts";
+import { evaluateDefinition } from "../evaluator/evaluate.ts";
+import { withEvaluator } from "../evaluator/evaluator.ts";
+import type { EvaluatorModule } from "../evaluator/module.ts";
+import { constantDefinitions } from "../spec/writeModule.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { suggestName } from "../text.ts";
-import { createModelValueNames, valueText, RESERVED_PREFIX, stringLiteral } from "../spec/moduleText.ts";
+import { createModelValueNames, RESERVED_PREFIX, stringLiteral } from "../spec/moduleText.ts";
 import { canonicalText } from "../spec/value.ts";
 import { tryParseTlaValue, unescapeTlaString } from "../spec/valueParser.ts";
-import { classifyRun, type TlcOutcome } from "../tlc/outcome.ts";
-import { toNamedValues, type QueryContext, type StateValues } from "./state.ts";
+import { describeStop, type QueryContext, type StateValues } from "./state.ts";
 import { definingModule } from "../spec/specModel.ts";
 import { PURE_MODULES } from "../tlc/outputCache.ts";
 
@@ -24,36 +22,30 @@ export const evaluate = async (
   source: string,
   context: QueryContext,
 ): Promise<Result<string>> => {
-  const { specNames, session } = context;
-  const expression = sanitizeExpression(source, specNames);
+  const { spec, session } = context;
+  const expression = sanitizeExpression(source, spec);
   if (!expression.ok) return expression;
-  const files = await writeEvaluationModule(state, expression.value, context);
-  const values: string[] = [];
-  const onUserLine = (line: string): void => {
-    const [kind, text] = parsePrintedTuple(line) ?? [];
-    if (kind?.kind === "string" && kind.value === "value" && text?.kind === "string") values.push(text.value);
-  };
-  const run = await runGenerated({ ...files, onUserLine }, specNames, session);
-  const [value] = values;
-  if (value !== undefined) return success(normalizeValue(value));
-  const outcome = classifyRun(run);
-  if (outcome.kind === "inputError") return toParseFailure(outcome.problems, specNames);
-  return reject(describeTlcError(outcomeOf(run, specNames), specNames));
+  const answer = await withEvaluator(
+    createExpressionModule(expression.value, context),
+    spec,
+    session,
+    (evaluator) => evaluateDefinition(evaluator, "Conf_Answer", state),
+  );
+  if (answer.ok) return success(answer.value.kind === "string" ? normalizeValue(answer.value.value) : "");
+  const { stop } = answer;
+  return stop.cause === "input" ? toParseFailure(stop.problems, spec) : reject(describeStop(stop));
 };
 
-const writeEvaluationModule = (
-  state: StateValues,
+/** Only SANY can resolve an expression, so each expression needs its own module. */
+const createExpressionModule = (
   { text, modelValues }: SafeExpression,
-  { header, specNames, session: { runDir } }: QueryContext,
-) => {
+  { header, spec }: QueryContext,
+): EvaluatorModule => {
   const names = createModelValueNames(modelValues);
-  const constants = constantDefinitions([{ file: "", header, events: [] }], specNames, names);
-  const values = toNamedValues(state, specNames).map(
-    ([name, value]) => `${name} = ${valueText(value, names)}`,
-  );
-  return writeModule(specNames, {
-    ...{ runDir, names, constants },
+  return {
     name: "Conf_Question",
+    names,
+    constants: constantDefinitions([{ header }], spec, names),
     lines: [
       // Put the expression on its own lines, because indentation is significant in conjunction lists.
       `Conf_Asked == (\n${text}\n)`,
@@ -61,12 +53,15 @@ const writeEvaluationModule = (
       // single state.
       "Conf_Primed(Conf_v) == Conf_v'",
       "Conf_OfState == Conf_Primed(Conf_Asked)",
-      `Conf_Init == ${values.join(" /\\ ")}`,
-      `Conf_Next == FALSE /\\ UNCHANGED ${stateTuple(specNames)}`,
-      `Conf_Answer == Conf_Print(<<"${PRINT_TAG}", "value", Conf_Text(Conf_Asked)>>)`,
+      // The value may be an infinite set, which only its text can represent.
+      "Conf_Answer == Conf_Text(Conf_Asked)",
     ],
-    constraint: "Conf_Answer",
-  });
+    init: "FALSE",
+    properties: [],
+    branchVariables: [],
+    isPure: false,
+    countsLevels: false,
+  };
 };
 
 /**
@@ -101,22 +96,6 @@ export const listSpecNames = ({ model, modelValues }: LoadedSpec): readonly stri
   ...[...model.exported.keys()].filter((name) => /^\w/.test(name)),
   ...modelValues,
 ];
-
-/** Describes why a TLC run did not finish. */
-export const describeTlcError = (outcome: TlcOutcome, spec: LoadedSpec): string => {
-  if (outcome.kind !== "evaluation") return describeTlcFailure(outcome).reason;
-  const error = toEvaluationError({ ...outcome, message: stripJavaNames(outcome.message) }, spec);
-  return error.at === undefined ? error.message : formatEvaluationError(error);
-};
-
-/** Removes the Java method and class names from a TLC error message. */
-const stripJavaNames = (message: string): string =>
-  message
-    .replace(
-      /the operator overridden by the Java method\s[^(]*?\.(\w+)\.(\w+)\([^)]*\),\s*but it produced the following error:\s*/,
-      "$2 of $1: ",
-    )
-    .replace(/Cannot cast [\w.]+\.(\w+)Value to [\w.]+\.(\w+)Value/, "expected $2, got $1");
 
 /** An expression that can be placed between parentheses in a generated module without escaping from them. */
 interface SafeExpression {

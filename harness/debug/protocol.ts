@@ -5,8 +5,15 @@ import type { Divergence, EnabledAction, TraceReport } from "../check/checkRepor
 
 // The debugger's requests and responses. They are plain JSON so that the browser page can use them too.
 
-/** The value of each spec variable, in TLA+ syntax. */
-export type State = Readonly<Record<string, string>>;
+export interface State {
+  /** The value of each spec variable, in TLA+ syntax. */
+  readonly variables: Readonly<Record<string, string>>;
+  /**
+   * What the search remembers about the path to this state, such as the monitors of temporal properties. It is null
+   * after a step that violates a property, because no trace continues from there.
+   */
+  readonly history: readonly string[] | null;
+}
 
 /** A leaf that a step changes. For a large set, `added` and `removed` list the changed elements. */
 export interface StateChange {
@@ -45,7 +52,7 @@ export interface Position {
 /** An event without a sequence number. */
 export type EventDraft = Omit<TraceEvent, "seq">;
 
-/** The states that match a prefix of a trace. States from which the trace continues come first. */
+/** The states that match a prefix of a trace. The trace continues furthest from the first one. */
 export interface MatchingStates {
   readonly states: readonly State[];
   /** Why the list may be incomplete. Absent if it is complete. */
@@ -93,7 +100,10 @@ export interface EnabledSteps {
 export type EventOrStep = EventDraft | TakenStep;
 export type TakenStep = Pick<EnabledStep, "action" | "args" | "after">;
 
-const StateText = Schema.Record(Schema.String, Schema.String);
+const StateText = Schema.Struct({
+  variables: Schema.Record(Schema.String, Schema.String),
+  history: Schema.NullOr(Schema.Array(Schema.String)),
+});
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0));
 const PositionSchema = Schema.Struct({ trace: Count, position: Count });
 /** Events are not validated here, because the debugger decodes them like the lines of a trace. */

@@ -1,42 +1,56 @@
 import type { StateChange, State } from "./protocol.ts";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { TraceHeader } from "../../traces/format/traceTypes.ts";
+import type { TraceSession } from "../check/search/traceEvaluator.ts";
+import type { Stop } from "../evaluator/answer.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { formatEvaluationError } from "../spec/runModule.ts";
 import { canonicalText, createValueDiff, sameValue, toItf, type TlaValue } from "../spec/value.ts";
 import { tryParseTlaValue } from "../spec/valueParser.ts";
-import type { TlcSession } from "../tlc/job.ts";
 
 /** The context that TLC needs for a query about a state. */
 export interface QueryContext {
   readonly header: TraceHeader;
-  readonly specNames: LoadedSpec;
-  readonly session: TlcSession;
+  readonly spec: LoadedSpec;
+  readonly session: Omit<TraceSession, "coverage">;
 }
 
-/** The values of a state, in the order of the spec's variables. */
+/** The values of a state, in the order of the spec's variables, followed by its history. */
 export type StateValues = readonly TlaValue[];
 
 type NamedValues = readonly (readonly [name: string, value: TlaValue])[];
 
 /** Pairs the spec's variables with their values. */
 export const toNamedValues = (values: StateValues, { model }: LoadedSpec): NamedValues =>
-  values.map((value, index) => [model.variables[index]?.name ?? "", value]);
+  values.slice(0, model.variables.length).map((value, index) => [model.variables[index]?.name ?? "", value]);
 
 /** Converts named values to the ITF form that an event uses for its arguments. */
 export const toItfFields = (values: NamedValues) =>
   Object.fromEntries(values.map(([name, value]) => [name, toItf(value)]));
 
-export const formatState = (values: StateValues, spec: LoadedSpec): State =>
-  Object.fromEntries(toNamedValues(values, spec).map(([name, value]) => [name, canonicalText(value)]));
+export const formatState = (values: StateValues, spec: LoadedSpec): State => ({
+  variables: Object.fromEntries(
+    toNamedValues(values, spec).map(([name, value]) => [name, canonicalText(value)]),
+  ),
+  history: values.slice(spec.model.variables.length).map(canonicalText),
+});
 
 /** Parses an untrusted state. Fails with USE061 if it is invalid. */
-export const parseState = (state: State, { model }: Pick<LoadedSpec, "model">): Result<StateValues> => {
+export const parseState = (
+  { variables, history }: State,
+  { model }: Pick<LoadedSpec, "model">,
+): Result<StateValues> => {
   const values: TlaValue[] = [];
   for (const { name } of model.variables) {
-    const text = Object.hasOwn(state, name) ? state[name] : undefined;
+    const text = Object.hasOwn(variables, name) ? variables[name] : undefined;
     if (text === undefined) return failure(invalidStateProblem(`${name} is missing`));
     const value = tryParseTlaValue(text);
     if (value === null) return failure(invalidStateProblem(`${name} is not a TLA+ value`));
+    values.push(value);
+  }
+  for (const text of history ?? []) {
+    const value = tryParseTlaValue(text);
+    if (value === null) return failure(invalidStateProblem("its history is not a list of TLA+ values"));
     values.push(value);
   }
   return success(values);
@@ -47,6 +61,23 @@ const invalidStateProblem = (reason: string): Problem => ({
   message: `invalid state: ${reason}`,
   repair: "Pass a state exactly as the debugger returned it.",
 });
+
+/** Describes why a query has no answer, or only a part of it. */
+export const describeStop = (stop: Stop): string => {
+  if (stop.cause === "input") return stop.problems[0]?.message ?? "TLC rejected the spec";
+  if (stop.cause !== "evaluation") return stop.reason;
+  const error = { ...stop.error, message: stripJavaNames(stop.error.message) };
+  return error.at === undefined ? error.message : formatEvaluationError(error);
+};
+
+/** Removes the Java method and class names from a TLC error message. */
+const stripJavaNames = (message: string): string =>
+  message
+    .replace(
+      /the operator overridden by the Java method\s[^(]*?\.(\w+)\.(\w+)\([^)]*\),\s*but it produced the following error:\s*/,
+      "$2 of $1: ",
+    )
+    .replace(/Cannot cast [\w.]+\.(\w+)Value to [\w.]+\.(\w+)Value/, "expected $2, got $1");
 
 /** Returns the leaves that differ between two states. */
 export const diffStates = (

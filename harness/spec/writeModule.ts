@@ -1,5 +1,6 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import type { Trace } from "../../traces/format/trace.ts";
 import { packageFile } from "../files.ts";
 import { PRINT_MARK } from "../tlc/outputCache.ts";
 import { FIRST_REGISTER } from "./actionContext.ts";
@@ -11,7 +12,9 @@ import {
   type ModelValueNames,
   RESERVED_PREFIX,
   standardInstances,
+  valueText,
 } from "./moduleText.ts";
+import { fromItf } from "./value.ts";
 
 /** A root module that extends the spec, and the settings of its cfg. */
 export interface GeneratedModule {
@@ -49,6 +52,21 @@ export interface ConstantDefinition {
   readonly operator: string;
   readonly text: string;
 }
+
+/**
+ * Returns the constants set in the trace headers as definitions that override the cfg's values. All traces in
+ * a batch have the same constants.
+ */
+export const constantDefinitions = (
+  traces: readonly Pick<Trace, "header">[],
+  spec: LoadedSpec,
+  names: ModelValueNames,
+): readonly ConstantDefinition[] =>
+  Object.entries(traces[0]?.header.constants ?? {}).map(([name, value], index) => ({
+    name,
+    operator: `Conf_c${index + 1}`,
+    text: valueText(fromItf(value, spec.modelValues), names),
+  }));
 
 /** The paths of a generated root module and its cfg. */
 export interface GeneratedFiles {

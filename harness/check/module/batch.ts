@@ -1,11 +1,11 @@
-import type { Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { fromItf } from "../../spec/value.ts";
-import { createModelValueNames, valueText, type ModelValueNames } from "../../spec/moduleText.ts";
-import { createRegisters, type ConstantDefinition } from "../../spec/writeModule.ts";
+import { createModelValueNames } from "../../spec/moduleText.ts";
+import { constantDefinitions, createRegisters } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 import { buildTables } from "./tables.ts";
+
+export { constantDefinitions };
 
 export type GeneratedBatch = ReturnType<typeof prepareBatch>;
 
@@ -23,18 +23,3 @@ export const prepareBatch = (
   const tables = buildTables(traces, spec, { names, clashes, originalTraces });
   return { names, tables, constants: constantDefinitions(traces, spec, names), registers: createRegisters() };
 };
-
-/**
- * Returns the constants set in the trace headers as definitions that override the cfg's values. All traces in
- * a batch have the same constants.
- */
-export const constantDefinitions = (
-  traces: readonly Trace[],
-  spec: LoadedSpec,
-  names: ModelValueNames,
-): readonly ConstantDefinition[] =>
-  Object.entries(traces[0]?.header.constants ?? {}).map(([name, value], index) => ({
-    name,
-    operator: `Conf_c${index + 1}`,
-    text: valueText(fromItf(value, spec.modelValues), names),
-  }));

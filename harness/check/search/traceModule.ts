@@ -1,14 +1,13 @@
 import type { EvaluatorModule } from "../../evaluator/module.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
+import { leafOccurrences, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
-import { createRegisters } from "../../spec/writeModule.ts";
+import { constantDefinitions, createRegisters } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
-import { constantDefinitions } from "../module/batch.ts";
 import { createBranchRecorder } from "../module/branchRecorder.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
@@ -78,15 +77,21 @@ const labelText = ({ args }: ActionOccurrence, index: number): string =>
   `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
 
 /** Makes every step report its action and arguments on request, because an event may leave them open. */
-const withLabels = (steps: StepTexts, spec: LoadedSpec): StepTexts => ({
-  ...steps,
-  forOccurrence: (occurrence, constraints = { beforeAction: [], afterAction: [] }) => {
+const withLabels = (steps: StepTexts, spec: LoadedSpec): StepTexts => {
+  const forOccurrence: StepTexts["forOccurrence"] = (
+    occurrence,
+    constraints = { beforeAction: [], afterAction: [] },
+  ) => {
     const label = `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
     return occurrence.args.length === 0
       ? `(${steps.forOccurrence(occurrence, constraints)}) /\\ ${label}`
       : steps.forOccurrence(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
-  },
-});
+  };
+  // Next itself follows the labelled actions, because some of its steps may belong to no named action.
+  const leaves = leafOccurrences(spec).map((occurrence) => `(${forOccurrence(occurrence)})`);
+  const anyStep = `((Conf_IsLabelled /\\ (${leaves.join(" \\/ ") || "FALSE"})) \\/ ${steps.anyStep})`;
+  return { ...steps, forOccurrence, anyStep };
+};
 
 const eventAction = (name: string, step: string): readonly string[] =>
   conjunctionLines(name, ["Conf_CompleteState(Conf_e)", step], "\\E Conf_e \\in {Conf_given} :");

@@ -9,7 +9,7 @@ import { explainAnomalies } from "../explain/anomaly.ts";
 import type { ExplanationDetail } from "../explain/explain.ts";
 import { explainWithChoices } from "../explain/explainWithChoices.ts";
 import { searchAndConfirm } from "../search/searchAndConfirm.ts";
-import type { SearchOptions } from "../search/runSearch.ts";
+import type { SearchOptions, SearchSession } from "../search/runSearch.ts";
 import type { BatchResult, SegmentResult } from "../search/segmentResult.ts";
 import type { Witness } from "../search/witness.ts";
 import type { TraceSource } from "../input/traceSource.ts";
@@ -28,7 +28,9 @@ interface TraceStream {
 }
 
 export interface BatchSession
-  extends Pick<SearchOptions, "search" | "everyOrder" | "coverage" | "firstPassBudget">, EvaluatorSession {
+  extends
+    Pick<SearchSession, "search" | "everyOrder" | "coverage" | "firstPassBudget" | "vocabulary">,
+    EvaluatorSession {
   /** Called for each conforming run. */
   readonly onWitness?: ((witness: Witness) => void) | undefined;
   /**
@@ -209,7 +211,7 @@ const searchAndExplain = async (
   const session = {
     ...options,
     clashes: createTypeClashes(spec.modelValues),
-    vocabulary: completeVocabulary(segments, spec),
+    vocabulary: completeVocabulary(segments, spec, options.vocabulary),
     wantsWitness: onWitness !== undefined,
   };
   const searchResult = await searchAndConfirm(segments, spec, session);

@@ -10,6 +10,7 @@ import { serveDebugger, type DebugServer } from "../../debug/browser/server.ts";
 import { Debugger } from "../../debug/debugger.ts";
 import type { SystemSettings } from "../../debug/save.ts";
 import { runTerminal } from "../../debug/terminal/terminal.ts";
+import { EvaluatorPool } from "../../evaluator/pool.ts";
 import { toCases } from "../../report/cases/cases.ts";
 import { write } from "../../report/html/page.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -78,21 +79,32 @@ export const openDebugger = (
   catchProblems(async () => {
     const { project, session, spec } = await openProject("debug", options, context, { purpose: "traces" });
     const verdicts = session.cache?.verdicts(spec, { coverage: false });
-    const { reordered, ...validation } = await validateTraces([file], spec, { ...session, verdicts });
-    session.cache?.close();
-    // The operations of a history are shown in linearization order, or else in the order that matches the
-    // longest prefix.
-    const logged = reordered.get(file) ?? orFail(await readRun(file, spec));
-    const trace = orFail(mapWithoutStandIns(logged, spec, "debug"));
-    const validationReport = buildCheckReport(validation);
-    const [report] = validationReport.traces;
-    if (report === undefined) throw commandError(...validationReport.errors);
-    const traceDebugger = new Debugger({ trace, report }, spec, {
-      // Suppress TLC's progress, which would be printed over the prompt.
-      session: { ...session, progress: () => undefined },
-      system: describeSystem(project, options),
-    });
-    return { traceDebugger, validationReport, spec };
+    // The debugger continues with the module that the validation has loaded.
+    const evaluators = new EvaluatorPool();
+    try {
+      const { reordered, ...validation } = await validateTraces([file], spec, {
+        ...session,
+        verdicts,
+        evaluators,
+      });
+      session.cache?.close();
+      // The operations of a history are shown in linearization order, or else in the order that matches the
+      // longest prefix.
+      const logged = reordered.get(file) ?? orFail(await readRun(file, spec));
+      const trace = orFail(mapWithoutStandIns(logged, spec, "debug"));
+      const validationReport = buildCheckReport(validation);
+      const [report] = validationReport.traces;
+      if (report === undefined) throw commandError(...validationReport.errors);
+      const traceDebugger = new Debugger({ trace, report }, spec, {
+        // Suppress TLC's progress, which would be printed over the prompt.
+        session: { ...session, evaluators, progress: () => undefined },
+        system: describeSystem(project, options),
+      });
+      return { traceDebugger, validationReport, spec };
+    } catch (error) {
+      await evaluators.close();
+      throw error;
+    }
   });
 
 /** Returns the options that a generated test needs to select the same system. */

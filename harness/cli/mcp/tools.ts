@@ -323,7 +323,7 @@ const listEnabledSteps = async ({
     locatedEvent === undefined ? "at the end" : `before event ${event} (line ${locatedEvent.line})`;
   const lines = [
     `${location}${otherStateCount === 0 ? "" : `, in one of ${otherStateCount + 1} matching states`}:`,
-    ...Object.entries(state).map(([name, value]) => `  ${name} = ${truncateText(value)}`),
+    ...Object.entries(state.variables).map(([name, value]) => `  ${name} = ${truncateText(value)}`),
     steps.length === 0 && truncationNote === undefined ? "no step is enabled" : "enabled steps:",
     ...steps.map(
       ({ text, changes, violates }) =>

@@ -166,7 +166,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
           ];
         const heading =
           states.length === 1 ? [] : [`state ${stateIndex + 1} of ${states.length} matching states`];
-        const values = Object.entries(state).map(([name, value]) => `  ${name} = ${value}`);
+        const values = Object.entries(state.variables).map(([name, value]) => `  ${name} = ${value}`);
         return { cursor: { ...cursor, stateIndex }, lines: [...heading, ...values] };
       },
     },
@@ -391,7 +391,8 @@ export const editEvent = (
     : { ...event, args: { ...event.args, ...change } };
 };
 
-const currentState = ({ states, stateIndex }: Cursor): State => states[stateIndex] ?? {};
+const currentState = ({ states, stateIndex }: Cursor): State =>
+  states[stateIndex] ?? { variables: {}, history: [] };
 
 /** Returns the events that led to the cursor. */
 const eventsBefore = ({ customEvents, trace, position }: Cursor): readonly EventOrStep[] =>

@@ -83,8 +83,8 @@ final class Batch {
     isLabelled = value;
   }
 
-  /** Returns whether all runs were searched to their end. */
-  boolean search() throws InterruptedException {
+  /** Reads the settings that precede the runs, and returns the footprints to which their events refer. */
+  Footprint[] readSettings() {
     wantsBranches = in.flag();
     wantsStates = in.flag();
     firstPassBudget = in.number();
@@ -94,6 +94,12 @@ final class Batch {
     for (int i = 0; i < modeConflicts.length; i++) modeConflicts[i] = in.numbers();
     Footprint[] footprints = new Footprint[in.number()];
     for (int i = 0; i < footprints.length; i++) footprints[i] = new Footprint(in, modeConflicts);
+    return footprints;
+  }
+
+  /** Returns whether all runs were searched to their end. */
+  boolean search() throws InterruptedException {
+    Footprint[] footprints = readSettings();
     watchdog.start();
     try {
       return searchAll(footprints);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conformance.internals.Failure;
 import conformance.internals.Spec;
+import conformance.internals.SpecState;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import tlc2.value.impl.TupleValue;
 import util.FileUtil;
 
 /** Reads requests from stdin and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
@@ -66,12 +68,24 @@ public final class Server {
         return new Batch(model, request).search();
       case "steps":
         return new Steps(new Batch(model, request)).answer(request.in);
+      case "states":
+      case "path":
+        return new Matches(new Batch(model, request)).answer(request);
+      case "evaluate":
+        return evaluate(request.in);
       case "walk":
       case "follow":
         return new BehaviourWriter(model.space(), request.in).answer(request);
       default:
         throw new IllegalArgumentException("unknown method " + request.method);
     }
+  }
+
+  private Object evaluate(Input in) {
+    String definition = in.word();
+    SpecState state = model.spec.stateOf(((TupleValue) in.value()).elems, 0);
+    ValueTable table = new ValueTable();
+    return Json.object("value", table.index(model.spec.value(definition, state, null, null)), "values", table.entries);
   }
 
   /** Ends every request with an answer or an error. */

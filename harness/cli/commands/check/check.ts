@@ -133,7 +133,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const specStates = async ({ file, matched }: TraceReport): Promise<Behaviour | null> => {
     const trace = await traceOf(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");
-    return trace && computeSpecStates(trace, { specNames: spec, session, matched });
+    return trace && computeSpecStates(trace, { spec, session, matched });
   };
   if (blobRequest === undefined) return { ...toCheckResult(report, options), traceOf, specStates };
   const strict = options.strict === true;

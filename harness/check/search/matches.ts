@@ -1,0 +1,126 @@
+import type { Answer } from "../../evaluator/answer.ts";
+import type { EvaluatorSession } from "../../evaluator/pool.ts";
+import { createValueReader, type EncodedValue } from "../../evaluator/values.ts";
+import type { EvaluationError } from "../../spec/evaluationError.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { decodeStrings } from "../../spec/moduleText.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
+import type { EnabledAction } from "../checkReport.ts";
+import type { Segment } from "../input/composition.ts";
+import { ALWAYS_TYPE_SAFE, NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
+import { parseStep } from "../module/moduleMessages.ts";
+import { completeVocabulary } from "../module/vocabulary.ts";
+import { toRunEvents } from "./runEvents.ts";
+import { serializeSearchInput } from "./searchInput.ts";
+import type { State } from "./states.ts";
+import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
+import { labelledOccurrences } from "./traceModule.ts";
+
+// Asks the search for the states along a trace. A segment must have no `order`. Obligations are ignored.
+
+/** A state after an event, or before the first event. */
+export interface Match {
+  readonly state: State;
+  /** The steps since the previous event, including silent steps but no stuttering steps. */
+  readonly steps: readonly EnabledAction[];
+}
+
+export interface MatchList {
+  readonly matches: readonly Match[];
+  /** If either of these is set, states may be missing. */
+  readonly isTruncated: boolean;
+  readonly error: EvaluationError | undefined;
+}
+
+/** The answer of Matches.java. Labels and states are indexes into `values`. */
+interface EncodedMatches {
+  readonly values: readonly EncodedValue[];
+  readonly matches: readonly (readonly [labels: readonly number[], state: number])[];
+  readonly isTruncated: boolean;
+  readonly failure: EvaluationFailure | null;
+}
+
+/** A trace that logs only action names may match a million states. */
+const MAX_STATES = 100;
+
+/** Returns a session in which one loaded module answers requests about these segments, and about the earlier ones. */
+export const withVocabularyOf = <Session extends EvaluatorSession & Pick<TraceSession, "vocabulary">>(
+  segments: readonly Segment[],
+  spec: LoadedSpec,
+  session: Session,
+): Session & TraceSession => ({
+  ...session,
+  clashes: NEVER_TYPE_SAFE,
+  vocabulary: completeVocabulary(segments, spec, session.vocabulary),
+});
+
+/**
+ * Lists the states after the first `position` events of a segment. The later events only decide which state comes
+ * first: one from which the most of them match.
+ */
+export const findMatchingStates = (
+  segment: Segment,
+  position: number,
+  spec: LoadedSpec,
+  session: TraceSession,
+): Promise<Answer<MatchList>> => requestMatches({ method: "states", segment, position }, spec, session);
+
+/** Returns the first state of a witness and its state after each event, or null if none is found. */
+export const findPath = async (
+  segment: Segment,
+  spec: LoadedSpec,
+  session: TraceSession,
+): Promise<readonly Match[] | null> => {
+  const answer = await requestMatches({ method: "path", segment, position: 0 }, spec, session);
+  return answer.ok && answer.value.matches.length > 0 ? answer.value.matches : null;
+};
+
+interface MatchRequest {
+  readonly method: "states" | "path";
+  readonly segment: Segment;
+  readonly position: number;
+}
+
+const requestMatches = async (
+  request: MatchRequest,
+  spec: LoadedSpec,
+  session: TraceSession,
+): Promise<Answer<MatchList>> => {
+  const { segment } = request;
+  const events = toRunEvents(segment, false);
+  const runs = [{ segment, events, mode: "exhaustive", isEveryOrder: false } as const];
+  const answer = await withTraceEvaluator([segment], spec, session, ({ evaluator, tables, events }) => {
+    const input = serializeSearchInput(
+      { runs, tables, firstPassBudget: 0, wantsBranches: false, wantsStates: false },
+      spec,
+    );
+    return evaluator.request<EncodedMatches>(
+      request.method,
+      `${events} ${input} ${request.position} ${MAX_STATES}`,
+    );
+  });
+  if (!answer.ok) return answer;
+  // The error may come from comparing values of different types.
+  if (answer.value.failure !== null && session.clashes !== ALWAYS_TYPE_SAFE)
+    return requestMatches(request, spec, { ...session, clashes: ALWAYS_TYPE_SAFE });
+  return { ok: true, value: readMatches(answer.value, spec) };
+};
+
+const readMatches = (
+  { values, matches, isTruncated, failure }: EncodedMatches,
+  spec: LoadedSpec,
+): MatchList => {
+  const valueAt = createValueReader(values);
+  const occurrences = labelledOccurrences(spec);
+  return {
+    matches: matches.map(([labels, index]): Match => {
+      const state = decodeStrings(valueAt(index));
+      return {
+        state: state.kind === "seq" ? state.elements : [],
+        steps: labels.flatMap((label) => parseStep(decodeStrings(valueAt(label)), occurrences) ?? []),
+      };
+    }),
+    isTruncated,
+    error: failure === null ? undefined : readEvaluationFailure(failure, spec),
+  };
+};

@@ -1,0 +1,19 @@
+import { decodeStrings, valueText } from "../spec/moduleText.ts";
+import { seq, type TlaValue } from "../spec/value.ts";
+import type { Answer } from "./answer.ts";
+import type { Evaluator } from "./evaluator.ts";
+import { createValueReader, LOGGED_VALUES, type EncodedValue } from "./values.ts";
+
+/** Evaluates a definition of the loaded module in a state. The definition must not have parameters. */
+export const evaluateDefinition = async (
+  evaluator: Evaluator,
+  definition: string,
+  state: readonly TlaValue[],
+): Promise<Answer<TlaValue>> => {
+  const answer = await evaluator.request<{
+    readonly value: number;
+    readonly values: readonly EncodedValue[];
+  }>("evaluate", `${definition} ${valueText(seq(state), LOGGED_VALUES)}`);
+  if (!answer.ok) return answer;
+  return { ok: true, value: decodeStrings(createValueReader(answer.value.values)(answer.value.value)) };
+};

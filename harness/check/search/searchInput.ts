@@ -157,7 +157,8 @@ const countProcesses = (events: readonly RunEvent[]): number =>
 /** The placeholder for events whose footprints the search does not use. */
 const NO_FOOTPRINT: Footprint = [];
 
-const stepFlags = ({ optional, followsStateCheck, event }: ExpandedStep): number =>
+/** Returns the flags of a step, which Event.java declares. */
+export const stepFlags = ({ optional, followsStateCheck, event }: ExpandedStep): number =>
   encodeFlags(
     optional !== undefined,
     optional?.maySkipAfterSilentSteps === true,

@@ -73,6 +73,15 @@ final class Run {
     return run;
   }
 
+  /** Returns the run of one process, without reductions. */
+  static Run sequence(List<Event> events) {
+    Run run = new Run(1);
+    run.starts = new Value[0];
+    run.orderings = new int[0][];
+    for (Event event : events) run.add(event, 0, List.of());
+    return run;
+  }
+
   /**
    * Returns the run restricted to some of its events, with the same happens-before relation among them. The events
    * whose ids are not in `required` become indeterminate.

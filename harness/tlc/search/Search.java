@@ -141,7 +141,8 @@ final class Search {
   int nodes;
   /** The moves so far, less an allowance for each step of progress. */
   long stalled;
-  private int deepest;
+  /** The largest number of steps that any path has matched. */
+  int deepest;
   /** If the run continues: the nodes in which it can end. */
   final List<Node> ends = new ArrayList<>();
   /** If every order must match: events that were ready and could not take all their steps. */
@@ -165,7 +166,7 @@ final class Search {
 
   /** Searches until there is a result, or until the moves exceed the allowance for progress by the given budget. */
   Status advance(long patience) {
-    if (initial == null) start();
+    if (initial == null) start(evaluator.initial(run.first, run.starts));
     while (status == Status.OPEN && stalled < patience) {
       batch.watch(this);
       Node node = queue.poll();
@@ -223,8 +224,15 @@ final class Search {
     return path;
   }
 
-  private void start() {
-    initial = evaluator.initial(run.first, run.starts);
+  /** Starts in states that the evaluator has already computed, instead of those of the run. */
+  void startFrom(Set<State> states) {
+    Successors given = new Successors();
+    given.states.addAll(states);
+    start(given);
+  }
+
+  private void start(Successors states) {
+    initial = states;
     note(null, null, initial);
     Cut cut = Cut.first(run);
     List<Node> roots = new ArrayList<>();

@@ -71,6 +71,8 @@ public final class Server {
       case "states":
       case "path":
         return new Matches(new Batch(model, request)).answer(request);
+      case "correct":
+        return Corrections.answer(new Batch(model, request), request);
       case "evaluate":
         return evaluate(request.in);
       case "walk":

@@ -1,21 +1,16 @@
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { canonicalText, fromItf, seq } from "../../../spec/value.ts";
+import { canonicalText, fromItf } from "../../../spec/value.ts";
 import type { LikelyCause, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { groupItems } from "../../../collections.ts";
-import { ALWAYS_TYPE_SAFE } from "../../module/analysis/typeClashes.ts";
-import type { ProbeSession } from "../probeRun.ts";
+import { parseStep } from "../../module/moduleMessages.ts";
+import type { TraceSession } from "../../search/traceEvaluator.ts";
+import { labelledOccurrences } from "../../search/traceModule.ts";
 import { eventKey, generateVariants, type Edit, type Move } from "./variant.ts";
-import { describeTlcFailure, type TlcFailure } from "./tlcFailure.ts";
-import {
-  runCorrections,
-  type Correction,
-  type CorrectionTask,
-  HORIZON,
-  decodeRecordedStep,
-} from "./correctionRun.ts";
+import { describeStop, type TlcFailure } from "./tlcFailure.ts";
+import { runCorrections, type Correction, type CorrectionTask } from "./correctionRun.ts";
 import { countCompleteEvents, type ExpandedStep, type Segment } from "../../input/composition.ts";
 import { argumentsMatch, stateDifferences } from "../../module/requiredValue.ts";
 import { countDifferences, toDifference } from "../../module/valueDifference.ts";
@@ -36,131 +31,58 @@ interface CorrectionOutcome {
 }
 
 /**
- * Finds the possible causes of divergences by trying small corrections of each trace, with many traces per TLC
- * run. The analysis is best-effort: after an evaluation error or a timeout, the next TLC run tries fewer
- * corrections on the affected traces, and eventually none. `runs` is the number of TLC runs.
+ * Finds the possible causes of divergences by searching small corrections of each trace. A correction that TLC
+ * cannot evaluate does not match. After a request has reached a limit, no more unknown steps are tried, and after a
+ * second one no more traces. `runs` is the number of TLC runs.
  */
 export const findLikelyCauses = async (
   traces: readonly DivergingTrace[],
   spec: LoadedSpec,
-  session: ProbeSession,
-) => {
+  session: TraceSession,
+): Promise<{ readonly outcomes: ReadonlyMap<Trace, CorrectionOutcome>; readonly runs: number }> => {
   const outcomes = new Map<Trace, CorrectionOutcome>();
+  const pending = [...traces];
+  const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS);
   let runs = 0;
-  for (let start = 0; start < traces.length; start += MAX_TRACES) {
-    const batch = traces.slice(start, start + MAX_TRACES);
-    const requests = batch.map(({ result, enumerationFailed }): CorrectionRequest => ({
-      result,
-      reductionLevel: enumerationFailed ? 1 : 0,
-    }));
-    const runDir = path.join(session.runDir, `suspects-${1 + start / MAX_TRACES}`);
-    runs += await runWithRetries(requests, spec, { ...session, runDir }, outcomes);
+  let hasStopped = false;
+  for (let request = 1; pending.length > 0; request += 1) {
+    const tasks = pending
+      .slice(0, MAX_TRACES)
+      .map(({ result, enumerationFailed }) => createTask(result, !enumerationFailed && !hasStopped));
+    const runDir = path.join(session.runDir, `corrections-${request}`);
+    const run = await runCorrections(tasks, spec, { ...session, runDir, timeoutSeconds });
+    runs += run.runs;
+    for (const [index, { result }] of pending.splice(0, run.correctionsByTask.length).entries()) {
+      const likelyCauses = rankLikelyCauses(result, run.correctionsByTask[index] ?? [], spec);
+      outcomes.set(result.trace, { likelyCauses });
+    }
+    if (run.stop === undefined) continue;
+    const tlcFailure = describeStop(run.stop);
+    if (hasStopped || (run.stop.cause !== "timeout" && run.stop.cause !== "memory"))
+      for (const { result } of pending.splice(0)) outcomes.set(result.trace, { tlcFailure });
+    hasStopped = true;
   }
   return { outcomes, runs };
 };
 
-/**
- * The maximum number of traces per TLC run. There may be thousands of traces, each with about a hundred
- * variants.
- */
-const MAX_TRACES = 500;
+/** The maximum number of traces in a request. Each has about a hundred variants. */
+const MAX_TRACES = 100;
 
-/** The maximum number of TLC runs per batch, and the time limit for each. */
-const MAX_RUNS = 8;
+/** The time limit of a request. The searches have budgets, but a single evaluation may never end. */
 const TIMEOUT_SECONDS = 30;
 
-/**
- * Which corrections to try: 0 tries all, 1 omits unknown steps, 2 also omits the unmatched event as logged,
- * and 3 tries none.
- */
-type ReductionLevel = 0 | 1 | 2 | 3;
+/** The number of events that a variant must match after the unmatched event, if the trace has so many. */
+const HORIZON = 100;
 
-const NO_CORRECTIONS = 3;
-
-/** A trace and the corrections to try on it. */
-interface CorrectionRequest {
-  readonly result: SegmentResult;
-  reductionLevel: ReductionLevel;
-}
-
-/**
- * Runs TLC with retries, stores the last outcome for each trace in `outcomes`, and returns the number of TLC
- * runs.
- */
-const runWithRetries = async (
-  requests: readonly CorrectionRequest[],
-  spec: LoadedSpec,
-  session: ProbeSession,
-  outcomes: Map<Trace, CorrectionOutcome>,
-): Promise<number> => {
-  let pending = requests;
-  let hasTimedOut = false;
-  let { clashes } = session;
-  for (let runs = 1; runs <= MAX_RUNS; runs += 1) {
-    if (pending.length === 0) return runs - 1;
-    const tasks = pending.map(createTask);
-    const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS);
-    const runDir = path.join(session.runDir, String(runs));
-    const run = await runCorrections(tasks, spec, { ...session, clashes, runDir, timeoutSeconds });
-    if (run.outcome.kind === "finished") {
-      for (const [index, { result }] of pending.entries()) {
-        const corrections = [...(run.correctionsByTask[index] ?? []), ...dropLastEvent(result)];
-        outcomes.set(result.trace, { likelyCauses: rankLikelyCauses(result, corrections, spec) });
-      }
-      return runs;
-    }
-    for (const request of pending)
-      outcomes.set(request.result.trace, { tlcFailure: describeTlcFailure(run.outcome) });
-    // A moved event may be compared with values of a different type, so retry with type-safe comparisons.
-    if (run.outcome.kind === "evaluation" && clashes !== ALWAYS_TYPE_SAFE) {
-      clashes = ALWAYS_TYPE_SAFE;
-      continue;
-    }
-    const failedRequest = pending[run.stoppedAt?.index ?? -1];
-    if (failedRequest === undefined || (hasTimedOut && run.outcome.kind === "stopped")) return runs;
-    hasTimedOut = run.outcome.kind === "stopped";
-    failedRequest.reductionLevel =
-      hasTimedOut && failedRequest.reductionLevel === 0
-        ? 1
-        : failedRequest.reductionLevel < 2
-          ? 2
-          : NO_CORRECTIONS;
-    // An evaluation error affects only one trace, but a timeout starves all the others too.
-    if (hasTimedOut)
-      for (const request of pending)
-        request.reductionLevel = request.reductionLevel === 0 ? 1 : request.reductionLevel;
-    pending = pending.filter(({ reductionLevel }) => reductionLevel < NO_CORRECTIONS);
-  }
-  return MAX_RUNS;
-};
-
-/**
- * Returns the correction that drops the unmatched event if it is the last one. Nothing is left to match, so
- * TLC is not needed.
- */
-const dropLastEvent = ({ trace: { events }, matched }: SegmentResult): readonly Correction[] =>
-  matched === events.length - 1
-    ? [
-        {
-          edit: { kind: "drop", at: matched },
-          reachedIndex: events.length,
-          isComplete: true,
-          recordedValue: seq([]),
-        },
-      ]
-    : [];
-
-const createTask = ({
-  result: { trace, matched: failedIndex },
-  reductionLevel,
-}: CorrectionRequest): CorrectionTask => {
-  const events = trace.events.slice(0, failedIndex + 2 + HORIZON);
-  const variants = generateVariants({
-    events,
-    failedIndex,
-    canEvaluateLoggedEvent: reductionLevel < 2,
-    canEvaluateUnknownSteps: reductionLevel < 1,
-  });
+/** The variants come in the order in which the budget is spent on them. */
+const createTask = (
+  { trace, matched: failedIndex }: SegmentResult,
+  canEvaluateUnknownSteps: boolean,
+): CorrectionTask => {
+  const events = trace.events.slice(0, failedIndex + 1 + HORIZON);
+  const variants = generateVariants({ events, failedIndex, canEvaluateUnknownSteps })
+    .filter(({ edit }) => editsWholeEvents(edit, trace))
+    .toSorted((left, right) => right.start - left.start);
   return { trace: { ...trace, events }, failedIndex, variants };
 };
 
@@ -181,13 +103,11 @@ export const rankLikelyCauses = (
 ): readonly LikelyCause[] => {
   const maxReached = Math.max(...corrections.map(({ reachedIndex }) => reachedIndex));
   const hasComplete = corrections.some(({ isComplete }) => isComplete);
-  const bestCorrections = corrections.filter(
-    ({ isComplete, reachedIndex, edit }) =>
-      (hasComplete ? isComplete : reachedIndex === maxReached) && editsWholeEvents(edit, trace),
+  const bestCorrections = corrections.filter(({ isComplete, reachedIndex }) =>
+    hasComplete ? isComplete : reachedIndex === maxReached,
   );
   const context = { trace, matched, spec };
   const causes = [
-    // A variant may end in several states, so keep one correction per event.
     ...groupByEvent(bestCorrections, "drop").map(([first]) => describeExtraEvent(first, context)),
     ...findShortestMoves(bestCorrections).map((move) => describeMove(move, context)),
     ...groupByEvent(bestCorrections, "value").flatMap((corrections) =>
@@ -217,6 +137,8 @@ const editsWholeEvents = (edit: Edit, trace: Segment): boolean => {
   // A state check must stay with the action of its event.
   if (edit.kind === "move" && part === undefined)
     return hasNextStep !== true && events[edit.at - 1]?.hasNextStep !== true;
+  // The silent rules of an event need the pseudo-step that precedes them.
+  if (edit.kind !== "insert" && events[edit.at + 1]?.silentRules !== undefined) return false;
   if (edit.kind === "insert" || part === undefined) return true;
   const siblingSteps = events.filter(
     (event, index) => event.line === line && event.file === file && index !== edit.at,
@@ -420,13 +342,11 @@ const describeMissingEvents = (
  * event indexes at which a step was found, and `correction` is the correction at the first of them.
  */
 const collectSteps = (corrections: readonly Correction[], { spec }: CauseContext) => {
-  const steps = corrections.flatMap((correction) =>
-    decodeRecordedStep(correction.recordedValue, spec).map((step) => ({
-      step,
-      correction,
-      key: stepKey(step),
-    })),
-  );
+  const occurrences = labelledOccurrences(spec);
+  const steps = corrections.flatMap((correction) => {
+    const step = parseStep(correction.recordedValue, occurrences);
+    return step === null ? [] : { step, correction, key: stepKey(step) };
+  });
   return groupItems(steps, ({ key }) => key)
     .toSorted(([left], [right]) => (left.key < right.key ? -1 : 1))
     .map((group) => ({

@@ -24,40 +24,31 @@ const TRACES = [
   { name: "conforming", events: [push, push, pop] },
 ];
 
-test.skipIf(!toolchain.ok)(
-  "reports a failed likely-cause search once, without affecting verdicts or reasons",
-  () =>
-    withTempDir(async (directory) => {
-      const spec = await loadFixtureSpec("Stumbles", directory);
-      const cachedOutcomes: TraceOutcome[] = [];
-      const verdicts: VerdictStore = {
-        find: () => Promise.resolve(undefined),
-        save: (_, outcome) => cachedOutcomes.push(outcome),
-      };
-      const session = { ...createTestSession(path.join(directory, "run")), verdicts };
-      const { reportFor, report } = await validateWithSpec(TRACES, spec, { directory, session });
-      const [warning, ...others] = report.warnings.filter(({ code }) => code === "INC070");
-      expect(others).toEqual([]);
-      expect(warning?.file).toBe(spec.specFile);
-      expect(warning?.message).toMatch(
-        /^could not determine the possible cause for 1 diverging trace: .*Tail.*$/u,
-      );
-      const { verdict, divergence } = reportFor("diverging");
-      expect(verdict).toBe("diverges");
-      expect(divergence?.why).toMatchObject([{ kind: "guard", conjunct: "n > 5", values: { n: "0" } }]);
-      expect(divergence?.looksLike).toBeUndefined();
-      // Push was enabled, but Pop could not be evaluated.
-      expect(divergence?.enabled).toEqual([]);
-      expect(divergence?.incomplete).toMatchObject([{ what: "enabled" }]);
-      expect(divergence?.incomplete?.[0]?.reason).toMatch(/Head|Tail/u);
-      // The failure is deterministic, so the verdict is cached together with the reason for the warning.
-      expect(cachedOutcomes.map(({ report: { verdict }, untried }) => [verdict, untried]).toSorted()).toEqual(
-        [
-          ["conforms", undefined],
-          ["diverges", warning?.message.replace(/^.*? diverging trace: /u, "")],
-        ],
-      );
-    }),
+test.skipIf(!toolchain.ok)("explains a divergence although another action cannot be evaluated", () =>
+  withTempDir(async (directory) => {
+    const spec = await loadFixtureSpec("Stumbles", directory);
+    const cachedOutcomes: TraceOutcome[] = [];
+    const verdicts: VerdictStore = {
+      find: () => Promise.resolve(undefined),
+      save: (_, outcome) => cachedOutcomes.push(outcome),
+    };
+    const session = { ...createTestSession(path.join(directory, "run")), verdicts };
+    const { reportFor, report } = await validateWithSpec(TRACES, spec, { directory, session });
+    expect(report.warnings.filter(({ code }) => code === "INC070")).toEqual([]);
+    const { verdict, divergence } = reportFor("diverging");
+    expect(verdict).toBe("diverges");
+    expect(divergence?.why).toMatchObject([{ kind: "guard", conjunct: "n > 5", values: { n: "0" } }]);
+    expect(divergence?.looksLike).toEqual([]);
+    // Push was enabled, but Pop could not be evaluated.
+    expect(divergence?.enabled).toEqual([]);
+    expect(divergence?.incomplete).toMatchObject([{ what: "enabled" }]);
+    expect(divergence?.incomplete?.[0]?.reason).toMatch(/Head|Tail/u);
+    // The failure is deterministic, so the verdict is cached.
+    expect(cachedOutcomes.map(({ report: { verdict }, untried }) => [verdict, untried]).toSorted()).toEqual([
+      ["conforms", undefined],
+      ["diverges", undefined],
+    ]);
+  }),
 );
 
 test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generated module", () =>

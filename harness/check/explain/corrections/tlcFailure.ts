@@ -1,3 +1,5 @@
+import type { Stop } from "../../../evaluator/answer.ts";
+import { formatEvaluationError } from "../../../spec/runModule.ts";
 import type { TlcOutcome } from "../../../tlc/outcome.ts";
 
 /** The reason why a TLC run did not finish. */
@@ -12,9 +14,17 @@ export interface TlcFailure {
 export const describeTlcFailure = (outcome: TlcOutcome): TlcFailure => {
   const source = outcome.kind === "inputError" ? outcome.problems[0] : outcome;
   const message = source !== undefined && "message" in source ? source.message : "";
+  return toFailure(message, outcome.kind === "stopped");
+};
+
+/** Summarizes why a request to the evaluator has no answer. */
+export const describeStop = (stop: Stop): TlcFailure => {
+  if (stop.cause === "input") return toFailure(stop.problems[0]?.message ?? "", false);
+  if (stop.cause === "evaluation") return toFailure(formatEvaluationError(stop.error), false);
+  return toFailure(stop.reason, true);
+};
+
+const toFailure = (message: string, isTransient: boolean): TlcFailure => {
   const [firstLine = ""] = message.split("\n");
-  return {
-    reason: firstLine === "" ? "TLC did not report a reason" : firstLine,
-    isTransient: outcome.kind === "stopped",
-  };
+  return { reason: firstLine === "" ? "TLC did not report a reason" : firstLine, isTransient };
 };

@@ -4,14 +4,15 @@ import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { LIKELY_CAUSE_WINDOW } from "../../likelyCauseWindow.ts";
 import { MATCH_MODE, generateVariants, type VariantOptions, type Variant } from "./variant.ts";
 
-type Capabilities = Partial<Pick<VariantOptions, "canEvaluateLoggedEvent" | "canEvaluateUnknownSteps">>;
+type Capabilities = Partial<Pick<VariantOptions, "canEvaluateUnknownSteps">>;
 
 const located = (event: Omit<TraceEvent, "seq">) => ({ line: 2, event: { seq: 1, ...event } });
 
 const optionsFor = (keys: string, failed: number, capabilities: Capabilities = {}): VariantOptions => ({
   events: Array.from(keys, (action) => located({ action, args: { n: 1 }, state: { x: 1 } })),
   failedIndex: failed,
-  ...{ canEvaluateLoggedEvent: true, canEvaluateUnknownSteps: true, ...capabilities },
+  canEvaluateUnknownSteps: true,
+  ...capabilities,
 });
 
 /** Renders the event sequence of a variant, marking the events that are not matched as logged. */
@@ -39,12 +40,6 @@ describe("generateVariants", () => {
     );
   });
 
-  test("only drops or changes the value of an event that TLC cannot evaluate as logged, and edits no earlier event", () => {
-    expect(
-      renderVariants("abcd", 2, { canEvaluateLoggedEvent: false, canEvaluateUnknownSteps: false }),
-    ).toEqual(["abd", "abc~d"]);
-  });
-
   test("does not move operations, and tries other steps only for the unmatched operation", () => {
     const options = optionsFor("abcd", 2);
     const events = options.events.map(({ event }, began) => located({ ...event, began, ended: 9 }));
@@ -68,7 +63,7 @@ describe("generateVariants", () => {
 
   test("does not try to correct arguments, a state or an action that the event lacks", () => {
     const events = [located({ action: "a", args: {}, state: {} })];
-    const capabilities = { canEvaluateLoggedEvent: true, canEvaluateUnknownSteps: true };
+    const capabilities = { canEvaluateUnknownSteps: true };
     const kinds = generateVariants({ events, failedIndex: 0, ...capabilities }).map(({ edit }) => edit.kind);
     expect(kinds).toEqual(["drop", "action", "insert"]);
     const emptyEvent = located({});

@@ -22,7 +22,7 @@ export type Edit =
 
 export type Move = Extract<Edit, { kind: "move" }>;
 
-/** The modes in which a splice can match an event. The generated module uses these numbers. */
+/** The modes in which a splice can match an event. */
 export const MATCH_MODE = {
   asLogged: 0,
   withoutState: 1,
@@ -49,19 +49,14 @@ export interface VariantOptions {
   readonly events: readonly LocatedEvent[];
   /** The index of the unmatched event. */
   readonly failedIndex: number;
-  /** Whether TLC can evaluate the unmatched event as logged, at another position. */
-  readonly canEvaluateLoggedEvent: boolean;
-  /** Whether TLC can evaluate unknown steps. There may be many, and some may cause evaluation errors. */
+  /** Whether TLC can evaluate unknown steps. Enumerating them may never end. */
   readonly canEvaluateUnknownSteps: boolean;
 }
 
 /** Returns the distinct edits to try on a trace. */
 export const generateVariants = (options: VariantOptions): readonly Variant[] => {
-  const { events, failedIndex, canEvaluateLoggedEvent, canEvaluateUnknownSteps } = options;
-  const positions = range(
-    canEvaluateLoggedEvent ? Math.max(0, failedIndex - LIKELY_CAUSE_WINDOW) : failedIndex,
-    failedIndex + 1,
-  ).toReversed();
+  const { events, failedIndex, canEvaluateUnknownSteps } = options;
+  const positions = range(Math.max(0, failedIndex - LIKELY_CAUSE_WINDOW), failedIndex + 1).toReversed();
   const hasField = (field: "args" | "state", index: number): boolean =>
     Object.keys(events[index]?.event[field] ?? {}).length > 0;
   const hasAction = (index: number): boolean => events[index]?.event.action !== undefined;
@@ -79,7 +74,7 @@ export const generateVariants = (options: VariantOptions): readonly Variant[] =>
   const failedOnOperation = isOperation(events[failedIndex]?.event ?? { seq: 0 });
   const unknownStepPositions = failedOnOperation ? [failedIndex] : positions;
   return [
-    ...(canEvaluateLoggedEvent && !failedOnOperation ? generateMoves(options, positions.slice(1)) : []),
+    ...(failedOnOperation ? [] : generateMoves(options, positions.slice(1))),
     ...positions.flatMap((index) => dropEvent(options, index)),
     ...valuePositions.map((index) => createChangeVariant("value", index)),
     ...(canEvaluateUnknownSteps ? unknownStepPositions.filter(hasAction).flatMap(replaceStep) : []),

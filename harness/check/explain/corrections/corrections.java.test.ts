@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
+import { createTestSession, loadFixtureSpec, toolchain, withTempDir } from "../../fixtures/validate.ts";
+import { withVocabularyOf } from "../../search/matches.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
+import { findLikelyCauses } from "./corrections.ts";
+
+const rejectedAt = (matched: number, ...events: readonly Omit<TraceEvent, "seq">[]): SegmentResult =>
+  ({
+    matched,
+    trace: {
+      file: "t",
+      header: { format: "tla-trace", version: 1, spec: "Gate" },
+      events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+    },
+  }) as unknown as SegmentResult;
+
+const toggle = (locked: boolean) => ({ action: "Toggle", state: { locked } });
+const add = (n: number) => ({ action: "Add", args: { by: 1 }, state: { n } });
+
+test.skipIf(!toolchain.ok)(
+  "finds corrections that respect all properties, despite actions that fail or have too many steps",
+  () =>
+    withTempDir(async (directory) => {
+      const spec = await loadFixtureSpec("Gate", directory);
+      const results = [
+        // Another Toggle before the last event would violate StaysLocked.
+        rejectedAt(1, toggle(true), toggle(true)),
+        rejectedAt(1, add(1), add(3), add(4), add(5)),
+        rejectedAt(1, add(1), add(7), add(3), add(4)),
+      ];
+      const { outcomes, runs } = await findLikelyCauses(
+        results.map((result) => ({ result, enumerationFailed: false })),
+        spec,
+        withVocabularyOf([], spec, createTestSession(directory)),
+      );
+      const causes = results.map(({ trace }) => outcomes.get(trace)?.likelyCauses?.map(({ text }) => text));
+      expect(causes).toMatchInlineSnapshot(`
+        [
+          [
+            "event 2 is a duplicate of event 1",
+            "event 2 has the wrong action: it should be Add(by = 1) or Divide",
+          ],
+          [
+            "event 1 has a wrong value: n = 1 instead of 2",
+            "an event is missing before event 2: Add(by = 1)",
+          ],
+          [
+            "event 2 has a wrong value: n = 7 instead of 2",
+          ],
+        ]
+      `);
+      expect(runs).toBe(1);
+    }),
+);

@@ -1,6 +1,8 @@
+import type { CoveragePlan } from "../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { stringLiteral, tupleText } from "../spec/moduleText.ts";
 import type { GeneratedModule } from "../spec/writeModule.ts";
+import { encodePlan } from "./branches.ts";
 import type { CheckedProperty } from "./properties.ts";
 import { encodeList } from "./values.ts";
 
@@ -12,10 +14,12 @@ export interface EvaluatorModule extends Pick<
   /** The initial predicate. It may refer to `Conf_tid`, a number that a request chooses. */
   readonly init: string;
   readonly properties: readonly CheckedProperty[];
-  /** The variables in which a step records its branches. */
-  readonly branchVariables: readonly string[];
+  /** Unused. */
+  readonly branchVariables?: readonly [];
   /** For each `Conf_Disjunct<i>` that the module defines, the number of its action. */
   readonly actions?: readonly number[];
+  /** If set, the steps of these disjuncts report the branches that they take. */
+  readonly coverage?: CoveragePlan;
   /** Whether a step depends only on the state, so that it may be cached. */
   readonly isPure: boolean;
   /** Whether the spec may read TLCGet("level"). */
@@ -58,10 +62,10 @@ export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): strin
     module.seed ?? 1,
     Number(module.countsLevels),
     encodeList(variables),
-    encodeList(module.branchVariables),
     Number(module.isPure),
     encodeList(module.properties.map(encodeProperty)),
     encodeList(module.actions ?? []),
+    encodePlan(module.coverage),
     module.hasOpenChoices === true ? `1 ${encodeOwnNames(spec)}` : 0,
   ].join(" ");
 };

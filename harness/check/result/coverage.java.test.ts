@@ -1,25 +1,17 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { readTrace } from "../../../traces/format/decode.ts";
 import { formatCoverage } from "../../report/coverageText.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
-import type { ActionFragment } from "../../spec/actionFragment.ts";
-import { sumCoverage, createTraceCoverage, createEmptyCoverage } from "./coverage.ts";
-import { planCoverage } from "../module/analysis/coveragePlan.ts";
 import type { CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import {
-  loadFixtureSpec,
   withTempDir,
   validateFixture,
   createTestSession,
   toolchain,
-  writeTraces,
   type Event,
   type TestTrace,
   validateRunsToReport,
 } from "../fixtures/validate.ts";
-import { searchBatch } from "../search/searchBatch.ts";
-import { createTypeClashes } from "../module/analysis/typeClashes.ts";
 
 const measureCoverage = async (traces: readonly TestTrace[], spec: string): Promise<CoverageReport> => {
   const { report } = await validateFixture(traces, spec, { coverage: true });
@@ -201,6 +193,28 @@ describe.skipIf(!toolchain.ok)("coverage of the example in the docs", () => {
 });
 
 describe.skipIf(!toolchain.ok)("limits of coverage", () => {
+  test("follows copied actions and repeated operators, and ignores operators that it does not expand", async () => {
+    const named = (action: string, n?: number): Event => ({
+      action,
+      ...(n !== undefined && { args: { n } }),
+    });
+    const at = (x: number): Event => ({ state: { x } });
+    const events = [
+      ...[named("Hidden"), named("Hidden"), named("Hidden"), named("Nested")],
+      ...[named("Private", 1), at(7), named("Private", 2), at(0), at(0), named("Private", 0), at(6)],
+      ...[named("Clock!Tick"), named("Clock!Tick"), named("Clock!Tick")],
+    ];
+    const { actions, unattributed } = await measureCoverage([{ name: "all", events }], "BranchCopies");
+    expect(actions.map(({ action, branches }) => [action, ...branches.map(({ taken }) => taken)])).toEqual([
+      ["Hidden", 2, 1],
+      ["Nested", 0, 1],
+      ["Private", 1, 1, 1],
+      ["Clock!Tick", 2, 2],
+      ["Next@40", 1, 1, 0, 0],
+    ]);
+    expect(unattributed).toBe(0);
+  });
+
   test("does not expand an operator that the cfg overrides", async () => {
     const event: Event = { action: "Push", args: { n: 1 }, state: { depth: 1, mood: "calm" } };
     const { report, reportFor } = await validateFixture([{ name: "replaced", events: [event] }], "Branches", {
@@ -213,30 +227,6 @@ describe.skipIf(!toolchain.ok)("limits of coverage", () => {
     expect(report.coverage?.notes).toContain(
       "Settle at Branches.tla:34:8 is not expanded: the cfg overrides it",
     );
-  });
-
-  test("validates without coverage if TLC rejects an instrumented action", async () => {
-    await withTempDir(async (directory) => {
-      const spec = await loadFixtureSpec("Branches", directory);
-      const files = await writeTraces([{ name: "any", events: [push(1, 1)] }], "Branches", directory);
-      const trace = await readTrace(files[0] ?? "");
-      if (!trace.ok) throw new Error(JSON.stringify(trace.problems));
-      const plan = planCoverage(spec);
-      const invalidBody: ActionFragment = { kind: "text", text: "((no TLA+" };
-      const coverage = { ...plan, actions: plan.actions.map((action) => ({ ...action, body: invalidBody })) };
-      const clashes = createTypeClashes(spec.modelValues);
-      const options = { ...createTestSession(directory), clashes, coverage };
-      const { results, runs, problems } = await searchBatch([trace.value], spec, options);
-      expect(problems).toEqual([]);
-      expect(results).toMatchObject([{ matched: 1, outcome: "accepted" }]);
-      expect(results[0]?.branches).toBeUndefined();
-      expect(runs).toBe(2);
-      const traceCoverage = createTraceCoverage(plan);
-      traceCoverage.add({ matched: 1, branches: [] });
-      const report = sumCoverage(createEmptyCoverage(plan, spec), [traceCoverage.counts()]);
-      expect(report.unattributed).toBe(1);
-      expect(report.notes).toEqual(["1 of the traces could only be validated with coverage turned off"]);
-    });
   });
 
   test(

@@ -1,11 +1,7 @@
+import { branchLabels } from "../../spec/branchLabels.ts";
+import { stutteringBranch, type CoveragePlan, type PlannedAction } from "../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
-import {
-  branchLabels,
-  stutteringBranch,
-  type CoveragePlan,
-  type PlannedAction,
-} from "../module/analysis/coveragePlan.ts";
 import type { BranchLocation, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import type { EventBranches } from "../search/segmentResult.ts";
 
@@ -22,7 +18,7 @@ interface CoveredTrace {
 export interface CoverageCounts {
   /** The number of matched events and silent steps, excluding stuttering steps. */
   readonly steps: number;
-  /** Whether TLC rejected the instrumented actions, so that the trace was validated without them. */
+  /** Whether the branches of some matched steps are unknown, for example because TLC was stopped. */
   readonly refused: boolean;
   /** For each branch, the number of steps that took it. */
   readonly taken: readonly (readonly [branch: number, times: number])[];
@@ -42,13 +38,13 @@ export const createTraceCoverage = (plan: CoveragePlan) => {
     newCounts(),
     newCounts(),
   ];
-  let [steps, isUninstrumented] = [0, false];
+  let [steps, lacksBranches] = [0, false];
   const stutterBranch = stutteringBranch(plan);
   const add = ({ matched, branches }: CoveredTrace): void => {
     const silentCount = branches.filter((event) => event.silent === true).length;
     const changingSteps = branches.filter(({ taken: [first] }) => first !== stutterBranch);
     steps += matched + silentCount - (branches.length - changingSteps.length);
-    isUninstrumented ||= branches.length - silentCount < matched;
+    lacksBranches ||= branches.length - silentCount < matched;
     for (const event of changingSteps) {
       event.taken.forEach((branch) => increment(taken, branch));
       event.possible.forEach((branch) => increment(possible, branch));
@@ -60,7 +56,7 @@ export const createTraceCoverage = (plan: CoveragePlan) => {
   };
   const counts = (): CoverageCounts => ({
     steps,
-    refused: isUninstrumented,
+    refused: lacksBranches,
     taken: [...taken],
     possible: [...possible],
     owners: [...actionCounts],

@@ -11,7 +11,7 @@ import type {
   Divergence,
 } from "../checkReport.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
-import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
+import type { CoveragePlan } from "../../spec/coveragePlan.ts";
 import {
   locateCycles,
   type LocatedCycle,

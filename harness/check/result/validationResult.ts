@@ -6,7 +6,7 @@ import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import type { ActionCount, CheckReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/loggableOperators.ts";
-import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
+import type { CoveragePlan } from "../../spec/coveragePlan.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";

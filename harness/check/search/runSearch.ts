@@ -1,5 +1,7 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Stop } from "../../evaluator/answer.ts";
+import { encodePlan } from "../../evaluator/branches.ts";
+import type { CoveragePlan } from "../../spec/coveragePlan.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { SearchReport } from "../checkReport.ts";
@@ -10,7 +12,9 @@ import { serializeSearchInput } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
 
-export interface SearchOptions extends Pick<TraceSession, "coverage" | "isLong"> {
+export interface SearchOptions extends Pick<TraceSession, "isLong"> {
+  /** If set, the results include the branches of the spec that the steps take. */
+  readonly coverage?: CoveragePlan | undefined;
   /** The search mode. `exhaustive` disables all reductions. */
   readonly search?: SearchReport["mode"] | undefined;
   /**
@@ -77,7 +81,7 @@ export const runSearch = (
     const input = serializeSearchInput({ runs, tables, firstPassBudget, wantsBranches, wantsStates }, spec);
     const reader = new OutputReader(runs, session.progress, stallTimeoutMs, () => evaluator.cancel());
     const answer = await evaluator
-      .request("search", `${events} ${input}`, {
+      .request("search", `${events} ${encodePlan(session.coverage)} ${input}`, {
         onPart: (part) => reader.addOutput(part as SearchOutput),
         onProgress: (progress) => reader.addProgress(progress as SearchProgress),
       })

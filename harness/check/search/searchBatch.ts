@@ -49,12 +49,6 @@ export const searchBatch = async (
     const search = await runSearch(pending, spec, { ...currentSession, runDir }, stallTimeoutMs);
     const { outputs, progress, isStalled, assumptionError } = search;
     tlcRuns += search.tlcRuns;
-    // TLC may have rejected the actions that are instrumented for coverage. Retry without them, since the
-    // verdicts do not depend on them.
-    if (search.stop?.cause === "input" && currentSession.coverage !== undefined) {
-      currentSession = { ...currentSession, coverage: undefined };
-      continue;
-    }
     if (search.stop?.cause === "input")
       return { results: [...results.values()], deferred, runs: tlcRuns, problems: search.stop.problems };
     const elapsed = performance.now() - startTime;

@@ -4,7 +4,6 @@ import { encodeList, LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { tupleText } from "../../spec/moduleText.ts";
 import type { Segment } from "../input/composition.ts";
-import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import type { ComparisonPolicy } from "../module/analysis/typeClashes.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import { valueTables } from "../module/stepModule.ts";
@@ -17,8 +16,6 @@ export interface TraceSession extends EvaluatorSession {
   readonly clashes: ComparisonPolicy;
   /** The vocabulary of earlier requests. With it, a request about fewer names can use the same loaded module. */
   readonly vocabulary?: Vocabulary | undefined;
-  /** If set, the steps record the branches of the spec that they take. */
-  readonly coverage?: CoveragePlan | undefined;
   /** Whether the work is known to be long enough for the JVM's optimizing compiler to pay off. */
   readonly isLong?: boolean | undefined;
 }
@@ -58,11 +55,7 @@ export const withTraceEvaluator = <Result>(
     plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
     encodeList([...values].map(([name, text]) => `${name} ${text}`)),
   ].join(" ");
-  const module = createTraceModule(segments, spec, {
-    vocabulary,
-    tableNames: [...values.keys()],
-    coverage: session.coverage,
-  });
+  const module = createTraceModule(segments, spec, { vocabulary, tableNames: [...values.keys()] });
   return withEvaluator({ ...module, isLongRun: session.isLong }, spec, session, (evaluator) =>
     use({ evaluator, tables, events }),
   );

@@ -1,17 +1,16 @@
+import { createActionMarker, STUTTERING_MARK } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { leafOccurrences, type ActionOccurrence } from "../../spec/actionContext.ts";
+import { leafOccurrences, occurrenceText, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
 import { constantDefinitions, createRegisters } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
-import type { CoveragePlan } from "../module/analysis/coveragePlan.ts";
 import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
-import { createBranchRecorder } from "../module/branchRecorder.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
-import { eventTable, conjunctionLines, specSteps, stepLines } from "../module/stepModule.ts";
+import { eventTable, conjunctionLines, stepLines } from "../module/stepModule.ts";
 import type { StepTexts } from "../module/stepRecorder.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { obligationDefinitions } from "./obligationInput.ts";
@@ -19,7 +18,6 @@ import { obligationDefinitions } from "./obligationInput.ts";
 interface TraceModuleOptions {
   readonly vocabulary: Vocabulary;
   readonly tableNames: readonly string[];
-  readonly coverage: CoveragePlan | undefined;
 }
 
 /**
@@ -29,10 +27,9 @@ interface TraceModuleOptions {
 export const createTraceModule = (
   segments: readonly Segment[],
   spec: LoadedSpec,
-  { vocabulary, tableNames, coverage }: TraceModuleOptions,
+  { vocabulary, tableNames }: TraceModuleOptions,
 ): EvaluatorModule => {
-  const recorder = coverage && createBranchRecorder(spec, coverage);
-  const steps = recorder?.steps ?? specSteps(spec);
+  const step = markedStep(spec);
   const plan = planSilentSteps(spec);
   const names = createModelValueNames();
   const registers = createRegisters();
@@ -48,19 +45,18 @@ export const createTraceModule = (
       ...tableNames.map((name) => `${name} == <<>>`),
       eventTable(vocabulary),
       "Conf_IsLabelled == FALSE",
+      "Conf_HasCoverage == FALSE",
     ],
     // The label marks a logged start that is an initial state.
     init: initialPredicateText(spec, { ...vocabulary, hasInitialValues: true }, "Conf_label = 1"),
     lines: [
-      ...(recorder?.lines ?? []),
-      ...stepLines(spec, vocabulary, withLabels(steps, spec)),
+      ...stepLines(spec, vocabulary, withLabels(step, spec)),
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
-      ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, steps.forOccurrence)),
+      ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, step)),
       ...obligationDefinitions(spec),
     ],
     properties: checkedProperties(spec),
-    branchVariables: recorder?.variables ?? [],
     isPure,
     countsLevels: spec.warnings.some(({ code }) => code === "SPC022"),
     hasOpenChoices: isPure && mayExposeNameOrder(bodies, spec.model),
@@ -76,21 +72,38 @@ export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence
 const labelText = ({ args }: ActionOccurrence, index: number): string =>
   `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
 
+/**
+ * Returns the step of an occurrence, in which the action is marked for coverage. An operator without parameters that
+ * only combines actions is preceded by these actions, so that its steps count for them.
+ */
+const markedStep = (spec: LoadedSpec): StepTexts["forOccurrence"] => {
+  const mark = createActionMarker(spec);
+  return (occurrence, constraints) => {
+    const step = occurrenceText(mark(occurrence), constraints);
+    const parts = leafOccurrences(spec).filter(({ path }) => path.includes(occurrence.name));
+    if (occurrence.leaf || occurrence.definition.parameters.length > 0 || parts.length === 0) return step;
+    return `((Conf_HasCoverage /\\ ${anyOf(parts.map((part) => occurrenceText(mark(part))))}) \\/ (${step}))`;
+  };
+};
+
+const anyOf = (steps: readonly string[]): string =>
+  `(${steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE"})`;
+
 /** Makes every step report its action and arguments on request, because an event may leave them open. */
-const withLabels = (steps: StepTexts, spec: LoadedSpec): StepTexts => {
+const withLabels = (step: StepTexts["forOccurrence"], spec: LoadedSpec): StepTexts => {
   const forOccurrence: StepTexts["forOccurrence"] = (
     occurrence,
     constraints = { beforeAction: [], afterAction: [] },
   ) => {
     const label = `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
     return occurrence.args.length === 0
-      ? `(${steps.forOccurrence(occurrence, constraints)}) /\\ ${label}`
-      : steps.forOccurrence(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
+      ? `(${step(occurrence, constraints)}) /\\ ${label}`
+      : step(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
   };
   // Next itself follows the labelled actions, because some of its steps may belong to no named action.
-  const leaves = leafOccurrences(spec).map((occurrence) => `(${forOccurrence(occurrence)})`);
-  const anyStep = `((Conf_IsLabelled /\\ (${leaves.join(" \\/ ") || "FALSE"})) \\/ ${steps.anyStep})`;
-  return { ...steps, forOccurrence, anyStep };
+  const leaves = anyOf(leafOccurrences(spec).map((occurrence) => forOccurrence(occurrence)));
+  const anyStep = `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${leaves}) \\/ (${spec.behaviour.nextText}))`;
+  return { forOccurrence, anyStep, stutter: STUTTERING_MARK };
 };
 
 const eventAction = (name: string, step: string): readonly string[] =>

@@ -7,7 +7,7 @@ import { fileSize, makeDirectory } from "../../files.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { RunFiles, TraceSource } from "../input/traceSource.ts";
-import { planCoverage } from "../module/analysis/coveragePlan.ts";
+import { planCoverage } from "../../spec/coveragePlan.ts";
 import { VERDICTS_FILE } from "../result/coverageFiles.ts";
 import {
   createReportMetadata,

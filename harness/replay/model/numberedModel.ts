@@ -1,7 +1,7 @@
-import { planCoverage } from "../../check/module/analysis/coveragePlan.ts";
 import { createNumbering, groupItems } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
+import { planCoverage } from "../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
 import type { ActionInstance } from "../graph/instances.ts";

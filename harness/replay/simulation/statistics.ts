@@ -1,4 +1,4 @@
-import { branchLabels } from "../../check/module/analysis/coveragePlan.ts";
+import { branchLabels } from "../../spec/branchLabels.ts";
 import { statesOf, type Behaviour, type BehaviourEnd } from "./behaviour.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";
 

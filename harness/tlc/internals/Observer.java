@@ -23,13 +23,22 @@ public class Observer extends ToolCopy {
   static final class Frame {
     final OpApplNode node;
     final Context context;
+    /** The formula of which this one is a part. Earlier conjuncts are also on the stack, but are not ancestors. */
+    final Frame parent;
+    /** The index in the stack. */
+    final int depth;
+    /** The number of conjuncts that remain after this formula. At least as many remain after each of its parts. */
+    private final int pending;
     /** The numbers of formulas and of successors so far, when this formula was entered. */
     private final long formulas;
     private final int successors;
 
-    private Frame(OpApplNode node, Context context, long formulas, int successors) {
+    private Frame(OpApplNode node, Context context, Frame parent, int depth, int pending, long formulas, int successors) {
       this.node = node;
       this.context = context;
+      this.parent = parent;
+      this.depth = depth;
+      this.pending = pending;
       this.formulas = formulas;
       this.successors = successors;
     }
@@ -63,6 +72,9 @@ public class Observer extends ToolCopy {
     return isTruncated;
   }
 
+  /** Called when a formula has been put on the stack. */
+  void onEnter(Frame frame) {}
+
   /** Called once for each successor, in their order, while the stack has the formulas that led to it. */
   void onSuccessor() {}
 
@@ -84,11 +96,15 @@ public class Observer extends ToolCopy {
   }
 
   @Override
-  protected final void enter(OpApplNode node, Context context, INextStateFunctor out) {
+  protected final void enter(OpApplNode node, Context context, int pending, INextStateFunctor out) {
     // The first part of a composed action sends its intermediate states elsewhere.
     if (successors == null) successors = (StateVec) out;
     if (++formulas > maxFormulas || reportedSuccessors > maxSuccessors) throw new LimitReached();
-    stack.add(new Frame(node, context, formulas, reportedSuccessors));
+    Frame parent = stack.isEmpty() ? null : stack.get(stack.size() - 1);
+    while (parent != null && parent.pending > pending) parent = parent.parent;
+    Frame frame = new Frame(node, context, parent, stack.size(), pending, formulas, reportedSuccessors);
+    stack.add(frame);
+    onEnter(frame);
   }
 
   @Override

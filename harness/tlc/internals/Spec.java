@@ -46,20 +46,18 @@ public final class Spec {
 
   final Tool tool = loadedTool();
   final UniqueString[] variables;
-  /** The variables in which a step records its branches and its label. They are not part of a state. */
-  final UniqueString[] marks;
+  /** The variable in which a step records its action and arguments. It is not part of a state. */
   final UniqueString label = UniqueString.uniqueStringOf("Conf_label");
   /** Whether the spec may read the length of the behaviour with TLCGet("level"). */
   final boolean countsLevels;
   private final Map<String, Action> actions = new ConcurrentHashMap<>();
 
-  public Spec(int seed, boolean countsLevels, List<String> variables, List<String> marks) {
+  public Spec(int seed, boolean countsLevels, List<String> variables) {
     // By default, TLC chooses its fingerprint function and its seed at random.
     FP64.Init(0);
     RandomEnumerableValues.setSeed(seed);
     this.countsLevels = countsLevels;
     this.variables = intern(variables);
-    this.marks = intern(marks);
   }
 
   /** After the service has ended, TLC model-checks the root module. This leaves it without an initial state. */

@@ -1,12 +1,8 @@
 package conformance.internals;
 
-import java.util.ArrayList;
-import java.util.List;
 import tlc2.tool.TLCState;
 import tlc2.util.FP64;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
-import util.UniqueString;
 
 /** A state of the spec, with what the step that led to it has recorded. Threads must not share an unread state. */
 public final class SpecState {
@@ -42,16 +38,6 @@ public final class SpecState {
   /** Returns the value that the step has assigned to Conf_label, or null. */
   public Value label() {
     return (Value) tlc.lookup(spec.label);
-  }
-
-  /** Returns the branches that the step has taken. */
-  public List<Integer> branches() {
-    List<Integer> branches = new ArrayList<>(spec.marks.length);
-    for (UniqueString mark : spec.marks) {
-      IntValue branch = (IntValue) tlc.lookup(mark);
-      if (branch != null && branch.val > 0) branches.add(branch.val);
-    }
-    return branches;
   }
 
   /** Computing a fingerprint also normalizes the value, which TLC relies on in the next step. */

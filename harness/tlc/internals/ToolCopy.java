@@ -19,7 +19,8 @@ public abstract class ToolCopy extends Tool {
     super(original);
   }
 
-  protected abstract void enter(OpApplNode node, Context context, INextStateFunctor out);
+  /** `pending` is the number of conjuncts that remain to be evaluated after the formula. */
+  protected abstract void enter(OpApplNode node, Context context, int pending, INextStateFunctor out);
 
   /** Not called if the evaluation fails. `to` has the variables that were assigned before the formula. */
   protected abstract void leave(TLCState from, TLCState to);
@@ -33,7 +34,9 @@ public abstract class ToolCopy extends Tool {
   @Override
   protected TLCState getNextStatesAppl(Action action, OpApplNode node, ActionItemList rest, Context context,
       TLCState from, TLCState to, INextStateFunctor out, CostModel costs) {
-    enter(node, context, out);
+    int pending = 0;
+    for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
+    enter(node, context, pending, out);
     TLCState result = getNextStatesApplImpl(action, node, rest, context, from, to, out, costs);
     leave(from, to);
     return result;

@@ -1,6 +1,7 @@
 package conformance;
 
 import conformance.Search.Status;
+import conformance.internals.BranchObserver;
 import conformance.internals.Choice;
 import conformance.internals.Choices;
 import conformance.internals.Choices.Mode;
@@ -22,7 +23,8 @@ final class Batch {
   final Model model;
   final int variableCount;
   final boolean isPure;
-  boolean wantsBranches;
+  /** Null unless the request asks for the branches that the steps take. */
+  BranchObserver coverage;
   boolean wantsStates;
   final boolean hasSilent;
   final boolean isBoundGiven;
@@ -74,6 +76,7 @@ final class Batch {
     maxSilent = in.number();
     maxRelevantSilent = in.number();
     for (int count = in.number(); count > 0; count--) model.spec.define(in.word(), in.value());
+    model.spec.define("Conf_HasCoverage", BoolValue.ValFalse);
     kinds = ((TupleValue) model.spec.value("Conf_E", null, null, null).toTuple()).elems;
   }
 
@@ -85,7 +88,7 @@ final class Batch {
 
   /** Reads the settings that precede the runs, and returns the footprints to which their events refer. */
   Footprint[] readSettings() {
-    wantsBranches = in.flag();
+    model.spec.define("Conf_HasCoverage", in.flag() ? BoolValue.ValTrue : BoolValue.ValFalse);
     wantsStates = in.flag();
     firstPassBudget = in.number();
     lookBack = in.number();
@@ -99,6 +102,8 @@ final class Batch {
 
   /** Returns whether all runs were searched to their end. */
   boolean search() throws InterruptedException {
+    int[] plan = in.numbers();
+    if (plan.length > 0) coverage = new BranchObserver(model.spec, plan);
     Footprint[] footprints = readSettings();
     watchdog.start();
     try {
@@ -184,7 +189,7 @@ final class Batch {
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
       try {
         // Coverage also reports the branches that other matching states could take.
-        if (wantsBranches && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
+        if (coverage != null && !hasAlternatives) first.visitRest(MOST_FOR_COVERAGE);
       } catch (Request.Cancelled | OutOfMemoryError limit) {
         // The result remains valid.
       }

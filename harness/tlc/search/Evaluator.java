@@ -254,16 +254,17 @@ final class Evaluator extends Choices.Policy {
     }
     try {
       if (action == TAKE || action == TAKE_LABELLED) batch.setLabelled(action == TAKE_LABELLED);
-      List<SpecState> found =
-          from == null ? spec.initialStates(given) : spec.successors(ACTIONS[action], from.source, given, observer);
+      List<SpecState> found = from == null ? spec.initialStates(given)
+          : spec.successors(ACTIONS[action], from.source, given, batch.coverage == null ? observer : batch.coverage);
       result.isTruncated = from != null && observer != null && observer.isTruncated();
       if (action >= SILENT) result.labels = new ArrayList<>();
-      if (batch.wantsBranches && from != null) result.branches = new ArrayList<>();
-      for (SpecState state : found) {
+      if (batch.coverage != null && from != null) result.branches = new ArrayList<>();
+      for (int i = 0; i < found.size(); i++) {
+        SpecState state = found.get(i);
         if (from == null && state.label() != null) batch.initialStarts.add(((IntValue) given).val);
         if (!add(result, from, state, null, choices)) continue;
         if (result.labels != null) result.labels.add(state.label());
-        if (result.branches != null) result.branches.add(state.branches());
+        if (result.branches != null) result.branches.add(batch.coverage.branchesTo(i));
       }
     } catch (Failure failure) {
       result.failure = failure;

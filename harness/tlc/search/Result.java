@@ -155,7 +155,7 @@ final class Result {
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
-    if (search.evaluator.batch.wantsBranches) addBranches(search, path);
+    if (search.evaluator.batch.coverage != null) addBranches(search, path);
     if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
 

@@ -16,16 +16,19 @@ final class Model {
   final List<Property> properties = new ArrayList<>();
   /** For each disjunct of Next that the module defines, the number of its action. */
   final int[] actions;
+  /** The coverage plan, if the transitions of the state space report their branches. Otherwise it is empty. */
+  final int[] plan;
   final Choices choices = new Choices();
   /** Whether the spec has expressions that may make open choices. */
   final boolean mayChoose;
   private StateSpace space;
 
   Model(Input in) {
-    spec = new Spec(in.number(), in.flag(), in.words(), in.words());
+    spec = new Spec(in.number(), in.flag(), in.words());
     isPure = in.flag();
     for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
     actions = in.numbers();
+    plan = in.numbers();
     mayChoose = in.flag();
     if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
   }
@@ -37,7 +40,7 @@ final class Model {
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */
   Map<String, Object> describe(Failure failure) {
-    // The disjuncts are instrumented copies, so only the spec's own Next tells where their errors are.
+    // The module has only a copy of some disjuncts, so the spec's own Next tells where their errors are.
     Failure located = actions.length == 0 ? failure : spec.repeatWith("Conf_SpecNext", failure);
     return Json.object(
         "message", located.description(), "locations", spec.locationsOf(located), "values", located.stateTexts());

@@ -63,6 +63,6 @@ final class BehaviourWriter {
   private List<Object> transition(Transition transition, boolean isOutside) {
     List<Integer> step = table.indexes(transition.args);
     step.add(0, transition.disjunct);
-    return List.of(step, state(transition.target()), transition.branches(), isOutside);
+    return List.of(step, state(transition.target()), transition.branches, isOutside);
   }
 }

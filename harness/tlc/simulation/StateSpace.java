@@ -1,5 +1,6 @@
 package conformance;
 
+import conformance.internals.BranchObserver;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
@@ -24,6 +25,7 @@ final class StateSpace {
   final int[] actions;
   private final Spec spec;
   private final Map<Long, Boolean> invariantCache = new ConcurrentHashMap<>();
+  private final ThreadLocal<BranchObserver> observers = new ThreadLocal<>();
   private List<State> initial;
 
   StateSpace(Model model) {
@@ -58,6 +60,13 @@ final class StateSpace {
     Value[] values = new Value[spec.variableCount()];
     for (int i = 0; i < values.length; i++) values[i] = in.value();
     return new State(spec.stateOf(values, steps));
+  }
+
+  /** Returns the observer of this thread, or null if no branches are wanted. */
+  private BranchObserver observer() {
+    if (model.plan.length == 0) return null;
+    if (observers.get() == null) observers.set(new BranchObserver(spec, model.plan));
+    return observers.get();
   }
 
   static long mix(long hash, long value) {
@@ -97,9 +106,10 @@ final class StateSpace {
       if (transitions.get(disjunct) != null) return transitions.get(disjunct);
       Request.checkCancelled();
       List<Transition> result = new ArrayList<>();
+      BranchObserver observer = observer();
       try {
-        for (SpecState found : spec.successors("Conf_Disjunct" + disjunct, source, null, null))
-          result.add(new Transition(this, disjunct, found));
+        for (SpecState found : spec.successors("Conf_Disjunct" + disjunct, source, null, observer))
+          result.add(new Transition(this, disjunct, found, observer == null ? null : observer.branchesTo(result.size())));
       } catch (Failure error) {
         if (failure == null) failure = error;
       }
@@ -133,15 +143,18 @@ final class StateSpace {
   final class Transition {
     final int disjunct;
     final Value[] args;
+    /** Null without a coverage plan. */
+    final List<Integer> branches;
     private final State from;
     private final SpecState to;
     private State target;
     private Boolean isInside;
 
-    private Transition(State from, int disjunct, SpecState to) {
+    private Transition(State from, int disjunct, SpecState to, List<Integer> branches) {
       this.from = from;
       this.disjunct = disjunct;
       this.to = to;
+      this.branches = branches;
       args = ((TupleValue) to.label()).elems;
     }
 
@@ -154,10 +167,6 @@ final class StateSpace {
       if (isInside == null)
         isInside = spec.holds("Conf_Bound", to, null) && spec.holds("Conf_Inside", from.source, to);
       return isInside;
-    }
-
-    List<Integer> branches() {
-      return to.branches();
     }
 
     /** Returns a hash of the action and its arguments. */

@@ -17,12 +17,8 @@ import { createModelValueNames } from "../../../spec/moduleText.ts";
 import { branchesOf } from "../../../spec/branches.ts";
 import type { Definition, Expression } from "../../../spec/expression.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
-import {
-  leafActions,
-  definitionRange,
-  overriddenOperators,
-  branchLabels,
-} from "../../../check/module/analysis/coveragePlan.ts";
+import { leafActions, definitionRange, overriddenOperators } from "../../../spec/coveragePlan.ts";
+import { branchLabels } from "../../../spec/branchLabels.ts";
 import {
   leafBranches,
   countMarks,

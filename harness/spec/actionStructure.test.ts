@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { branchesOf } from "./branches.ts";
+import { branchesOf, splitAction, type Formula } from "./actionStructure.ts";
 import type { Application, Definition, Expression, OperatorRef, SpecModel } from "./expression.ts";
-import { leafBranches, instrumentFragment } from "./actionFragment.ts";
 
 let line = 0;
 const nextRange = () => {
@@ -67,30 +66,29 @@ const branches = (
     theoremInvariants: [],
     visibleByModule: new Map(),
   };
-  const { body, notes } = branchesOf(action, { model, overridden: new Set(replaced) });
-  const leaves = body === null ? [] : leafBranches(body);
-  const text = body === null ? "" : instrumentFragment(body, (slot, leaf) => `${slot}:${leaf ?? "-"}`);
-  return { leaves, text, notes };
+  const { body, notes } = splitAction(action, model, new Set(replaced));
+  return { leaves: branchesOf(body), shape: shapeOf(body), notes };
 };
 
-describe("branchesOf", () => {
+const shapeOf = ({ kind, parts }: Formula): string =>
+  kind === "atom" ? "_" : `${kind}(${parts.map(shapeOf).join(" ")})`;
+
+describe("splitAction", () => {
   test("treats an action without a choice as a single branch", () => {
     expect(branches(define("A", and(variable("x"), primedEquals("y"))))).toEqual({
       leaves: [],
-      text: "",
+      shape: "conjunction(_ _)",
       notes: [],
     });
   });
 
   test("returns the innermost branches of nested disjunctions, each with its location", () => {
     const disjuncts = [primedEquals("a"), primedEquals("b"), primedEquals("c")] as const;
-    const { leaves, text } = branches(
+    const { leaves, shape } = branches(
       define("A", and(or(disjuncts[0], or(disjuncts[1], disjuncts[2])), primedEquals("y"))),
     );
     expect(leaves.map(({ at }) => at)).toEqual(disjuncts.map(({ at }) => at));
-    expect(text).toContain("0:0");
-    expect(text).toContain("0:2");
-    expect(text).not.toContain("1:");
+    expect(shape).toBe("conjunction(choice(_ choice(_ _)) _)");
   });
 
   test("treats a bulleted disjunction of state predicates as a choice, but not an infix disjunction", () => {
@@ -107,22 +105,25 @@ describe("branchesOf", () => {
     const ifOfActions = builtin("$IfThenElse", [condition, primedEquals("a"), primedEquals("b")]);
     const ifOfValues = builtin("$IfThenElse", [condition, variable("a"), variable("b")], 1);
     const cases = builtin("$Case", [pair(primedEquals("a")), pair(primedEquals("b")), pair(variable("c"))]);
-    expect(branches(define("A", ifOfActions)).text).toBe(
-      "(IF p THEN (((a)' = 1) /\\ 0:0) ELSE (((b)' = 1) /\\ 0:1))",
-    );
+    expect(branches(define("A", ifOfActions)).shape).toBe("choice(_ _)");
     expect(branches(define("A", and(ifOfValues, primedEquals("y")))).leaves).toHaveLength(0);
-    expect(branches(define("A", cases)).text).toBe(
-      "(CASE p -> (((a)' = 1) /\\ 0:0) [] p -> (((b)' = 1) /\\ 0:1) [] p -> (c /\\ 0:2))",
-    );
+    expect(branches(define("A", cases)).shape).toBe("choice(_ _ _)");
   });
 
-  test("expands each call of an operator separately, with its arguments", () => {
+  test("skips a list with one item, but locates a branch at the list", () => {
+    const arms = [and(primedEquals("a")), or(primedEquals("b"))];
+    const { leaves, shape } = branches(define("A", and(or(...arms))));
+    expect(shape).toBe("choice(_ _)");
+    expect(leaves.map(({ at }) => at)).toEqual(arms.map(({ at }) => at));
+  });
+
+  test("expands each call of an operator separately", () => {
     const inner = define("Inner", or(primedEquals("a"), primedEquals("b")), {
       parameters: [{ uid: "7", name: "n", arity: 0 }],
     });
     const first = call(inner, variable("x"));
     const second = call(inner, variable("y"));
-    const { leaves, text } = branches(define("A", or(first, second)), [inner]);
+    const { leaves, shape } = branches(define("A", or(first, second)), [inner]);
     expect(leaves.map(({ callSites }) => callSites)).toEqual([
       [first.at],
       [first.at],
@@ -130,9 +131,7 @@ describe("branchesOf", () => {
       [second.at],
     ]);
     expect(leaves[0]?.at).toEqual(leaves[2]?.at);
-    expect(text).toContain("(LET Conf_o1_uInner(Conf_b7) == ");
-    expect(text).toContain(" IN Conf_o1_uInner(x))");
-    expect(text).toContain(" IN Conf_o2_uInner(y))");
+    expect(shape).toBe("choice(choice(_ _) choice(_ _))");
   });
 
   test("does not expand overridden, recursive or standard operators", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { createSourceReader } from "../../../spec/modules.ts";
-import type { Definition, Expression } from "../../../spec/expression.ts";
-import type { SourceRange } from "../../../tlc/messages.ts";
-import { branchLabel, branchLabels } from "./coveragePlan.ts";
+import { createSourceReader } from "./modules.ts";
+import type { Definition, Expression } from "./expression.ts";
+import type { SourceRange } from "../tlc/messages.ts";
+import { branchLabel, branchLabels } from "./branchLabels.ts";
 
 const LINES = [
   "\\* Timers",

@@ -1,0 +1,41 @@
+import type { ActionOccurrence } from "../spec/actionContext.ts";
+import type { Formula } from "../spec/actionStructure.ts";
+import { leafActions, stutteringBranch, type CoveragePlan } from "../spec/coveragePlan.ts";
+import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { encodeList } from "./values.ts";
+
+// BranchObserver.java finds the branches of a step on TLC's stack of formulas. The module only marks where each action
+// begins, and the structure of the actions is sent as data.
+
+/** The conjunct that marks a stuttering step. */
+export const STUTTERING_MARK = "Conf_Action(0, TRUE)";
+
+/** Returns a function that marks the call of a leaf action with the number that the action has in a coverage plan. */
+export const createActionMarker = (spec: Pick<LoadedSpec, "shape">) => {
+  const numbers = new Map(leafActions(spec).map(({ uid }, index) => [uid, index + 1]));
+  return (occurrence: ActionOccurrence): ActionOccurrence => {
+    const number = occurrence.leaf ? numbers.get(occurrence.definition.uid) : undefined;
+    return number === undefined
+      ? occurrence
+      : { ...occurrence, call: `Conf_Action(${number}, ${occurrence.call})` };
+  };
+};
+
+const KINDS: readonly Formula["kind"][] = ["atom", "conjunction", "choice", "exists"];
+
+/**
+ * Encodes the stuttering step and the actions as trees in preorder. Each formula has its kind, its branch number or 0,
+ * and the number of its parts. The list is empty without a plan.
+ */
+export const encodePlan = (plan: CoveragePlan | undefined): string => {
+  if (plan === undefined) return encodeList([]);
+  const branches = plan.actions.flatMap((action) => action.branches);
+  const numbers = new Map(branches.map(({ formula }, index) => [formula, index + 1]));
+  const encode = (formula: Formula): readonly number[] => [
+    KINDS.indexOf(formula.kind),
+    numbers.get(formula) ?? 0,
+    formula.parts.length,
+    ...formula.parts.flatMap(encode),
+  ];
+  return encodeList([0, stutteringBranch(plan), 0, ...plan.actions.flatMap(({ body }) => encode(body))]);
+};

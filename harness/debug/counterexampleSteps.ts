@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { CounterexampleStep, ModelResult } from "../spec/model/modelReport.ts";
-import { toBehaviour, type Behaviour } from "../report/behaviour/behaviour.ts";
+import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts";
 import { loadSpec, type LoadedSpec } from "../spec/loadSpec.ts";
 import { fromItf, canonicalText, stateText } from "../spec/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
@@ -60,7 +60,7 @@ export const computeSpecStates = async (
     session,
     matched,
   }: { readonly spec: LoadedSpec; readonly session: TlcSession; readonly matched: number },
-): Promise<Behaviour | null> => {
+): Promise<DisplayedRun | null> => {
   if (matched < 1 || matched > MAX_EVENTS) return null;
   const runDir = path.join(session.runDir, "states");
   const transitions = await findPathTo(matched, trace, spec, { ...session, runDir });

@@ -1,5 +1,5 @@
 import type { TraceReport } from "../check/checkReport.ts";
-import type { Behaviour } from "./behaviour/behaviour.ts";
+import type { DisplayedRun } from "./behaviour/behaviour.ts";
 import type { ReportSources } from "./behaviour/caseBehaviour.ts";
 import type { Cases } from "./cases/case.ts";
 import type { Report } from "./report.ts";
@@ -11,5 +11,5 @@ export interface ReportInput {
   readonly json: Report;
   readonly sources: ReportSources;
   /** Computes the spec's states along a trace with TLC. Returns null if they cannot be determined. */
-  readonly specStates?: ((trace: TraceReport) => Promise<Behaviour | null>) | undefined;
+  readonly specStates?: ((trace: TraceReport) => Promise<DisplayedRun | null>) | undefined;
 }

@@ -6,7 +6,7 @@ import type { ValidationResult } from "../../check/result/validationResult.ts";
 import type { SimulationResult } from "../../replay/simulation/simulationReport.ts";
 import type { ReplayShardResult } from "../../replay/shardResult.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
-import type { Behaviour } from "../../report/behaviour/behaviour.ts";
+import type { DisplayedRun } from "../../report/behaviour/behaviour.ts";
 import type { FailedReport, Report, RunReport } from "../../report/report.ts";
 import type { Reporter } from "../../report/reporter.ts";
 import type { Shard } from "../../shard.ts";
@@ -71,7 +71,7 @@ export interface CommandResult<Json extends Report = Report> {
    */
   readonly traceOf?: (file: string, spec?: SpecFiles) => Promise<Trace | null>;
   /** Uses TLC to compute the spec's states along a trace. Resolves to null if TLC finds none. */
-  readonly specStates?: (trace: TraceReport) => Promise<Behaviour | null>;
+  readonly specStates?: (trace: TraceReport) => Promise<DisplayedRun | null>;
   /**
    * The shard result for `merge`, if the command can be sharded. It is null after an interrupt, so that a
    * partial result is not mistaken for a complete one.

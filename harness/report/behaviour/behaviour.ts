@@ -11,7 +11,7 @@ import { requiredValue } from "../../check/module/requiredValue.ts";
  * A sequence of events in the form that reports display, whether it was recorded from an implementation or
  * produced by TLC.
  */
-export interface Behaviour {
+export interface DisplayedRun {
   readonly header: TraceHeader;
   readonly events: readonly LocatedEvent[];
   /** The strings in the events that are model values of the spec. */
@@ -29,7 +29,7 @@ export const toBehaviour = (
   steps: readonly CounterexampleStep[],
   spec: string,
   purpose: string,
-): Behaviour => {
+): DisplayedRun => {
   const names = new Set<string>();
   const parseValue = (text: string): ItfValue => {
     // Text that is not a parsable value, such as a lambda, is kept as a string.
@@ -63,7 +63,7 @@ export const formatEvent = (
 
 /** Returns a function that formats the event at an index. */
 export const createEventFormatter = (
-  run: Pick<Behaviour, "events" | "modelValues" | "startsWithInitialState">,
+  run: Pick<DisplayedRun, "events" | "modelValues" | "startsWithInitialState">,
 ) => {
   const modelValueSet = new Set(run.modelValues);
   return (index: number): string => {

@@ -4,7 +4,7 @@ import type { SpecFiles } from "../../check/checkReport.ts";
 import { memoize } from "../../collections.ts";
 import type { CaseSubject } from "../cases/case.ts";
 import type { ModelValues } from "../../spec/value.ts";
-import { toBehaviour, type Behaviour, mapToItf } from "./behaviour.ts";
+import { toBehaviour, type DisplayedRun, mapToItf } from "./behaviour.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 
 /** Gives reporters access to the files and traces that the JSON report only refers to by name. */
@@ -27,7 +27,7 @@ export const createLineReader = (textOf: ReportSources["textOf"]): ((file: strin
 export const loadCaseBehaviour = async (
   subject: CaseSubject,
   sources: ReportSources,
-): Promise<Behaviour | null> => {
+): Promise<DisplayedRun | null> => {
   switch (subject.kind) {
     case "trace": {
       const trace = await sources.traceOf(subject.trace.file, subject.spec);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { convertItf } from "../../../traces/logs/fromItf.ts";
-import { toBehaviour, type Behaviour } from "../behaviour/behaviour.ts";
+import { toBehaviour, type DisplayedRun } from "../behaviour/behaviour.ts";
 import { formatItf } from "./itf.ts";
 import { formatMermaid } from "./mermaid.ts";
 import { formatShiViz } from "./shiViz.ts";
 
 const withLines = (events: readonly TraceEvent[]) =>
   events.map((event, index) => ({ line: index + 2, event }));
-const run: Behaviour = {
+const run: DisplayedRun = {
   header: { format: "tla-trace", version: 1, spec: "Vote", nodes: ["S1", "S 2"], purpose: "a vote" },
   modelValues: ["S1"],
   events: withLines([

@@ -2,7 +2,7 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import { toItf } from "../../spec/value.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import type { ReportInput } from "../reportInput.ts";
-import { applyLoggedState, type KnownState, type Behaviour, mapToItf } from "../behaviour/behaviour.ts";
+import { applyLoggedState, type KnownState, type DisplayedRun, mapToItf } from "../behaviour/behaviour.ts";
 import { formatSingleTrace } from "./singleTrace.ts";
 
 export const write = (input: ReportInput): Promise<string> => formatSingleTrace(input, formatItf, true);
@@ -11,7 +11,7 @@ export const write = (input: ReportInput): Promise<string> => formatSingleTrace(
  * Formats a behaviour in the Informal Trace Format of Apalache and Quint, with the state after each event.
  * Partially logged variables are omitted.
  */
-export const formatItf = ({ header, events, modelValues, loop }: Behaviour): string => {
+export const formatItf = ({ header, events, modelValues, loop }: DisplayedRun): string => {
   const modelValueSet = new Set(modelValues);
   let knownState: KnownState = new Map();
   const states = events.map(({ event }, index) => {

@@ -1,5 +1,5 @@
 import { pluralize, truncateText } from "../../text.ts";
-import { type Behaviour, createEventFormatter, extractMessages } from "../behaviour/behaviour.ts";
+import { type DisplayedRun, createEventFormatter, extractMessages } from "../behaviour/behaviour.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { formatSingleTrace } from "./singleTrace.ts";
@@ -15,7 +15,7 @@ const MAX_CHARACTERS = 50_000;
  * Formats a behaviour as a Mermaid sequence diagram. The diagram ends at the event whose `seq` is
  * `failedSeq`, and a long run is truncated at the start.
  */
-export const formatMermaid = (behaviour: Behaviour, failedSeq: number | null): string => {
+export const formatMermaid = (behaviour: DisplayedRun, failedSeq: number | null): string => {
   const failedIndex = behaviour.events.findIndex(({ event }) => event.seq === failedSeq);
   const end = failedIndex < 0 ? behaviour.events.length : failedIndex + 1;
   const render = createRenderer(behaviour, failedSeq, end);
@@ -29,7 +29,7 @@ export const formatMermaid = (behaviour: Behaviour, failedSeq: number | null): s
 };
 
 /** Returns a function that draws the events from a start index up to `end`. */
-const createRenderer = (behaviour: Behaviour, failedSeq: number | null, end: number) => {
+const createRenderer = (behaviour: DisplayedRun, failedSeq: number | null, end: number) => {
   const { header, events } = behaviour;
   const formatEventAt = createEventFormatter(behaviour);
   const traceEvents = events.map(({ event }) => event);

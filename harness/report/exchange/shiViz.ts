@@ -1,4 +1,4 @@
-import { type Behaviour, createEventFormatter } from "../behaviour/behaviour.ts";
+import { type DisplayedRun, createEventFormatter } from "../behaviour/behaviour.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { formatSingleTrace } from "./singleTrace.ts";
@@ -9,7 +9,7 @@ export const write = (input: ReportInput): Promise<string> => formatSingleTrace(
  * Formats a behaviour for ShiViz's default parser: a line with the event, then a line with the host and its
  * vector clock.
  */
-export const formatShiViz = (behaviour: Behaviour): string => {
+export const formatShiViz = (behaviour: DisplayedRun): string => {
   const { header, events } = behaviour;
   const formatEventAt = createEventFormatter(behaviour);
   const traceEvents = events.map(({ event }) => event);

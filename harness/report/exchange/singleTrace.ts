@@ -1,4 +1,4 @@
-import type { Behaviour } from "../behaviour/behaviour.ts";
+import type { DisplayedRun } from "../behaviour/behaviour.ts";
 import { loadCaseBehaviour } from "../behaviour/caseBehaviour.ts";
 import type { Case } from "../cases/case.ts";
 import type { ReportInput } from "../reportInput.ts";
@@ -6,7 +6,7 @@ import type { ReportInput } from "../reportInput.ts";
 /** Formats one case for a format that holds a single trace: the first failed case, or else the first case. */
 export const formatSingleTrace = async (
   { cases, sources, specStates }: ReportInput,
-  format: (behaviour: Behaviour, failedSeq: number | null) => string,
+  format: (behaviour: DisplayedRun, failedSeq: number | null) => string,
   needsStates = false,
 ): Promise<string> => {
   const sortedCases = cases.cases.toSorted(

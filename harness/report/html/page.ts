@@ -12,7 +12,7 @@ import { overallVerdict, strictVerdicts, type Verdict } from "../../verdict.ts";
 import { loadCaseBehaviour, createLineReader, type ReportSources } from "../behaviour/caseBehaviour.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import type { Case, CaseSubject } from "../cases/case.ts";
-import type { Behaviour } from "../behaviour/behaviour.ts";
+import type { DisplayedRun } from "../behaviour/behaviour.ts";
 import { checkReportsIn, type Report } from "../report.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
@@ -170,7 +170,7 @@ const EVENTS_AFTER_FAILURE = 10_000;
 /** Builds the page data for a case. A case without events may still have details. */
 const buildPageRun = (
   { subject, details, name }: Case,
-  behaviour: Behaviour | null,
+  behaviour: DisplayedRun | null,
   includeAllEvents: boolean,
 ): PageRun => {
   const { header = { spec: name }, events = [], modelValues = [], gap } = behaviour ?? {};
@@ -225,7 +225,7 @@ const createSpecRegistry = (
       return addOnce([files.file, specChecks.find(({ spec }) => spec.cfg === files.cfg) ?? specChecks[0]]);
     },
     /** Counts the pairs of consecutive actions on each node of a trace. */
-    addTraceFlow: (spec: number, behaviour: Behaviour): void =>
+    addTraceFlow: (spec: number, behaviour: DisplayedRun): void =>
       countActionPairs(specs[spec]?.flow, behaviour),
     all: (): readonly PageSpec[] =>
       specs.map(({ file, flow, ...spec }) => ({
@@ -243,7 +243,7 @@ const findSpecFiles = (subject: CaseSubject): SpecFiles | undefined =>
 /** The counts of consecutive actions on a node, keyed by the pair, such as `Send Receive`. */
 type Flow = Map<string, PageSpec["flow"][number]>;
 
-const countActionPairs = (flow: Flow = new Map(), { header, events }: Behaviour): void => {
+const countActionPairs = (flow: Flow = new Map(), { header, events }: DisplayedRun): void => {
   const traceEvents = events.map(({ event }) => event);
   const { nodeIndexes } = assignNodes(traceEvents, header.nodes);
   const lastActions = new Map<number, string>();

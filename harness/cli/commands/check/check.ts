@@ -15,7 +15,7 @@ import {
   type Prefetcher,
 } from "../../../check/validate/prefetch.ts";
 import { tryOrNull, fileSize, sha256OfFile } from "../../../files.ts";
-import type { Behaviour } from "../../../report/behaviour/behaviour.ts";
+import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
 import { selectShardItems, formatShard, SINGLE_SHARD, type Shard } from "../../../shard.ts";
@@ -23,7 +23,6 @@ import { specDigests } from "../../../spec/modelCache.ts";
 import { sha256 } from "../../../tlc/cache/store.ts";
 import { commandLine, pluralize } from "../../../text.ts";
 import { exitCode, strictVerdicts } from "../../../verdict.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
 import { defineCommand, failOn, usageError, orFail } from "../../session/command.ts";
 import type { Project } from "../../config/project.ts";
 import { prepareBlob } from "../../session/blob.ts";
@@ -36,7 +35,7 @@ import {
   type CommonOptions,
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
-import { addEvidence, markNegativeRuns } from "./evidence.ts";
+import { addEvidence, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actionContext.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {
@@ -108,7 +107,8 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
         runSession,
       ));
   const marked = await markNegativeRuns(runResults, project, runs);
-  const validation = options.isExplaining === true ? marked : await addEvidence(marked, runs, spec, session);
+  const explained = options.isExplaining === true ? marked : await addEvidence(marked, runs, spec, session);
+  const validation = withProjectWarnings(explained, project, input.warnings);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
@@ -116,9 +116,9 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const truncationWarnings = input.hasLogs
     ? await (await importLogFiles()).truncatedLineWarnings(buildCheckReport(validation))
     : [];
-  const warnings = [...input.warnings, ...validation.report.warnings, ...truncationWarnings];
+  const warnings = [...validation.report.warnings, ...truncationWarnings];
   const validated: ValidationResult = {
-    spec: { ...validation.spec, acknowledge: project.acknowledge },
+    spec: validation.spec,
     traces: validation.traces,
     report: {
       ...validation.report,
@@ -130,7 +130,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const report = buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 });
   const traceOf = async (file: string): Promise<Trace | null> =>
     reordered.get(file) ?? rereadRun(file, runs, { spec });
-  const specStates = async ({ file, matched }: TraceReport): Promise<Behaviour | null> => {
+  const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
     const trace = await traceOf(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");
     return trace && computeSpecStates(trace, { spec, session, matched });
@@ -202,11 +202,8 @@ const checkLive: CheckCommand = async (paths, options, context) => {
   const marked = await markNegativeRuns(liveResult, project, [
     { directory: liveResult.traces[0]?.file, files },
   ]);
-  const report = buildCheckReport(withLoggedEvidence(marked, spec));
-  return toCheckResult(
-    { ...report, warnings: applyAcknowledgements([...warnings, ...report.warnings], project.acknowledge) },
-    options,
-  );
+  const validation = withProjectWarnings(withLoggedEvidence(marked, spec), project, warnings);
+  return toCheckResult(buildCheckReport(validation), options);
 };
 
 /** Live checking sees the lines piecemeal, so a check of the whole logs decides its failures and doubts. */

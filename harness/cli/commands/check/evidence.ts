@@ -1,11 +1,12 @@
+import type { Problem } from "../../../../traces/problem.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
 
-// Applies `mustReject` and `mustReach` for `check` and `run`. The code is imported lazily, because a fully cached
-// check without these keys does not need it.
+// Applies `mustReject`, `mustReach` and `acknowledge` for `check` and `run`. The code is imported lazily, because
+// a fully cached check without these keys does not need it.
 
 type Runs = readonly (string | MergedRun)[];
 
@@ -33,3 +34,14 @@ export const addEvidence = async (
       session.cache?.verdicts(restricted, { coverage: false, reasons: "conforms" }),
   });
 };
+
+/** Adds the warnings about the input, and the acknowledgements that the report applies to all its warnings. */
+export const withProjectWarnings = (
+  result: ValidationResult,
+  { acknowledge }: Pick<Project, "acknowledge">,
+  inputWarnings: readonly Problem[],
+): ValidationResult => ({
+  ...result,
+  spec: { ...result.spec, acknowledge },
+  report: { ...result.report, warnings: [...inputWarnings, ...result.report.warnings] },
+});

@@ -22,12 +22,11 @@ import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { overallVerdict } from "../../../verdict.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
-import { addEvidence, markNegativeRuns } from "../check/evidence.ts";
+import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { defaultRecordRequest, groupIntoRuns, mergesLogs, recordRuns, type Runs } from "./recordRuns.ts";
@@ -86,12 +85,17 @@ export const validateProject = async (
     spec,
     inSubdirectory(session, "reasons"),
   );
-  const validation = await addEvidence(await markNegativeRuns(explained, project, runs), runs, spec, session);
+  const withEvidence = await addEvidence(
+    await markNegativeRuns(explained, project, runs),
+    runs,
+    spec,
+    session,
+  );
+  const validation = withProjectWarnings(withEvidence, project, groupingWarnings);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
-  const warnings = applyAcknowledgements([...groupingWarnings, ...report.warnings], project.acknowledge);
   const readInOrder = async (run: string): Promise<string | Trace> =>
     quickResult.reordered.get(run) ??
     (runs.includes(run) ? run : await rereadRun(run, runs, { spec, maxBytes: Infinity })) ??
@@ -106,7 +110,7 @@ export const validateProject = async (
   const explain = commandForProject("explain", project);
   return {
     witnesses: sample?.tally,
-    check: traces.length === 0 ? null : { ...report, traces, verdict, explain, warnings },
+    check: traces.length === 0 ? null : { ...report, traces, verdict, explain },
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
     mistakes: await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes")),

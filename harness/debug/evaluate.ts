@@ -58,7 +58,6 @@ const createExpressionModule = (
     ],
     init: "FALSE",
     properties: [],
-    branchVariables: [],
     isPure: false,
     countsLevels: false,
   };

@@ -14,8 +14,6 @@ export interface EvaluatorModule extends Pick<
   /** The initial predicate. It may refer to `Conf_tid`, a number that a request chooses. */
   readonly init: string;
   readonly properties: readonly CheckedProperty[];
-  /** Unused. */
-  readonly branchVariables?: readonly [];
   /** For each `Conf_Disjunct<i>` that the module defines, the number of its action. */
   readonly actions?: readonly number[];
   /** If set, the steps of these disjuncts report the branches that they take. */

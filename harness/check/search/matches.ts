@@ -90,10 +90,7 @@ const requestMatches = async (
   const events = toRunEvents(segment, false);
   const runs = [{ segment, events, mode: "exhaustive", isEveryOrder: false } as const];
   const answer = await withTraceEvaluator([segment], spec, session, ({ evaluator, tables, events }) => {
-    const input = serializeSearchInput(
-      { runs, tables, firstPassBudget: 0, wantsBranches: false, wantsStates: false },
-      spec,
-    );
+    const input = serializeSearchInput({ runs, tables, firstPassBudget: 0, wantsStates: false }, spec);
     return evaluator.request<EncodedMatches>(
       request.method,
       `${events} ${input} ${request.position} ${MAX_STATES}`,

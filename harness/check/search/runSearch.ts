@@ -1,6 +1,5 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Stop } from "../../evaluator/answer.ts";
-import { encodePlan } from "../../evaluator/branches.ts";
 import type { CoveragePlan } from "../../spec/coveragePlan.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -76,12 +75,12 @@ export const runSearch = (
     };
   });
   return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
-    const wantsBranches = session.coverage !== undefined;
+    const { coverage } = session;
     const wantsStates = session.wantsWitness === true;
-    const input = serializeSearchInput({ runs, tables, firstPassBudget, wantsBranches, wantsStates }, spec);
+    const input = serializeSearchInput({ runs, tables, firstPassBudget, coverage, wantsStates }, spec);
     const reader = new OutputReader(runs, session.progress, stallTimeoutMs, () => evaluator.cancel());
     const answer = await evaluator
-      .request("search", `${events} ${encodePlan(session.coverage)} ${input}`, {
+      .request("search", `${events} ${input}`, {
         onPart: (part) => reader.addOutput(part as SearchOutput),
         onProgress: (progress) => reader.addProgress(progress as SearchProgress),
       })

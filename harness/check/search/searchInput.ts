@@ -1,5 +1,7 @@
 import { createNumbering } from "../../collections.ts";
+import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeList } from "../../evaluator/values.ts";
+import type { CoveragePlan } from "../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
 import { isInitialStep, type ExpandedStep } from "../input/composition.ts";
@@ -22,7 +24,7 @@ import type { SearchedRun } from "./searchOutput.ts";
 export interface SearchRequest {
   readonly runs: readonly SearchedRun[];
   readonly tables: BatchTables;
-  readonly wantsBranches: boolean;
+  readonly coverage?: CoveragePlan | undefined;
   readonly firstPassBudget: number;
   readonly wantsStates: boolean;
 }
@@ -46,7 +48,7 @@ export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): 
   const serializeAccess = createAccessSerializer(variables, (access) => modes.number(access) - 1);
   const footprintTexts = footprints.items.map((footprint) => encodeList(footprint.map(serializeAccess)));
   return [
-    Number(request.wantsBranches),
+    encodePlan(request.coverage),
     Number(request.wantsStates),
     request.firstPassBudget,
     LOOK_BACK,

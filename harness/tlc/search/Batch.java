@@ -88,7 +88,11 @@ final class Batch {
 
   /** Reads the settings that precede the runs, and returns the footprints to which their events refer. */
   Footprint[] readSettings() {
-    model.spec.define("Conf_HasCoverage", in.flag() ? BoolValue.ValTrue : BoolValue.ValFalse);
+    int[] plan = in.numbers();
+    if (plan.length > 0) {
+      coverage = new BranchObserver(model.spec, plan);
+      model.spec.define("Conf_HasCoverage", BoolValue.ValTrue);
+    }
     wantsStates = in.flag();
     firstPassBudget = in.number();
     lookBack = in.number();
@@ -102,8 +106,6 @@ final class Batch {
 
   /** Returns whether all runs were searched to their end. */
   boolean search() throws InterruptedException {
-    int[] plan = in.numbers();
-    if (plan.length > 0) coverage = new BranchObserver(model.spec, plan);
     Footprint[] footprints = readSettings();
     watchdog.start();
     try {

@@ -8,6 +8,7 @@ import { findToolchain } from "../../tlc/toolchain.ts";
 import { check, type CheckOptions } from "./check/check.ts";
 import { writeReports } from "../program/reporters.ts";
 import { merge } from "./merge.ts";
+import { replay } from "./replay/replay.ts";
 import type { CommandResult } from "../session/options.ts";
 
 const toolchain = await findToolchain({ env: process.env });
@@ -126,4 +127,33 @@ describe.skipIf(!toolchain.ok)("sharding with --merge", { tags: "nightly" }, () 
     expect(normalizeResult(merged)).toEqual(normalizeResult(await check([mail], options, context)));
     expect(merged.exitCode).toBe(0);
   });
+});
+
+it.skipIf(!toolchain.ok)("keeps the acknowledgements of a replay's warnings", async () => {
+  const files = {
+    "Dial.tla":
+      "---- MODULE Dial ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nSet(to) == to = n + 1 /\\ n' = to\nNext == \\E to \\in 1..5 : Set(to)\n====",
+    "Dial.cfg": "INIT Init\nNEXT Next",
+    "driver.mjs": `let n;
+      const perform = ({ args }) => (args.to === n + 1 ? ((n += 1), true) : "too far");
+      export default { kind: "stateful", start: () => void (n = 0), perform, project: () => ({ n }) };`,
+    "dial.json": JSON.stringify({
+      spec: "Dial.tla",
+      cfg: "Dial.cfg",
+      acknowledge: [{ code: "VAC020", reason: "A sample will do." }],
+    }),
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text);
+  const options = {
+    config: path.join(root, "dial.json"),
+    driver: path.join(root, "driver.mjs"),
+    negative: 0.5,
+    outDir: path.join(root, "replay"),
+  };
+  for (const index of [1, 2])
+    await writeReports(await replay({ ...options, shard: { index, of: 2 } }, context), { reporter: [] });
+  const { json } = await merge([path.join(options.outDir, "shards")], {});
+  expect(json.warnings).toContainEqual(
+    expect.objectContaining({ code: "VAC020", acknowledged: "A sample will do." }),
+  );
 });

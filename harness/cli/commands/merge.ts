@@ -10,6 +10,7 @@ import type { ProjectReport, RunReport } from "../../report/report.ts";
 import { formatShard } from "../../shard.ts";
 import { buildModelReport } from "../../spec/model/checkModels.ts";
 import { pluralize, quoteCommand } from "../../text.ts";
+import { applyAcknowledgements } from "../../warnings.ts";
 import { openBlob, type ShardBlob } from "../session/blob.ts";
 import { toCheckResult } from "./check/check.ts";
 import { toGroupResult } from "./check/checkGroup.ts";
@@ -129,7 +130,7 @@ const combineFindings = (findings: readonly ShardFindings[], verbose: boolean): 
       if (combinedResult === null) throw commandError(NONDETERMINISM_PROBLEM);
       const report = buildReplayReport(combinedResult);
       const commandWarnings = distinctProblems(shards.flatMap((shard) => shard.remarks.warnings));
-      const warnings = [...report.warnings, ...commandWarnings];
+      const warnings = [...applyAcknowledgements(report.warnings, first.acknowledge), ...commandWarnings];
       return toReplayResult({ ...report, ...first.remarks, warnings }, first.remarks.errors ?? []);
     }
   }

@@ -12,6 +12,7 @@ import type { Reporter } from "../../report/reporter.ts";
 import type { Shard } from "../../shard.ts";
 import { problemLines, errorToString, type Flags } from "../../text.ts";
 import { exitCode } from "../../verdict.ts";
+import type { Acknowledgement } from "../../warnings.ts";
 
 /**
  * The options that commands share, as they come from the command line. Numbers are still unparsed strings.
@@ -105,6 +106,8 @@ export type ShardFindings =
       /** The replay result of this shard. */
       readonly part: ReplayShardResult;
       readonly remarks: Pick<ReplayReport, "warnings" | "errors" | "further" | "spec">;
+      /** Applies to the warnings that `merge` computes from all shards. Absent in the blobs of earlier versions. */
+      readonly acknowledge?: readonly Acknowledgement[] | undefined;
     }
   | { readonly kind: "simulation"; readonly part: SimulationResult }
   /** `units` lists the work units of all shards, in order. */

@@ -217,7 +217,12 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
     shardResult: {
       ...blobRequest,
       input,
-      found: { kind: "replay", part: shardResult, remarks: extraFields },
+      found: {
+        kind: "replay",
+        part: shardResult,
+        remarks: extraFields,
+        acknowledge: job.project.acknowledge,
+      },
     },
   };
 };

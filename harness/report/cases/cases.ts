@@ -36,20 +36,13 @@ export const toCases = (report: Report): Cases => {
 
 const extractCases = (report: Report): readonly Case[] => {
   if (!hasResults(report)) return [];
-  switch (report.command) {
-    case "run":
-      return report.targets.flatMap(toProjectCases);
-    case "model":
-      return report.models.map((model) => toModelCase("models", model));
-    case "replay":
-      return toReplayCases("replay", report);
-    case "check":
-      return "checks" in report
-        ? report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check))
-        : toTraceCases("traces", report);
-    default:
-      return [];
-  }
+  if (report.command === "run") return report.targets.flatMap(toProjectCases);
+  if (report.command === "model") return report.models.map((model) => toModelCase("models", model));
+  if (report.command === "replay") return toReplayCases("replay", report);
+  if (report.command !== "check") return [];
+  return "checks" in report
+    ? report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check))
+    : toTraceCases("traces", report);
 };
 
 /** Makes names unique within each suite, because several kinds of failure may occur at the same step. */

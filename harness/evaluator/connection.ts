@@ -1,4 +1,4 @@
-import { appendFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { EvaluationError } from "../spec/evaluationError.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
@@ -31,6 +31,9 @@ export interface Load extends GeneratedFiles {
 /** The file from which the command in command.txt reads the requests again. */
 const REQUEST_LOG = "Conf_Requests.txt";
 
+/** TLC never frees a string that it has read, so a run is replaced after this many characters of requests. */
+const MAX_SENT_CHARACTERS = 32 * 2 ** 20;
+
 /** One TLC run that answers requests on its standard input. */
 export class Connection {
   /** Resolves when TLC has loaded the module. It stays pending if TLC ends instead. */
@@ -52,6 +55,8 @@ export class Connection {
   #lastId = 0;
   #isOpen = true;
   #isRejected = false;
+  #sentCharacters = 0;
+  #wasOutOfMemory = false;
 
   constructor({ settings, ...run }: Load, spec: LoadedSpec, session: TlcSession) {
     const runDir = path.dirname(run.module);
@@ -59,6 +64,7 @@ export class Connection {
     this.#files = run;
     this.#logFile = path.join(runDir, REQUEST_LOG);
     this.ready = new Promise((resolve) => (this.#onReady = resolve));
+    writeFileSync(this.#logFile, "");
     this.#send("0 attach", false);
     this.#send(`0 load ${settings}`, true);
     const dialogue = {
@@ -81,8 +87,9 @@ export class Connection {
     this.ended.then(finishAll, finishAll);
   }
 
-  get isOpen(): boolean {
-    return this.#isOpen;
+  /** Whether the run can be used again. */
+  get isReusable(): boolean {
+    return this.#isOpen && !this.#wasOutOfMemory && this.#sentCharacters < MAX_SENT_CHARACTERS;
   }
 
   /** Resolves after the last reply, or with the reason why TLC has ended before it. */
@@ -116,6 +123,7 @@ export class Connection {
     // A NUL can only occur in a string, and a line break only outside strings.
     const line = `${text.replaceAll("\n", " ").replaceAll("\0", "\\0")}\n`;
     if (isLogged) appendFileSync(this.#logFile, line);
+    this.#sentCharacters += line.length;
     this.#write(line);
   }
 
@@ -123,6 +131,7 @@ export class Connection {
   #receive(line: string): boolean {
     const [id = "", kind = ""] = line.split(" ", 2);
     const reply = { kind: kind as Reply["kind"], json: line.slice(id.length + kind.length + 2) };
+    this.#wasOutOfMemory ||= reply.kind === "part" && line.includes("OutOfMemoryError");
     if (reply.kind === "ready") this.#checkLoad();
     const request = this.#pending.get(Number(id));
     if (request === undefined || this.#isRejected) return false;

@@ -29,7 +29,7 @@ export class EvaluatorPool {
       (idle) => idle.modules === spec.modules && idle.identity === identity,
     );
     const [idle] = this.#idle.splice(Math.max(0, index), 1);
-    if (idle !== undefined && index >= 0 && idle.loaded.connection?.isOpen !== false)
+    if (idle !== undefined && index >= 0 && idle.loaded.connection?.isReusable !== false)
       return { entry: idle, isNew: false };
     // This frees a resident JVM for the new module.
     await idle?.loaded.close();

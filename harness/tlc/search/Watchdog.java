@@ -32,6 +32,8 @@ final class Watchdog extends Thread {
 
   @Override
   public void run() {
+    // The measurement may date from an earlier request, whose data is now garbage.
+    if (isHeapFull()) System.gc();
     try {
       while (true) {
         Thread.sleep(INTERVAL_MILLISECONDS);

@@ -3,6 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createRecordCounter } from "../../../../traces/logs/recordCounts.ts";
 import type { Problem } from "../../../../traces/problem.ts";
+import { withEvaluatorPool, type EvaluatorSession } from "../../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
@@ -19,56 +20,69 @@ const POLL_INTERVAL_MS = 500;
  * Validates a run while its logs grow, until an event does not match or the signal is aborted. `findLogs`
  * lists the log files, and may return new ones on each call.
  */
-export const validateLive = (
+export const validateLive = async (
   findLogs: () => Promise<readonly string[]>,
   spec: LoadedSpec,
   { signal, ...session }: TlcSession,
-): Promise<ValidationResult & { readonly canReread: boolean }> =>
+): Promise<LiveResult> => {
   // The remaining events are validated even after Ctrl-C.
-  withoutInterrupts(async () => {
-    const events = createLiveEvents(findLogs, spec);
-    const run = createLiveRun(spec, session, events.lossReason);
-    /**
-     * The milliseconds spent idle between polls, during which new lines could have been read and validated.
-     */
-    let idleMs = 0;
-    const pause = async (stop?: AbortSignal): Promise<void> => {
-      const startTime = performance.now();
-      await delay(POLL_INTERVAL_MS, undefined, stop && { signal: stop }).catch(() => undefined);
-      // Do not count any extra delay: a machine too busy to run this process also delays the processes that
-      // write the logs.
-      idleMs += Math.min(POLL_INTERVAL_MS, performance.now() - startTime);
-    };
-    const validateNewEvents = async (stoppedAt?: number): Promise<"matches" | "blocked" | "ended"> => {
-      const validation = run.validate(events.take(), { idleMs, stoppedAt });
-      for (;;) {
-        const winner = await Promise.race([validation, delay(POLL_INTERVAL_MS, "poll" as const)]);
-        if (winner !== "poll") return events.problems.length > 0 ? "ended" : winner;
-        // Keep polling, because logs may be rotated while TLC is running.
-        await events.poll();
-      }
-    };
-    let status: Awaited<ReturnType<typeof validateNewEvents>> = "matches";
-    while (status !== "ended" && signal?.aborted !== true) {
+  const result = await withoutInterrupts(() =>
+    withEvaluatorPool(session, (pooled) => followLogs(findLogs, spec, pooled, signal)),
+  );
+  await rm(path.join(session.runDir, "live"), { recursive: true, force: true });
+  return result;
+};
+
+type LiveResult = ValidationResult & { readonly canReread: boolean };
+
+const followLogs = async (
+  findLogs: () => Promise<readonly string[]>,
+  spec: LoadedSpec,
+  session: EvaluatorSession,
+  signal: AbortSignal | undefined,
+): Promise<LiveResult> => {
+  const events = createLiveEvents(findLogs, spec);
+  const run = createLiveRun(spec, session, events.lossReason);
+  /**
+   * The milliseconds spent idle between polls, during which new lines could have been read and validated.
+   */
+  let idleMs = 0;
+  const pause = async (stop?: AbortSignal): Promise<void> => {
+    const startTime = performance.now();
+    await delay(POLL_INTERVAL_MS, undefined, stop && { signal: stop }).catch(() => undefined);
+    // Do not count any extra delay: a machine too busy to run this process also delays the processes that
+    // write the logs.
+    idleMs += Math.min(POLL_INTERVAL_MS, performance.now() - startTime);
+  };
+  const validateNewEvents = async (stoppedAt?: number): Promise<"matches" | "blocked" | "ended"> => {
+    const validation = run.validate(events.take(), { idleMs, stoppedAt });
+    for (;;) {
+      const winner = await Promise.race([validation, delay(POLL_INTERVAL_MS, "poll" as const)]);
+      if (winner !== "poll") return events.problems.length > 0 ? "ended" : winner;
+      // Keep polling, because logs may be rotated while TLC is running.
       await events.poll();
-      status = await validateNewEvents();
-      if (status !== "ended") await pause(signal);
     }
-    if (status !== "ended") {
-      while (await events.poll());
+  };
+  let status: Awaited<ReturnType<typeof validateNewEvents>> = "matches";
+  while (status !== "ended" && signal?.aborted !== true) {
+    await events.poll();
+    status = await validateNewEvents();
+    if (status !== "ended") await pause(signal);
+  }
+  if (status !== "ended") {
+    while (await events.poll());
+    await events.poll();
+    const stoppedAt = idleMs;
+    // An event that a blocked event depends on may still be written.
+    while ((await validateNewEvents(stoppedAt)) === "blocked") {
+      await pause();
       await events.poll();
-      const stoppedAt = idleMs;
-      // An event that a blocked event depends on may still be written.
-      while ((await validateNewEvents(stoppedAt)) === "blocked") {
-        await pause();
-        await events.poll();
-      }
     }
-    const canReread = await events.canReread();
-    await events.close();
-    await rm(path.join(session.runDir, "live"), { recursive: true, force: true });
-    return { ...run.result(events.problems, events.records()), canReread };
-  });
+  }
+  const canReread = await events.canReread();
+  await events.close();
+  return { ...run.result(events.problems, events.records()), canReread };
+};
 
 /** Creates a reader for the events in growing logs. */
 const createLiveEvents = (findLogs: () => Promise<readonly string[]>, spec: LoadedSpec) => {

@@ -71,9 +71,14 @@ export const containsChange = (logged: LoggedValue): boolean => hasKey(logged, C
 export const CHANGE_KEYS: ReadonlySet<string> = new Set(["#added", "#removed", "#appended", "#changed"]);
 const PARTIAL_KEYS: ReadonlySet<string> = new Set(["#at", "#size", "#noneOf", ...CHANGE_KEYS]);
 
-const hasKey = (logged: LoggedValue, keys: ReadonlySet<string>): boolean =>
-  typeof logged === "object" &&
-  Object.entries(logged).some(([key, part]: [string, LoggedValue]) => keys.has(key) || hasKey(part, keys));
+/** This runs several times for every logged value, and `Object.entries` would take most of the time. */
+const hasKey = (logged: LoggedValue, keys: ReadonlySet<string>): boolean => {
+  if (typeof logged !== "object") return false;
+  if (Array.isArray(logged)) return (logged as readonly ItfValue[]).some((item) => hasKey(item, keys));
+  return Object.keys(logged).some(
+    (key) => keys.has(key) || hasKey((logged as ItfRecord)[key] ?? false, keys),
+  );
+};
 
 /** The fields of an event that describe its step. */
 export interface StepFields {

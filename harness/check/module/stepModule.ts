@@ -104,19 +104,13 @@ const stepDefinitions = (
  * Defines `Conf_Patterns`. It is evaluated after the action, because a variable must have a value before it
  * can be matched against a pattern or tested by a predicate.
  */
-const patternsDefinition = (
-  spec: LoadedSpec,
-  { variables, changed, predicates }: Vocabulary,
-): readonly string[] =>
+const patternsDefinition = (spec: LoadedSpec, { variables, predicates }: Vocabulary): readonly string[] =>
   conjunctionLines("Conf_Patterns(Conf_e)", [
     "TRUE",
     ...variables.map((name, index) => {
       const value = loggedNameText(name, `${loggedEntryText(index)}[3]`, spec);
-      const matchCall = changed.includes(name)
-        ? `Conf_MatchesChange((${value})', ${value}, `
-        : `Conf_Is((${value})', `;
       const pattern = `Conf_P${index + 1}[${loggedEntryText(index)}[2][Conf_q]]`;
-      return `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : ${matchCall}${pattern}))`;
+      return `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : Conf_MatchesChange((${value})', ${value}, ${pattern}))`;
     }),
     ...(predicates.length === 0 ? [] : [PREDICATES_HOLD]),
   ]);

@@ -1,4 +1,3 @@
-import { containsChange } from "../../../traces/format/itf.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../input/composition.ts";
@@ -14,8 +13,6 @@ export interface Vocabulary {
   readonly variables: readonly string[];
   /** The entries of `variables` that are not definitions. */
   readonly stateVariables: readonly string[];
-  /** The entries of `variables` that some event logs as a change. */
-  readonly changed: readonly string[];
   /** The names of the predicates that occur in `where`, numbered from 1. */
   readonly predicates: readonly string[];
   /** The constants set in the trace header. */
@@ -29,17 +26,13 @@ export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): 
   const actions = new Set<string>();
   const args = new Set<string>();
   const names = new Set<string>();
-  const changed = new Set<string>();
   const predicates = new Set<string>();
   for (const { event: stepEvent, silentRules = [] } of traces.flatMap(({ events }) => events))
     for (const event of [stepEvent, ...silentRules.map(eventOfRule)]) {
       if (event.action !== undefined) actions.add(event.action);
       for (const name in event.args) args.add(`${event.action ?? ""} ${name}`);
       for (const name in event.where) predicates.add(name);
-      for (const [name, logged] of Object.entries(event.state ?? {})) {
-        names.add(name);
-        if (!changed.has(name) && containsChange(logged)) changed.add(name);
-      }
+      for (const name in event.state) names.add(name);
     }
   return {
     ...orderVariables(names, spec),
@@ -47,7 +40,6 @@ export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): 
     parameters: [...actions].map((action) =>
       parametersOf(action, spec).filter((name) => args.has(`${action} ${name}`)),
     ),
-    changed: [...changed],
     predicates: [...predicates],
     constants: new Set(Object.keys(traces[0]?.header.constants ?? {})),
     hasStart: traces.some(({ events }) => startParts(events, spec).length > 0),
@@ -64,7 +56,7 @@ export const completeVocabulary = (
   base?: Vocabulary,
 ): Vocabulary => {
   const logged = loggedVocabulary(traces, spec);
-  const union = (key: "actions" | "variables" | "changed" | "predicates"): readonly string[] =>
+  const union = (key: "actions" | "variables" | "predicates"): readonly string[] =>
     [...new Set([...logged[key], ...(base?.[key] ?? [])])].toSorted();
   const leaves = leafOccurrences(spec).map(({ name }) => name);
   const actions = [...new Set([...leaves, "Init", STATE_CHECK, ...union("actions")])];
@@ -72,7 +64,6 @@ export const completeVocabulary = (
     ...orderVariables(new Set(union("variables")), spec),
     actions,
     parameters: actions.map((action) => parametersOf(action, spec)),
-    changed: union("changed"),
     predicates: union("predicates"),
     constants: logged.constants,
     hasStart: logged.hasStart || base?.hasStart === true,

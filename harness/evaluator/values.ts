@@ -1,6 +1,17 @@
 import { memoizeByIdentity } from "../collections.ts";
-import { createModelValueNames, type ModelValueNames } from "../spec/moduleText.ts";
-import { bool, fn, int, model, printValue, quote, seq, set, string } from "../spec/value.ts";
+import { createModelValueNames, decodeStrings, type ModelValueNames } from "../spec/moduleText.ts";
+import {
+  bool,
+  collectModelValueNames,
+  fn,
+  int,
+  model,
+  printValue,
+  quote,
+  seq,
+  set,
+  string,
+} from "../spec/value.ts";
 import type { TlaValue, ValueStyle } from "../spec/value.ts";
 
 // A request consists of numbers, words, length-prefixed lists and values, which Input.java reads. An answer is JSON,
@@ -11,7 +22,7 @@ export const encodeList = (items: readonly (number | string)[]): string =>
 
 /**
  * Prints logged values for a request. Their strings are encoded as in a module, because they must equal the strings in
- * the constants of a trace. `decodeStrings` reverses that.
+ * the constants of a trace. `createLoggedValueReader` reverses that.
  */
 export const LOGGED_VALUES: Pick<ModelValueNames, "style"> = {
   style: { ...createModelValueNames().style, modelValue: (name) => `@${quote(name)}`, literal: quote },
@@ -37,14 +48,19 @@ export type EncodedValue =
   | readonly ["seq" | "set", readonly number[]]
   | readonly ["function", keys: readonly number[], images: readonly number[]];
 
+export type ValueReader = (index: number) => TlaValue;
+
 /** Returns a function that decodes the entries of a table on demand. */
-export const createValueReader = (table: readonly EncodedValue[]): ((index: number) => TlaValue) => {
+export const createValueReader = (
+  table: readonly EncodedValue[],
+  readString: (text: string) => TlaValue = string,
+): ValueReader => {
   const decoded = new Array<TlaValue | undefined>(table.length);
   const valueAt = (index: number): TlaValue => (decoded[index] ??= decode(itemAt(table, index)));
   const decode = (entry: EncodedValue): TlaValue => {
     if (typeof entry === "number") return int(entry);
     if (typeof entry === "boolean") return bool(entry);
-    if (typeof entry === "string") return string(entry);
+    if (typeof entry === "string") return readString(entry);
     if (entry[0] === "model") return model(entry[1]);
     if (entry[0] === "function")
       return fn(entry[1].map((key, index) => [valueAt(key), valueAt(itemAt(entry[2], index))]));
@@ -52,6 +68,17 @@ export const createValueReader = (table: readonly EncodedValue[]): ((index: numb
   };
   return valueAt;
 };
+
+/** Returns a reader for an answer about traces, which restores the logged strings. */
+export const createLoggedValueReader = (table: readonly EncodedValue[]): ValueReader =>
+  createValueReader(table, (text) => decodeStrings(string(text)));
+
+/**
+ * In an answer about traces, a set that is too large to list is a model value whose name is TLC's text for it, such as
+ * `1..1000000` or `SUBSET 1..20`. It can be shown, but a request that contains it fails.
+ */
+export const containsUnlistedSet = (value: TlaValue): boolean =>
+  collectModelValueNames(value).some((name) => /[ .]/u.test(name));
 
 /** Returns the item that an index in an answer refers to. */
 export const itemAt = <Item>(items: readonly Item[], index: number): Item => {

@@ -1,5 +1,6 @@
 package conformance;
 
+import conformance.internals.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import tlc2.module.TLC;
@@ -71,7 +72,7 @@ final class Input {
     if (skip("{")) return new SetEnumValue(values("}"), false);
     if (skip("[")) return record();
     if (skip("\"")) return new StringValue(string());
-    if (skip("@\"")) return ModelValue.make(string());
+    if (skip("@\"")) return modelValue(string());
     String word = word();
     if (Character.isDigit(word.charAt(0))) return IntValue.gen(Integer.parseInt(word));
     if (word.equals("TRUE")) return BoolValue.ValTrue;
@@ -79,7 +80,6 @@ final class Input {
     if (word.equals("Conf_Empty")) return EMPTY;
     Value[] operands = skip("(") ? values(")") : null;
     if (word.equals("Conf_Below")) return IntValue.gen(-1 - ((IntValue) operands[0]).val);
-    if (word.equals("Conf_Text")) return TLC.ToString(operands[0]);
     if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
     if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
     throw new IllegalStateException("the request has the unknown name " + word);
@@ -89,6 +89,12 @@ final class Input {
     List<Value> values = new ArrayList<>();
     for (; !skip(end); skip(",")) values.add(value());
     return values.toArray(new Value[0]);
+  }
+
+  /** In an answer, a set that is too large to list looks like a model value. It must not come back as one. */
+  private static Value modelValue(String name) {
+    if (name.indexOf(' ') < 0 && name.indexOf('.') < 0) return ModelValue.make(name);
+    throw Failure.of(new IllegalStateException("The state contains a set that is too large to list: " + name));
   }
 
   private Value record() {

@@ -1,5 +1,6 @@
 package conformance;
 
+import conformance.internals.Failure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -7,10 +8,15 @@ import java.util.List;
 import java.util.Map;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.FcnLambdaValue;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.SetOfFcnsOrRcdsValue;
+import tlc2.value.impl.SetOfTuplesValue;
 import tlc2.value.impl.StringValue;
+import tlc2.value.impl.SubsetValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
@@ -19,9 +25,20 @@ import tlc2.value.impl.Value;
  * once, and referred to by its index.
  */
 final class ValueTable {
+  /** The largest interval that is listed, and the largest set such as SUBSET S or [S -> T]. */
+  private static final int MAX_INTERVAL = 100_000, MAX_CONSTRUCTED = 5_000;
+
   final List<Object> entries = new ArrayList<>();
   private final Map<Object, Integer> indexByEntry = new HashMap<>();
   private final Map<Value, Integer> indexByIdentity = new IdentityHashMap<>();
+  private boolean isLimited;
+
+  /** Returns a table that has TLC's text in place of a set or function that is too large to list, or infinite. */
+  static ValueTable limited() {
+    ValueTable table = new ValueTable();
+    table.isLimited = true;
+    return table;
+  }
 
   List<Integer> indexes(Value[] values) {
     List<Integer> indexes = new ArrayList<>(values.length + 1);
@@ -32,7 +49,7 @@ final class ValueTable {
   Integer index(Value value) {
     Integer index = indexByIdentity.get(value);
     if (index != null) return index;
-    Object entry = entry(value);
+    Object entry = isLimited && isTooLarge(value) ? List.of("model", value.toString()) : entry(value);
     index = indexByEntry.putIfAbsent(entry, entries.size());
     if (index == null) {
       index = entries.size();
@@ -40,6 +57,21 @@ final class ValueTable {
     }
     indexByIdentity.put(value, index);
     return index;
+  }
+
+  private static boolean isTooLarge(Value value) {
+    boolean isConstructed =
+        value instanceof SubsetValue || value instanceof SetOfFcnsOrRcdsValue || value instanceof SetOfTuplesValue;
+    try {
+      if (value instanceof Enumerable || value instanceof FcnLambdaValue)
+        return value.size() > (isConstructed ? MAX_CONSTRUCTED
+                : value instanceof IntervalValue ? MAX_INTERVAL : Integer.MAX_VALUE);
+      return false;
+    } catch (RuntimeException notCountable) {
+      // This passes on a lack of memory.
+      Failure.of(notCountable);
+      return true;
+    }
   }
 
   private Object entry(Value value) {

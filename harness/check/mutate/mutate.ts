@@ -1,6 +1,9 @@
 import path from "node:path";
 import { partitionResults, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { expandTrace } from "../input/composition.ts";
+import { completeVocabulary } from "../module/vocabulary.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
 import { validateTraces, type RunSession } from "../validate/validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
@@ -29,11 +32,14 @@ export interface MutateOptions extends MutantOptions {
  * Mutation-tests trace validation: mutates conforming traces and reports how many of the mutants are
  * rejected.
  */
-export const mutate = async (
+export const mutate = (
   files: readonly (string | Trace)[],
   spec: LoadedSpec,
   options: MutateOptions,
-): Promise<MutateReport> => {
+): Promise<MutateReport> =>
+  withEvaluatorPool(options.session, (session) => mutateInPool(files, spec, { ...options, session }));
+
+const mutateInPool: typeof mutate = async (files, spec, options) => {
   const startTime = performance.now();
   const { session, seed, limit, operators } = options;
   const readResults: Result<Trace>[] = [];
@@ -48,6 +54,9 @@ export const mutate = async (
   );
   const verdicts = new Map(originalsReport.traces.map(({ file, verdict }) => [file, verdict]));
   const originals = traces.filter(({ file }) => verdicts.get(file) === "conforms");
+  // With the names of the originals, the module that has validated them also serves their mutants.
+  const segments = originals.map((trace) => expandTrace(trace, spec.declarations));
+  const vocabulary = completeVocabulary(segments, spec);
   const accumulator: MutationResults = { results: [], survivors: [], problems: [], runs: 0 };
   const { results, survivors } = accumulator;
   let chunkNumber = 0;
@@ -58,7 +67,11 @@ export const mutate = async (
     if (session.signal?.aborted === true || accumulator.problems.length > 0) break;
     chunkNumber += 1;
     session.progress(`validating mutated traces ${results.length + 1} to ${results.length + mutants.length}`);
-    const chunkSession = { ...session, runDir: path.join(session.runDir, `mutants-${chunkNumber}`) };
+    const chunkSession = {
+      ...session,
+      vocabulary,
+      runDir: path.join(session.runDir, `mutants-${chunkNumber}`),
+    };
     await validateChunk(mutants, spec, { ...options, session: chunkSession }, accumulator);
   }
   const resultsFor = (operator: OperatorName) => results.filter((result) => result.operator === operator);
@@ -347,8 +360,8 @@ export interface SurvivorReport {
   /** What the survival of this mutant implies, as a human-readable sentence. */
   readonly means: string;
   /**
-   * The result of the comparison with the original: `different` if TLC printed all states of both traces and
-   * they differ, or `unknown` if it could not print them all.
+   * The result of the comparison with the original: `different` if all states of both traces are known and
+   * they differ, or `unknown` if they are not.
    */
   readonly meaning: Exclude<Comparison, Equivalence>;
   /** The file that the mutant was written to, if any. */

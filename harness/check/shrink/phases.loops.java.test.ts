@@ -3,6 +3,7 @@ import { withTempDir, createTestSession, toolchain } from "../fixtures/validate.
 import { fill, note, makeTrace, turn } from "../mutate/fixtures/traces.ts";
 import { loadValve } from "../mutate/fixtures/valve.ts";
 import type { Divergence } from "../checkReport.ts";
+import { createCostMeter } from "../result/validationResult.ts";
 import { loopCandidates } from "./phases.ts";
 
 const DIVERGENCE: Divergence = {
@@ -29,11 +30,10 @@ describe.skipIf(!toolchain.ok)("loopCandidates", () => {
       fill(3, 12),
     ];
     const candidates = await withTempDir(async (directory) =>
-      loopCandidates(
-        { trace: makeTrace(events), divergence: DIVERGENCE },
-        await loadValve(directory),
-        createTestSession(directory),
-      ),
+      loopCandidates({ trace: makeTrace(events), divergence: DIVERGENCE }, await loadValve(directory), {
+        ...createTestSession(directory),
+        total: createCostMeter(),
+      }),
     );
     expect(candidates.map((candidate) => candidate.events.map(({ seq }) => seq))).toEqual([
       [3, 4, 5, 6, 7],

@@ -12,7 +12,6 @@ import {
   type ShrinkSession,
 } from "./candidates.ts";
 import { findShorterPath } from "./shorterPath.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import { computeSemantics } from "../mutate/equivalence/semantics.ts";
 import { isSameSet, statesAfterPrefix } from "../mutate/equivalence/equivalence.ts";
 import { isPartialFunction, type ItfRecord, type ItfValue } from "../../../traces/format/itf.ts";
@@ -159,29 +158,23 @@ const dropItems = async <T>(
 /** The maximum number of loop removals proposed, longest first. */
 const MAX_LOOP_CANDIDATES = 50;
 
-/**
- * The maximum number of states and steps printed per event. Beyond it, two positions in a trace cannot be
- * compared.
- */
-const MAX_PRINTED_PER_EVENT = 20;
+/** The maximum number of states and transitions per event. Beyond it, the positions of a trace are not compared. */
+const MAX_SIZE_PER_EVENT = 20;
 
 /**
  * Returns candidates that omit the events between two positions at which TLC finds the same set of states.
- * The rest of the trace then matches, or fails to match, exactly as before. Returns no candidates if TLC
- * cannot print all states.
+ * The rest of the trace then matches, or fails to match, exactly as before. Returns no candidates if the
+ * states are not all known.
  */
 export const loopCandidates = async (
   { trace }: DivergingTrace,
   spec: LoadedSpec,
-  session: TlcSession,
+  session: ShrinkSession,
 ): Promise<readonly Candidate[]> => {
   const prefix = { ...trace, events: trace.events.slice(0, -1) };
-  const maxPrinted = MAX_PRINTED_PER_EVENT * trace.events.length;
-  const { semanticsByTrace } = await computeSemantics(
-    [{ trace: prefix, from: 0, printLimit: maxPrinted }],
-    spec,
-    session,
-  );
+  const task = { trace: prefix, from: 0, limit: MAX_SIZE_PER_EVENT * trace.events.length };
+  const { semanticsByTrace, runs } = await computeSemantics([task], spec, session);
+  session.total.runs += runs;
   const semantics = semanticsByTrace.get(prefix);
   if (semantics === undefined) return [];
   const statesByPosition = trace.events.map((_, index) => statesAfterPrefix(semantics, index));

@@ -73,6 +73,8 @@ public final class Server {
         return new Matches(new Batch(model, request)).answer(request);
       case "correct":
         return Corrections.answer(new Batch(model, request), request);
+      case "transitions":
+        return new Transitions(new Batch(model, request)).answer(request);
       case "evaluate":
         return evaluate(request.in);
       case "walk":

@@ -28,8 +28,8 @@ describe.skipIf(!toolchain.ok)("trace semantics computed by TLC", () => {
   test("contains the steps that the properties allow, and is omitted if incomplete", async () => {
     await withTempDir(async (directory) => {
       const spec = await loadFixtureSpec("Laws", directory);
-      const task = { trace: traceOf({ action: "Set" }), from: 0, printLimit: 1_000 };
-      const truncatedTask = { trace: traceOf({ action: "Set" }), from: 0, printLimit: 10 };
+      const task = { trace: traceOf({ action: "Set" }), from: 0, limit: 1_000 };
+      const truncatedTask = { trace: traceOf({ action: "Set" }), from: 0, limit: 10 };
       const { semanticsByTrace } = await computeSemantics(
         [task, truncatedTask],
         spec,
@@ -40,7 +40,7 @@ describe.skipIf(!toolchain.ok)("trace semantics computed by TLC", () => {
       expect(sizes.toSorted()).toEqual([4, 4, 5, 5]);
       expect(semanticsByTrace.has(truncatedTask.trace)).toBe(false);
       const silentSpec = { ...spec, declarations: { silent: ["Give"], compose: new Map() } };
-      const emptyTask = { trace: traceOf(), from: 0, printLimit: 1_000 };
+      const emptyTask = { trace: traceOf(), from: 0, limit: 1_000 };
       const silentResult = await computeSemantics(
         [task, emptyTask],
         silentSpec,
@@ -49,6 +49,22 @@ describe.skipIf(!toolchain.ok)("trace semantics computed by TLC", () => {
       // Silent steps cannot be compared with events. TLC finished, so the semantics of the empty trace is
       // still known.
       expect([...silentResult.semanticsByTrace.keys()]).toEqual([emptyTask.trace]);
+    });
+  });
+
+  test("respects the state before an event, and is omitted if the lines do not match in their order", async () => {
+    await withTempDir(async (directory) => {
+      const tasks = [
+        traceOf({ action: "Toggle" }),
+        traceOf({ action: "Toggle", before: { n: 1 } }),
+        // The second step violates StaysLocked.
+        traceOf({ action: "Toggle" }, { action: "Toggle" }),
+        traceOf({ action: "Divide" }),
+      ].map((trace) => ({ trace, from: 0, limit: 100 }));
+      const spec = await loadFixtureSpec("Gate", directory);
+      const { semanticsByTrace } = await computeSemantics(tasks, spec, createTestSession(directory));
+      const sourceCounts = tasks.map(({ trace }) => semanticsByTrace.get(trace)?.steps[0]?.size);
+      expect(sourceCounts).toEqual([2, 1, undefined, undefined]);
     });
   });
 

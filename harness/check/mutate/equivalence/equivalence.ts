@@ -1,12 +1,12 @@
 import path from "node:path";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { constantsKey, type Mutant } from "../mutant.ts";
 import {
   computeSemantics,
   type TraceSemantics,
   type SemanticsByTrace,
+  type SemanticsSession,
   type SemanticsTask,
   type TransitionRelation,
 } from "./semantics.ts";
@@ -24,8 +24,8 @@ import { hasLateEvents } from "../../../../traces/ordering/lateEvents.ts";
 export type Equivalence = "prefix" | "same" | "stutter" | "commuting" | "meeting";
 
 /**
- * The result of comparing a survivor with its original. `different` means that TLC printed all states of both
- * traces and no equivalence holds. `unknown` means that TLC could not print them all.
+ * The result of comparing a survivor with its original. `different` means that all states of both traces are
+ * known and no equivalence holds. `unknown` means that they are not (see `computeSemantics`).
  */
 export type Comparison = Equivalence | "different" | "unknown";
 
@@ -35,14 +35,11 @@ export interface Survivor {
   readonly trace: Trace;
 }
 
-/**
- * Determines which survivors are equivalent to their originals, by comparing the states that TLC prints for
- * both. Survivors are batched to keep the number of TLC runs low.
- */
+/** Determines which survivors are equivalent to their originals, by comparing the states that both allow. */
 export const compareWithOriginals = async (
   survivors: readonly Survivor[],
   spec: LoadedSpec,
-  session: TlcSession,
+  session: SemanticsSession,
 ): Promise<{ readonly comparisons: ReadonlyMap<Mutant, Comparison>; readonly runs: number }> => {
   const comparisons = new Map<Mutant, Comparison>();
   let runs = 0;
@@ -60,13 +57,10 @@ export const compareWithOriginals = async (
   return { comparisons, runs };
 };
 
-/** The maximum number of events in one TLC run, not counting the original traces. */
+/** The maximum number of events in one request, not counting the original traces. */
 const MAX_BATCH_EVENTS = 60_000;
 
-/**
- * Splits survivors into batches that one TLC run can handle: the constants are equal, and the size is
- * bounded.
- */
+/** Splits survivors into batches with equal constants and a bounded size. */
 const splitIntoBatches = (survivors: readonly Survivor[]): readonly (readonly Survivor[])[] => {
   const batches: { readonly constants: string; events: number; readonly members: Survivor[] }[] = [];
   for (const survivor of survivors) {
@@ -84,19 +78,18 @@ const splitIntoBatches = (survivors: readonly Survivor[]): readonly (readonly Su
 };
 
 /**
- * The maximum number of states and steps to print per trace. A trace that is more ambiguous than this would
+ * The maximum number of states and transitions per trace. A trace that is more ambiguous than this would
  * take longer to compare than all the others together.
  */
-const MAX_PRINTED_LINES = 5_000;
+const MAX_SEMANTICS_SIZE = 5_000;
 
 /**
- * Lists the traces to explore. Originals are printed from the start. Mutants are printed only from the first
+ * Lists the traces to explore. Originals are listed from the start. Mutants are listed only from the first
  * difference, because they equal their originals before it.
  */
 const createTasks = (survivors: readonly Survivor[]): readonly SemanticsTask[] => {
   const tasks = new Map<Trace, SemanticsTask>();
-  const add = (trace: Trace, from: number) =>
-    tasks.set(trace, { trace, from, printLimit: MAX_PRINTED_LINES });
+  const add = (trace: Trace, from: number) => tasks.set(trace, { trace, from, limit: MAX_SEMANTICS_SIZE });
   for (const { mutant, trace } of survivors) {
     const { before, suffix } = mutant.edit;
     if (mutant.operator === "truncate") continue;

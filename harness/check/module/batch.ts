@@ -5,8 +5,6 @@ import type { Segment } from "../input/composition.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 import { buildTables } from "./tables.ts";
 
-export { constantDefinitions };
-
 export type GeneratedBatch = ReturnType<typeof prepareBatch>;
 
 /**

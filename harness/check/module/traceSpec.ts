@@ -224,13 +224,6 @@ const propertyDefinitions = (spec: LoadedSpec, hasSilentSteps: boolean): readonl
   ];
 };
 
-/**
- * Returns the cfg's properties of the form [][A]_v as actions. Other properties can only be checked on whole
- * behaviours.
- */
-export const stepProperties = (spec: LoadedSpec): readonly Property[] =>
-  propertiesOf(spec.cfg, spec.model).step;
-
 const takeEventLines = (tables: BatchTables): readonly string[] =>
   conjunctionLines("Conf_Take(Conf_e)", [
     "Conf_CompleteState(Conf_e)",

@@ -1,5 +1,8 @@
 import { success, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { expandTrace } from "../input/composition.ts";
+import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../module/vocabulary.ts";
 import { createCostMeter } from "../result/validationResult.ts";
 import type { RunSession } from "../validate/validateTraces.ts";
 import { readRun, toTraceList } from "../input/traceSource.ts";
@@ -34,13 +37,12 @@ export interface ShrinkOptions {
 }
 
 /** Searches for the shortest trace that diverges for the same reason as the trace in `file`. */
-export const shrink = async (
-  file: string,
-  spec: LoadedSpec,
-  options: ShrinkOptions,
-): Promise<ShrinkReport> => {
+export const shrink = (file: string, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
+  withEvaluatorPool(options.session, (session) => shrinkInPool(file, spec, { ...options, session }));
+
+const shrinkInPool: typeof shrink = async (file, spec, options) => {
   const total = createCostMeter();
-  const session = { ...options.session, total };
+  const session = { ...options.session, total, vocabulary: allVariables(spec) };
   const histories = await readHistories(file, spec);
   const readResult = histories.length > 0 ? success(histories) : toTraceList(await readRun(file, spec));
   const traces = readResult.ok ? await withFixedOrder(readResult.value, spec, session) : [];
@@ -51,7 +53,12 @@ export const shrink = async (
   const shrinkOriginal = histories.length > 0 ? shrinkOperations : shrinkDiverging;
   let result = EMPTY_RESULT;
   if (divergence?.unmet) result = notShrunk(file, "removing an event could itself leave an obligation unmet");
-  else if (original !== null) result = await shrinkOriginal(original, spec, session, options.write);
+  else if (original !== null) {
+    // With the names of the original, the module that has validated it also serves all candidates.
+    const segment = expandTrace(original.trace, spec.declarations);
+    const vocabulary = completeVocabulary([segment], spec, session.vocabulary);
+    result = await shrinkOriginal(original, spec, { ...session, vocabulary }, options.write);
+  }
   return {
     command: "shrink",
     verdict: report.verdict,
@@ -67,6 +74,12 @@ export const shrink = async (
     runDir: session.runDir,
   };
 };
+
+/** The events of a shorter path log all variables. */
+const allVariables = (spec: LoadedSpec): Vocabulary => ({
+  ...loggedVocabulary([], spec),
+  variables: spec.model.variables.map(({ name }) => name),
+});
 
 type ShrinkResult = Pick<ShrinkReport, "shrunk" | "steps" | "errors"> &
   Partial<Pick<ShrinkReport, "warnings">>;

@@ -75,6 +75,8 @@ public final class Server {
         return Corrections.answer(new Batch(model, request), request);
       case "transitions":
         return new Transitions(new Batch(model, request)).answer(request);
+      case "shortest":
+        return new ShortestPath(new Batch(model, request)).answer(request.in);
       case "evaluate":
         return evaluate(request.in);
       case "walk":

@@ -42,12 +42,7 @@ export const mutate = (
 const mutateInPool: typeof mutate = async (files, spec, options) => {
   const startTime = performance.now();
   const { session, seed, limit, operators } = options;
-  const readResults: Result<Trace>[] = [];
-  for (const file of files)
-    readResults.push(typeof file === "string" ? await readRun(file, spec) : success(file));
-  const { values: traces, problems } = partitionResults(
-    readResults.map((read) => (read.ok ? mapWithoutStandIns(read.value, spec, "mutate") : read)),
-  );
+  const { values: traces, problems } = partitionResults(await readOriginals(files, spec));
   const runDir = path.join(session.runDir, "originals");
   const originalsReport = buildCheckReport(
     await validateTraces(traces, spec, { ...session, runDir, includeLikelyCauses: false }),
@@ -102,6 +97,16 @@ const mutateInPool: typeof mutate = async (files, spec, options) => {
     spec: originalsReport.spec,
     runDir: session.runDir,
   };
+};
+
+const readOriginals = async (
+  files: readonly (string | Trace)[],
+  spec: LoadedSpec,
+): Promise<readonly Result<Trace>[]> => {
+  const results: Result<Trace>[] = [];
+  for (const file of files)
+    results.push(typeof file === "string" ? await readRun(file, spec) : success(file));
+  return results.map((read) => (read.ok ? mapWithoutStandIns(read.value, spec, "mutate") : read));
 };
 
 /** Counts the results by outcome. The score excludes equivalent and inconclusive mutants. */

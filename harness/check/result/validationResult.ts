@@ -202,7 +202,7 @@ export const createLikelyCauseWarnings = (
   const traces = reasons.length === 1 ? "1 diverging trace" : `${reasons.length} diverging traces`;
   const message = `could not determine the possible cause for ${traces}: ${reason}`;
   const suggestedFix =
-    "Verdicts and reasons are not affected. For details, see tlc.out under suspects-* in the run directory.";
+    "Verdicts and reasons are not affected. For details, see tlc.out under batch-* in the run directory.";
   return [{ code: "INC070", file: specFile, message, repair: suggestedFix }];
 };
 

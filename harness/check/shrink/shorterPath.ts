@@ -1,8 +1,13 @@
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { createValueReader, encodeList, itemAt, type EncodedValue } from "../../evaluator/values.ts";
+import {
+  containsUnlistedSet,
+  createLoggedValueReader,
+  encodeList,
+  itemAt,
+  type EncodedValue,
+} from "../../evaluator/values.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { decodeStrings } from "../../spec/moduleText.ts";
 import { toItf } from "../../spec/value.ts";
 import type { Segment } from "../input/composition.ts";
 import { startEvents } from "../input/loggedStart.ts";
@@ -53,10 +58,11 @@ export const findShorterPath = async (
   const path = await requestPath(segment, trace.events.length - 2, spec, session);
   if (path?.steps == null)
     return path?.isExhausted === true && divergence.frontierStates === targets.length ? "none" : "unknown";
-  const valueAt = createValueReader(path.values);
+  const valueAt = createLoggedValueReader(path.values);
+  if (path.steps.some(([, state]) => state.map(valueAt).some(containsUnlistedSet))) return "unknown";
   const steps = path.steps.map(([action, state]): TraceEvent => {
     const variables = spec.model.variables.map(
-      ({ name }, index) => [name, toItf(decodeStrings(valueAt(itemAt(state, index))))] as const,
+      ({ name }, index) => [name, toItf(valueAt(itemAt(state, index)))] as const,
     );
     return { seq: 1, action: itemAt(actions, action), state: Object.fromEntries(variables) };
   });

@@ -179,7 +179,7 @@ final class Corrections {
 
   /** Lists the trials that have matched their edit, and have got past the unmatched step. */
   private Object write() {
-    ValueTable table = new ValueTable();
+    ValueTable table = ValueTable.limited();
     List<Object> results = new ArrayList<>();
     for (Trial trial : trials) {
       int matched = trial.search.deepest - trial.reordered;

@@ -84,7 +84,7 @@ final class ShortestPath {
   }
 
   private Object write(boolean isExhausted) {
-    ValueTable table = new ValueTable();
+    ValueTable table = ValueTable.limited();
     LinkedList<Object> steps = new LinkedList<>();
     for (Node node = found; node != null && node.parent != null; node = node.parent)
       steps.addFirst(List.of(node.action, table.indexes(node.state.source.values())));

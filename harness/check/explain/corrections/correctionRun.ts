@@ -1,8 +1,7 @@
 import type { Stop } from "../../../evaluator/answer.ts";
-import { createValueReader, encodeList, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
+import { createLoggedValueReader, encodeList, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
 import { leafOccurrences } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { decodeStrings } from "../../../spec/moduleText.ts";
 import { seq, type TlaValue } from "../../../spec/value.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../../input/composition.ts";
 import type { BatchTables } from "../../module/tables.ts";
@@ -137,13 +136,13 @@ const readCorrections = (
   { results, values }: EncodedCorrections,
   { trace, failedIndex, variants }: CorrectionTask,
 ): readonly Correction[] => {
-  const valueAt = createValueReader(values);
+  const valueAt = createLoggedValueReader(values);
   return results
     .filter(([, reachedIndex]) => reachedIndex >= Math.min(failedIndex + MIN_PROGRESS, trace.events.length))
     .map(([variant, reachedIndex, recorded]) => ({
       edit: itemAt(variants, variant).edit,
       reachedIndex,
       isComplete: reachedIndex >= trace.events.length,
-      recordedValue: recorded < 0 ? seq([]) : decodeStrings(valueAt(recorded)),
+      recordedValue: recorded < 0 ? seq([]) : valueAt(recorded),
     }));
 };

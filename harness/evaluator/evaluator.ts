@@ -14,7 +14,7 @@ export interface RequestOptions {
   /** Receives the parts of the answer as they arrive. They stay valid even if the request is stopped. */
   readonly onPart?: (part: unknown) => void;
   readonly onProgress?: (progress: unknown) => void;
-  /** Set this for frequent requests that are cheap to repeat. They are neither cached nor logged. */
+  /** Set this for frequent requests and huge answers. They are neither cached nor logged. */
   readonly isTransient?: boolean;
 }
 
@@ -71,7 +71,8 @@ export class Evaluator {
     const replies: Reply[] = [];
     const onReply = (reply: Reply): void => {
       if (reply.kind === "progress") options.onProgress?.(JSON.parse(reply.json));
-      else replies.push(reply);
+      // The parts may be huge, so they are only kept for the cache.
+      else if (reply.kind !== "part" || key !== undefined) replies.push(reply);
       if (reply.kind === "part") options.onPart?.(JSON.parse(reply.json));
     };
     const cached = key === undefined ? undefined : cache?.getText(key);

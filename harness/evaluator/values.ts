@@ -74,11 +74,11 @@ export const createLoggedValueReader = (table: readonly EncodedValue[]): ValueRe
   createValueReader(table, (text) => decodeStrings(string(text)));
 
 /**
- * In an answer about traces, a set that is too large to list is a model value whose name is TLC's text for it, such as
+ * In a limited table, a set that is too large to list is a model value whose name is TLC's text for it, such as
  * `1..1000000` or `SUBSET 1..20`. It can be shown, but a request that contains it fails.
  */
 export const containsUnlistedSet = (value: TlaValue): boolean =>
-  collectModelValueNames(value).some((name) => /[ .]/u.test(name));
+  collectModelValueNames(value).some((name) => /[ .(]/u.test(name));
 
 /** Returns the item that an index in an answer refers to. */
 export const itemAt = <Item>(items: readonly Item[], index: number): Item => {

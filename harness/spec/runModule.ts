@@ -13,8 +13,7 @@ import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */
-export interface GeneratedRun
-  extends GeneratedFiles, Pick<TlcJob, "dump" | "checkpoints" | "keepPrints" | "dialogue" | "onMessage"> {
+export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dialogue" | "onMessage"> {
   /** Receives each line that the module prints with `Conf_Print`, but not the spec's own output. */
   readonly onUserLine?: (line: string) => void;
   /** Whether the run is long enough to benefit from full JIT optimization. */
@@ -33,22 +32,18 @@ export const runGenerated = async (
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {
-  const { module, config, dump, checkpoints, keepPrints, onUserLine, isLongRun = false, workers = 1 } = run;
+  const { module, config, onUserLine, isLongRun = false, workers = 1 } = run;
   await copySpecModules(run, spec);
   return runTlc({
     ...session,
     module,
     config,
-    dump,
-    checkpoints,
     dialogue: run.dialogue,
     onMessage: run.onMessage,
     onUserLine: (line) => {
       const payload = extractPrinted(line);
       if (payload !== null) onUserLine?.(payload);
     },
-    // A run that dumps the state graph prints a line for every step, which is too much to save.
-    keepPrints: keepPrints ?? (dump === undefined || onUserLine === undefined),
     workingDirectory: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
     workers,

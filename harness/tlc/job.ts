@@ -39,22 +39,10 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress"> {
   readonly checkDeadlock: boolean;
   /** Whether to count evaluations by action and expression. */
   readonly coverage?: boolean;
-  /**
-   * The file to which TLC writes the state graph in DOT format. TLC appends `.dot` if the extension is
-   * missing.
-   */
-  readonly dump?: string;
-  /** Enables checkpoints, from which the search can be resumed after TLC is stopped, or resumes from one. */
-  readonly checkpoints?: Checkpoints;
   /** Makes this run the server of TLC's distributed mode, which waits for workers (see distributed/). */
   readonly server?: ServerEndpoint;
   /** Receives each value that PrintT prints, joined into one line. */
   readonly onUserLine?: (line: string) => void;
-  /**
-   * If false, the output of PrintT, which may be gigabytes, is passed to the listener but not saved in
-   * tlc.out and user.out.
-   */
-  readonly keepPrints?: boolean;
   /** Makes the run answer requests. Its output is then not cached. */
   readonly dialogue?: Dialogue;
   /** Receives each message as it arrives. */
@@ -78,21 +66,6 @@ export interface Dialogue {
   readonly onReply: (line: string) => boolean;
 }
 
-/** The directory to which TLC writes a checkpoint once a minute. */
-export interface Checkpoints {
-  readonly directory: string;
-  /** The subdirectory of the run to resume. */
-  readonly recover?: string;
-}
-
-/** The shortest interval that TLC accepts. */
-const CHECKPOINT_MINUTES = "1";
-
-/**
- * A run can only be resumed with its original fingerprint function, and by default TLC chooses one at random.
- */
-const FINGERPRINT_INDEX = "0";
-
 /** TLC reports coverage at this interval and, whatever the interval, once more at the end. */
 const COVERAGE_MINUTES = "1";
 
@@ -100,7 +73,7 @@ const COVERAGE_MINUTES = "1";
 export const tlcProgram = (job: TlcJob, scratch: string): readonly string[] => [
   ...(job.server === undefined ? ["tlc2.TLC"] : distributedArguments("TLCServer", job.server)),
   "-tool",
-  ...metadirOptions(job.checkpoints, scratch),
+  ...["-metadir", path.join(scratch, "states")],
   // TLC resolves the cfg relative to the module's directory, even if its path is absolute.
   ...["-config", path.relative(path.dirname(job.module), job.config)],
   ...(job.checkDeadlock ? [] : ["-deadlock"]),
@@ -113,17 +86,7 @@ const standaloneOptions = (job: TlcJob): readonly string[] => [
   ...["-workers", String(job.workers)],
   ...(job.toolchain.jar.noGenerateSpecTE === true ? ["-noGenerateSpecTE"] : []),
   ...(job.coverage === true ? ["-coverage", COVERAGE_MINUTES] : []),
-  ...(job.dump === undefined ? [] : ["-dump", "dot,actionlabels", path.resolve(job.dump)]),
 ];
-
-const metadirOptions = (checkpoints: Checkpoints | undefined, scratch: string): readonly string[] => {
-  if (checkpoints === undefined) return ["-metadir", path.join(scratch, "states")];
-  const { directory, recover } = checkpoints;
-  return [
-    ...["-metadir", path.resolve(directory), "-checkpoint", CHECKPOINT_MINUTES, "-fp", FINGERPRINT_INDEX],
-    ...(recover === undefined ? [] : ["-recover", path.resolve(recover)]),
-  ];
-};
 
 /** Checks that a file for TLC or SANY is readable and has the expected extension. */
 export const checkInputFile = async (

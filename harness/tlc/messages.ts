@@ -13,10 +13,6 @@ export interface ToolMessage {
   readonly complete: boolean;
 }
 
-/** Formats a message as TLC printed it, except that nested blocks are flattened into the text. */
-export const messageText = ({ code, severity, text }: ToolMessage): string =>
-  `@!@!@STARTMSG ${code}:${SEVERITIES.indexOf(severity)} @!@!@\n${text}\n@!@!@ENDMSG ${code} @!@!@\n`;
-
 /**
  * A marker takes up a whole line, although a nested marker may be preceded by ": ". Marker text inside a
  * string of the spec, which TLC prints in quotes, is therefore never mistaken for a marker.

@@ -283,7 +283,6 @@ describe("statistics of recorded outputs", () => {
   it("include counts, depth and actions of a complete search", () => {
     expect(parseStatistics(runOf(fixture("Counter.ok")))).toEqual({
       initial: 1,
-      initialGenerated: 1,
       generated: 5,
       distinct: 4,
       queue: 0,

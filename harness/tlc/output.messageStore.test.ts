@@ -98,7 +98,6 @@ describe("parseStatistics", () => {
   it("returns null for every count if there are no messages", () => {
     const noStatistics = {
       initial: null,
-      initialGenerated: null,
       generated: null,
       distinct: null,
       queue: null,

@@ -5,14 +5,7 @@ import { createLineSplitter, lineText } from "../../traces/files/textEncoding.ts
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
-import {
-  CODE,
-  COVERAGE_CODES,
-  createMessageParser,
-  messageText,
-  PROGRESS_CODES,
-  type ToolMessage,
-} from "./messages.ts";
+import { CODE, COVERAGE_CODES, createMessageParser, PROGRESS_CODES, type ToolMessage } from "./messages.ts";
 import { createPrintAssembler } from "./userPrints.ts";
 
 /** The exit status of a TLC run and its output, excluding the values that the spec printed. */
@@ -38,18 +31,16 @@ const STDERR_TAIL_LENGTH = 8192;
  * the disk is full or a listener throws, the JVM is stopped.
  */
 export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> => {
-  const { keepPrints = true } = job;
   const outFile = openSync(outFileOf(job), "w");
   const userFile = openSync(path.join(job.runDir, "user.out"), "w");
-  const isLastMessage = createLastMessageDetector(job);
+  const isLastMessage = createLastMessageDetector();
   const router = createOutputRouter((message) => {
-    if (!keepPrints) appendFileSync(outFile, messageText(message));
     job.onMessage?.(message);
     if (isLastMessage(message)) child.finishEarly();
   });
   let stderrTail = "";
   const emitValues = (values: readonly string[]): void => {
-    if (keepPrints && values.length > 0) appendFileSync(userFile, `${values.join("\n")}\n`);
+    if (values.length > 0) appendFileSync(userFile, `${values.join("\n")}\n`);
     for (const value of values) job.onUserLine?.(value);
   };
   const readStdout = async (): Promise<void> => {
@@ -58,7 +49,7 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
         if (job.dialogue?.onReply(chunk) === true) appendFileSync(outFile, `${chunk}\n`);
         continue;
       }
-      if (keepPrints && chunk.length > 0) appendFileSync(outFile, chunk);
+      if (chunk.length > 0) appendFileSync(outFile, chunk);
       emitValues(router.push(chunk));
     }
     emitValues(router.end());
@@ -80,7 +71,6 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
     await child.ended;
     throw error;
   } finally {
-    if (!keepPrints) appendFileSync(outFile, router.sanyText());
     [outFile, userFile].forEach((file) => closeSync(file));
   }
 };
@@ -106,12 +96,11 @@ export async function* coalesceChunks(stream: AsyncIterable<unknown>): AsyncGene
  * Creates a predicate that detects the last message of a successful run. After that message, a thread of TLC
  * is still waiting for a connection, which delays the JVM's exit by 0.3 s.
  */
-const createLastMessageDetector = ({ dump, checkpoints }: TlcJob): ((message: ToolMessage) => boolean) => {
-  const writesFiles = dump !== undefined || checkpoints !== undefined;
+const createLastMessageDetector = (): ((message: ToolMessage) => boolean) => {
   let isSuccess = false;
   return ({ code, complete }) => {
     isSuccess ||= code === CODE.success && complete;
-    return isSuccess && !writesFiles && code === CODE.finished && complete;
+    return isSuccess && code === CODE.finished && complete;
   };
 };
 

@@ -72,10 +72,8 @@ export const moduleKey = async (
 
 /** Returns the cache key of a TLC run, or undefined if its output cannot be cached. */
 export const outputKey = async (job: TlcJob, modules: ModuleTexts): Promise<string | undefined> => {
-  const hasOtherEffects = [job.dump, job.checkpoints, job.server, job.dialogue].some(
-    (option) => option !== undefined,
-  );
-  const key = hasOtherEffects || job.keepPrints === false ? undefined : await moduleKey(job, modules);
+  const hasOtherEffects = job.server !== undefined || job.dialogue !== undefined;
+  const key = hasOtherEffects ? undefined : await moduleKey(job, modules);
   return key && digestOf(key, job.workers, job.checkDeadlock, job.coverage ?? false);
 };
 

@@ -211,11 +211,9 @@ describe.skipIf(!toolchainResult.ok)("runTlc", () => {
       module: path.join(directory, "Main.tla"),
       config: path.join(directory, "-main.cfg"),
       runDir: path.join(root, "-run 'x'"),
-      dump: path.join(root, '-graph "x".dot'),
     });
     expect(classifyRun(run)).toEqual({ kind: "finished" });
     expect(readdirSync(directory)).toEqual(before);
-    expect(await readFile(path.join(root, '-graph "x".dot'), "utf8")).toContain("digraph");
     expect(await readFile(path.join(root, "-run 'x'", "user.out"), "utf8")).toContain('"é"');
     // The recorded command must be runnable in a shell.
     execFileSync("sh", [path.join(root, "-run 'x'", "command.txt")]);

@@ -128,7 +128,6 @@ const RESIDENT_SAFE_NAMES = new Set([...IMPURE_OPERATORS, "Randomization"]);
 const canRunInResidentJvm = (job: TlcJob, modules: ModuleTexts): boolean =>
   job.isShortRun &&
   job.coverage !== true &&
-  job.checkpoints?.recover === undefined &&
   job.server === undefined &&
   (job.classPath ?? []).length === 0 &&
   !modules.texts.some((text) => JVM_DEPENDENT_STRINGS.test(text)) &&

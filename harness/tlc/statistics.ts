@@ -5,8 +5,6 @@ import type { TlcRun } from "./run.ts";
 export interface TlcStatistics {
   /** The number of distinct initial states. If it is 0, every property holds vacuously. */
   readonly initial: number | null;
-  /** The number of generated initial states, including duplicates. It is included in `generated`. */
-  readonly initialGenerated: number | null;
   readonly generated: number | null;
   readonly distinct: number | null;
   /** The number of states whose successors were not computed, which is 0 after a complete search. */
@@ -36,8 +34,6 @@ export const parseStatistics = (run: Pick<TlcRun, "messages" | "durationMs">): T
   return {
     initial:
       initial ?? parseCount(lastText(CODE.initialGeneratedWithDuplicates), /with ([\d,]+) of them distinct/),
-    initialGenerated:
-      initial ?? parseCount(lastText(CODE.initialGeneratedWithDuplicates), /: ([\d,]+) states? generated/),
     generated: parseCount(counts, /([\d,]+) states generated/),
     distinct: parseCount(counts, /(-?[\d,]+) distinct states found/),
     queue: parseCount(counts, /(-?[\d,]+) states left on queue/),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import os from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { graphLines } from "../../replay/graph/graphModule.ts";
+import { graphLines } from "../../replay/emit/graphDot.ts";
 import { counterGraph } from "../../replay/fixtures/counter.ts";
 import { validateGraphPath, writeGraphFile } from "./graph.ts";
 

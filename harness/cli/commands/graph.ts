@@ -3,10 +3,10 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { readFileStart, isNotFoundError, makeDirectory, replaceFile } from "../../files.ts";
 import { checkGraph, checksWarnings } from "../../replay/graph/checks/checks.ts";
+import { graphLines } from "../../replay/emit/graphDot.ts";
 import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
 import { GRAPH_FILE_PREFIX } from "../../replay/emit/graphJson.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
-import { graphLines } from "../../replay/graph/graphModule.ts";
 import { simulate, withSimulator, type BehaviourConsumer } from "../../replay/simulation/simulate.ts";
 import { simulateReport } from "../../replay/simulation/simulationReport.ts";
 import type { StateGraph } from "../../replay/graph/stateGraph.ts";
@@ -94,7 +94,7 @@ const simulateGraph = async (
     simulate(generator, request, consumer, session),
   );
   const report = simulateReport(orFail(simulation), {
-    tlc: { version: session.toolchain.jar.version ?? "unknown", runs: 2 },
+    tlc: { version: session.toolchain.jar.version ?? "unknown", runs: 1 },
     spec: { file: spec.specFile, cfg: spec.cfgFile },
     runDir: session.runDir,
     durationMs: Math.round(performance.now() - startTime),

@@ -1,20 +1,24 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
 import { canonicalText } from "../../spec/value.ts";
-import { runTlc } from "../../tlc/run.ts";
-import { readDump } from "./dump/readDump.ts";
-import { buildGraph, type BuiltGraph } from "./graph.ts";
+import { runProgram, shortRunJavaArguments } from "../../tlc/program.ts";
+import { graphLines } from "../emit/graphDot.ts";
+import { buildGraph, type BuiltGraph, type GraphRequest } from "./graph.ts";
+import { NO_LIMITS } from "./stateGraph.ts";
+import { WorkDirectory } from "./workDirectory.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
 
 let root = "";
+let messages: string[] = [];
 beforeEach(() => {
+  messages = [];
   root = mkdtempSync(path.join(os.tmpdir(), "graph-"));
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
@@ -22,19 +26,28 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 const session = () => {
   if (!toolchain.ok) throw new Error("no toolchain");
   const limits = { memoryMiB: 512, jobs: 1, timeoutSeconds: 60 };
-  return { ...limits, toolchain: toolchain.value, runDir: root, progress: () => undefined };
+  return {
+    ...limits,
+    toolchain: toolchain.value,
+    runDir: root,
+    progress: (text: string) => void messages.push(text),
+  };
 };
 
-const build = async (specFile: string, cfgFile: string): Promise<Result<BuiltGraph>> => {
+const build = async (
+  specFile: string,
+  cfgFile: string,
+  request?: GraphRequest,
+): Promise<Result<BuiltGraph>> => {
   const spec = await loadSpec({ specFile, cfgFile, ...session() });
-  return spec.ok ? buildGraph(spec.value, session()) : spec;
+  return spec.ok ? buildGraph(spec.value, session(), request) : spec;
 };
 
 /** Returns the module for a cfg file, such as `Pool.tla` for `Pool.once.cfg`. */
 const moduleOf = (cfg: string): string => `${cfg.split(".")[0] ?? ""}.tla`;
 
-const buildFixture = async (cfg: string): Promise<BuiltGraph> => {
-  const result = await build(path.join(SPECS, moduleOf(cfg)), path.join(SPECS, cfg));
+const buildFixture = async (cfg: string, request?: GraphRequest): Promise<BuiltGraph> => {
+  const result = await build(path.join(SPECS, moduleOf(cfg)), path.join(SPECS, cfg), request);
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.value;
 };
@@ -43,14 +56,21 @@ const buildFixture = async (cfg: string): Promise<BuiltGraph> => {
 const buildTinySpec = async (lines: {
   readonly next: string;
   readonly cfg?: string;
+  readonly request?: GraphRequest;
 }): Promise<Result<BuiltGraph>> => {
-  const module = ["---- MODULE Tiny ----", "EXTENDS Naturals", "CONSTANT Top", "VARIABLE x", "Init == x = 0"];
+  const module = [
+    "---- MODULE Tiny ----",
+    "EXTENDS Naturals, Sequences, TLC",
+    "CONSTANT Top",
+    "VARIABLE x",
+    "Init == x = 0",
+  ];
   const steps = ["Up == x < Top /\\ x' = x + 1", "Choose(n) == x' = n", lines.next, "===="];
   const [spec, cfg] = [path.join(root, "Tiny.tla"), path.join(root, "Tiny.cfg")];
   await writeFile(spec, [...module, ...steps, ""].join("\n"));
   const behaviour = lines.next.includes("Spec ==") ? "SPECIFICATION Spec" : "INIT Init\nNEXT Next";
   await writeFile(cfg, `CONSTANT Top = 3\n${behaviour}\n${lines.cfg ?? ""}`);
-  return build(spec, cfg);
+  return build(spec, cfg, lines.request);
 };
 
 const codes = (result: Result<unknown>): readonly string[] =>
@@ -76,7 +96,7 @@ describe.skipIf(!toolchain.ok)("buildGraph", () => {
       Lift: reference.actions.get("Lift"),
       Say: reference.actions.get("Say"),
     });
-    expect(report.tlc.runs).toBe(2);
+    expect(report.tlc.runs).toBe(1);
     const notes = new Set(
       Array.from({ length: graph.states }, (_, state) =>
         canonicalText(graph.stateOf(state).get("note") ?? { kind: "seq", elements: [] }),
@@ -198,56 +218,109 @@ describe.skipIf(!toolchain.ok)("buildGraph", () => {
   });
 });
 
-/** Runs TLC on the unmodified spec and counts the states and edges in its dump. */
+/** Runs plain TLC on the unmodified spec and counts the states and edges in its dump. */
 const referenceDump = async (cfg: string) => {
-  const directory = path.join(root, "own");
-  const dump = path.join(directory, "own.dot");
-  const config = path.join(root, "own.cfg");
+  const { java, jar } = session().toolchain;
   const text = await readFile(path.join(SPECS, cfg), "utf8");
-  await writeFile(config, text.replace(/^SYMMETRY.*$/m, ""));
-  const module = path.join(root, moduleOf(cfg));
-  await copyFile(path.join(SPECS, moduleOf(cfg)), module);
-  await runTlc({
-    ...session(),
-    module,
-    config,
-    runDir: directory,
-    dump,
-    workers: 1,
-    isShortRun: true,
-    checkDeadlock: false,
-  });
-  const counts = { states: 0, edges: 0, initial: 0 };
+  await writeFile(path.join(root, "own.cfg"), text.replace(/^SYMMETRY.*$/m, ""));
+  await copyFile(path.join(SPECS, moduleOf(cfg)), path.join(root, moduleOf(cfg)));
+  const options = ["-deadlock", "-dump", "dot,actionlabels", "own.dot", "-config", "own.cfg"];
+  const args = [...shortRunJavaArguments(jar, root), "tlc2.TLC", ...options, moduleOf(cfg)];
+  await runProgram({ file: java.path, args, cwd: root });
+  const dump = await readFile(path.join(root, "own.dot"), "utf8");
+  const states = dump.match(/^-?\d+ \[label=.*/gm) ?? [];
+  const edges = Array.from(dump.matchAll(/^-?\d+ -> -?\d+ \[label="(\w*)/gm), ([, action = ""]) => action);
   const actions = new Map<string, number>();
-  await readDump({ file: dump }, (entry) => {
-    if (entry.kind === "edge") {
-      counts.edges += 1;
-      // TLC 1.8 adds the arguments to the label.
-      const action = entry.label.replace(/\(.*/s, "");
-      actions.set(action, (actions.get(action) ?? 0) + 1);
-    } else {
-      counts.states += 1;
-      counts.initial += entry.initial ? 1 : 0;
-    }
-  });
-  return { counts, actions };
+  for (const action of edges) actions.set(action, (actions.get(action) ?? 0) + 1);
+  const initial = states.filter((line) => line.includes(",style = filled")).length;
+  return { counts: { states: states.length, edges: edges.length, initial }, actions };
 };
 
-describe.skipIf(!toolchain.ok)("values that TLC prints in a special format", () => {
-  it("reads a function whose domain has non-ASCII strings", async () => {
-    const result = await buildTinySpec({ next: `Next == x' = [name \\in {"Ann", "Zoé"} |-> 1]` });
-    expect(result.ok && [result.value.problems, result.value.graph.states]).toEqual([[], 2]);
+describe.skipIf(!toolchain.ok)("an exploration", () => {
+  const reportOf = async (lines: Parameters<typeof buildTinySpec>[0]) => {
+    const result = await buildTinySpec(lines);
+    if (!result.ok) throw new Error(JSON.stringify(result.problems));
+    return result.value.report;
+  };
+
+  it("evaluates the conjuncts after the last assignment as values, as TLC does", async () => {
+    const next = "Late == Up /\\ (x' > 0 \\/ Head(<<>>)) /\\ \\E n \\in 1..5 : n > x\nNext == Late";
+    expect(await reportOf({ next })).toMatchObject({ states: 4, edges: 3, errors: [] });
   });
 
-  it("reports an unparsable value rather than an interruption by the user", async () => {
-    const [spec, cfg] = [path.join(root, "Infinite.tla"), path.join(root, "Infinite.cfg")];
-    const steps = ["Init == x = 1..200000 /\\ n = 0", "Next == x' = {} /\\ n' = n + 1"];
-    await writeFile(
-      spec,
-      ["---- MODULE Infinite ----", "EXTENDS Naturals", "VARIABLES x, n", ...steps, "===="].join("\n"),
-    );
-    await writeFile(cfg, "INIT Init\nNEXT Next\n");
-    const result = await build(spec, cfg);
-    expect(JSON.stringify(result)).toContain("interval too long");
+  it("keeps the part before an evaluation error, and reports its location and state", async () => {
+    const report = await reportOf({ next: "Bad == x = 2 /\\ x' = Head(<<>>)\nNext == Up \\/ Bad" });
+    expect(report).toMatchObject({ states: 4, edges: 2, unexplored: 2 });
+    expect(report.errors).toMatchObject([{ code: "INC050", line: 8 }]);
+    expect(report.errors[0]?.message).toContain("in the state x = 2; the graph is incomplete");
+  });
+
+  it.each([
+    [{ states: 3 }, { states: 3, edges: 2, unexplored: 1, errors: [{ code: "INC051" }] }],
+    [{ depth: 1 }, { states: 2, edges: 1, unexplored: 1, errors: [{ code: "INC051" }] }],
+    [
+      { states: 4, depth: 3 },
+      { states: 4, edges: 3, unexplored: 0, depth: 4, errors: [] },
+    ],
+  ])("is truncated only if a limit excludes something: %o", async (limits, expected) => {
+    const request = { limits: { ...NO_LIMITS, ...limits } };
+    expect(await reportOf({ next: "Next == Up", request })).toMatchObject(expected);
+  });
+
+  it.each(["diameter", "distinct"])("obeys a constraint on TLCGet(%j)", async (counter) => {
+    const next = `Small == TLCGet("${counter}") < 5\nNext == x' = x + 1`;
+    const request = { limits: { ...NO_LIMITS, states: 100 } };
+    expect(await reportOf({ next, cfg: "CONSTRAINT Small", request })).toMatchObject({
+      states: 5,
+      errors: [],
+    });
+  });
+
+  it("has no arguments that TLC cannot list", { tags: "nightly" }, async () => {
+    const result = await buildTinySpec({
+      next: "In(s) == Up /\\ s # {}\nOf(s) == Up\nNext == Of(Seq({1})) \\/ Of(SUBSET Nat) \\/ In(x..999999)",
+    });
+    expect(result.ok && result.value.report).toMatchObject({ labels: 2, edges: 9, errors: [] });
+  });
+
+  it("has values of any kind and size", async () => {
+    const next = `Next == x' = <<[name \\in {"Ann", "Zoé"} |-> 1], 1..100001>>`;
+    expect(await reportOf({ next })).toMatchObject({ states: 2, errors: [] });
+  });
+
+  /** Leaves the parts of a truncated exploration behind, as if it had been interrupted. */
+  const interruptPool = async (): Promise<GraphRequest> => {
+    const cacheEntry = {
+      get: () => Promise.resolve(undefined),
+      put: () => Promise.resolve(),
+      claimWorkDirectory: () => WorkDirectory.open(path.join(root, "pool.work")),
+    };
+    const work = await cacheEntry.claimWorkDirectory();
+    if (work === undefined) throw new Error("the directory is in use");
+    vi.spyOn(work, "remove").mockResolvedValue();
+    await buildFixture("Pool.cfg", {
+      limits: { ...NO_LIMITS, states: 30 },
+      cacheEntry: { ...cacheEntry, claimWorkDirectory: () => Promise.resolve(work) },
+    });
+    expect(await work.release()).toBe(true);
+    return { cacheEntry };
+  };
+  const contentOf = ({ graph, report: { beyond, depth } }: BuiltGraph) => [
+    ...graphLines(graph),
+    beyond,
+    depth,
+  ];
+
+  it("is resumed from its saved parts, or restarted if they are corrupt", async () => {
+    const expected = contentOf(await buildFixture("Pool.cfg"));
+    expect(contentOf(await buildFixture("Pool.cfg", await interruptPool()))).toEqual(expected);
+    expect(messages).toContain("graph: resuming where TLC was stopped");
+    expect(messages).not.toContain("graph: TLC could not resume; restarting the exploration");
+    expect(existsSync(path.join(root, "pool.work"))).toBe(false);
+
+    const request = await interruptPool();
+    await writeFile(path.join(root, "pool.work", "0.json"), '{"values":');
+    expect(contentOf(await buildFixture("Pool.cfg", request))).toEqual(expected);
+    expect(messages).toContain("graph: TLC could not resume; restarting the exploration");
   });
 });

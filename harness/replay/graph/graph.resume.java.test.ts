@@ -9,14 +9,12 @@ import { findToolchain } from "../../tlc/toolchain.ts";
 import { openGraph, type GraphCacheEntry } from "./graph.ts";
 import { stepOf } from "./stateGraph.ts";
 
-// TLC writes a checkpoint once a minute, so this test takes minutes and runs only in the full CI.
-
 const toolchain = await findToolchain({ env: process.env });
 const root = mkdtempSync(path.join(os.tmpdir(), "resume-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 /** The spec is a grid in which each step takes TLC about 10 ms. */
-const LAST = 80;
+const LAST = 20;
 const MODULE = `---- MODULE Slow ----
 EXTENDS Naturals, FiniteSets
 VARIABLES a, b
@@ -55,29 +53,22 @@ const explore = async (signal: AbortSignal, messages: string[]) => {
   return result.value;
 };
 
-const hasCheckpoint = (): boolean => {
-  const cache = path.join(root, "cache");
-  const files = existsSync(cache) ? readdirSync(cache, { recursive: true }) : [];
-  return files.some((file) => path.basename(String(file)) === "queue.chkpt");
-};
-
-/** Returns a signal that aborts shortly after TLC has written a checkpoint. */
-const afterCheckpoint = (): AbortSignal => {
+/** Returns a signal that aborts once a part of the graph has been saved. */
+const afterFirstPart = (): AbortSignal => {
   const controller = new AbortController();
+  const cache = path.join(root, "cache");
   const timer = setInterval(() => {
-    if (!hasCheckpoint()) return;
-    clearInterval(timer);
-    // The delay makes the two dumps overlap.
-    setTimeout(() => controller.abort(), 3000);
-  }, 200);
+    const files = existsSync(cache) ? readdirSync(cache, { recursive: true }) : [];
+    if (files.some((file) => String(file).endsWith(".json"))) controller.abort();
+  }, 50);
   controller.signal.addEventListener("abort", () => clearInterval(timer));
   return controller.signal;
 };
 
-describe.skipIf(!toolchain.ok)("a search that was stopped after a checkpoint", () => {
-  it("is resumed, and the graph is complete", { timeout: 1_200_000 }, async () => {
+describe.skipIf(!toolchain.ok)("an exploration that was interrupted", () => {
+  it("is resumed, and the graph is complete", { timeout: 300_000 }, async () => {
     const messages: string[] = [];
-    const partialResult = await explore(afterCheckpoint(), messages);
+    const partialResult = await explore(afterFirstPart(), messages);
     expect(partialResult.problems).toMatchObject([{ code: "INC050" }]);
     expect(messages).toContain("graph: run the same command again to resume from here");
     const { graph, problems } = await explore(new AbortController().signal, messages);

@@ -1,26 +1,12 @@
-import { rm } from "node:fs/promises";
-import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
-import { throttleProgress } from "../../throttleProgress.ts";
+import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { pluralize } from "../../text.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import type { ChecksReport } from "./checks/checksReport.ts";
-import { chosenArgsFile, createChosenArgsLog, readChosenSteps } from "./chosenSteps.ts";
-import { loadTable, type GraphSource } from "./dump/loadTable.ts";
-import { writeGraphModule } from "./graphModule.ts";
-import {
-  graphWarnings,
-  validateDump,
-  noStatesProblem,
-  syntaxProblem,
-  countUnexplored,
-  type Exploration,
-} from "./graphProblems.ts";
+import { exploreModel } from "./explore.ts";
+import { countUnexplored, graphWarnings, noStatesProblem } from "./graphProblems.ts";
 import type { CachedGraph } from "./graphStore.ts";
-import { findInstances, hasPrintedArgs, type ActionInstance } from "./instances.ts";
 import {
   coverGraph,
   graphFromTable,
@@ -30,7 +16,6 @@ import {
   type GraphLimits,
   type StateGraph,
 } from "./stateGraph.ts";
-import { runStage } from "./tlcStage.ts";
 import type { WorkDirectory } from "./workDirectory.ts";
 
 /** The state graph of a model, the test paths that cover it, and a report on both. */
@@ -61,35 +46,37 @@ export interface OpenGraph extends Omit<CachedGraph, "table"> {
 }
 
 /**
- * Explores a model with TLC and labels each edge with an action and its arguments. This takes two TLC runs,
- * the first of which enumerates the action instances, or none if the graph is cached. Invariants are not
- * checked.
+ * Explores a model and labels each edge with an action and its arguments, unless the graph is cached.
+ * Invariants are not checked.
  *
  * If TLC is stopped or reaches a limit, the explored part is returned with the reason in `problems`. Fails
- * with an SPC or CFG problem for invalid input, an INC problem if nothing was explored, and TLC050 or TLC051
- * for an invalid dump.
+ * with an SPC or CFG problem for invalid input, and an INC problem if nothing was explored.
  */
 export const openGraph = async (
   spec: LoadedSpec,
-  session: TlcSession,
-  request: GraphRequest,
+  session: EvaluatorSession,
+  { limits = NO_LIMITS, cacheEntry }: GraphRequest,
 ): Promise<Result<OpenGraph>> => {
-  const cached = await request.cacheEntry?.get();
-  const explored = cached === undefined ? await exploreUncached(spec, session, request) : success(cached);
+  const cached = await cacheEntry?.get();
+  const explored =
+    cached === undefined
+      ? await exploreModel(spec, session, limits, await cacheEntry?.claimWorkDirectory())
+      : success({ ...cached, isRepeatable: false, runs: 0 });
   if (!explored.ok) return explored;
-  const { table, depth, problems } = explored.value;
+  const { table, depth, problems, isRepeatable, runs } = explored.value;
+  if (isRepeatable) await cacheEntry?.put({ table, depth, problems });
   const graph = graphFromTable(table);
   if (graph.states === 0 && problems.length === 0) return failure(noStatesProblem(spec));
   session.progress(
     `graph: ${graph.states} states, ${graph.edges} edges${cached === undefined ? "" : " (cached)"}`,
   );
-  return success({ graph, depth, problems, runs: cached === undefined ? 2 : 0 });
+  return success({ graph, depth, problems, runs });
 };
 
 /** Opens a graph, computes test paths that cover it, and builds the report. */
 export const buildGraph = async (
   spec: LoadedSpec,
-  session: TlcSession,
+  session: EvaluatorSession,
   request: GraphRequest = {},
 ): Promise<Result<BuiltGraph>> => {
   const started = performance.now();
@@ -127,91 +114,6 @@ const countActions = (spec: LoadedSpec, graph: StateGraph): Readonly<Record<stri
   return Object.fromEntries(counts);
 };
 
-interface ExploreRequest {
-  readonly instances: readonly ActionInstance[];
-  readonly limits: GraphLimits;
-  /** The directory that holds an unfinished search. A search that is already there is resumed. */
-  readonly workDirectory?: WorkDirectory | undefined;
-}
-
-/** Explores a model that is not cached. If a resumed search fails, it starts again from scratch. */
-const exploreUncached = async (
-  spec: LoadedSpec,
-  session: TlcSession,
-  { limits = NO_LIMITS, cacheEntry: cache }: GraphRequest,
-): Promise<Result<Exploration>> => {
-  const instancesResult = await findInstances(spec, session);
-  if (!instancesResult.ok) return instancesResult;
-  const instances = instancesResult.value;
-  session.progress(`graph: ${instances.length} action instances`);
-  const workDirectory = await cache?.claimWorkDirectory();
-  const isResumed = workDirectory !== undefined && workDirectory.earlierDumps.length > 0;
-  if (isResumed) session.progress("graph: resuming where TLC was stopped");
-  let explored = await runSearch(spec, { instances, limits, workDirectory }, session);
-  const hasResumeFailed = isResumed && !explored.ok && session.signal?.aborted !== true;
-  if (hasResumeFailed || (explored.ok && explored.value.isRepeatable)) await workDirectory?.remove();
-  else if ((await workDirectory?.release()) === true)
-    session.progress("graph: run the same command again to resume from here");
-  if (hasResumeFailed) {
-    session.progress("graph: TLC could not resume; restarting the exploration");
-    explored = await runSearch(spec, { instances, limits }, session);
-  }
-  if (explored.ok && explored.value.isRepeatable) await cache?.put(explored.value);
-  return explored;
-};
-
-/** Runs TLC and reads the dump while it is being written. TLC is stopped if reading ends early. */
-const runSearch = async (
-  spec: LoadedSpec,
-  { instances, limits, workDirectory }: ExploreRequest,
-  session: TlcSession,
-): Promise<Result<Exploration>> => {
-  const directory = path.join(session.runDir, "graph");
-  const { module, config, meanings } = await writeGraphModule(spec, instances, directory);
-  const dump = workDirectory?.dump ?? path.join(directory, "states.dot");
-  // Reading starts before TLC creates the file, and must not find the dump of an earlier search.
-  if (workDirectory === undefined) await rm(dump, { force: true });
-  const labels = instances.map(({ label }) => label);
-  const argsLog = labels.some(hasPrintedArgs) ? createChosenArgsLog(chosenArgsFile(dump)) : undefined;
-  const controller = new AbortController();
-  const stop = (): void => controller.abort();
-  const signal = AbortSignal.any([
-    controller.signal,
-    ...(session.signal === undefined ? [] : [session.signal]),
-  ]);
-  const job = { module, config, dump, checkpoints: workDirectory?.checkpoints, onUserLine: argsLog?.push };
-  const running = runStage(job, spec, { ...session, signal });
-  const report = throttleProgress(session.progress);
-  const source: GraphSource = {
-    file: dump,
-    earlierDumps: workDirectory?.earlierDumps,
-    written: running.then((run) => run.ok && run.value.problem === undefined),
-    limits,
-    readChosen: async (dumps) => {
-      stop();
-      await running;
-      argsLog?.flush();
-      return readChosenSteps(dumps, labels);
-    },
-    onProgress: (states, steps) =>
-      report(() => `graph: ${pluralize(states, "state")} and ${pluralize(steps, "step")} so far`),
-  };
-  const reading = loadTable(source, meanings);
-  reading.then(stop, stop);
-  const run = await running;
-  const isStoppedByReader = controller.signal.aborted && session.signal?.aborted !== true;
-  if (!run.ok) return reading.then(() => run);
-  const loaded = await reading.catch(syntaxProblem(dump));
-  if ("code" in loaded) return failure(loaded);
-  // If TLC was stopped because of a corrupt dump, report the dump error rather than the interruption.
-  const stageRun =
-    isStoppedByReader && loaded.readError !== null ? { tlcStats: run.value.tlcStats } : run.value;
-  const result = validateDump(loaded, stageRun, dump, limits);
-  if (result.ok && workDirectory === undefined && loaded.readError === null)
-    for (const file of [dump, chosenArgsFile(dump)]) await rm(file, { force: true });
-  return result;
-};
-
 /** The JSON document of `tla-conformance graph`. */
 export interface GraphReport {
   readonly command: "graph";
@@ -230,7 +132,7 @@ export interface GraphReport {
   readonly unexplored: number;
   /** The reasons why the graph is incomplete. */
   readonly errors: readonly Problem[];
-  /** The number of states on the longest shortest path, as reported by TLC. */
+  /** The number of states on the longest shortest path. Null if a limit has truncated the graph. */
   readonly depth: number | null;
   readonly warnings: readonly Problem[];
   readonly checks?: ChecksReport;

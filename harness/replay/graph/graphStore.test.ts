@@ -3,26 +3,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { canonicalText, int, set, string } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/value.ts";
 import { openGraphStore, readCachedGraph, writeCachedGraph } from "./graphStore.ts";
-import { createLabel, graphFromTable, NO_LIMITS, type TableGraph } from "./stateGraph.ts";
-import type { EdgeMeanings } from "./graphModule.ts";
-import { loadTable } from "./dump/loadTable.ts";
+import { buildTable } from "./fixtures/parts.ts";
+import { graphFromTable, type TableGraph } from "./stateGraph.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "kept-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
-
-const POOL = path.join(import.meta.dirname, "fixtures", "pool-once.dot");
-const MEANINGS: EdgeMeanings = new Map(
-  ["Next", "Move", "Raise", "Lift", "Say", "Swap", "Idle", "Take"].map((name, index) => [
-    name,
-    index === 0
-      ? { kind: "cut", label: createLabel(name, { of: set([int(-1), string('a "b"')]) }) }
-      : { kind: "step", label: createLabel(name, {}) },
-  ]),
-);
-const tableOf = async (states = Infinity): Promise<TableGraph> =>
-  (await loadTable({ file: POOL, limits: { ...NO_LIMITS, states } }, MEANINGS)).table;
 
 /** Returns the full content of a graph. */
 const contentOf = (table: TableGraph) => {
@@ -38,11 +25,11 @@ const contentOf = (table: TableGraph) => {
 
 describe("a cached graph", () => {
   it.each([
-    ["complete", Infinity],
-    ["incomplete", 9],
-  ])("is read back unchanged: %s", async (name, states) => {
+    ["complete", 3],
+    ["incomplete", 2],
+  ])("is read back unchanged: %s", async (name, parts) => {
     const file = path.join(root, `${name}.graph`);
-    const table = await tableOf(states);
+    const table = buildTable(parts);
     const problems = [{ code: "INC050", message: "é" }];
     await writeCachedGraph(file, "a key", { table, depth: 3, problems });
     const cached = await readCachedGraph(file, "a key");
@@ -53,9 +40,9 @@ describe("a cached graph", () => {
 
   it("is rejected if a byte has changed or the file is truncated", async () => {
     const file = path.join(root, "damaged.graph");
-    await writeCachedGraph(file, "key", { table: await tableOf(), depth: null, problems: [] });
+    await writeCachedGraph(file, "key", { table: buildTable(), depth: null, problems: [] });
     const original = readFileSync(file);
-    for (let offset = 0; offset < original.length; offset += 97) {
+    for (let offset = 0; offset < original.length; offset += 23) {
       const corrupted = Buffer.from(original);
       corrupted[offset] = (corrupted[offset] ?? 0) ^ 1;
       writeFileSync(file, corrupted);
@@ -72,7 +59,7 @@ describe("the graph store", () => {
   it("returns the graph stored under a key, and undefined for other keys", async () => {
     const store = openGraphStore(path.join(root, "store", "deep"));
     expect(await store.get(key)).toBeUndefined();
-    const table = await tableOf();
+    const table = buildTable();
     await store.put(key, { table, depth: 7, problems: [] });
     const cached = await store.get(key);
     expect(cached).toMatchObject({ depth: 7, problems: [] });
@@ -84,7 +71,7 @@ describe("the graph store", () => {
   it("discards and reports a graph that is corrupt or stored under the wrong key", async () => {
     const directory = path.join(root, "bad");
     const store = openGraphStore(directory);
-    await store.put(key, { table: await tableOf(), depth: 7, problems: [] });
+    await store.put(key, { table: buildTable(), depth: 7, problems: [] });
     const otherKey = "cd".repeat(32);
     writeFileSync(
       path.join(directory, `${otherKey}.graph`),
@@ -101,7 +88,7 @@ describe("the graph store", () => {
   it("discards an entry that is not a regular file, without blocking", async () => {
     const directory = path.join(root, "no-files");
     const store = openGraphStore(directory);
-    const table = await tableOf();
+    const table = buildTable();
     for (const createEntry of [
       (name: string): unknown => mkdirSync(name, { recursive: true }),
       (name: string): unknown => execaSync("mkfifo", [name]),
@@ -120,7 +107,7 @@ describe("the graph store", () => {
     const file = path.join(root, "a-file");
     writeFileSync(file, "");
     const store = openGraphStore(path.join(file, "graphs"));
-    await store.put(key, { table: await tableOf(), depth: null, problems: [] });
+    await store.put(key, { table: buildTable(), depth: null, problems: [] });
     expect(await store.get(key)).toBeUndefined();
     expect(store.problems().map(({ code }) => code)).toContain("CAC002");
   });

@@ -10,12 +10,12 @@ import { parseTlaValue } from "../../spec/valueParser.ts";
 import { errorToString } from "../../text.ts";
 import { pruneDirectory } from "../../tlc/cache/store.ts";
 import type { GraphLabel, TableGraph } from "./stateGraph.ts";
-import { openWorkDirectory, type WorkDirectory } from "./workDirectory.ts";
+import { WorkDirectory } from "./workDirectory.ts";
 
 /** The result of an exploration, as stored in the cache. */
 export interface CachedGraph {
   readonly table: TableGraph;
-  /** The number of states on the longest shortest path, as reported by TLC. */
+  /** The number of states on the longest shortest path. Null if a limit has truncated the graph. */
   readonly depth: number | null;
   /** The reasons why the graph is incomplete; empty if it is complete. */
   readonly problems: readonly Problem[];
@@ -74,7 +74,7 @@ export const openGraphStore = (directory: string) => {
 const claimWorkDirectory = async (directory: string, key: string): Promise<WorkDirectory | undefined> => {
   await makeDirectory(directory);
   removeAbandoned(directory);
-  return openWorkDirectory(path.join(directory, `${key}.work`));
+  return WorkDirectory.open(path.join(directory, `${key}.work`));
 };
 
 /** The age at which an unfinished search is deleted: one week. */

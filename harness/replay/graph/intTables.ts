@@ -4,26 +4,19 @@ export type IntList = ReturnType<typeof createIntList>;
 export const createIntList = () => {
   let values = new Int32Array(1024);
   let length = 0;
-  const set = (index: number, value: number): void => {
-    if (index >= values.length) {
-      const larger = new Int32Array(Math.max(values.length * 2, index + 1));
+  const push = (value: number): void => {
+    if (length === values.length) {
+      const larger = new Int32Array(length * 2);
       larger.set(values);
       values = larger;
     }
-    if (index > length) values.fill(0, length, index);
-    values[index] = value;
-    length = Math.max(length, index + 1);
+    values[length] = value;
+    length += 1;
   };
   return {
-    push: (value: number): void => set(length, value),
-    /** Sets a value at any index, even beyond the end; the gap is filled with 0. */
-    set,
+    push,
     at: (index: number): number => values[index] ?? 0,
     length: (): number => length,
-    /** Removes all values from an index on. */
-    truncate: (newLength: number): void => {
-      length = Math.min(length, newLength);
-    },
     /** Returns a copy of the values. */
     toArray: (): Int32Array => values.slice(0, length),
   };
@@ -70,40 +63,5 @@ export const createHashTable = (hashAt: (number: number) => number) => {
     used += 1;
     if (used * 2 > slots.length) grow();
     return added;
-  };
-};
-
-/**
- * Creates a table that numbers 64-bit fingerprints in order of appearance. It takes at least twelve bytes per
- * entry and allocates no strings.
- */
-export const createFingerprints = () => {
-  const [lows, highs] = [createIntList(), createIntList()];
-  // Two views of the same eight bytes: the fingerprint and its halves.
-  const scratch = new BigInt64Array(1);
-  const halves = new Int32Array(scratch.buffer);
-  // Real fingerprints are random enough, but those in tests are not.
-  const hashOf = (low: number): number => Math.imul(low, 0x9e3779b1);
-  const find = createHashTable((number) => hashOf(lows.at(number)));
-  return {
-    /** Returns the number of a fingerprint, assigning a new number on first use. */
-    numberOf: (fingerprint: bigint): number => {
-      scratch[0] = fingerprint;
-      const [low, high] = [intAt(halves, 0), intAt(halves, 1)];
-      return find(
-        hashOf(low),
-        (number) => lows.at(number) === low && highs.at(number) === high,
-        () => {
-          lows.push(low);
-          highs.push(high);
-          return lows.length() - 1;
-        },
-      );
-    },
-    count: lows.length,
-    fingerprintOf: (number: number): bigint => {
-      halves.set([lows.at(number), highs.at(number)]);
-      return scratch[0] ?? 0n;
-    },
   };
 };

@@ -195,18 +195,6 @@ export const createLabel = (
   ...(internalChoices.length > 0 && { own: internalChoices }),
 });
 
-/** Creates a step from a label and the values of its `chosen` and `own` parameters, in that order. */
-export const withChosenArgs = (
-  { action, args, chosen = [], own: internalChoices = [] }: GraphLabel,
-  values: readonly TlaValue[],
-): GraphLabel =>
-  createLabel(
-    action,
-    { ...args, ...Object.fromEntries(zipNames([...chosen, ...internalChoices], values)) },
-    chosen,
-    internalChoices,
-  );
-
 /** Pairs names with values, omitting the names that have no value. */
 export const zipNames = (
   names: readonly string[],
@@ -415,7 +403,7 @@ const pathToUncovered = (
   return [];
 };
 
-/** Limits on how much of a graph to read. A graph that exceeds them is truncated. */
+/** Limits on how much of a graph to explore. A graph that exceeds them is truncated. */
 export interface GraphLimits {
   readonly states: number;
   /** The maximum number of steps from an initial state. */

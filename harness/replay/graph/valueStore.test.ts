@@ -1,12 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyValue } from "../../spec/fixtures/arbitraries.ts";
-import { canonicalText, int } from "../../spec/value.ts";
-import { parseTlaValue, ValueSyntaxError } from "../../spec/valueParser.ts";
+import { canonicalText } from "../../spec/value.ts";
+import { parseTlaValue } from "../../spec/valueParser.ts";
 import { compareValues, createValueStore, createValueDecoder } from "./valueStore.ts";
 
 const openStore = () => {
-  const { numberOf, values } = createValueStore();
+  const { createInterner, values } = createValueStore();
+  const numberOf = createInterner();
   return { read: (text: string): number => numberOf(parseTlaValue(text)), values };
 };
 
@@ -36,12 +37,6 @@ describe("the value store", () => {
       expect(order).not.toBe(0);
     },
   );
-
-  it("rejects numbers that are not 32-bit integers", () => {
-    const { numberOf } = createValueStore();
-    for (const value of [2 ** 31, -(2 ** 31) - 1, 99_999_999_999, 0.5])
-      expect(() => numberOf(int(value))).toThrow(ValueSyntaxError);
-  });
 
   it("orders values independently of insertion order", () => {
     fc.assert(

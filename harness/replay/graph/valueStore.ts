@@ -1,5 +1,4 @@
 import type { TlaValue } from "../../spec/value.ts";
-import { ValueSyntaxError } from "../../spec/valueParser.ts";
 import { intAt, createHashTable, createIntList } from "./intTables.ts";
 
 /**
@@ -23,6 +22,9 @@ const kindAt = ({ data }: StoredValues, number: number): TlaValue["kind"] =>
 const partsAt = ({ data }: StoredValues, number: number): Int32Array =>
   data.subarray(number + 1, number + 1 + (intAt(data, number) >>> KIND_BITS));
 
+/** Stores a value, and returns its number. */
+type Interner = (value: TlaValue) => number;
+
 export const createValueStore = () => {
   const data = createIntList();
   const texts = new Map<string, number>();
@@ -37,28 +39,7 @@ export const createValueStore = () => {
     texts.set(text, number);
     return number;
   };
-  const partsOf = (value: TlaValue): readonly number[] => {
-    switch (value.kind) {
-      case "bool":
-        return [value.value ? 1 : 0];
-      case "int":
-        if ((value.value | 0) !== value.value) throw new ValueSyntaxError("not a 32-bit integer", 0);
-        return [value.value];
-      case "string":
-        return [textNumber(value.value)];
-      case "model":
-        return [textNumber(value.name)];
-      case "seq":
-      case "set":
-        return value.elements.map(intern);
-      case "record":
-        return value.fields.flatMap(([name, field]) => [textNumber(name), intern(field)]);
-      case "function":
-        return value.entries.flatMap(([argument, image]) => [intern(argument), intern(image)]);
-    }
-  };
-  const intern = (value: TlaValue): number => {
-    const parts = partsOf(value);
+  const numberOf = (value: TlaValue, parts: readonly number[]): number => {
     const header = (parts.length << KIND_BITS) | KINDS.indexOf(value.kind);
     const isStored = (number: number): boolean => {
       if (data.at(number) !== header) return false;
@@ -76,10 +57,44 @@ export const createValueStore = () => {
     for (const part of parts) hash = mixHash(hash, part);
     return find(hash, isStored, store);
   };
+  /** An interner remembers the objects that it has seen, so that shared parts of values are visited once. */
+  const createInterner = (): Interner => {
+    const known = new Map<TlaValue, number>();
+    const intern: Interner = (value) => {
+      const number = known.get(value) ?? numberOf(value, partsOf(value, intern, textNumber));
+      known.set(value, number);
+      return number;
+    };
+    return intern;
+  };
   return {
-    numberOf: intern,
+    createInterner,
     values: (): StoredValues => ({ data: data.toArray(), texts: [...texts.keys()] }),
   };
+};
+
+const partsOf = (
+  value: TlaValue,
+  intern: Interner,
+  textNumber: (text: string) => number,
+): readonly number[] => {
+  switch (value.kind) {
+    case "bool":
+      return [value.value ? 1 : 0];
+    case "int":
+      return [value.value];
+    case "string":
+      return [textNumber(value.value)];
+    case "model":
+      return [textNumber(value.name)];
+    case "seq":
+    case "set":
+      return value.elements.map(intern);
+    case "record":
+      return value.fields.flatMap(([name, field]) => [textNumber(name), intern(field)]);
+    case "function":
+      return value.entries.flatMap(([argument, image]) => [intern(argument), intern(image)]);
+  }
 };
 
 const mixHash = (hash: number, part: number): number => Math.imul((hash ^ (hash >>> 15)) + part, 0x85ebca6b);

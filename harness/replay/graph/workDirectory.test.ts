@@ -1,63 +1,70 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openWorkDirectory, type WorkDirectory } from "./workDirectory.ts";
+import type { GraphPart } from "./graphPart.ts";
+import { WorkDirectory } from "./workDirectory.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "work-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const acquire = async (directory: string): Promise<WorkDirectory> => {
-  const work = await openWorkDirectory(directory);
+  const work = await WorkDirectory.open(directory);
   if (work === undefined) throw new Error("the directory is in use");
   return work;
 };
 
-/** Writes the files that TLC leaves behind when it is stopped after its first checkpoint. */
-const writeCheckpoint = ({ dump, checkpoints }: WorkDirectory): void => {
-  writeFileSync(dump, "{");
-  mkdirSync(path.join(checkpoints.directory, "26-11-26-09-00-00"), { recursive: true });
-  writeFileSync(path.join(checkpoints.directory, "26-11-26-09-00-00", "queue.chkpt"), "");
-};
+const partWith = (value: number): GraphPart => ({
+  values: [value],
+  found: [],
+  arguments: [],
+  steps: [],
+  explored: [],
+});
 
-describe("the work directory of an unfinished search", () => {
-  it("starts empty, and is deleted on removal or on release without a checkpoint", async () => {
+describe("the work directory of an unfinished exploration", () => {
+  it("starts empty, and is deleted on removal or on release without a part", async () => {
     const directory = path.join(root, "new", "a.work");
     const first = await acquire(directory);
-    expect(first.earlierDumps).toEqual([]);
-    expect(first.checkpoints.recover).toBeUndefined();
-    writeFileSync(first.dump, "{");
+    expect(first.isEmpty).toBe(true);
     expect(await first.release()).toBe(false);
     const second = await acquire(directory);
-    writeCheckpoint(second);
+    second.save(partWith(1));
     await second.remove();
     expect(readdirSync(path.dirname(directory))).toEqual([]);
   });
 
-  it("is resumed with the earlier dumps and a new dump file", async () => {
+  it("has the parts of all earlier runs, in order", async () => {
     const directory = path.join(root, "b.work");
-    const first = await acquire(directory);
-    writeCheckpoint(first);
-    expect(await first.release()).toBe(true);
-    expect(existsSync(directory)).toBe(true);
-    const second = await acquire(directory);
-    expect(second.earlierDumps.map((file) => path.basename(file))).toEqual(["000001.dot"]);
-    expect(existsSync(second.earlierDumps[0] ?? "")).toBe(true);
-    expect(path.basename(second.dump)).toBe("000002.dot");
-    expect(path.basename(second.checkpoints.recover ?? "")).toBe("26-11-26-09-00-00");
-    expect(second.checkpoints.recover?.startsWith(second.checkpoints.directory)).toBe(true);
-    await second.remove();
+    const parts = Array.from({ length: 12 }, (_, number) => partWith(number));
+    for (const part of parts) {
+      const work = await acquire(directory);
+      work.save(part);
+      expect(await work.release()).toBe(true);
+      expect(existsSync(directory)).toBe(true);
+    }
+    expect([...(await acquire(directory)).parts()]).toEqual(parts);
+  });
+
+  it("saves no further part after one could not be written", async () => {
+    const work = await acquire(path.join(root, "c.work"));
+    const claimed = path.dirname(work.scratchFile);
+    work.save(partWith(1));
+    renameSync(claimed, path.join(root, "away"));
+    work.save(partWith(2));
+    renameSync(path.join(root, "away"), claimed);
+    work.save(partWith(3));
+    expect([...work.parts()]).toEqual([partWith(1)]);
   });
 
   it("is locked by one process until that process exits", async () => {
-    const directory = path.join(root, "c.work");
+    const directory = path.join(root, "d.work");
     const work = await acquire(directory);
-    writeCheckpoint(work);
-    expect(await openWorkDirectory(directory)).toBeUndefined();
-    const lockedDirectory = path.dirname(path.dirname(work.dump));
-    renameSync(lockedDirectory, `${directory}.1`);
-    expect(await openWorkDirectory(directory)).toBeUndefined();
+    work.save(partWith(1));
+    expect(await WorkDirectory.open(directory)).toBeUndefined();
+    renameSync(path.dirname(work.scratchFile), `${directory}.1`);
+    expect(await WorkDirectory.open(directory)).toBeUndefined();
     renameSync(`${directory}.1`, `${directory}.999999999`);
-    expect((await acquire(directory)).earlierDumps).toHaveLength(1);
+    expect((await acquire(directory)).isEmpty).toBe(false);
   });
 });

@@ -1,47 +1,76 @@
-import { rm, mkdir } from "node:fs/promises";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
-import { existsSync, readdirSync, renameSync } from "node:fs";
 import { errorCode } from "../../files.ts";
-import type { Checkpoints } from "../../tlc/job.ts";
+import type { GraphPart } from "./graphPart.ts";
 
-/** A directory for an unfinished search that a later run can resume. */
-export interface WorkDirectory {
-  /** The dumps of the earlier runs, in order. */
-  readonly earlierDumps: readonly string[];
-  /** The dump of this run. */
-  readonly dump: string;
-  readonly checkpoints: Checkpoints;
-  /** Keeps the directory for the next run if TLC has written a checkpoint, and returns whether it did. */
-  readonly release: () => Promise<boolean>;
-  readonly remove: () => Promise<void>;
+/** The parts of an unfinished exploration, from which a later run can resume it. */
+export class WorkDirectory {
+  /** A file for temporary use. */
+  readonly scratchFile: string;
+
+  readonly #directory: string;
+  readonly #claimed: string;
+  #count: number;
+  #isWritable = true;
+
+  /**
+   * Claims a directory for this process, either one left by an earlier run or a new one. Returns undefined
+   * while another process holds it. Rejects on I/O errors.
+   */
+  static async open(directory: string): Promise<WorkDirectory | undefined> {
+    const claimed = claim(directory);
+    if (claimed === undefined) return undefined;
+    await mkdir(claimed, { recursive: true });
+    return new WorkDirectory(directory, claimed);
+  }
+
+  private constructor(directory: string, claimed: string) {
+    this.#directory = directory;
+    this.#claimed = claimed;
+    this.#count = listDirectory(claimed).filter((file) => file.endsWith(".json")).length;
+    this.scratchFile = path.resolve(claimed, "scratch");
+  }
+
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
+
+  /** Throws if a part is missing or unreadable. */
+  *parts(): Generator<GraphPart> {
+    for (let number = 0; number < this.#count; number += 1)
+      yield JSON.parse(readFileSync(this.#fileOf(number), "utf8")) as GraphPart;
+  }
+
+  /** If the disk is full, this part and all later ones are dropped. The earlier parts stay valid. */
+  save(part: GraphPart): void {
+    if (!this.#isWritable) return;
+    try {
+      const partial = path.join(this.#claimed, "partial");
+      writeFileSync(partial, JSON.stringify(part));
+      renameSync(partial, this.#fileOf(this.#count));
+      this.#count += 1;
+    } catch {
+      this.#isWritable = false;
+    }
+  }
+
+  /** Keeps the directory for the next run if it has any parts, and returns whether it did. */
+  async release(): Promise<boolean> {
+    await rm(this.scratchFile, { force: true });
+    if (this.isEmpty || !existsSync(this.#claimed)) return this.remove().then(() => false);
+    renameSync(this.#claimed, this.#directory);
+    return true;
+  }
+
+  remove(): Promise<void> {
+    return rm(this.#claimed, { recursive: true, force: true });
+  }
+
+  #fileOf(number: number): string {
+    return path.join(this.#claimed, `${number}.json`);
+  }
 }
-
-/**
- * Claims a directory for this process, either one left by an earlier run or a new one. Returns undefined
- * while another process holds it. Rejects on I/O errors.
- */
-export const openWorkDirectory = async (directory: string): Promise<WorkDirectory | undefined> => {
-  const claimed = claim(directory);
-  if (claimed === undefined) return undefined;
-  const [dumps, meta] = [path.join(claimed, "dumps"), path.join(claimed, "meta")];
-  const recover = newestCheckpoint(meta);
-  const remove = (): Promise<void> => rm(claimed, { recursive: true, force: true });
-  if (recover === undefined) await remove();
-  await mkdir(dumps, { recursive: true });
-  const earlierDumps = listDirectory(dumps).filter((file) => file.endsWith(".dot"));
-  return {
-    earlierDumps,
-    dump: path.join(dumps, `${String(earlierDumps.length + 1).padStart(6, "0")}.dot`),
-    checkpoints: { directory: meta, recover },
-    release: async () => {
-      const hasCheckpoint = newestCheckpoint(meta) !== undefined;
-      if (hasCheckpoint) renameSync(claimed, directory);
-      else await remove();
-      return hasCheckpoint;
-    },
-    remove,
-  };
-};
 
 /**
  * Claims a directory by renaming it, which only one process can do. A dead process's directory may be taken
@@ -77,10 +106,3 @@ const isAlive = (pid: number): boolean => {
     return errorCode(error) === "EPERM";
   }
 };
-
-/**
- * Finds the latest complete checkpoint. TLC names each run's directory by its start time and writes the queue
- * last.
- */
-const newestCheckpoint = (meta: string): string | undefined =>
-  listDirectory(meta).findLast((run) => existsSync(path.join(run, "queue.chkpt")));

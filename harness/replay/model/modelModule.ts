@@ -1,18 +1,22 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
-import { occurrenceText } from "../../spec/actionContext.ts";
+import { findImpureCalls, occurrenceText } from "../../spec/actionContext.ts";
 import { stateRestriction } from "../../spec/behaviour.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
+import { globalDefinition } from "../../spec/specModel.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
 import { conjunction } from "../../spec/writeModule.ts";
-import type { NumberedModel } from "./numberedModel.ts";
+import { argumentTuple, instancesText } from "./instances.ts";
+import type { ModelParts } from "./numberedModel.ts";
 
-/** Returns a module with one action for each disjunct of Next. A step records its arguments. */
+/** Returns a module with the constraints and, for each disjunct of Next, actions that record their arguments. */
 export const createModelModule = (
-  { spec, disjuncts, actions, invariants, coverage }: NumberedModel,
-  { seed, jobs }: { readonly seed: number; readonly jobs: number },
+  { spec, disjuncts, actions, invariants, coverage }: ModelParts,
+  { seed, jobs }: { readonly seed?: number; readonly jobs: number },
 ): EvaluatorModule => {
   const { constraints, actionConstraints } = spec.cfg;
+  const searchBounds = constraints.filter((name) => dependsOnSearch(name, spec));
   const mark = createActionMarker({ shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) } });
   const { initially, afterStep, ...restriction } = stateRestriction(spec);
   const lines = [
@@ -20,15 +24,24 @@ export const createModelModule = (
     `Conf_SpecNext == ${spec.behaviour.nextText}`,
     `Conf_Bound == ${conjunction(constraints)}`,
     `Conf_Inside == ${conjunction(actionConstraints)}`,
-    ...disjuncts.map(({ occurrence }, index) => {
-      const afterAction = [
-        ...afterStep,
-        `Conf_label' = <<${occurrence.args.map(({ text }) => text).join(", ")}>>`,
+    `Conf_StateInGraph == ${conjunction(constraints.filter((name) => !searchBounds.includes(name)))}`,
+    `Conf_EdgeInGraph == ${conjunction([...actionConstraints, ...searchBounds.map((name) => `(${name})'`)])}`,
+    // ArgumentLog.java overrides this.
+    "Conf_Log(Conf_tuple) == TRUE",
+    ...disjuncts.flatMap((disjunct, index) => {
+      const { occurrence } = disjunct;
+      const args = argumentTuple(occurrence.args);
+      const endingWith = (last: string) => ({ beforeAction: [], afterAction: [...afterStep, last] });
+      return [
+        `Conf_Instances${index} == ${instancesText(disjunct)}`,
+        `Conf_Disjunct${index} == ${occurrenceText(mark(occurrence), endingWith(`Conf_label' = ${args}`))}`,
+        // Once all variables are assigned, TLC evaluates a disjunction or \E as a value. For the graph to have
+        // exactly TLC's edges, Conf_label must not be the last variable that is assigned.
+        `Conf_Edge${index} == Conf_label' = 0 /\\ (${occurrenceText(occurrence, endingWith(`Conf_Log(${args})`))})`,
       ];
-      return `Conf_Disjunct${index} == ${occurrenceText(mark(occurrence), { beforeAction: [], afterAction })}`;
     }),
   ];
-  // Unlike the search, a simulation also evaluates the constraints, which often use TLCGet("level").
+  // Unlike the search, a model also evaluates the constraints, which often use TLCGet("level").
   const predicates = [...spec.cfg.invariants, ...constraints, ...actionConstraints];
   const isPure = !isImpure({ ...spec, cfg: { ...spec.cfg, invariants: predicates } });
   return {
@@ -38,11 +51,18 @@ export const createModelModule = (
     init: conjunction([spec.behaviour.init, ...initially]),
     properties: invariants,
     coverage,
-    actions: disjuncts.map(({ label }) => actions.indexOf(label.action)),
+    actions: disjuncts.map(({ call }) => actions.indexOf(call.name)),
     isPure,
     countsLevels: !isPure,
     // Threads would share TLC's registers.
     threads: isPure ? jobs : 1,
     seed,
   };
+};
+
+/** In a graph, a constraint such as one on the search depth applies to the step that finds a state. */
+const dependsOnSearch = (name: string, { model }: LoadedSpec): boolean => {
+  const body = globalDefinition(name, model)?.body;
+  const calls = body === undefined ? [] : findImpureCalls([body], model);
+  return calls.some(({ dependsOn }) => dependsOn === "how TLC searches");
 };

@@ -1,32 +1,47 @@
-import { createNumbering, groupItems } from "../../collections.ts";
+import { createNumbering } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { leafOccurrences } from "../../spec/actionContext.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import { planCoverage } from "../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
-import type { ActionInstance } from "../graph/instances.ts";
 import { actionText, createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 import type { Step } from "../simulation/behaviour.ts";
+import { disjunctsOf, labelDisjuncts, type EncodedInstances } from "./instances.ts";
 
 /** The parts of a model, numbered as the evaluator refers to them. */
+export type ModelParts = ReturnType<typeof modelPartsOf>;
+
+export const modelPartsOf = (spec: LoadedSpec) => {
+  const disjuncts = disjunctsOf(spec);
+  const shape = { occurrences: disjuncts.map(({ occurrence }) => occurrence) };
+  return {
+    spec,
+    disjuncts,
+    actions: [...new Set(disjuncts.map(({ call }) => call.name))],
+    variables: spec.model.variables.map(({ name }) => name),
+    // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
+    invariants: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
+      ({ kind }) => kind === "state",
+    ),
+    coverage: planCoverage({ ...spec, shape }),
+  };
+};
+
+/** The parts of a model, and the labels of its steps, which only the evaluator can list. */
 export type NumberedModel = ReturnType<typeof createNumberedModel>;
 
-export const createNumberedModel = (spec: LoadedSpec, instances: readonly ActionInstance[]) => {
-  const disjuncts = groupItems(instances, ({ unfolded }) => unfolded).map(([{ unfolded, label }]) => ({
-    occurrence: unfolded,
-    label,
-    parameters: unfolded.args.map(({ parameter }) => parameter),
-  }));
+export const createNumberedModel = (parts: ModelParts, instances: EncodedInstances) => {
+  const disjuncts = labelDisjuncts(parts.disjuncts, instances);
   const labels = createNumbering<GraphLabel>(({ text }) => text);
   const constantSteps = new Map<string, Step>();
-  for (const { label } of instances) {
+  for (const label of disjuncts.flatMap((disjunct) => disjunct.instances)) {
     const step = { key: label.text, label: labels.number(label) - 1, named: label, requested: label };
     if (label.chosen === undefined) constantSteps.set(step.key, step);
   }
 
   /** Creates a step of a disjunct from the values of its parameters. */
   const createStep = (disjunct: number, values: readonly TlaValue[]): Step => {
-    const { label, parameters } = disjuncts[disjunct] ?? unknownDisjunct(disjunct);
+    const { label, parameters } = itemAt(disjuncts, disjunct);
     const { action, chosen = [], own = [] } = label;
     const bindings = zipNames(parameters, values);
     const argsWithout = (names: readonly string[]): GraphLabel["args"] =>
@@ -44,24 +59,10 @@ export const createNumberedModel = (spec: LoadedSpec, instances: readonly Action
     };
   };
   return {
-    spec,
+    ...parts,
     disjuncts,
     labels: labels.items,
     constantSteps: [...constantSteps.values()],
     createStep,
-    actions: [...new Set(leafOccurrences(spec).map(({ name }) => name))],
-    variables: spec.model.variables.map(({ name }) => name),
-    // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
-    invariants: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
-      ({ kind }) => kind === "state",
-    ),
-    coverage: planCoverage({
-      ...spec,
-      shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) },
-    }),
   };
-};
-
-const unknownDisjunct = (disjunct: number): never => {
-  throw new Error(`the model has no disjunct ${disjunct}`);
 };

@@ -1,18 +1,16 @@
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../collections.ts";
-import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
+import type { Evaluator } from "../../evaluator/evaluator.ts";
 import { encodeList, encodeSpecValue } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
-import type { TlcSession } from "../../tlc/job.ts";
 import type { SpecState } from "../driver.ts";
-import { findInstances } from "../graph/instances.ts";
 import { problemsOfStop } from "../graph/tlcStage.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
+import { withModel, type ModelSession } from "../model/withModel.ts";
 import { stateAt, type Behaviour, type RequestedStep } from "./behaviour.ts";
 import { readBehaviour, type EncodedBehaviour } from "./readBehaviour.ts";
-import { createNumberedModel, type NumberedModel } from "../model/numberedModel.ts";
-import { createModelModule } from "../model/modelModule.ts";
 
 /** Thrown if TLC cannot generate a behaviour. */
 export class GeneratorError extends Error {
@@ -58,26 +56,18 @@ export interface BehaviourGenerator {
   readonly follow: (request: FollowRequest) => Promise<Behaviour>;
 }
 
-export interface GeneratorSession extends TlcSession {
+export interface GeneratorSession extends ModelSession {
   readonly seed: number;
-  /** Whether the JVM's optimizing compiler pays off. */
-  readonly isLongRun?: boolean;
 }
 
 /** Runs TLC for the duration of a callback. Problems: SPC and CFG for invalid input, INC050 and INC090. */
-export const withGenerator = async <R>(
+export const withGenerator = <R>(
   spec: LoadedSpec,
-  { isLongRun = false, ...session }: GeneratorSession,
+  session: GeneratorSession,
   use: (generator: BehaviourGenerator) => Promise<R>,
 ): Promise<Result<R>> => {
-  const instances = await findInstances(spec, session);
-  if (!instances.ok) return instances;
-  const model = createNumberedModel(spec, instances.value);
-  const module = { ...createModelModule(model, session), isLongRun };
   const runDir = path.join(session.runDir, "simulate");
-  return withEvaluator(module, spec, { ...session, runDir }, async (evaluator) => {
-    const stop = await evaluator.load();
-    if (stop !== undefined) return failure(...problemsOfStop(stop, spec, runDir));
+  return withModel(spec, { ...session, runDir }, async (model, evaluator) => {
     try {
       return success(await use(createGenerator(model, evaluator, { seed: session.seed, runDir })));
     } catch (error) {

@@ -9,10 +9,19 @@ public final class Failure extends RuntimeException {
 
   /** The evaluation that failed, or null if it cannot be repeated. */
   final transient Spec.Query query;
+  /** The state in which it failed, or null. */
+  private transient SpecState state;
 
   private Failure(Throwable cause, Spec.Query query) {
     super(null, cause, false, false);
     this.query = query;
+    state = query == null ? null : query.from;
+  }
+
+  /** Blames a state, for a failure that has occurred after an evaluation. */
+  public Failure inState(SpecState state) {
+    this.state = state;
+    return this;
   }
 
   /** Converts an error, or throws it if the JVM is out of memory. */
@@ -49,8 +58,8 @@ public final class Failure extends RuntimeException {
   /** Returns the values of the state in which the evaluation failed. The list is empty if there is no such state. */
   public List<String> stateTexts() {
     List<String> texts = new ArrayList<>();
-    if (query != null && query.from != null)
-      for (Object value : query.from.values()) texts.add(value.toString());
+    if (state != null)
+      for (Object value : state.values()) texts.add(value.toString());
     return texts;
   }
 }

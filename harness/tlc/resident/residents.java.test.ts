@@ -116,11 +116,8 @@ describe.skipIf(
     for (const file of readdirSync(CORPUS).filter((name) => name.endsWith(".cfg"))) {
       const check = async () => {
         const config = path.join(CORPUS, file);
-        const dump = path.join(root, "graph.dot");
-        rmSync(dump, { force: true });
-        const { status, text } = await run(config.replace(/cfg$/, "tla"), config, { dump });
-        const graph = readFileSync(dump, "utf8").match(/label="(?:[^"\\]|\\.)*"/g);
-        return { status, text: normalize(text), graph };
+        const { status, text } = await run(config.replace(/cfg$/, "tla"), config);
+        return { status, text: normalize(text) };
       };
       expect(await check(), file).toEqual(await withPlainTlc(check));
     }

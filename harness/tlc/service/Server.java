@@ -79,6 +79,10 @@ public final class Server {
         return new ShortestPath(new Batch(model, request)).answer(request.in);
       case "evaluate":
         return evaluate(request.in);
+      case "instances":
+        return Instances.answer(model, request.in);
+      case "explore":
+        return new GraphWriter(model, request).answer(request.in);
       case "walk":
       case "follow":
         return new BehaviourWriter(model.space(), request.in).answer(request);

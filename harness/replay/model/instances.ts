@@ -1,0 +1,107 @@
+import { containsUnlistedSet, createValueReader, type EncodedValue } from "../../evaluator/values.ts";
+import { leafOccurrences, type ActionArgument, type ActionOccurrence } from "../../spec/actionContext.ts";
+import { unfoldNamed } from "../../spec/actionNames.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { TlaValue } from "../../spec/value.ts";
+import { createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
+
+// An instance of a disjunct of Next has a value for each of its constant arguments. Every instance is a label,
+// even if it is never enabled.
+
+export interface Disjunct {
+  /** The action as Next calls it. */
+  readonly call: ActionOccurrence;
+  /** The same action, with its internal choices as additional arguments. */
+  readonly occurrence: ActionOccurrence;
+}
+
+export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
+  // Unfolding into the actions also exposes their internal choices.
+  const unfolded = leafOccurrences({ shape: unfoldNamed(spec, true) });
+  return leafOccurrences(spec).map((call, index) => {
+    const candidate = unfolded[index];
+    const hasChoices = candidate?.name === call.name && candidate.args.length > call.args.length;
+    return { call, occurrence: hasChoices ? candidate : call };
+  });
+};
+
+export const argumentTuple = (args: readonly ActionArgument[]): string =>
+  `<<${args.map(({ text }) => text).join(", ")}>>`;
+
+/** Returns an action that has one successor for each instance of a disjunct. */
+export const instancesText = ({ call: { binders, args } }: Disjunct): string =>
+  binders
+    .filter(({ constant }) => constant)
+    .reduceRight(
+      (inner, { text }) => `\\E ${text} : (${inner})`,
+      `Conf_label' = ${argumentTuple(args.filter(({ constant }) => constant))}`,
+    );
+
+/** The maximum number of instances of all disjuncts. Each one is a negative test in most states. */
+export const MAX_INSTANCES = 5000;
+
+/** The JSON that Instances.java writes. Null stands for a disjunct that TLC cannot evaluate. */
+export interface EncodedInstances {
+  readonly values: readonly EncodedValue[];
+  readonly disjuncts: readonly (readonly (readonly number[])[] | null)[];
+}
+
+export interface LabeledDisjunct extends Disjunct {
+  /** The action without any arguments. It tells which parameters the instances leave open. */
+  readonly label: GraphLabel;
+  readonly parameters: readonly string[];
+  readonly instances: readonly GraphLabel[];
+}
+
+/**
+ * Adds their instances to the disjuncts. If there are too many, or TLC cannot evaluate an argument, as with
+ * `f[n]` next to a guard that keeps n in the domain of f, all arguments of the disjunct count as
+ * state-dependent.
+ */
+export const labelDisjuncts = (
+  disjuncts: readonly Disjunct[],
+  answer: EncodedInstances,
+): readonly LabeledDisjunct[] => {
+  const valueAt = createValueReader(answer.values);
+  const decoded = answer.disjuncts.map((rows) => rows?.map((row) => row.map(valueAt)));
+  const listed = dropLargest(decoded.map((rows) => (rows?.every(areListed) === true ? rows : null)));
+  return disjuncts.map((disjunct, index) => {
+    const { name, args } = disjunct.call;
+    const rows = listed[index];
+    const constant = parametersOf(rows == null ? [] : args.filter((argument) => argument.constant));
+    const chosen = parametersOf(args).filter((parameter) => !constant.includes(parameter));
+    const parameters = parametersOf(disjunct.occurrence.args);
+    const labelOf = (row: readonly TlaValue[]): GraphLabel => {
+      const values = Object.fromEntries(zipNames(constant, row));
+      return createLabel(name, values, chosen, parameters.slice(args.length));
+    };
+    return { ...disjunct, label: labelOf([]), parameters, instances: (rows ?? [[]]).map(labelOf) };
+  });
+};
+
+/** A step has no arguments if one of them is infinite or huge. */
+export const areListed = (args: readonly TlaValue[]): boolean => !args.some(containsUnlistedSet);
+
+const parametersOf = (args: readonly ActionArgument[]): readonly string[] =>
+  args.map(({ parameter }) => parameter);
+
+/** Counts the items in order. Whenever they are too many, the list with the most so far is dropped. */
+const dropLargest = <Item>(
+  lists: readonly (readonly Item[] | null)[],
+): readonly (readonly Item[] | null)[] => {
+  const kept = [...lists];
+  const counts: number[] = [];
+  let total = 0;
+  for (const index of lists.keys())
+    for (let count = 1; count <= (kept[index]?.length ?? 0); count += 1) {
+      counts[index] = count;
+      total += 1;
+      if (total <= MAX_INSTANCES) continue;
+      const most = counts.reduce((left, right) => Math.max(left, right));
+      const largest = counts.indexOf(most);
+      kept[largest] = null;
+      counts[largest] = 0;
+      total -= most;
+    }
+  return kept;
+};

@@ -1,0 +1,147 @@
+package conformance;
+
+import conformance.internals.ArgumentLog;
+import conformance.internals.Failure;
+import conformance.internals.SearchCounters;
+import conformance.internals.Spec;
+import conformance.internals.SpecState;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.Value;
+
+/**
+ * A breadth-first search of a model (modelModule.ts). States are numbered and explored in the order in which they are
+ * found. As in TLC, a state is identified by a 64-bit fingerprint, and only the states in the queue keep their values.
+ *
+ * Unlike in TLC, a state outside the state constraint is found, but has no successors. Without it, a step that merely
+ * leaves the constraint would appear to be disabled.
+ */
+abstract class Exploration implements SearchCounters.Source {
+  /** The target of a step that violates the action constraint. */
+  static final int CUT = -1;
+  private static final int BEYOND_LIMIT = -2;
+
+  private static final class Node {
+    final SpecState state;
+    /** The number of steps from an initial state. */
+    final int depth;
+
+    Node(SpecState state, int depth) {
+      this.state = state;
+      this.depth = depth;
+    }
+  }
+
+  final Spec spec;
+  private final String[] disjuncts;
+  private final ArgumentLog arguments;
+  private final Map<Long, Integer> numberByFingerprint = new HashMap<>();
+  private final Queue<Node> queue = new ArrayDeque<>();
+  private int maxStates = Integer.MAX_VALUE;
+  private int maxDepth = Integer.MAX_VALUE;
+  private int deepest;
+  private int generated;
+
+  Exploration(Model model) {
+    spec = model.spec;
+    arguments = new ArgumentLog(spec);
+    disjuncts = new String[model.actions.length];
+    for (int i = 0; i < disjuncts.length; i++) disjuncts[i] = "Conf_Edge" + i;
+  }
+
+  void onFound(SpecState state, int depth) {}
+
+  /** Called for each step from the state that is being explored, after its target has been found. */
+  void onStep(int disjunct, Value[] args, int target) {}
+
+  /** Called after the last step of a state. `isInside` tells whether the state satisfies the constraint. */
+  void onExplored(SpecState state, boolean isInside) {}
+
+  final void limit(int maxStates, int maxDepth) {
+    this.maxStates = maxStates;
+    this.maxDepth = maxDepth;
+  }
+
+  /** Adds the next state that an earlier search has found. */
+  final void restore(SpecState state, int depth, int exploredCount) {
+    int number = numberByFingerprint.size();
+    if (numberByFingerprint.put(fingerprintOf(state), number) != null)
+      throw new IllegalStateException("a state was saved twice");
+    if (number >= exploredCount) queue.add(new Node(state, depth));
+    deepest = depth;
+  }
+
+  /** Returns false if the search has ended at a limit. */
+  final boolean run() {
+    try (SearchCounters counters = new SearchCounters(spec, this)) {
+      boolean hasInitialStates = deepest > 0 || queue.size() < numberByFingerprint.size();
+      if (!hasInitialStates)
+        for (SpecState state : spec.initialStates(IntValue.gen(1))) numberOf(state, 0);
+      while (!queue.isEmpty())
+        if (!explore(queue.remove())) return false;
+      return true;
+    }
+  }
+
+  /** A limit only counts if it excludes something, so a state without steps is explored at any depth. */
+  private boolean explore(Node node) {
+    boolean isAtLimit = node.depth >= maxDepth || numberByFingerprint.size() > maxStates;
+    boolean isInside = spec.holds("Conf_StateInGraph", node.state, null);
+    if (isAtLimit && !isInside) return false;
+    for (int disjunct = 0; isInside && disjunct < disjuncts.length; disjunct++) {
+      Request.checkCancelled();
+      arguments.tuples.clear();
+      List<SpecState> successors = spec.successors(disjuncts[disjunct], node.state, null, null);
+      if (successors.size() != arguments.tuples.size()) throw new IllegalStateException("a step has no arguments");
+      for (int i = 0; i < successors.size(); i++) {
+        int target = isAtLimit ? BEYOND_LIMIT : targetOf(node, successors.get(i));
+        if (target == BEYOND_LIMIT) return false;
+        onStep(disjunct, arguments.tuples.get(i), target);
+      }
+    }
+    onExplored(node.state, isInside);
+    return true;
+  }
+
+  private int targetOf(Node source, SpecState successor) {
+    try {
+      successor.values();
+    } catch (Failure unassigned) {
+      throw unassigned.inState(source.state);
+    }
+    return spec.holds("Conf_EdgeInGraph", source.state, successor) ? numberOf(successor, source.depth + 1) : CUT;
+  }
+
+  /** The limit does not apply to initial states. */
+  private int numberOf(SpecState state, int depth) {
+    generated++;
+    Long fingerprint = fingerprintOf(state);
+    Integer known = numberByFingerprint.get(fingerprint);
+    if (known != null) return known;
+    int number = numberByFingerprint.size();
+    if (number >= maxStates && depth > 0) return BEYOND_LIMIT;
+    numberByFingerprint.put(fingerprint, number);
+    queue.add(new Node(state, depth));
+    deepest = depth;
+    onFound(state, depth);
+    return number;
+  }
+
+  private static long fingerprintOf(SpecState state) {
+    long hash = 0;
+    for (long part : state.fingerprints()) hash = StateSpace.mix(hash, part);
+    return hash;
+  }
+
+  @Override
+  public final int counter(String name) {
+    if (name.equals("diameter")) return deepest + 1;
+    if (name.equals("distinct")) return numberByFingerprint.size();
+    if (name.equals("generated")) return generated;
+    return name.equals("queue") ? queue.size() : -1;
+  }
+}

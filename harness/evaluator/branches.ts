@@ -21,21 +21,26 @@ export const createActionMarker = (spec: Pick<LoadedSpec, "shape">) => {
   };
 };
 
+/** Returns the formulas of all actions in preorder, which is how the evaluator numbers them. */
+export const formulasOf = ({ actions }: CoveragePlan): readonly Formula[] => {
+  const withParts = (formula: Formula): readonly Formula[] => [formula, ...formula.parts.flatMap(withParts)];
+  return actions.flatMap(({ body }) => withParts(body));
+};
+
 const KINDS: readonly Formula["kind"][] = ["atom", "conjunction", "choice", "exists"];
 
 /**
- * Encodes the stuttering step and the actions as trees in preorder. Each formula has its kind, its branch number or 0,
- * and the number of its parts. The list is empty without a plan.
+ * Encodes the branch of a stuttering step and then, for each formula, its kind, its branch or 0, and the number of its
+ * parts. The list is empty without a plan.
  */
 export const encodePlan = (plan: CoveragePlan | undefined): string => {
   if (plan === undefined) return encodeList([]);
   const branches = plan.actions.flatMap((action) => action.branches);
   const numbers = new Map(branches.map(({ formula }, index) => [formula, index + 1]));
-  const encode = (formula: Formula): readonly number[] => [
+  const encode = (formula: Formula) => [
     KINDS.indexOf(formula.kind),
     numbers.get(formula) ?? 0,
     formula.parts.length,
-    ...formula.parts.flatMap(encode),
   ];
-  return encodeList([0, stutteringBranch(plan), 0, ...plan.actions.flatMap(({ body }) => encode(body))]);
+  return encodeList([stutteringBranch(plan), ...formulasOf(plan).flatMap(encode)]);
 };

@@ -92,7 +92,7 @@ describe.skipIf(!toolchain.ok)("the corpus of small graphs", () => {
     },
   );
 
-  it("reports each kind of dead action and dead branch", { tags: "nightly", timeout: 60_000 }, async () => {
+  it("reports each kind of dead action and dead branch", { timeout: 60_000 }, async () => {
     const { graph, cover, report, checks } = await loadCorpusEntry("Corners");
     expect(report).toMatchObject({
       states: 9,

@@ -20,7 +20,6 @@ Conf_Text(v) == ToString(v)
 Conf_Len(s) == Len(s)
 Conf_Append(s, e) == Append(s, e)
 Conf_Inc(n) == n + 1
-Conf_Offset(n, m) == n + m
 Conf_Less(a, b) == a < b
 Conf_Upto(n) == 1..n
 Conf_Register(n) == TLCGet(n)

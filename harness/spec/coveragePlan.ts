@@ -52,7 +52,7 @@ export const stutteringBranch = ({ actions }: Pick<CoveragePlan, "actions">): nu
  * Returns the source location of a definition. SANY locates an instantiated definition at its INSTANCE
  * statement, so this returns the location of its body in the defining module.
  */
-export const definitionRange = ({ at, body }: Definition): SourceRange =>
+const definitionRange = ({ at, body }: Definition): SourceRange =>
   body.kind === "substitution" ? unwrapSubstitutions(body).inner.at : at;
 
 /** Returns the distinct leaf actions of Next. */
@@ -61,5 +61,5 @@ export const leafActions = (spec: Pick<LoadedSpec, "shape">): readonly Definitio
 ];
 
 /** Returns the names of the operators that the cfg overrides. TLC evaluates their replacements instead. */
-export const overriddenOperators = ({ cfg }: Pick<LoadedSpec, "cfg">): ReadonlySet<string> =>
+const overriddenOperators = ({ cfg }: Pick<LoadedSpec, "cfg">): ReadonlySet<string> =>
   new Set(cfg.constants.filter(({ kind }) => kind === "operator").map(({ name }) => name));

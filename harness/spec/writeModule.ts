@@ -41,7 +41,6 @@ export interface GeneratedModule {
   readonly constraint?: string;
   /** The VIEW expression that identifies a state. The default is the whole state. */
   readonly view?: string;
-  readonly symmetry?: string | null;
   /** The checks that TLC performs in every state. By default there are none. */
   readonly checks?: { readonly invariants: readonly string[]; readonly checkDeadlock: boolean };
 }
@@ -127,7 +126,7 @@ export const configText = (
   { cfg, order }: Pick<LoadedSpec, "cfg" | "order">,
   module: Omit<GeneratedModule, "runDir" | "name" | "lines">,
 ): string => {
-  const { constants = [], names, constraint, view, symmetry, checks } = module;
+  const { constants = [], names, constraint, view, checks } = module;
   const { init, next } = module.behaviour ?? { init: "Conf_Init", next: "Conf_Next" };
   const lines = [
     // This fixes TLC's order of names, because TLC reads the cfg before any module and this line first.
@@ -146,7 +145,6 @@ export const configText = (
     `NEXT ${next}`,
     ...(constraint === undefined ? [] : [`CONSTRAINT ${constraint}`]),
     ...(view === undefined ? [] : [`VIEW ${view}`]),
-    ...(symmetry == null ? [] : [`SYMMETRY ${symmetry}`]),
     ...(checks === undefined ? [] : [`INVARIANTS ${checks.invariants.join(" ")}`]),
     `CHECK_DEADLOCK ${checks?.checkDeadlock === true ? "TRUE" : "FALSE"}`,
     "",

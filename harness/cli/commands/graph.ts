@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { readFileStart, isNotFoundError, makeDirectory, replaceFile } from "../../files.ts";
 import { checkGraph, checksWarnings } from "../../replay/graph/checks/checks.ts";
 import { graphLines } from "../../replay/emit/graphDot.ts";
@@ -39,7 +40,9 @@ export const graph = defineCommand("graph", async (options: GraphOptions, contex
       failOn(validateDepthOption(options) ?? (out === undefined ? null : await validateGraphPath(out))),
   });
   return options.simulate === undefined
-    ? exploreGraph(openedProject, options)
+    ? withEvaluatorPool(openedProject.session, (session) =>
+        exploreGraph({ ...openedProject, session }, options),
+      )
     : simulateGraph(openedProject, options);
 });
 
@@ -64,7 +67,11 @@ const exploreGraph = async (
   const report = {
     ...buildReport,
     checks,
-    tlc: { ...buildReport.tlc, runs: buildReport.tlc.runs + (checks.branches.verdict === "known" ? 1 : 0) },
+    // The check of the branches starts TLC only if the graph came from the cache.
+    tlc: {
+      ...buildReport.tlc,
+      runs: Math.max(buildReport.tlc.runs, Number(checks.branches.verdict === "known")),
+    },
     durationMs: buildReport.durationMs + Math.round(performance.now() - startTime),
     graph: options.json === true ? await graphToJson(input) : undefined,
     warnings: applyAcknowledgements(

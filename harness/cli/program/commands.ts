@@ -264,7 +264,7 @@ const addModelCommands = (program: Command, createAction: CreateAction): void =>
     )
     .option(
       "--no-branches",
-      "skip the search for branches that are never taken, which costs an extra TLC run",
+      "skip the search for branches that are never taken, which explores the model again",
     )
     .option(
       "--strict",

@@ -15,7 +15,7 @@ import { encodeFoundStates, type GraphPart } from "./graphPart.ts";
 import { interruptedProblem, truncatedProblem } from "./graphProblems.ts";
 import type { CachedGraph } from "./graphStore.ts";
 import type { GraphLimits } from "./stateGraph.ts";
-import { problemsOfStop } from "./tlcStage.ts";
+import { problemsOfStop } from "../model/stopProblems.ts";
 import type { WorkDirectory } from "./workDirectory.ts";
 
 /** A complete or partial graph. */

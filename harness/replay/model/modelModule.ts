@@ -1,6 +1,6 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
-import { findImpureCalls, occurrenceText } from "../../spec/actionContext.ts";
+import { findImpureCalls, leafOccurrences, occurrenceText } from "../../spec/actionContext.ts";
 import { stateRestriction } from "../../spec/behaviour.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
@@ -19,6 +19,11 @@ export const createModelModule = (
   const searchBounds = constraints.filter((name) => dependsOnSearch(name, spec));
   const mark = createActionMarker({ shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) } });
   const { initially, afterStep, ...restriction } = stateRestriction(spec);
+  const endingWith = (last: string) => ({ beforeAction: [], afterAction: [...afterStep, last] });
+  // Unlike the disjuncts, these actions keep their own existential quantifiers, and so all of their conjuncts.
+  const wholeActions = leafOccurrences(spec)
+    .map(createActionMarker(spec))
+    .map((occurrence) => `(${occurrenceText(occurrence, endingWith("Conf_Log(<<>>)"))})`);
   const lines = [
     ...restriction.lines,
     `Conf_SpecNext == ${spec.behaviour.nextText}`,
@@ -28,10 +33,10 @@ export const createModelModule = (
     `Conf_EdgeInGraph == ${conjunction([...actionConstraints, ...searchBounds.map((name) => `(${name})'`)])}`,
     // ArgumentLog.java overrides this.
     "Conf_Log(Conf_tuple) == TRUE",
+    `Conf_AnyAction == ${wholeActions.join(" \\/ ") || "FALSE"}`,
     ...disjuncts.flatMap((disjunct, index) => {
       const { occurrence } = disjunct;
       const args = argumentTuple(occurrence.args);
-      const endingWith = (last: string) => ({ beforeAction: [], afterAction: [...afterStep, last] });
       return [
         `Conf_Instances${index} == ${instancesText(disjunct)}`,
         `Conf_Disjunct${index} == ${occurrenceText(mark(occurrence), endingWith(`Conf_label' = ${args}`))}`,

@@ -3,7 +3,7 @@ import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { historyDependenceProblems } from "../../spec/behaviour.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { evaluationProblem, problemsOfStop } from "../graph/tlcStage.ts";
+import { evaluationProblem, problemsOfStop } from "./stopProblems.ts";
 import { MAX_INSTANCES, type EncodedInstances } from "./instances.ts";
 import { createModelModule } from "./modelModule.ts";
 import { createNumberedModel, modelPartsOf, type NumberedModel } from "./numberedModel.ts";

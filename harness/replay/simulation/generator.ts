@@ -6,7 +6,7 @@ import { encodeList, encodeSpecValue } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
 import type { SpecState } from "../driver.ts";
-import { problemsOfStop } from "../graph/tlcStage.ts";
+import { problemsOfStop } from "../model/stopProblems.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";
 import { withModel, type ModelSession } from "../model/withModel.ts";
 import { stateAt, type Behaviour, type RequestedStep } from "./behaviour.ts";

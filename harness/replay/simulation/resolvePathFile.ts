@@ -1,7 +1,7 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { sameValue } from "../../spec/value.ts";
 import { actionText, type StateGraph } from "../graph/stateGraph.ts";
-import { evaluationProblem } from "../graph/tlcStage.ts";
+import { evaluationProblem } from "../model/stopProblems.ts";
 import type { TestPath } from "../testPath.ts";
 import { stateAt, type Behaviour, type Step } from "./behaviour.ts";
 import { behaviourPath } from "./behaviourGraph.ts";

@@ -4,7 +4,7 @@ import { SINGLE_SHARD, type Shard } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
-import { evaluationProblem } from "../graph/tlcStage.ts";
+import { evaluationProblem } from "../model/stopProblems.ts";
 import { SHRINK_SECONDS } from "../shrinker.ts";
 import type { Behaviour } from "./behaviour.ts";
 import { withGenerator, type BehaviourGenerator, type Detail, type GeneratorSession } from "./generator.ts";

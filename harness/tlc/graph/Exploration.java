@@ -2,6 +2,7 @@ package conformance;
 
 import conformance.internals.ArgumentLog;
 import conformance.internals.Failure;
+import conformance.internals.Observer;
 import conformance.internals.SearchCounters;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
@@ -37,7 +38,8 @@ abstract class Exploration implements SearchCounters.Source {
   }
 
   final Spec spec;
-  private final String[] disjuncts;
+  private final List<String> disjuncts;
+  private final Observer observer;
   private final ArgumentLog arguments;
   private final Map<Long, Integer> numberByFingerprint = new HashMap<>();
   private final Queue<Node> queue = new ArrayDeque<>();
@@ -46,17 +48,18 @@ abstract class Exploration implements SearchCounters.Source {
   private int deepest;
   private int generated;
 
-  Exploration(Model model) {
+  /** `disjuncts` are the definitions whose steps are explored. `observer` may be null. */
+  Exploration(Model model, List<String> disjuncts, Observer observer) {
     spec = model.spec;
     arguments = new ArgumentLog(spec);
-    disjuncts = new String[model.actions.length];
-    for (int i = 0; i < disjuncts.length; i++) disjuncts[i] = "Conf_Edge" + i;
+    this.disjuncts = disjuncts;
+    this.observer = observer;
   }
 
   void onFound(SpecState state, int depth) {}
 
   /** Called for each step from the state that is being explored, after its target has been found. */
-  void onStep(int disjunct, Value[] args, int target) {}
+  void onStep(int disjunct, Value[] args, SpecState successor, int target) {}
 
   /** Called after the last step of a state. `isInside` tells whether the state satisfies the constraint. */
   void onExplored(SpecState state, boolean isInside) {}
@@ -92,15 +95,15 @@ abstract class Exploration implements SearchCounters.Source {
     boolean isAtLimit = node.depth >= maxDepth || numberByFingerprint.size() > maxStates;
     boolean isInside = spec.holds("Conf_StateInGraph", node.state, null);
     if (isAtLimit && !isInside) return false;
-    for (int disjunct = 0; isInside && disjunct < disjuncts.length; disjunct++) {
+    for (int disjunct = 0; isInside && disjunct < disjuncts.size(); disjunct++) {
       Request.checkCancelled();
       arguments.tuples.clear();
-      List<SpecState> successors = spec.successors(disjuncts[disjunct], node.state, null, null);
+      List<SpecState> successors = spec.successors(disjuncts.get(disjunct), node.state, null, observer);
       if (successors.size() != arguments.tuples.size()) throw new IllegalStateException("a step has no arguments");
       for (int i = 0; i < successors.size(); i++) {
         int target = isAtLimit ? BEYOND_LIMIT : targetOf(node, successors.get(i));
         if (target == BEYOND_LIMIT) return false;
-        onStep(disjunct, arguments.tuples.get(i), target);
+        onStep(disjunct, arguments.tuples.get(i), successors.get(i), target);
       }
     }
     onExplored(node.state, isInside);

@@ -37,8 +37,14 @@ final class GraphWriter extends Exploration {
   private List<Integer> edges = new ArrayList<>();
 
   GraphWriter(Model model, Request request) {
-    super(model);
+    super(model, edgeDefinitions(model), null);
     this.request = request;
+  }
+
+  private static List<String> edgeDefinitions(Model model) {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < model.actions.length; i++) names.add("Conf_Edge" + i);
+    return names;
   }
 
   /** Returns whether the graph is complete. */
@@ -86,7 +92,7 @@ final class GraphWriter extends Exploration {
   }
 
   @Override
-  void onStep(int disjunct, Value[] args, int target) {
+  void onStep(int disjunct, Value[] args, SpecState successor, int target) {
     List<Integer> step = part.arguments.indexes(args);
     step.add(0, disjunct);
     part.steps.putIfAbsent(step, part.steps.size());

@@ -25,6 +25,8 @@ public class BranchObserver extends Observer {
 
   /** A formula of the plan. */
   static final class Formula {
+    /** The position in the plan, or -1 for a formula that the plan does not list. */
+    final int index;
     final int kind;
     /** The number of the branch that the formula is, or 0. */
     final int branch;
@@ -32,11 +34,12 @@ public class BranchObserver extends Observer {
     /** A bulleted list is printed with infix operators, whose left operand is the list without its last item. */
     final Formula withoutLast;
 
-    Formula(int kind, int branch, Formula[] parts) {
+    Formula(int index, int kind, int branch, Formula[] parts) {
+      this.index = index;
       this.kind = kind;
       this.branch = branch;
       this.parts = parts;
-      withoutLast = parts.length > 2 ? new Formula(kind, 0, Arrays.copyOf(parts, parts.length - 1)) : null;
+      withoutLast = parts.length > 2 ? new Formula(-1, kind, 0, Arrays.copyOf(parts, parts.length - 1)) : null;
     }
   }
 
@@ -45,17 +48,20 @@ public class BranchObserver extends Observer {
   /** For each frame of the stack, its formula or null. A call has the same formula as the body of the operator. */
   private Formula[] formulas = new Formula[256];
   private List<List<Integer>> branches;
+  int formulaCount;
 
   public BranchObserver(Spec spec, int[] plan) {
     super(spec, Integer.MAX_VALUE, Long.MAX_VALUE);
-    for (IntBuffer in = IntBuffer.wrap(plan); in.hasRemaining();) actions.add(read(in));
+    IntBuffer in = IntBuffer.wrap(plan);
+    actions.add(new Formula(-1, ATOM, in.get(), new Formula[0]));
+    while (in.hasRemaining()) actions.add(read(in));
   }
 
-  private static Formula read(IntBuffer in) {
-    int kind = in.get(), branch = in.get();
+  private Formula read(IntBuffer in) {
+    int index = formulaCount++, kind = in.get(), branch = in.get();
     Formula[] parts = new Formula[in.get()];
     for (int i = 0; i < parts.length; i++) parts[i] = read(in);
-    return new Formula(kind, branch, parts);
+    return new Formula(index, kind, branch, parts);
   }
 
   /** Returns the branches that lead to a successor of the latest evaluation, in source order. */
@@ -64,7 +70,7 @@ public class BranchObserver extends Observer {
   }
 
   @Override
-  StateVec observe(Action action, TLCState from) {
+  final StateVec observe(Action action, TLCState from) {
     branches = new ArrayList<>();
     return super.observe(action, from);
   }

@@ -83,6 +83,8 @@ public final class Server {
         return Instances.answer(model, request.in);
       case "explore":
         return new GraphWriter(model, request).answer(request.in);
+      case "branches":
+        return new BranchCensus(model, request.in).answer();
       case "walk":
       case "follow":
         return new BehaviourWriter(model.space(), request.in).answer(request);

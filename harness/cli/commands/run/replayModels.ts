@@ -3,7 +3,7 @@ import { partitionResults, type Problem } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
-import { unfinishedProblem } from "../../../replay/graph/tlcStage.ts";
+import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { ProjectReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";

@@ -1,9 +1,9 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatFraction } from "../../../check/result/vacuity.ts";
+import type { EvaluatorSession } from "../../../evaluator/pool.ts";
 import { leafOccurrences } from "../../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { canonicalText } from "../../../spec/value.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
 import { joinNames } from "../../../text.ts";
 import { countUnexplored } from "../graphProblems.ts";
 import { addAt, intAt, maxEntry } from "../intTables.ts";
@@ -18,7 +18,7 @@ import {
   type SearchTree,
   type StateGraph,
 } from "../stateGraph.ts";
-import { checkBranches } from "./branchRun.ts";
+import { checkBranches } from "./deadBranches.ts";
 import type {
   BranchesReport,
   ChecksReport,
@@ -34,12 +34,12 @@ type StateChecks = Omit<ChecksReport, "branches">;
 
 /**
  * Analyzes a state graph for actions that are never taken, dead ends and strongly connected components. The
- * graph does not record the branches of actions, so checking them takes another TLC run.
+ * graph does not record the branches of actions, so checking them explores the model again.
  */
 export const checkGraph = async (
   graph: StateGraph,
   spec: LoadedSpec,
-  { session, branches }: { readonly session: TlcSession; readonly branches: boolean },
+  { session, branches }: { readonly session: EvaluatorSession; readonly branches: boolean },
 ): Promise<ChecksReport> => {
   const names = leafOccurrences(spec).map(({ name }) => name);
   const stateChecks = checkStates(graph, names);
@@ -49,7 +49,7 @@ export const checkGraph = async (
     return { ...stateChecks, branches: { ...BRANCHES_SKIPPED, verdict: "inconclusive", notes } };
   }
   session.progress("graph: checking branch coverage");
-  return { ...stateChecks, branches: await checkBranches(spec, session, stateChecks.deadActions) };
+  return { ...stateChecks, branches: await checkBranches(spec, session) };
 };
 
 /** The report when branches are not requested. */

@@ -1,65 +1,10 @@
-import path from "node:path";
 import type { Stop } from "../../evaluator/answer.ts";
 import { ownModuleFile } from "../../spec/toolbox.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
-import {
-  falseAssumptionProblem,
-  describeEvaluationError,
-  toEvaluationError,
-  outcomeOf,
-  runGenerated,
-  type GeneratedRun,
-} from "../../spec/runModule.ts";
-import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { describeEvaluationError } from "../../spec/runModule.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { parseStatistics, type TlcStatistics } from "../../tlc/statistics.ts";
 import { truncateText } from "../../text.ts";
-import type { TlcSession } from "../../tlc/job.ts";
-
-/** The result of a TLC run on a generated module. */
-export interface StageRun {
-  readonly tlcStats: TlcStatistics;
-  /** The reason why TLC did not finish. Absent if it finished. */
-  readonly problem?: Problem;
-  /** Whether TLC merely ran out of time or memory. */
-  readonly isOutOfResources?: boolean;
-}
-
-/** Runs TLC on a generated module in the module's directory. Fails if TLC rejects the input. */
-export const runStage = async (
-  run: GeneratedRun,
-  spec: LoadedSpec,
-  session: TlcSession,
-): Promise<Result<StageRun>> => {
-  const runDir = path.dirname(run.module);
-  const tlcRun = await runGenerated(run, spec, { ...session, runDir });
-  const outcome = outcomeOf(tlcRun, spec);
-  const stoppedWith = (problem: Problem, isOutOfResources = false): Result<StageRun> =>
-    success({ tlcStats: parseStatistics(tlcRun), problem, isOutOfResources });
-  switch (outcome.kind) {
-    case "finished":
-      return success({ tlcStats: parseStatistics(tlcRun) });
-    case "inputError":
-      return failure(...outcome.problems);
-    case "violated":
-      return outcome.violationKind === "assumption"
-        ? failure(falseAssumptionProblem(outcome.message, spec.specFile))
-        : stoppedWith(unfinishedProblem(outcome.message, runDir));
-    case "evaluation": {
-      const problem = evaluationProblem(toEvaluationError(outcome, spec), spec, runDir);
-      return stoppedWith(isDiskFull(outcome.message) ? { ...problem, repair: FIX_DISK_SPACE } : problem);
-    }
-    case "stopped": {
-      const isOutOfResources = outcome.stopCause === "timeout" || outcome.stopCause === "outOfMemory";
-      const advice = isOutOfResources
-        ? FIX_RESOURCES
-        : isDiskFull(outcome.message)
-          ? FIX_DISK_SPACE
-          : FIX_RERUN;
-      return stoppedWith(unfinishedProblem(outcome.message, runDir, advice), isOutOfResources);
-    }
-  }
-};
 
 /** Returns the problems that explain why the evaluator gave no answer. */
 export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {
@@ -110,10 +55,4 @@ const errorLocation = ({ specFile, model }: LoadedSpec, { at: range }: Evaluatio
 const stateText = ({ state }: EvaluationError): string => {
   const values = Object.entries(state).map(([name, value]) => `${name} = ${truncateText(value)}`);
   return values.length === 0 ? "" : `; in the state ${values.join(", ")}`;
-};
-
-/** Returns the reasons why a run did not start or finish, if any. */
-export const problemsOfRun = (run: Result<StageRun>): readonly Problem[] => {
-  if (!run.ok) return run.problems;
-  return run.value.problem === undefined ? [] : [run.value.problem];
 };

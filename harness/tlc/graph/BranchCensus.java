@@ -1,0 +1,44 @@
+package conformance;
+
+import conformance.internals.ConjunctCounter;
+import conformance.internals.SpecState;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import tlc2.value.impl.Value;
+
+/** Answers `branches`: explores the model, and reports the branches that its steps take (deadBranches.ts). */
+final class BranchCensus extends Exploration {
+  private final ConjunctCounter counter;
+  /** The branches of all steps, and those of the steps that satisfy the constraints. */
+  private final Set<Integer> enabled = new TreeSet<>(), taken = new TreeSet<>();
+  /** The number of steps so far from the state that is being explored. */
+  private int stepCount;
+
+  BranchCensus(Model model, Input in) {
+    this(model, new ConjunctCounter(model.spec, in.numbers()));
+  }
+
+  private BranchCensus(Model model, ConjunctCounter counter) {
+    super(model, List.of("Conf_AnyAction"), counter);
+    this.counter = counter;
+  }
+
+  Object answer() {
+    run();
+    return Json.object("enabled", enabled, "taken", taken, "formulas", counter.counts());
+  }
+
+  @Override
+  void onStep(int disjunct, Value[] args, SpecState successor, int target) {
+    List<Integer> branches = counter.branchesTo(stepCount++);
+    if (taken.containsAll(branches)) return;
+    enabled.addAll(branches);
+    if (target != CUT && spec.holds("Conf_StateInGraph", successor, null)) taken.addAll(branches);
+  }
+
+  @Override
+  void onExplored(SpecState state, boolean isInside) {
+    stepCount = 0;
+  }
+}

@@ -16,7 +16,7 @@ export interface EvaluatorModule extends Pick<
   readonly properties: readonly CheckedProperty[];
   /** For each `Conf_Disjunct<i>` that the module defines, the number of its action. */
   readonly actions?: readonly number[];
-  /** If set, the steps of these disjuncts report the branches that they take. */
+  /** The branches of these disjuncts. */
   readonly coverage?: CoveragePlan;
   /** Whether a step depends only on the state, so that it may be cached. */
   readonly isPure: boolean;

@@ -16,7 +16,7 @@ final class Model {
   final List<Property> properties = new ArrayList<>();
   /** For each disjunct of Next that the module defines, the number of its action. */
   final int[] actions;
-  /** The coverage plan, if the transitions of the state space report their branches. Otherwise it is empty. */
+  /** The coverage plan of these disjuncts. */
   final int[] plan;
   final Choices choices = new Choices();
   /** Whether the spec has expressions that may make open choices. */

@@ -25,13 +25,14 @@ final class StateSpace {
   final int[] actions;
   private final Spec spec;
   private final Map<Long, Boolean> invariantCache = new ConcurrentHashMap<>();
-  private final ThreadLocal<BranchObserver> observers = new ThreadLocal<>();
+  private final ThreadLocal<BranchObserver> observers;
   private List<State> initial;
 
   StateSpace(Model model) {
     this.model = model;
     spec = model.spec;
     actions = model.actions;
+    observers = ThreadLocal.withInitial(() -> new BranchObserver(spec, model.plan));
   }
 
   /** Returns the initial states that satisfy the constraints. They are shared, so a behaviour must start in a copy. */
@@ -60,13 +61,6 @@ final class StateSpace {
     Value[] values = new Value[spec.variableCount()];
     for (int i = 0; i < values.length; i++) values[i] = in.value();
     return new State(spec.stateOf(values, steps));
-  }
-
-  /** Returns the observer of this thread, or null if no branches are wanted. */
-  private BranchObserver observer() {
-    if (model.plan.length == 0) return null;
-    if (observers.get() == null) observers.set(new BranchObserver(spec, model.plan));
-    return observers.get();
   }
 
   static long mix(long hash, long value) {
@@ -106,10 +100,10 @@ final class StateSpace {
       if (transitions.get(disjunct) != null) return transitions.get(disjunct);
       Request.checkCancelled();
       List<Transition> result = new ArrayList<>();
-      BranchObserver observer = observer();
+      BranchObserver observer = observers.get();
       try {
         for (SpecState found : spec.successors("Conf_Disjunct" + disjunct, source, null, observer))
-          result.add(new Transition(this, disjunct, found, observer == null ? null : observer.branchesTo(result.size())));
+          result.add(new Transition(this, disjunct, found, observer.branchesTo(result.size())));
       } catch (Failure error) {
         if (failure == null) failure = error;
       }
@@ -143,7 +137,6 @@ final class StateSpace {
   final class Transition {
     final int disjunct;
     final Value[] args;
-    /** Null without a coverage plan. */
     final List<Integer> branches;
     private final State from;
     private final SpecState to;

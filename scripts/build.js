@@ -43,7 +43,6 @@ const TLA_FILES = [
   "harness/spec/Conf_Lib.tla",
   "harness/check/module/Conf_TraceSpec.tla",
   "harness/check/module/Conf_Silent.tla",
-  "harness/check/module/Conf_Budget.tla",
   "harness/evaluator/Conf_Service.tla",
   "harness/tlc/Training.tla",
   "harness/tlc/Training.cfg",

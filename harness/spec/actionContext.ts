@@ -63,10 +63,10 @@ export interface StepEnvironment {
   /** The conjuncts before and after the action, as TLA+ text. */
   readonly before: readonly string[];
   readonly after: readonly string[];
-  /**
-   * The conjuncts that are state predicates, in evaluation order. A report may cite them as failed guards.
-   */
+  /** The conjuncts that are state predicates, in evaluation order. */
   readonly conditions: readonly Condition[];
+  /** The locations of the enclosing disjuncts, conjuncts, branches and calls, outermost first. */
+  readonly route: readonly SourceRange[];
 }
 
 /** Everything that the unfolding of Next tracks about the position of an expression. */

@@ -49,6 +49,7 @@ export const unfoldNext = (next: Expression, model: SpecModel, liftsExistentials
     before: [],
     after: [],
     conditions: [],
+    route: [],
     stateDependent: stateDependentConstants(model),
     isInNext: true,
     isEntireNext: true,
@@ -86,7 +87,8 @@ const combineUnfoldings = (parts: readonly Unfolding[]): Unfolding => ({
  * Returns the action occurrences in an expression. Directly in Next, an anonymous action is named after its
  * location.
  */
-const unfold = (expression: Expression, context: Context): Unfolding => {
+const unfold = (expression: Expression, outer: Context): Unfolding => {
+  const context = { ...outer, route: [...outer.route, expression.at] };
   if (isLiteralFalse(expression)) return { occurrences: [], isComplete: true };
   const unfolding = ifPrintable(() => unfoldByKind(expression, context), NOT_UNFOLDED);
   if (unfolding.isComplete || !context.isInNext) return unfolding;
@@ -258,8 +260,12 @@ const unfoldNamedAction = (expression: Application, context: Context): Unfolding
   };
 };
 
-const environmentOf = ({ binders, before, after, conditions }: Context): StepEnvironment => ({
-  ...{ binders, before, after, conditions },
+const environmentOf = ({ binders, before, after, conditions, route }: Context): StepEnvironment => ({
+  binders,
+  before,
+  after,
+  conditions,
+  route,
 });
 
 /**

@@ -74,7 +74,8 @@ const encodeText = (text: string): string =>
 const encodeUnits = (units: string): string =>
   `Conf_u${Buffer.from(units, "utf16le").swap16().toString("hex")}_`;
 
-const decodeText = (text: string): string =>
+/** Restores the original strings of the trace in a text that TLC printed. */
+export const decodeText = (text: string): string =>
   text.replace(/Conf_u((?:[0-9a-f]{4}){1,1000})_/g, (_, codes: string) =>
     Buffer.from(codes, "hex").swap16().toString("utf16le"),
   );

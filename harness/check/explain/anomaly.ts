@@ -25,23 +25,30 @@ interface FoundAnomaly extends AnomalyOutput {
   readonly events: readonly RunEvent[];
 }
 
-/** Finds the conflicting operations of refuted histories in one TLC run. A history may have no result. */
+/** Finds the conflicting operations of refuted histories. A history may have no result. */
 export const findAnomalies = async (
   results: readonly SegmentResult[],
   spec: LoadedSpec,
   { shrinks = false, ...session }: SearchSession & { readonly shrinks?: boolean },
-): Promise<ReadonlyMap<SegmentResult["input"], FoundAnomaly>> => {
+): Promise<{
+  readonly anomalies: ReadonlyMap<SegmentResult["input"], FoundAnomaly>;
+  readonly runs: number;
+}> => {
   // Of the histories that diverge for the same reason, the report explains the shortest.
   const sorted = results.toSorted((left, right) => left.matched - right.matched);
   const anomalies = sorted.map(({ trace, matched, order }) => ({
     shrinks,
     path: order.slice(0, countCompleteEvents(trace.events.slice(0, matched)) + 1).map(({ index }) => index),
   }));
-  const { runs, outputs } = await runSearch(
+  const { runs, outputs, tlcRuns } = await runSearch(
     sorted.map(({ input }) => input),
     spec,
     {
-      ...{ ...session, anomalies, search: "default", coverage: undefined, progress: () => undefined },
+      ...session,
+      anomalies,
+      search: "default",
+      coverage: undefined,
+      progress: () => undefined,
       runDir: path.join(session.runDir, "anomalies"),
       timeoutSeconds: Math.min(
         session.timeoutSeconds ?? Infinity,
@@ -50,12 +57,13 @@ export const findAnomalies = async (
     },
     Infinity,
   );
-  return new Map(
+  const found = new Map(
     runs.flatMap(({ segment, events }, index) => {
       const anomaly = outputs[index]?.anomaly;
-      return anomaly === undefined ? [] : [[segment, { ...anomaly, events }]];
+      return anomaly === undefined ? [] : [[segment, { ...anomaly, events }] as const];
     }),
   );
+  return { anomalies: found, runs: tlcRuns };
 };
 
 /** Adds anomalies to the explanations of histories. `unmatched` are the same results without explanations. */
@@ -68,12 +76,14 @@ export const explainAnomalies = async (
   const histories = unmatched.filter(isRefutedHistory);
   if (histories.length === 0 || (session.reasons ?? "all") !== "all" || session.everyOrder === true)
     return { explained, runs };
-  const anomalies = await findAnomalies(histories, spec, session);
+  const { anomalies, runs: searchRuns } = await findAnomalies(histories, spec, session);
   const probes = new Map(
     histories.flatMap((history) => obstacleProbes(history, anomalies.get(history.input))),
   );
   const probed = await explainTraces([...probes.values()], spec, {
-    ...{ ...session, reasons: "eventOnly", includeLikelyCauses: false },
+    ...session,
+    reasons: "eventOnly",
+    includeLikelyCauses: false,
     runDir: path.join(session.runDir, "anomalies"),
   });
   const reasons = new Map(
@@ -84,7 +94,7 @@ export const explainAnomalies = async (
   );
   return {
     explained: explained.map((result) => withAnomaly(result, anomalies.get(result.input), reasons, spec)),
-    runs: runs + 1 + probed.runs,
+    runs: runs + searchRuns + probed.runs,
   };
 };
 

@@ -2,21 +2,22 @@ import { expect, test } from "vitest";
 import { int, model, set, string, type TlaValue } from "../../spec/value.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 import { listEnabledSteps } from "./divergence.ts";
-import type { DivergenceEvidence } from "./probeRun.ts";
+import type { DivergenceEvidence } from "./evidence.ts";
 
 const shape = { variables: ["x"], modelValues: new Set(["S1", "S2"]) };
-const probes = [
+const occurrences = [
   { name: "Put", leaf: true, args: [{ parameter: "n" }] },
   { name: "Move", leaf: false, args: [{ parameter: "n" }] },
+  { name: "Take", leaf: true, args: [{ parameter: "n" }] },
 ];
-const step = (probe: number, value: TlaValue, ...violated: readonly string[]) => ({
-  probe,
+const step = (action: number, value: TlaValue, ...violated: readonly string[]) => ({
+  occurrence: occurrences[action - 1],
   args: [value],
-  broken: violated.map((name) => ({ name, failed: [] })),
+  violated,
 });
-const stepsOf = (...successors: readonly ReturnType<typeof step>[]) => {
+const stepsOf = (...enabled: readonly ReturnType<typeof step>[]) => {
   const traceEvent = { line: 2, event: { seq: 1, action: "Put", args: { n: 7 } } };
-  return listEnabledSteps({ probes, successors, traceEvent, shape } as unknown as DivergenceEvidence);
+  return listEnabledSteps({ enabled, successors: [], traceEvent, shape } as unknown as DivergenceEvidence);
 };
 const put = (n: number | string) => ({ action: "Put", args: { n } });
 
@@ -34,10 +35,10 @@ test("lists a step as enabled if any successor is allowed, and otherwise with al
   });
 });
 
-test("truncates the list at 1,000 steps", () => {
+test("truncates the list at 1,000 steps, and keeps every action", () => {
   const successors = Array.from({ length: 1_001 }, (_, n) => step(1, int(n)));
-  const { enabled, isTruncated } = stepsOf(...successors);
-  expect([enabled.length, isTruncated]).toEqual([1_000, true]);
+  const { enabled, isTruncated } = stepsOf(...successors, step(3, int(0)));
+  expect([enabled.length, enabled.at(-1)?.action, isTruncated]).toEqual([1_000, "Take", true]);
 });
 
 test("distinguishes model values from strings, including in nested values", () => {

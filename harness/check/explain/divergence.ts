@@ -1,6 +1,7 @@
+import { groupItems } from "../../collections.ts";
 import { splitActionNames, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { canonicalText, sameValue, type TlaValue } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/value.ts";
 import type {
   Divergence,
   EnabledAction,
@@ -10,9 +11,8 @@ import type {
 } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { argumentsMatch, requiredValue, stateDifferences } from "../module/requiredValue.ts";
+import { argumentsMatch, stateDifferences } from "../module/requiredValue.ts";
 import { namedArguments } from "../module/moduleMessages.ts";
-import type { ProbeDepth } from "../module/probeModule.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
 import {
@@ -22,7 +22,13 @@ import {
   explainProperty,
   listOtherInstances,
 } from "./guardReasons.ts";
-import type { DivergenceEvidence, ProbeFindings, ProbeExtent, Successor } from "./probeRun.ts";
+import {
+  ALL_PARTS,
+  type DivergenceEvidence,
+  type Findings,
+  type StateValues,
+  type Successor,
+} from "./evidence.ts";
 import { explainPredicates } from "./predicateReasons.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
@@ -72,36 +78,34 @@ const MAX_REASONS = 20;
 const MAX_FRONTIER = 8;
 
 /**
- * Builds the divergence of a trace from the findings of a probe run. Returns null if the findings do not
+ * Builds the divergence of a trace from the findings of the evaluator. Returns null if the findings do not
  * prove a divergence: either a successor matches the event and violates no property, or TLC has neither
  * rejected the event nor enumerated all successors.
  */
 export const explainDivergence = (
   { trace, matched, outcome, blockingProperties, reason }: SegmentResult,
   spec: LoadedSpec,
-  findings: ProbeFindings,
-  extent: ProbeExtent,
+  findings: Findings,
 ): Divergence | null => {
   const traceEvent = trace.events[matched];
   if (traceEvent === undefined) throw new Error("a fully matched trace cannot diverge");
-  const variables = [...spec.model.variables.map(({ name }) => name), ...(findings.definitions ?? [])];
+  const variables = [...spec.model.variables.map(({ name }) => name), ...findings.definitions];
   const shape = { variables, modelValues: spec.modelValues };
   const evidence: DivergenceEvidence = {
     ...findings,
     traceEvent,
     blockingProperties,
     evaluationError: reason,
-    extent,
     shape,
     spec,
   };
-  const isProven =
-    outcome === "rejected" || (hasComputedSuccessors(extent) && !findings.truncatedLists.has("successors"));
   const hasNoAction = traceEvent.event.action === undefined;
+  const isProven = outcome === "rejected" || hasAllSteps(evidence);
   const isInitial = logsInitialState(evidence);
   const mayStutter = isInitial || traceEvent.optional !== undefined;
   const mayRepeatState = hasNoAction || (mayStutter && outcome !== "rejected");
-  const reasons = isProven && !(mayRepeatState && repeatsState(evidence)) ? findReasons(evidence) : null;
+  const reasons =
+    isProven && !(mayRepeatState && repeatsState(evidence)) ? findReasons(evidence, outcome) : null;
   if (reasons === null) return null;
   const isFirst = matched === 0 && trace.start === undefined;
   const initialStateReasons =
@@ -117,10 +121,30 @@ export const explainDivergence = (
       };
 };
 
+/**
+ * Returns whether the evidence has every step by which the search could take the event, except stuttering. A stuttering
+ * step may change the variables outside the subscript of Next, which `repeatsState` does not consider.
+ */
+const hasAllSteps = (evidence: DivergenceEvidence): boolean =>
+  !isIncomplete("states", evidence) &&
+  !isIncomplete("successors", evidence) &&
+  !evidence.hasOpenChoice &&
+  (evidence.traceEvent.event.action !== undefined || evidence.spec.behaviour.unsubscripted.length === 0);
+
+const isIncomplete = (part: IncompletePart["what"], { incomplete }: Findings): boolean =>
+  incomplete.some(({ what }) => what === part);
+
 const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly DivergenceReason[]): Divergence => {
   const { line, also, event } = evidence.traceEvent;
   const { enabled, forbidden, isTruncated } = listEnabledSteps(evidence);
-  const incomplete = findIncompleteParts(evidence, enabled.length + forbidden.length, isTruncated);
+  const truncation = {
+    what: "enabled",
+    reason: `there are more than ${enabled.length + forbidden.length}`,
+  } as const;
+  const incomplete = ALL_PARTS.flatMap(
+    (part) =>
+      [...evidence.incomplete, ...(isTruncated ? [truncation] : [])].find(({ what }) => what === part) ?? [],
+  );
   const args = event.args ?? {};
   const modelValues = modelValuesIn([{ args }, ...enabled, ...forbidden], evidence.shape);
   return {
@@ -143,9 +167,7 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
 /**
  * A candidate step for the event, with the properties it violates and its differences from the logged state.
  */
-interface Candidate {
-  readonly violations: Successor["broken"];
-  readonly falsePredicates?: Successor["falsePredicates"];
+interface Candidate extends Pick<Successor, "violations" | "falsePredicate"> {
   readonly differences: readonly ValueDifference[];
 }
 
@@ -153,27 +175,28 @@ interface Candidate {
  * Returns the reasons why the event is not allowed, closest candidate first, or null if nothing rules the
  * event out.
  */
-const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] | null => {
+const findReasons = (
+  evidence: DivergenceEvidence,
+  outcome: SegmentResult["outcome"],
+): readonly DivergenceReason[] | null => {
   const { traceEvent, shape } = evidence;
-  const candidates = evidence.successors
-    .filter((successor) => matchesActionAndArgs(successor, evidence))
-    .map((step): Candidate => ({
-      violations: step.broken,
-      falsePredicates: step.falsePredicates,
-      differences: stateDifferences(traceEvent.event, step, shape),
-    }));
+  const candidates = evidence.successors.map((step): Candidate => ({
+    ...step,
+    differences: stateDifferences(traceEvent.event, step, shape),
+  }));
   const stateMatches = candidates.filter(({ differences }) => differences.length === 0);
-  const exactMatches = stateMatches.filter(({ falsePredicates = [] }) => falsePredicates.length === 0);
+  const exactMatches = stateMatches.filter(({ falsePredicate }) => falsePredicate === undefined);
   if (exactMatches.length > 0)
-    return evidence.blockingProperties.length > 0 || exactMatches.every(violatesProperty)
+    return (outcome === "rejected" && evidence.blockingProperties.length > 0) ||
+      exactMatches.every(violatesProperty)
       ? explainViolations(exactMatches, evidence)
       : null;
-  // The search found a step that violates these properties, even though the probe run did not list that step.
+  // The search found a step that violates these properties, even though it is not among the candidates.
   if (evidence.blockingProperties.length > 0 && candidates.length > 0)
     return evidence.blockingProperties.map(toPropertyReason);
   if (stateMatches.length > 0)
     return explainPredicates(
-      stateMatches.flatMap(({ falsePredicates = [] }) => falsePredicates),
+      stateMatches.flatMap(({ falsePredicate }) => falsePredicate ?? []),
       evidence,
     );
   // An optional step may be skipped, which leaves the state unchanged.
@@ -215,10 +238,8 @@ const diffFrontier = (evidence: DivergenceEvidence): readonly Candidate["differe
     .map((state) => diffState(state, evidence))
     .filter((differences) => differences.length > 0);
 
-const diffState = (
-  state: readonly TlaValue[],
-  { traceEvent, shape }: DivergenceEvidence,
-): Candidate["differences"] => stateDifferences(traceEvent.event, { before: state, after: state }, shape);
+const diffState = (state: StateValues, { traceEvent, shape }: DivergenceEvidence): Candidate["differences"] =>
+  stateDifferences(traceEvent.event, { before: state, after: state }, shape);
 
 /**
  * Returns the alternative values for a leaf, taken from the candidates that differ from the trace only in
@@ -253,27 +274,24 @@ const explainViolations = (
   // Sort by name, because TLC's set enumeration order depends on the other traces in the TLC run.
   const names = new Set([...evidence.blockingProperties, ...violations.map(({ name }) => name).toSorted()]);
   return [...names].flatMap((name) => {
-    const falseParts = violations.flatMap((property) => (property.name === name ? property.failed : []));
-    return explainProperty(name, falseParts, evidence);
+    const falseParts = violations.flatMap((property) => (property.name === name ? property.parts : []));
+    return explainProperty(name, falseParts);
   });
 };
 
 const explainNoSuccessor = (evidence: DivergenceEvidence): readonly DivergenceReason[] => {
   const violations = evidence.blockingProperties.map(toPropertyReason);
-  if (violations.length > 0 && !hasComputedSuccessors(evidence.extent)) return violations;
+  if (violations.length > 0 && isIncomplete("successors", evidence)) return violations;
   return [...violations, ...explainDisabledAction(evidence)];
 };
 
 const toPropertyReason = (name: string): DivergenceReason => ({ kind: "law", name });
 
-/** Returns whether the probe run computed the successor states. */
-export const hasComputedSuccessors = ({ finished, depth }: ProbeExtent): boolean => finished && depth < 3;
-
 /** Returns the reasons why the action has no successor for the event's arguments. */
 const explainDisabledAction = (evidence: DivergenceEvidence): readonly DivergenceReason[] => {
   const { traceEvent, evaluationError } = evidence;
   const action = traceEvent.event.action ?? "a step";
-  const guards = explainGuards(evidence);
+  const guards = explainGuards(evidence.guards, action);
   if (guards.length > 0) return guards;
   const domains = explainDomains(evidence);
   if (domains.length > 0) return domains;
@@ -286,8 +304,7 @@ const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): st
   const closest = describeClosestInstance(evidence);
   if (closest !== null) return `${action} has no instance with these arguments: ${closest}`;
   const instanceTexts = listOtherInstances(evidence);
-  const mayHaveSuccessor = instanceTexts.length === 0 && evidence.truncatedLists.has("successors");
-  if (!hasComputedSuccessors(evidence.extent) || mayHaveSuccessor)
+  if (instanceTexts.length === 0 && isIncomplete("successors", evidence))
     return `could not determine why ${action} is not allowed`;
   return instanceTexts.length > 0
     ? `${action} has no instance with these arguments: they are outside the sets that Next quantifies over${formatInstances(instanceTexts)}`
@@ -311,89 +328,14 @@ const formatInstances = (texts: readonly string[]): string => {
   return `; existing instances: ${listedTexts.join("; ")}${omittedCount > 0 ? ` and ${omittedCount} more` : ""}`;
 };
 
-/**
- * Returns the parts of the explanation that TLC could not compute, each with a reason. Empty for a complete
- * explanation.
- */
-const findIncompleteParts = (
-  evidence: DivergenceEvidence,
-  stepCount: number,
-  isTruncated: boolean,
-): readonly IncompletePart[] => {
-  const { depth, finished, reason } = evidence.extent;
-  const skippedParts = finished ? SKIPPED_PARTS_BY_DEPTH[depth] : ALL_PARTS;
-  const truncatedParts: IncompletePart[] = [];
-  if (evidence.truncatedLists.has("successors")) {
-    const count = evidence.successors.filter((successor) => matchesAction(successor, evidence)).length;
-    const message = `there are more than ${count} successors; ${count} were examined`;
-    truncatedParts.push({
-      what: "successors",
-      reason: evidence.truncatedLists.has("states") ? STATE_TOO_LARGE : message,
-    });
-  }
-  const omissionReason = describeOmittedSteps(evidence, stepCount, isTruncated);
-  if (omissionReason !== undefined) truncatedParts.push({ what: "enabled", reason: omissionReason });
-  return [
-    ...skippedParts.map((part) => ({ what: part, reason })),
-    ...truncatedParts.filter(({ what: part }) => !skippedParts.includes(part)),
-  ];
-};
-
-/** Returns why the list of enabled steps is incomplete, or undefined if the probe run omitted no step. */
-const describeOmittedSteps = (
-  { truncatedLists }: ProbeFindings,
-  stepCount: number,
-  isTruncated: boolean,
-): string | undefined => {
-  if (truncatedLists.has("states")) return STATE_TOO_LARGE;
-  if (truncatedLists.has("arguments")) return "their arguments range over an infinite or very large set";
-  return isTruncated || truncatedLists.has("steps") ? `there are more than ${stepCount}` : undefined;
-};
-
-export const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
-
-const ALL_PARTS: readonly IncompletePart["what"][] = ["states", "guards", "successors", "enabled"];
-
-const SKIPPED_PARTS_BY_DEPTH: Readonly<Record<ProbeDepth, readonly IncompletePart["what"][]>> = {
-  0: [],
-  1: ["enabled"],
-  2: ["guards", "enabled"],
-  3: ["guards", "successors", "enabled"],
-};
-
-/** Returns whether the successor is a step of the event's action, with any arguments. */
-const matchesAction = (
-  { probe: probeNumber }: Successor,
-  { probes, traceEvent: { event } }: DivergenceEvidence,
-): boolean => {
-  const probe = probes[probeNumber - 1];
-  if (event.action === undefined) return probe?.leaf === true;
-  return probe !== undefined && splitActionNames(event.action).includes(probe.name);
-};
-
-/** Returns whether the successor is a step of the event's action with the event's arguments. */
-const matchesActionAndArgs = (successor: Successor, evidence: DivergenceEvidence): boolean => {
-  const { traceEvent, probes, shape } = evidence;
-  const { action, args = {} } = traceEvent.event;
-  if (!matchesAction(successor, evidence)) return false;
-  if (action === undefined) return true;
-  return (probes[successor.probe - 1]?.args ?? []).every(({ parameter }, index) => {
-    const loggedValue = args[parameter];
-    const specValue = successor.args[index];
-    const spec = { after: specValue, before: specValue, modelValues: shape.modelValues };
-    return (
-      loggedValue === undefined ||
-      (specValue !== undefined && sameValue(requiredValue(loggedValue, spec), specValue))
-    );
-  });
-};
-
 /** Omits operators with parameters, which are evaluated only at the logged points. */
-const toNamedState = (state: readonly TlaValue[], { shape: { variables }, spec }: DivergenceEvidence) =>
+const toNamedState = (state: StateValues, { shape: { variables }, spec }: DivergenceEvidence) =>
   Object.fromEntries(
-    state
-      .map((value, index) => [variables[index] ?? "", canonicalText(value)] as const)
-      .filter(([name]) => operatorParameters(name, spec.model).length === 0),
+    variables.flatMap((name, index) => {
+      const value = state[index];
+      const isShown = value !== undefined && operatorParameters(name, spec.model).length === 0;
+      return isShown ? [[name, canonicalText(value)] as const] : [];
+    }),
   );
 
 /** Summarizes the first reason in one sentence. */
@@ -422,8 +364,8 @@ const summarize = (
  * Returns whether the event's action is not an action of the spec. Such an event logs the initial state;
  * checkNames.ts rejects any other unknown name.
  */
-const logsInitialState = ({ traceEvent: { event }, probes }: DivergenceEvidence): boolean =>
-  event.action !== undefined && occurrencesOf(event.action, { occurrences: probes }).length === 0;
+const logsInitialState = ({ traceEvent: { event }, spec }: DivergenceEvidence): boolean =>
+  event.action !== undefined && occurrencesOf(event.action, spec.shape).length === 0;
 
 /**
  * Explains a first event as an initial state: returns the properties that the state violates, or else its
@@ -434,8 +376,8 @@ const explainInitialState = (
   evidence: DivergenceEvidence,
   reasons: readonly DivergenceReason[],
 ): readonly DivergenceReason[] | null => {
-  const violatedProperties = evidence.invalidInitialStates.flatMap(({ state, property }) =>
-    diffState(state, evidence).length === 0 ? [property] : [],
+  const violatedProperties = evidence.invalidInitialStates.flatMap(({ state, violated }) =>
+    diffState(state, evidence).length === 0 ? violated : [],
   );
   if (violatedProperties.length > 0) return [...new Set(violatedProperties)].toSorted().map(toPropertyReason);
   const [nearest] = diffFrontier(evidence).toSorted(compareByDistance);
@@ -463,13 +405,13 @@ const MAX_STEPS = 1_000;
 export const listEnabledSteps = (evidence: DivergenceEvidence) => {
   const allowedSteps = new Map<string, EnabledAction>();
   const violatingSteps = new Map<string, ForbiddenAction>();
-  for (const { probe: probeNumber, args, broken: violations } of evidence.successors) {
-    const probe = evidence.probes[probeNumber - 1];
-    if (probe?.leaf !== true) continue;
-    const key = `${probe.name}(${args.map(canonicalText).join(", ")})`;
-    const step = { action: probe.name, args: namedArguments(probe, args) };
-    const names = [...(violatingSteps.get(key)?.violates ?? []), ...violations.map(({ name }) => name)];
-    if (violations.length === 0) allowedSteps.set(key, step);
+  // The event's own arguments may be in a domain that is too large to list.
+  for (const { occurrence, args, violated } of [...evidence.enabled, ...evidence.successors]) {
+    if (occurrence?.leaf !== true) continue;
+    const key = `${occurrence.name}(${args.map(canonicalText).join(", ")})`;
+    const step = { action: occurrence.name, args: namedArguments(occurrence, args) };
+    const names = [...(violatingSteps.get(key)?.violates ?? []), ...violated];
+    if (violated.length === 0) allowedSteps.set(key, step);
     else violatingSteps.set(key, { ...step, violates: [...new Set(names)].toSorted() });
   }
   // Keep the steps that only a property rules out, except the event's own step, which the reasons already
@@ -478,10 +420,19 @@ export const listEnabledSteps = (evidence: DivergenceEvidence) => {
     ([key, step]) => !allowedSteps.has(key) && !isEventStep(step, evidence),
   );
   return {
-    enabled: [...allowedSteps.values()].slice(0, MAX_STEPS),
-    forbidden: forbidden.slice(0, MAX_STEPS).map(([, step]) => step),
+    enabled: truncateSteps([...allowedSteps.values()]),
+    forbidden: truncateSteps(forbidden.map(([, step]) => step)),
     isTruncated: Math.max(allowedSteps.size, forbidden.length) > MAX_STEPS,
   };
+};
+
+/** Keeps the first steps of each action, so that an action with many instances does not hide the others. */
+const truncateSteps = <Step extends EnabledAction>(steps: readonly Step[]): readonly Step[] => {
+  const ranked = groupItems(steps, ({ action }) => action)
+    .flatMap((instances) => instances.map((step, rank) => ({ step, rank })))
+    .toSorted((left, right) => left.rank - right.rank);
+  const kept = new Set(ranked.slice(0, MAX_STEPS).map(({ step }) => step));
+  return steps.filter((step) => kept.has(step));
 };
 
 /**

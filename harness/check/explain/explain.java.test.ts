@@ -229,6 +229,6 @@ test.skipIf(!toolchain.ok)(
     expect(cases.map(({ name }) => reportFor(name).matched)).toEqual(
       cases.map(({ events }) => events.length - 1),
     );
-    expect(report.tlc.runs).toBe(2);
+    expect(report.tlc.runs).toBe(1);
   },
 );

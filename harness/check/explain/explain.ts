@@ -1,17 +1,21 @@
-import path from "node:path";
 import { describeFailedSource } from "../../../traces/histories/failedOperations.ts";
+import type { Stop } from "../../evaluator/answer.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { Divergence } from "../checkReport.ts";
-import type { Segment } from "../input/composition.ts";
-import type { ProbeDepth } from "../module/probeModule.ts";
+import type { Divergence, IncompletePart } from "../checkReport.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { parseStatesWithinLimit } from "../search/states.ts";
-import { explainDivergence, hasComputedSuccessors, mismatchDistance } from "./divergence.ts";
-import { withLimitingConstants } from "./limitingConstants.ts";
-import { runProbe, type ProbeSession, type ProbeFindings } from "./probeRun.ts";
-import { findLikelyCauses } from "./corrections/corrections.ts";
-import { describeTlcFailure, type TlcFailure } from "./corrections/tlcFailure.ts";
+import { listSteps } from "../search/steps.ts";
+import type { TraceSession } from "../search/traceEvaluator.ts";
 import { toWaitingEvent } from "../search/waitingEvent.ts";
+import { findLikelyCauses } from "./corrections/corrections.ts";
+import { describeStop } from "./tlcFailure.ts";
+import { explainDivergence, mismatchDistance } from "./divergence.ts";
+import { noFindings, type Findings } from "./evidence.ts";
+import { withLimitingConstants } from "./limitingConstants.ts";
+import { describeOmissions } from "./readFindings.ts";
+import { whyNot } from "./whyNot.ts";
 
 export interface Explanations {
   readonly explained: readonly SegmentResult[];
@@ -19,11 +23,8 @@ export interface Explanations {
   readonly runs: number;
 }
 
-export interface ExplainSession extends ProbeSession {
-  /**
-   * Whether to search for possible causes by trying corrections, which costs an extra TLC run. Defaults to
-   * true.
-   */
+export interface ExplainSession extends TraceSession {
+  /** Whether to search for possible causes by trying corrections. Defaults to true. */
   readonly includeLikelyCauses?: boolean;
   /** How detailed the explanation of each trace should be. Defaults to `all`. */
   readonly reasons?: ExplanationDetail;
@@ -35,89 +36,144 @@ export interface ExplainSession extends ProbeSession {
  */
 export type ExplanationDetail = "all" | "eventOnly" | "none" | "conforms";
 
-const DEPTHS: Readonly<Record<ExplanationDetail, ProbeDepth>> = {
-  all: 0,
-  eventOnly: 1,
-  none: 2,
-  conforms: 2,
-};
-
-/** Returns the probe depth for the first attempt. */
-const initialDepth = ({ reasons = "all" }: ExplainSession): ProbeDepth => DEPTHS[reasons];
-
-/** A request to explain one unmatched trace, with the findings so far. */
-interface ExplainRequest {
+/** An unmatched event, with the findings so far. */
+interface Examined {
   readonly result: SegmentResult;
-  depth: ProbeDepth;
-  /** Absent for a trace without a valid initial state, which is never probed. */
-  findings?: ProbeFindings;
-  /** Whether the last TLC run for this request finished. */
-  isFinished: boolean;
-  /** Why the request was reduced, or why its last TLC run did not finish. */
-  tlcFailure?: TlcFailure;
+  /** Absent for a trace without a valid initial state. */
+  readonly findings: Findings | undefined;
+  /** Why a request about the event has no answer. */
+  readonly stop?: Stop | undefined;
 }
 
-const createRequest = (result: SegmentResult, depth: ProbeDepth): ExplainRequest => ({
-  result,
-  depth,
-  isFinished: false,
-});
-
 /**
- * Explains why traces failed to match. One TLC run computes, for all traces, the steps that are enabled at
- * the unmatched event and the guards that rule that event out. If TLC cannot evaluate this for a trace, the
- * next TLC run requests less detail for it.
+ * Explains why traces failed to match: what rules out the unmatched event, and which steps are enabled instead. All
+ * traces must have the same constants.
  *
  * When several processes are blocked, the event that comes closest to matching is the most likely error, so
  * the returned result has that event next.
  */
-export const explainTraces = async (
+export const explainTraces = (
+  unmatchedResults: readonly SegmentResult[],
+  spec: LoadedSpec,
+  session: ExplainSession,
+): Promise<Explanations> =>
+  withEvaluatorPool(session, (pooled) => explainWithPool(unmatchedResults, spec, pooled));
+
+const explainWithPool = async (
   unmatchedResults: readonly SegmentResult[],
   spec: LoadedSpec,
   session: ExplainSession,
 ): Promise<Explanations> => {
-  const depth = initialDepth(session);
+  const isDetailed = (session.reasons ?? "all") === "all";
   const groups = unmatchedResults.map((result) => [
-    createRequest(result, depth),
-    ...(depth === 0 ? (result.alternatives ?? []) : []).map((alternative) =>
-      createRequest(alternative(), DEPTHS.eventOnly),
-    ),
+    result,
+    ...(isDetailed ? (result.alternatives ?? []) : []).map((alternative) => alternative()),
   ]);
-  let runs = await runProbes(groups.flat(), spec, session);
+  const events = await examineEvents(groups.flat(), spec, session);
   const rankedGroups = groups.map((group) =>
-    group
-      .map((request) => ({
-        request,
-        reasons: group.length > 1 ? (buildExplanation(request, spec, session).divergence?.why ?? []) : [],
+    events.examined
+      .splice(0, group.length)
+      .map((event) => ({
+        event,
+        reasons: group.length > 1 ? (buildExplanation(event, spec).divergence?.why ?? []) : [],
       }))
       .toSorted((left, right) => mismatchDistance(left.reasons) - mismatchDistance(right.reasons)),
   );
-  const closestRequests = rankedGroups.flatMap(([first], index) => {
-    if (first === undefined) return [];
-    return first.request.result === unmatchedResults[index]
-      ? first.request
-      : createRequest(first.request.result, depth);
+  const closestEvents = rankedGroups.flatMap(([first]) => first?.event ?? []);
+  const closest = isDetailed
+    ? await addEnabledSteps(closestEvents, spec, session)
+    : { examined: closestEvents.map((event) => withOmission(event, "enabled", SKIPPED)), runs: 0 };
+  const explained = closest.examined.map((event, index): SegmentResult => {
+    const blockedEvents = (rankedGroups[index] ?? []).slice(1).flatMap(({ event: { result }, reasons }) => {
+      const step = result.trace.events[result.matched];
+      return step === undefined ? [] : [toWaitingEvent(step, { reasons }, spec)];
+    });
+    const waiting = isDetailed ? [...blockedEvents, ...(unmatchedResults[index]?.waitingEvents ?? [])] : [];
+    return { ...event.result, explanation: { ...buildExplanation(event, spec), waiting } };
   });
-  const newRequests = closestRequests.filter((request, index) => request !== groups[index]?.[0]);
-  runs += await runProbes(newRequests, spec, { ...session, runDir: path.join(session.runDir, "nearest") });
-  const explained = closestRequests.map((request, index): SegmentResult => {
-    const blockedEvents = (rankedGroups[index] ?? [])
-      .slice(1)
-      .flatMap(({ request: { result: otherResult }, reasons }) => {
-        const step = otherResult.trace.events[otherResult.matched];
-        return step === undefined ? [] : [toWaitingEvent(step, { reasons }, spec)];
-      });
-    const waiting = depth === 0 ? [...blockedEvents, ...(unmatchedResults[index]?.waitingEvents ?? [])] : [];
-    return { ...request.result, explanation: { ...buildExplanation(request, spec, session), waiting } };
-  });
+  const runs = events.runs + closest.runs;
   if (session.includeLikelyCauses === false) return { explained, runs };
-  const withCauses = await addLikelyCauses(
-    explained,
-    closestRequests.map((request) => request.depth > depth),
-    spec,
-    session,
+  const reachedLimits = closest.examined.map(
+    ({ stop }) => stop?.cause === "timeout" || stop?.cause === "memory",
   );
+  const withCauses = await addLikelyCauses(explained, reachedLimits, spec, session);
   return { explained: withCauses.explained, runs: runs + withCauses.runs };
+};
+
+const SKIPPED = "this analysis was skipped";
+
+/** Returns the number of successors to examine for each of several events. */
+const successorLimit = (eventCount: number): number =>
+  Math.max(500, Math.min(6_000, Math.floor(300_000 / eventCount)));
+
+const examineEvents = async (
+  results: readonly SegmentResult[],
+  spec: LoadedSpec,
+  session: ExplainSession,
+) => {
+  const { reasons = "all" } = session;
+  const wantsParts = reasons === "all" || reasons === "eventOnly";
+  const asked = results.filter(({ matched }) => matched >= 0);
+  const limit = successorLimit(asked.length);
+  const answer =
+    asked.length === 0 ? undefined : await whyNot({ results: asked, wantsParts, limit }, spec, session);
+  const answers = new Map(asked.map((result, index) => [result, answer?.findings[index]]));
+  const examined = results.map((result): Examined => {
+    const event = { result, findings: answers.get(result) };
+    if (answers.has(result) && event.findings === undefined && answer?.stop !== undefined)
+      return { result, findings: noFindings(describeStop(answer.stop).reason), stop: answer.stop };
+    return wantsParts ? event : withOmission(event, "guards", SKIPPED);
+  });
+  return { examined, runs: answer?.runs ?? 0 };
+};
+
+/** Listing the other actions is optional and may never end, so it has a shorter time limit. */
+const ENABLED_STEPS_SECONDS = 60;
+
+const addEnabledSteps = async (events: readonly Examined[], spec: LoadedSpec, session: ExplainSession) => {
+  const asked = events.filter(({ findings }) => findings !== undefined && findings.states.length > 0);
+  const header = asked[0]?.result.trace.header;
+  if (header === undefined) return { examined: events, runs: 0 };
+  const queries = asked.map(({ result, findings }) => ({
+    fromAny: findings?.states ?? [],
+    hasOmittedChoices: result.frontier?.hasOmittedChoices,
+  }));
+  const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, ENABLED_STEPS_SECONDS);
+  const limit = successorLimit(asked.length);
+  const answer = await listSteps({ header, queries, limit }, spec, { ...session, timeoutSeconds });
+  const indexes = new Map(asked.map((event, index) => [event, index]));
+  const examined = events.map((event): Examined => {
+    const index = indexes.get(event);
+    if (index === undefined || event.findings === undefined) return event;
+    if (!answer.ok)
+      return { ...withOmission(event, "enabled", describeStop(answer.stop).reason), stop: answer.stop };
+    const list = itemAt(answer.value, index);
+    const reason = describeOmissions(list, "there are too many to list");
+    return withOmission(
+      { ...event, findings: { ...event.findings, enabled: list.steps } },
+      "enabled",
+      reason,
+    );
+  });
+  return { examined, runs: answer.runs };
+};
+
+const withOmission = (event: Examined, what: IncompletePart["what"], reason: string | undefined): Examined =>
+  event.findings === undefined || reason === undefined
+    ? event
+    : {
+        ...event,
+        findings: { ...event.findings, incomplete: [...event.findings.incomplete, { what, reason }] },
+      };
+
+const buildExplanation = ({ result, findings, stop }: Examined, spec: LoadedSpec): Explanation => {
+  if (findings === undefined) return { divergence: null, boundReached: false, isComplete: true };
+  const divergence = explainDivergence(result, spec, findings);
+  return {
+    divergence: divergence && withLimitingConstants(divergence, result, spec),
+    boundReached: findings.boundReached,
+    isComplete: stop === undefined && !findings.hasFailed,
+  };
 };
 
 const addLikelyCauses = async (
@@ -187,120 +243,3 @@ const trimToSuffix = (result: SegmentResult): SegmentResult => {
     matched: matched - checkpoint.matched,
   };
 };
-
-const buildExplanation = (
-  { result, findings, depth, isFinished, tlcFailure }: ExplainRequest,
-  spec: LoadedSpec,
-  session: ExplainSession,
-): Explanation => {
-  if (findings === undefined) return { divergence: null, boundReached: false, isComplete: true };
-  const evaluationError = depth > initialDepth(session) ? result.reason : undefined;
-  const extent = {
-    depth,
-    finished: isFinished,
-    reason: tlcFailure?.reason ?? evaluationError ?? "this analysis was skipped",
-  };
-  const [stateCount, examinedCount] = [result.frontier?.count ?? 0, findings.frontier.length];
-  // If TLC could not evaluate the step, the trace is refuted only if every frontier state was examined.
-  const explained =
-    result.outcome === "evaluationFailed" && examinedCount < stateCount
-      ? null
-      : explainDivergence(result, spec, findings, extent);
-  const divergence = explained && withLimitingConstants(explained, result, spec);
-  return {
-    divergence:
-      divergence && isFinished && examinedCount < stateCount
-        ? markAsSampled(divergence, stateCount, examinedCount)
-        : divergence,
-    boundReached: findings.boundReached,
-    // After a timeout the explanation is not final, because more time could change it.
-    isComplete: hasComputedSuccessors(extent) && tlcFailure?.isTransient !== true,
-  };
-};
-
-const markAsSampled = (divergence: Divergence, stateCount: number, examinedCount: number): Divergence => {
-  const incomplete = [...(divergence.incomplete ?? [])];
-  incomplete.push({ what: "states", reason: `there are ${stateCount}; ${examinedCount} were examined` });
-  if (!incomplete.some(({ what: part }) => part === "enabled"))
-    incomplete.push({ what: "enabled", reason: "only some of the matching states were examined" });
-  return { ...divergence, incomplete };
-};
-
-/** The maximum number of probe runs. Each costs a TLC startup, or at worst its whole time limit. */
-const MAX_RUNS = 8;
-
-const runProbes = async (
-  requests: readonly ExplainRequest[],
-  spec: LoadedSpec,
-  session: ExplainSession,
-): Promise<number> => {
-  let runs = 0;
-  let pending: readonly ExplainRequest[] = requests.filter(({ result }) => result.matched >= 0);
-  const failedRequests = new Set<ExplainRequest>();
-  while (pending.length > 0 && runs < MAX_RUNS) {
-    runs += 1;
-    const runDir = path.join(session.runDir, `explain-${runs}`);
-    const depths = pending.map(({ depth }) => depth);
-    // Enumerating the other actions is optional and may never terminate, so it gets a shorter time limit.
-    const limit = Math.min(session.timeoutSeconds ?? Infinity, ENUMERATION_TIMEOUT_SECONDS);
-    const timeoutSeconds = depths.includes(0) ? limit : session.timeoutSeconds;
-    const traces = pending.map(({ result }) => createProbeSegment(result));
-    const run = await runProbe(traces, spec, { session: { ...session, runDir, timeoutSeconds }, depths });
-    for (const [index, request] of pending.entries()) {
-      request.findings = run.findings[index];
-      request.isFinished = run.outcome.kind === "finished";
-    }
-    if (run.outcome.kind === "finished") return runs;
-    const tlcFailure = describeTlcFailure(run.outcome);
-    // If only a few traces fail, reduce the detail for those alone. If many fail or TLC times out, reduce it
-    // for all. TLC prints no progress before the unmatched events, so the trace that caused a timeout may be
-    // unknown.
-    const failedRequest = pending[run.stoppedAt?.index ?? (run.outcome.kind === "stopped" ? 0 : -1)];
-    if (failedRequest !== undefined) failedRequests.add(failedRequest);
-    const reduceAll = run.outcome.kind === "stopped" || failedRequests.size > MAX_ISOLATED_FAILURES;
-    const retries = reduceDetail(pending, failedRequest, reduceAll);
-    const isLastAttempt = retries.length === 0 || runs === MAX_RUNS;
-    for (const [index, request] of pending.entries())
-      if (isLastAttempt || !retries.includes(request) || request.depth !== depths[index])
-        request.tlcFailure = tlcFailure;
-    pending = retries;
-  }
-  return runs;
-};
-
-/**
- * Returns a segment that ends with the unmatched step and starts from the frontier states. If those states
- * cannot be parsed, the segment starts earlier so that TLC recomputes them.
- */
-const createProbeSegment = (result: SegmentResult): Segment => {
-  const start = result.matched > 0 ? parseStatesWithinLimit(result.frontier?.states ?? []) : null;
-  const { trace, matched } = start === null ? trimToSuffix(result) : result;
-  const events = trace.events.slice(start === null ? 0 : matched, matched + 1);
-  return { ...trace, events, start: start ?? trace.start };
-};
-
-/** The number of traces that may fail individually before the detail is reduced for the whole batch. */
-const MAX_ISOLATED_FAILURES = 3;
-
-/** The time limit for a TLC run that enumerates the other actions. */
-const ENUMERATION_TIMEOUT_SECONDS = 60;
-
-/**
- * Reduces the detail for the failed request, or for all requests if `reduceAll` is set, and returns the
- * requests to retry. If it is unknown which request failed, a retry would not help.
- */
-const reduceDetail = (
-  pending: readonly ExplainRequest[],
-  failedRequest: ExplainRequest | undefined,
-  reduceAll: boolean,
-): readonly ExplainRequest[] => {
-  if (failedRequest === undefined) return [];
-  if (failedRequest.depth === 3) return pending.filter((request) => request !== failedRequest);
-  const nextDepth = NEXT_DEPTH[failedRequest.depth];
-  failedRequest.depth = nextDepth;
-  if (reduceAll && nextDepth < 3)
-    for (const request of pending) if (request.depth < nextDepth) request.depth = nextDepth;
-  return pending;
-};
-
-const NEXT_DEPTH = { 0: 1, 1: 2, 2: 3 } as const;

@@ -5,33 +5,31 @@ import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import { truncateText, needsTruncation } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
-import type { FailedGuard } from "../module/moduleMessages.ts";
-import type { DivergenceEvidence } from "./probeRun.ts";
-import type { Guard, DomainFailure } from "../module/guardTable.ts";
+import type { DivergenceEvidence, FalsePart, MissingArgument } from "./evidence.ts";
 import { comparesLargeValues, countDifferences } from "../module/valueDifference.ts";
-import { compareOperands } from "./operandComparison.ts";
 import { describeClosestMatch, findNearestElement } from "./nearestElement.ts";
 
-/**
- * Returns the false guards that disable the event, each with its source text and the values that make it
- * false. The action instance with the most true conjuncts comes first. Ties are ordered by frontier state,
- * then by descending line number.
- */
-export const explainGuards = (evidence: DivergenceEvidence): readonly DivergenceReason[] => {
-  const conditions = resolveGuards(evidence.failedGuards, evidence)
-    .filter(({ guard }) => guard.isArgumentMismatch !== true && guard.domain === undefined)
-    .toSorted(
-      (left, right) =>
-        right.guard.passedConjunctCount - left.guard.passedConjunctCount ||
-        left.failedGuard.stateNumber - right.failedGuard.stateNumber ||
-        right.guard.at.line - left.guard.at.line ||
-        compareByText(left.failedGuard, right.failedGuard),
-    );
-  const reasons = conditions.map(({ guard, failedGuard }) => explainGuard(guard, failedGuard, evidence));
-  return keepClosestComparisons(reasons);
-};
-
 type GuardReason = Extract<DivergenceReason, { kind: "guard" }>;
+
+/**
+ * Returns the reasons for the false guards of an action in each state. The instance with the most true conjuncts comes
+ * first. Ties are ordered by state, then by descending line number.
+ */
+export const explainGuards = (guards: DivergenceEvidence["guards"], action: string): readonly GuardReason[] =>
+  keepClosestComparisons(
+    guards
+      .flatMap((parts) =>
+        sortByText(parts).toSorted((left, right) => right.condition.at.line - left.condition.at.line),
+      )
+      .toSorted((left, right) => right.held - left.held)
+      .map(({ condition, held, isNegated }) => ({
+        kind: "guard",
+        action,
+        held,
+        ...condition,
+        values: { ...condition.values, ...(isNegated ? {} : describeNearestElement(condition)) },
+      })),
+  );
 
 /**
  * Removes duplicates, and keeps a comparison of large values only for the frontier state that comes closest.
@@ -44,16 +42,6 @@ const keepClosestComparisons = (reasons: readonly GuardReason[]): readonly Guard
   ).map((group) => group.reduce((best, reason) => (distance(reason) < distance(best) ? reason : best)));
 };
 
-/** Pairs each failed guard that TLC printed with its entry in the guard table. */
-const resolveGuards = <T extends FailedGuard>(
-  failures: readonly T[],
-  { guards }: Pick<DivergenceEvidence, "guards">,
-) =>
-  failures.flatMap((failedGuard) => {
-    const guard = guards[failedGuard.guard - 1];
-    return guard === undefined ? [] : [{ guard, failedGuard }];
-  });
-
 const deduplicate = (reasons: readonly DivergenceReason[]): readonly DivergenceReason[] => [
   ...new Map(reasons.map((reason) => [JSON.stringify(reason), reason])).values(),
 ];
@@ -62,17 +50,13 @@ const deduplicate = (reasons: readonly DivergenceReason[]): readonly DivergenceR
  * Returns the instances of the action whose arguments differ from the event's, each as a list of
  * `name = value`.
  */
-export const listOtherInstances = (evidence: DivergenceEvidence): readonly string[] => {
-  const otherGuards = resolveGuards(evidence.failedGuards, evidence).filter(
-    ({ guard }) => guard.isArgumentMismatch === true,
-  );
-  const texts = otherGuards.map(({ guard, failedGuard: { bound: boundValues } }) =>
-    guard.boundNames
-      .flatMap((name, index) => (boundValues[index] ? [`${name} = ${boundValues[index]}`] : []))
-      .join(", "),
-  );
-  return [...new Set(texts)];
-};
+export const listOtherInstances = ({ otherInstances }: DivergenceEvidence): readonly string[] =>
+  otherInstances.map((args) => formatFields(args, "="));
+
+const formatFields = (fields: Readonly<Record<string, string>>, separator: string): string =>
+  Object.entries(fields)
+    .map(([name, value]) => `${name} ${separator} ${value}`)
+    .join(", ");
 
 /**
  * Describes the instance of the action that is closest to the event, if the event has a partial argument. In
@@ -81,18 +65,8 @@ export const listOtherInstances = (evidence: DivergenceEvidence): readonly strin
 export const describeClosestInstance = (evidence: DivergenceEvidence): string | null => {
   const args = Object.entries(evidence.traceEvent.event.args ?? {});
   if (args.every(([, value]) => isCompleteValue(value))) return null;
-  const records = resolveGuards(evidence.failedGuards.toSorted(compareByText), evidence)
-    .filter(({ guard }) => guard.isArgumentMismatch === true)
-    .map(
-      ({ guard, failedGuard: { bound } }) =>
-        `[${guard.boundNames.flatMap((name, index) => (bound[index] ? `${name} |-> ${bound[index]}` : [])).join(", ")}]`,
-    );
-  return describeClosestMatch(
-    "args",
-    { "#at": args },
-    `{${[...new Set(records)].join(", ")}}`,
-    evidence.shape.modelValues,
-  );
+  const records = evidence.otherInstances.map((fields) => `[${formatFields(fields, "|->")}]`);
+  return describeClosestMatch("args", { "#at": args }, `{${records.join(", ")}}`, evidence.shape.modelValues);
 };
 
 /** The maximum number of false subformulas listed per property. */
@@ -101,47 +75,34 @@ const MAX_SUBFORMULAS = 3;
 /**
  * Returns the reasons for a violated property: its false subformulas in the candidate steps for the event.
  */
-export const explainProperty = (
-  name: string,
-  failedGuards: readonly FailedGuard[],
-  evidence: Pick<DivergenceEvidence, "guards" | "spec">,
-): readonly DivergenceReason[] => {
-  const reasons = resolveGuards(failedGuards.toSorted(compareByText), evidence).map(
-    ({ guard, failedGuard }): DivergenceReason => {
-      const level = guard.isStepLevel === true ? "step" : "state";
-      return { kind: "law", name, broken: { of: level, ...describeCondition(guard, failedGuard, evidence) } };
-    },
-  );
+export const explainProperty = (name: string, parts: readonly FalsePart[]): readonly DivergenceReason[] => {
+  const reasons = sortByText(parts).map(({ condition, isStepLevel }): DivergenceReason => ({
+    kind: "law",
+    name,
+    broken: { of: isStepLevel ? "step" : "state", ...condition },
+  }));
   return reasons.length === 0 ? [{ kind: "law", name }] : deduplicate(reasons).slice(0, MAX_SUBFORMULAS);
 };
 
 /** Returns a reason for each quantifier domain that is empty or does not contain the event's argument. */
 export const explainDomains = (evidence: DivergenceEvidence): readonly DivergenceReason[] =>
-  deduplicate(
-    resolveGuards(evidence.failedGuards.toSorted(compareByText), evidence).flatMap(
-      ({ guard, failedGuard }) =>
-        guard.domain === undefined ? [] : [explainDomain(guard, guard.domain, failedGuard, evidence)],
-    ),
-  );
+  deduplicate(evidence.missingArguments.map((missing) => explainDomain(missing, evidence)));
 
 /** The maximum length of a set's text in the report. A domain can be as large as a power set. */
 const MAX_SET_LENGTH = 5_000;
 
 const explainDomain = (
-  guard: Guard,
-  { symbol, parameter, isArgumentOutsideDomain: isLogged }: DomainFailure,
-  failedGuard: FailedGuard,
-  evidence: DivergenceEvidence,
+  { symbol, parameter, isEmpty, domain, set: value }: MissingArgument,
+  { traceEvent, shape }: DivergenceEvidence,
 ): DivergenceReason => {
-  const { traceEvent, shape } = evidence;
-  const { args, at, conjunct, values } = describeCondition(guard, failedGuard, evidence);
-  const [value = ""] = failedGuard.values;
+  const { args, at, conjunct } = domain;
+  const values = { ...(conjunct !== value && { [conjunct]: value }), ...domain.values };
   const otherValues = Object.entries({ ...values, ...args }).filter(([text]) => text !== conjunct);
   const equations = otherValues.map(([name, text]) => `${name} = ${truncateText(text)}`);
   const whereClause = equations.length === 0 ? "" : `, where ${equations.join(" and ")}`;
   const loggedValue = traceEvent.event.args?.[parameter];
   const variable = symbol === parameter ? symbol : `${parameter} (bound as ${symbol})`;
-  const missingValue = isLogged ? loggedValue : undefined;
+  const missingValue = isEmpty ? undefined : loggedValue;
   const setText = conjunct === value ? value : `${conjunct} = ${truncateText(value)}`;
   const isPartial = missingValue !== undefined && !isCompleteValue(missingValue);
   const nearest =
@@ -172,26 +133,18 @@ const explainDomain = (
 const findNearestIfLarge = (value: TlaValue, set: string) =>
   needsTruncation(set) ? findNearestElement(value, set) : null;
 
-/**
- * Compares guards by their text, because TLC's set enumeration order depends on the other traces in the TLC
- * run.
- */
-const compareByText = (left: FailedGuard, right: FailedGuard): number =>
-  JSON.stringify(left) < JSON.stringify(right) ? -1 : 1;
-
-const explainGuard = (guard: Guard, failedGuard: FailedGuard, evidence: DivergenceEvidence): GuardReason => {
-  const condition = describeCondition(guard, failedGuard, evidence);
-  return {
-    kind: "guard",
-    action: evidence.traceEvent.event.action ?? "",
-    held: guard.passedConjunctCount,
-    ...condition,
-    values: { ...condition.values, ...(guard.isNegated === true ? {} : describeNearestElement(condition)) },
-  };
-};
+/** TLC's order of the elements of a set depends on the other traces that it has seen. */
+const sortByText = (parts: readonly FalsePart[]): readonly FalsePart[] =>
+  parts
+    .map((part) => ({ part, key: JSON.stringify([part.condition.values, part.condition.args]) }))
+    .toSorted(
+      ({ part: { condition: left }, key }, { part: { condition: right }, key: otherKey }) =>
+        left.at.line - right.at.line || left.at.column - right.at.column || (key < otherKey ? -1 : 1),
+    )
+    .map(({ part }) => part);
 
 /** For a false conjunct such as `m \in mails`, returns the element of the set that is closest to `m`. */
-const describeNearestElement = ({ conjunct, values, args }: ReturnType<typeof describeCondition>) => {
+const describeNearestElement = ({ conjunct, values, args }: FalsePart["condition"]) => {
   const [left, right, extraOperand] = conjunct.split(/\s*\\in\s*/);
   const bindings = { ...args, ...values };
   const value = tryParseTlaValue(bindings[left ?? ""] ?? left ?? "");
@@ -200,29 +153,3 @@ const describeNearestElement = ({ conjunct, values, args }: ReturnType<typeof de
     value === null || set === undefined || extraOperand !== undefined ? null : findNearestIfLarge(value, set);
   return nearest === null ? {} : { [`the closest element of ${right ?? ""}`]: nearest.text };
 };
-
-/** Describes a false condition and the values that make it false. */
-const describeCondition = (
-  guard: Guard,
-  failedGuard: FailedGuard,
-  { spec: { source } }: Pick<DivergenceEvidence, "spec">,
-) => {
-  const boundVariables = guard.boundNames.map(
-    (name, index) => [name, failedGuard.bound[index] ?? ""] as const,
-  );
-  const values = guard.subexpressions
-    .map((range, index) => [source(range), failedGuard.values[index] ?? ""] as const)
-    .filter(([text, value]) => text !== value);
-  const comparison = guard.comparison && compareOperands(guard.comparison, new Map(values), source);
-  const { module, line, column } = guard.at;
-  return {
-    args: Object.fromEntries(boundVariables),
-    conjunct: guard.isNegated === true ? negate(source(guard.at)) : source(guard.at),
-    at: { module, line, column },
-    values: Object.fromEntries(values),
-    ...(comparison && { comparison }),
-  };
-};
-
-/** Negates an expression, as in `~Full` or `~(n > 3)`. */
-const negate = (text: string): string => (/^[\w!]+$/u.test(text) ? `~${text}` : `~(${text})`);

@@ -1,20 +1,23 @@
 import { set, type TlaValue } from "../../spec/value.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import type { OperandComparison } from "../checkReport.ts";
-import type { FailedComparison } from "../module/analysis/subexpressions.ts";
 import { diffByElements, toDifference } from "../module/valueDifference.ts";
-import type { SourceRange } from "../../tlc/messages.ts";
+
+/** The source texts of the operands of a false comparison, and the relation that `logged` should have to `expected`. */
+export interface FailedComparison {
+  readonly logged: string;
+  readonly expected: string;
+  readonly relation: "equal" | "subset" | "superset";
+}
 
 /**
  * Describes how the operands of a false comparison differ. `values` has the value of each subexpression that
  * is not a literal. Returns undefined unless both operands are collections.
  */
 export const compareOperands = (
-  { relation, ...operands }: FailedComparison,
+  { logged, expected, relation }: FailedComparison,
   values: ReadonlyMap<string, string>,
-  source: (range: SourceRange) => string,
 ): OperandComparison | undefined => {
-  const [logged, expected] = [source(operands.logged), source(operands.expected)];
   const [loggedValue, expectedValue] = [logged, expected].map((text) => parseCollection(values.get(text)));
   if (!loggedValue || !expectedValue) return undefined;
   const differences = diffByElements(

@@ -2,7 +2,7 @@ import { canonicalText, fromItf } from "../../spec/value.ts";
 import { truncateText } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import { explainGuards } from "./guardReasons.ts";
-import type { DivergenceEvidence, Successor } from "./probeRun.ts";
+import type { DivergenceEvidence, FalseFormula } from "./evidence.ts";
 
 const MAX_CONJUNCTS = 3;
 
@@ -11,19 +11,14 @@ const MAX_CONJUNCTS = 3;
  * that satisfy the most conjuncts are shown.
  */
 export const explainPredicates = (
-  falsePredicates: Successor["broken"],
+  falsePredicates: readonly FalseFormula[],
   evidence: DivergenceEvidence,
 ): readonly DivergenceReason[] =>
   Object.entries(evidence.traceEvent.event.where ?? {}).flatMap(
     ([name, args]): readonly DivergenceReason[] => {
       const failures = falsePredicates.filter((predicate) => predicate.name === name);
       if (failures.length === 0) return [];
-      const failedGuards = failures.flatMap(({ failed }) =>
-        failed.map((guard) => ({ ...guard, stateNumber: 0 })),
-      );
-      const conjuncts = explainGuards({ ...evidence, failedGuards }).filter(
-        (reason) => reason.kind === "guard",
-      );
+      const conjuncts = explainGuards([failures.flatMap(({ parts }) => parts)], name);
       const operands = Object.entries(args).map(
         ([parameter, value]) =>
           `${parameter} = ${truncateText(canonicalText(fromItf(value, evidence.spec.modelValues)))}`,
@@ -31,10 +26,7 @@ export const explainPredicates = (
       const { action = "" } = evidence.traceEvent.event;
       const message = `${action} is enabled, but does not satisfy ${name}${operands.length === 0 ? "" : `(${operands.join(", ")})`}`;
       return [
-        ...conjuncts
-          .filter(({ held }) => held === conjuncts[0]?.held)
-          .slice(0, MAX_CONJUNCTS)
-          .map((reason) => ({ ...reason, action: name })),
+        ...conjuncts.filter(({ held }) => held === conjuncts[0]?.held).slice(0, MAX_CONJUNCTS),
         { kind: "disabled", action, message },
       ];
     },

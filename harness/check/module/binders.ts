@@ -52,32 +52,6 @@ const filteredBinderText = (
 };
 
 /**
- * Like `bindersWithArguments`, but replaces only large domains, for callers that need all elements of small
- * domains.
- */
-export const bindersWithArgumentsIfLarge = (
-  occurrence: ActionOccurrence,
-  loggedNames: LoggedNames,
-): readonly string[] =>
-  rewriteBinders(occurrence, loggedNames, ({ set, isLarge, values }) =>
-    values === null ? set : `(IF ${isLarge} /\\ ${values.isLogged} THEN ${values.members} ELSE ${set})`,
-  );
-
-/**
- * Returns the binders with each large domain replaced by the empty set, because a list of such steps would be
- * too long to be useful.
- */
-export const bindersWithoutLargeDomains = (
-  occurrence: ActionOccurrence,
-  constants: LoggedNames["constants"],
-): readonly string[] =>
-  rewriteBinders(
-    occurrence,
-    { parameters: [], constants },
-    ({ set, isLarge }) => `(IF ${isLarge} THEN {} ELSE ${set})`,
-  );
-
-/**
  * Returns the constraints that make an occurrence match the event's arguments. A parameter that the event
  * does not log remains existentially quantified. An argument that is a name or a tuple of names is compared
  * first, which leaves few instances of the action. Any other argument, such as `m.term`, is compared last,
@@ -129,7 +103,7 @@ export const rewriteBinders = (
   });
 
 /** Returns whether the step, or the domain of another binder, refers to any of the symbols. */
-const isUsed = (symbols: string, { binders, before, call, after }: ActionOccurrence): boolean => {
+export const isUsed = (symbols: string, { binders, before, call, after }: ActionOccurrence): boolean => {
   const names = symbols.match(/\w+/gu) ?? [];
   const sets = binders.flatMap(({ group, scope }) =>
     group.domain === null ? [] : [printExpression(group.domain, scope)],

@@ -236,7 +236,7 @@ export interface StateShape {
  */
 export const stateDifferences = (
   event: TraceEvent,
-  { before, after: state }: Record<"before" | "after", readonly TlaValue[]>,
+  { before, after: state }: Record<"before" | "after", readonly (TlaValue | undefined)[]>,
   { variables, modelValues }: StateShape,
 ): readonly ValueDifference[] =>
   Object.entries(event.state ?? {}).flatMap(([name, logged]) => {

@@ -120,6 +120,7 @@ interface BlockedEventOutput {
   /** Whether the states allow no silent step, because the earlier steps of the event were skipped. */
   readonly isDirect: boolean;
   readonly states: readonly string[];
+  readonly hasOmittedChoices: boolean;
 }
 
 interface SearchFailure extends EvaluationFailure {

@@ -84,7 +84,12 @@ export interface SegmentResult {
    * The states before the first unmatched step, in TLC's output syntax. `count` is their total number; if it
    * is very large, `states` is a sample.
    */
-  readonly frontier?: { readonly count: number; readonly states: readonly string[] };
+  readonly frontier?: {
+    readonly count: number;
+    readonly states: readonly string[];
+    /** Whether the states have been reached with TLC's own open choices, which they do not record. */
+    readonly hasOmittedChoices?: boolean;
+  };
   /** The states after a shorter prefix, from which the search for suggested corrections starts. */
   readonly prefixStates?: { readonly matched: number; readonly states: readonly string[] };
   /**

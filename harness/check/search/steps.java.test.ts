@@ -12,7 +12,7 @@ import type { TraceSession } from "./traceEvaluator.ts";
 const header = { format: "tla-trace", version: 1, spec: "Gate" } as const;
 const step = (action: string, args = {}) => ({ line: 1, event: { seq: 1, action, args } });
 const show = ({ occurrence, args, state, violated }: SpecStep) =>
-  `${occurrence?.name ?? ""}(${args.map((value) => canonicalText(value)).join()}) ${canonicalText(state[0] ?? int(-1))} ${violated ?? "allowed"}`;
+  `${occurrence?.name ?? ""}(${args.map((value) => canonicalText(value)).join()}) ${canonicalText(state[0] ?? int(-1))} ${violated.join() || "allowed"}`;
 const ZERO = [int(0), bool(false)];
 
 type Ask = (
@@ -67,8 +67,16 @@ test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and trun
     expect(spin).toMatchObject({ steps: [], isTruncated: true });
 
     // The state carries the monitor of the temporal property from one request to the next.
-    const second = await ask([{ from: lock?.steps[0]?.state ?? [], step: step("Toggle") }]);
-    expect(listsOf(second)[0]?.steps.map(show)).toEqual(["Toggle() 0 StaysLocked"]);
+    const locked = lock?.steps[0]?.state ?? [];
+    const second = await ask([
+      { from: locked, step: step("Toggle") },
+      { from: locked, step: "any" },
+    ]);
+    const [unlock, any] = listsOf(second);
+    expect(unlock?.steps.map(show)).toEqual(["Toggle() 0 StaysLocked"]);
+    // Neither the error nor the large domains hide the steps of the other actions.
+    expect(any?.steps.map(show)).toEqual(["Add(1) 1 allowed", "Add(9) 9 Small", "Toggle() 0 StaysLocked"]);
+    expect(any).toMatchObject({ hasLargeDomain: true, error: { operator: "Divide" } });
     expect([first.runs, second.runs]).toEqual([1, 0]);
 
     if (process.platform === "win32") return;

@@ -8,6 +8,7 @@ import { isImpure } from "../../spec/variablesRead.ts";
 import { constantDefinitions, createRegisters } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
 import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
+import { rewriteBinders } from "../module/binders.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
 import { eventTable, conjunctionLines, stepLines } from "../module/stepModule.ts";
@@ -54,6 +55,8 @@ export const createTraceModule = (
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
       ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, step)),
+      ...listedStepLines(spec, vocabulary),
+      "Conf_IsArgument(Conf_v, Conf_e, Conf_i) == Conf_Matches(Conf_v, Conf_A[Conf_e[2]][Conf_i])",
       ...obligationDefinitions(spec),
     ],
     properties: checkedProperties(spec),
@@ -104,6 +107,27 @@ const withLabels = (step: StepTexts["forOccurrence"], spec: LoadedSpec): StepTex
   const leaves = anyOf(leafOccurrences(spec).map((occurrence) => forOccurrence(occurrence)));
   const anyStep = `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${leaves}) \\/ (${spec.behaviour.nextText}))`;
   return { forOccurrence, anyStep, stutter: STUTTERING_MARK };
+};
+
+/**
+ * Defines `Conf_Listed`, the steps of action number `Conf_given` with any arguments. A domain that is too large to list
+ * becomes `Conf_Unlisted`, which DomainObserver.java notices.
+ */
+const listedStepLines = (spec: LoadedSpec, { constants }: Vocabulary): readonly string[] => {
+  const occurrences = labelledOccurrences(spec);
+  const cases = leafOccurrences(spec).map((occurrence, index) => {
+    const binders = rewriteBinders(
+      occurrence,
+      { parameters: [], constants },
+      ({ set, isLarge }) => `(IF ${isLarge} THEN Conf_Unlisted ELSE ${set})`,
+    );
+    const afterAction = [labelText(occurrence, occurrences.indexOf(occurrence))];
+    return `Conf_given = ${index + 1} -> (${occurrenceText(occurrence, { beforeAction: [], afterAction, binders })})`;
+  });
+  return [
+    "Conf_Unlisted == {}",
+    `Conf_Listed == ${cases.length === 0 ? "FALSE" : `CASE ${cases.join("\n    [] ")}`}`,
+  ];
 };
 
 const eventAction = (name: string, step: string): readonly string[] =>

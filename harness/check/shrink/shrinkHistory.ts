@@ -52,8 +52,9 @@ export const shrinkHistory = async (
   const { results, runs } = await searchBatch([segment], spec, session);
   session.total.runs += runs;
   if (!results.some(isRefutedHistory)) return null;
-  const kept = (await findAnomalies(results, spec, { ...session, shrinks: true })).get(segment)?.kept;
-  session.total.runs += 1;
+  const shrunk = await findAnomalies(results, spec, { ...session, shrinks: true });
+  session.total.runs += shrunk.runs;
+  const kept = shrunk.anomalies.get(segment)?.kept;
   if (kept === undefined) return null;
   const events = kept
     .flatMap((index) => history.events[index] ?? [])

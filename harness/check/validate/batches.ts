@@ -6,8 +6,7 @@ import { pluralize } from "../../text.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";
 import { explainAnomalies } from "../explain/anomaly.ts";
-import type { ExplanationDetail } from "../explain/explain.ts";
-import { explainWithChoices } from "../explain/explainWithChoices.ts";
+import { explainTraces, type ExplanationDetail } from "../explain/explain.ts";
 import { searchAndConfirm } from "../search/searchAndConfirm.ts";
 import type { SearchOptions, SearchSession } from "../search/runSearch.ts";
 import type { BatchResult, SegmentResult } from "../search/segmentResult.ts";
@@ -33,9 +32,7 @@ export interface BatchSession
     EvaluatorSession {
   /** Called for each conforming run. */
   readonly onWitness?: ((witness: Witness) => void) | undefined;
-  /**
-   * Whether to search for the likely causes of divergences, which takes one more TLC run. Defaults to true.
-   */
+  /** Whether to search for the likely causes of divergences. Defaults to true. */
   readonly includeLikelyCauses?: boolean;
   /** How thoroughly to explain divergences. Defaults to `all`. */
   readonly reasons?: ExplanationDetail;
@@ -217,7 +214,7 @@ const searchAndExplain = async (
   const searchResult = await searchAndConfirm(segments, spec, session);
   const { results } = searchResult;
   for (const result of results) if (result.outcome === "accepted") onAccepted?.(result);
-  // If the spec itself cannot be evaluated at that point, another TLC run would fail too.
+  // If the spec itself cannot be evaluated at that point, an explanation would fail too.
   const unmatched = results.filter(
     ({ outcome, evaluationError, unmet }) =>
       session.reasons !== "conforms" &&
@@ -231,7 +228,7 @@ const searchAndExplain = async (
   const explanations =
     unmatched.length === 0
       ? undefined
-      : await explainAnomalies(unmatched, await explainWithChoices(unmatched, spec, session), spec, session);
+      : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, session), spec, session);
   const explained = new Map(explanations?.explained.map((result) => [result.input, result]));
   const runs = searchResult.runs + (explanations?.runs ?? 0);
   const withExplanation = (result: SegmentResult): SegmentResult => ({

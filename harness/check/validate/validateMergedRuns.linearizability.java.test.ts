@@ -138,7 +138,7 @@ describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
     const [{ divergence, waiting } = {}] = report.traces;
     expect(divergence).toMatchObject({ line: 5, frontier: [{ register: "2" }] });
     expect(waiting).toMatchObject([{ line: 6, why: [{ kind: "guard" }] }]);
-    expect(report.tlc.runs).toBe(5);
+    expect(report.tlc.runs).toBe(1);
   });
 
   test.for(["Set", "Add"])(

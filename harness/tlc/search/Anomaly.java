@@ -108,7 +108,7 @@ final class Anomaly {
 
   private boolean addObstacle(Event event, Node cause, Node node) {
     return !isEnabledAfter(node, event)
-        && obstacles.add(Json.object("event", event.id, "after", cause.event.id, "state", node.state));
+        && obstacles.add(Json.object("event", event.id, "after", cause.event.id, "state", node.state.toStart()));
   }
 
   private boolean isEnabledAfter(Node node, Event event) {

@@ -53,14 +53,13 @@ final class Evaluator extends Choices.Policy {
     }
   }
 
-  /** A successor that a property rules out. */
+  /** A successor that properties rule out. */
   static final class Rejected {
     final SpecState state;
-    final Property property;
+    final List<Integer> violated = new ArrayList<>();
 
-    Rejected(SpecState state, Property property) {
+    Rejected(SpecState state) {
       this.state = state;
-      this.property = property;
     }
   }
 
@@ -104,9 +103,9 @@ final class Evaluator extends Choices.Policy {
   }
 
   /** The actions of the generated module. */
-  static final int TAKE = 0, STUTTER = 1, SILENT = 2, TAKE_LABELLED = 3, RELEVANT_SILENT = 4, INITIAL = -1;
+  static final int TAKE = 0, STUTTER = 1, SILENT = 2, TAKE_LABELLED = 3, RELEVANT_SILENT = 4, ACTION = 5, INITIAL = -1;
   private static final String[] ACTIONS = {
-      "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_Take", "Conf_RelevantSilent"};
+      "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_Take", "Conf_RelevantSilent", "Conf_Listed"};
 
   /** The combinations of open choices that one evaluation may have: the orders of seven elements. */
   static final int MOST_ORDERED = 7;
@@ -176,6 +175,11 @@ final class Evaluator extends Choices.Policy {
     return evaluate(RELEVANT_SILENT, from, new TupleValue(kinds.toArray(new Value[0])), null);
   }
 
+  /** Returns the steps of one of the actions in Next, with any arguments. */
+  Successors actionSteps(State from, int action) {
+    return evaluate(ACTION, from, IntValue.gen(action + 1), null);
+  }
+
   /** In a pure spec, the successors depend only on the state and the event, so each pair is evaluated once. */
   private Successors evaluate(int action, State from, Value given, Long key) {
     // Multiplying by an odd number keeps the keys distinct, and spreads their hash codes.
@@ -223,7 +227,7 @@ final class Evaluator extends Choices.Policy {
       for (int i = 0; i < result.states.size(); i++) {
         State state = result.states.get(i);
         if (!common.contains(state)) merged.add(withChoices(state, combinations.get(combination)), result, i);
-        else if (combination == 0) merged.add(state, result, i);
+        else if (combination == 0 || observer != null) merged.add(state, result, i);
       }
     }
     return merged;
@@ -277,6 +281,7 @@ final class Evaluator extends Choices.Policy {
    * possibly those of the monitors.
    */
   private boolean add(Successors result, State from, SpecState source, Value[] start, Choice choices) {
+    Rejected rejected = null;
     try {
       State to = new State();
       to.source = source;
@@ -298,13 +303,16 @@ final class Evaluator extends Choices.Policy {
           continue;
         if (result.violated == null) result.violated = new LinkedHashSet<>();
         result.violated.add(property.number);
-        if (observer != null && result.rejected == null) result.rejected = new ArrayList<>();
-        if (observer != null) result.rejected.add(new Rejected(source, property));
-        return false;
+        if (observer == null) return false;
+        if (result.rejected == null) result.rejected = new ArrayList<>();
+        if (rejected == null) result.rejected.add(rejected = new Rejected(source));
+        rejected.violated.add(property.number);
       }
-      return result.states.add(intern(to));
+      return rejected == null && result.states.add(intern(to));
     } catch (RuntimeException | StackOverflowError error) {
-      result.failure = Failure.of(error);
+      Failure failure = Failure.of(error);
+      // The search does not evaluate the properties after one that is violated.
+      if (rejected == null) result.failure = failure;
     }
     return false;
   }

@@ -291,8 +291,10 @@ final class Result {
       if (node.silent == 0 && node.stepOf(event) == step) (node.isDirect == isDirect ? states : all).add(node.state);
     if (states.isEmpty()) states.add(search.best.state);
     all.addAll(states);
+    List<Object> starts = new ArrayList<>();
+    for (State state : limited(states, states.iterator().next())) starts.add(state.toStart());
     return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated, "count", all.size(),
-        "isDirect", isDirect, "states", limited(states, states.iterator().next()));
+        "isDirect", isDirect, "states", starts, "hasOmittedChoices", search.evaluator.hasOmittedChoices);
   }
 
   private static List<Node> nodesOf(Cut cut) {

@@ -1,66 +1,162 @@
 package conformance;
 
+import conformance.Evaluator.Rejected;
 import conformance.Evaluator.State;
 import conformance.Evaluator.Successors;
 import conformance.internals.Choices.Mode;
-import conformance.internals.Observer;
+import conformance.internals.DomainObserver;
+import conformance.internals.Failure;
+import conformance.internals.SpecState;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /** Lists the steps that the search can take from given states. steps.ts describes the request and the answer. */
 final class Steps {
+  /** Besides the number of an event, a query may ask for the silent steps or for the steps of all actions. */
+  static final int SILENT = -1, ANY = -2;
   /** The number of formulas that may be evaluated for each successor that is asked for. */
-  private static final long FORMULAS_PER_SUCCESSOR = 1_000;
+  static final long FORMULAS_PER_SUCCESSOR = 1_000;
+  /** A summary may examine this many times the successors of a list, and has about this many labels for each action. */
+  private static final int SUMMARY_FACTOR = 20, MAX_LABELS = 1_000;
 
-  private final Batch batch;
-  private final Evaluator evaluator;
-  private final ValueTable table = new ValueTable();
+  /** A step, or an initial state. */
+  static final class Step {
+    final Value label;
+    final SpecState successor;
+    /** Null if the step violates properties. */
+    final State state;
+    final List<Integer> violated;
 
-  Steps(Batch batch) {
-    this.batch = batch;
-    evaluator = new Evaluator(batch, batch.model.properties, Mode.EXACT);
+    Step(Value label, SpecState successor, State state, List<Integer> violated) {
+      this.label = label;
+      this.successor = successor;
+      this.state = state;
+      this.violated = violated;
+    }
   }
 
-  Object answer(Input in) {
-    int limit = in.number();
-    evaluator.observer = new Observer(batch.model.spec, limit, FORMULAS_PER_SUCCESSOR * limit);
-    List<Successors> states = new ArrayList<>();
-    for (int count = in.number(); count > 0; count--) states.add(evaluator.initial(0, new Value[] {in.value()}));
+  final Evaluator evaluator;
+  /** The results of all evaluations so far. If any of these is set, steps may be missing. */
+  boolean isTruncated;
+  Failure failure;
+  private final DomainObserver observer;
+  private final Batch batch;
+  private final int actionCount;
+
+  Steps(Batch batch, Mode mode, int limit, int actionCount) {
+    this.batch = batch;
+    this.actionCount = actionCount;
+    evaluator = new Evaluator(batch, batch.model.properties, mode);
+    evaluator.observer = observer = new DomainObserver(batch.model.spec, limit, FORMULAS_PER_SUCCESSOR * limit);
+  }
+
+  static Object answer(Batch batch, Input in) {
+    int limit = in.number(), actionCount = in.number();
+    ValueTable table = ValueTable.limited();
     List<Object> answers = new ArrayList<>();
     for (int count = in.number(); count > 0; count--) {
-      Request.checkCancelled();
-      int state = in.number(), kind = in.number();
-      answers.add(write(state < 0 ? evaluator.initial(kind, new Value[0]) : stepsFrom(states.get(state), kind)));
+      Steps steps = new Steps(batch, readMode(in), limit, actionCount);
+      List<Step> sources = steps.readStates(in);
+      Set<Object> written = new LinkedHashSet<>();
+      String question = in.word();
+      if (question.equals("summary")) steps.summarize(statesOf(sources), SUMMARY_FACTOR * limit, table, written);
+      else {
+        List<Step> found = question.equals("states") ? sources : steps.from(statesOf(sources), in.number());
+        for (Step step : found) written.add(write(step, true, table));
+      }
+      Map<String, Object> answer = steps.describeOmissions();
+      answer.put("steps", written);
+      answers.add(answer);
     }
     return Json.object("answers", answers, "values", table.entries);
   }
 
-  /** A given state may stand for several, if it does not say which open choices have been made. */
-  private Successors stepsFrom(Successors sources, int kind) {
-    Successors all = new Successors();
-    all.failure = sources.failure;
-    for (State source : sources.states) {
-      Successors next = evaluator.step(source, kind < 0 ? Evaluator.SILENT : Evaluator.TAKE_LABELLED, Math.max(0, kind));
-      all.addObstaclesOf(next);
-      for (int i = 0; i < next.states.size(); i++) all.add(next.states.get(i), next, i);
+  static Mode readMode(Input in) {
+    return in.flag() ? Mode.FIRST : Mode.EXACT;
+  }
+
+  static List<State> statesOf(List<Step> steps) {
+    List<State> states = new ArrayList<>();
+    for (Step step : steps)
+      if (step.state != null) states.add(step.state);
+    return states;
+  }
+
+  /** Reads given states, and the number of a trace whose initial states are to be added, or 0. */
+  List<Step> readStates(Input in) {
+    Value[] given = ((TupleValue) in.value()).elems;
+    List<Step> states = given.length == 0 ? new ArrayList<>() : stepsIn(evaluator.initial(0, given));
+    int first = in.number();
+    if (first > 0) states.addAll(stepsIn(evaluator.initial(first, new Value[0])));
+    return states;
+  }
+
+  /** Each action is evaluated on its own, so that an error or a limit in one action does not hide the others. */
+  List<Step> from(List<State> sources, int kind) {
+    List<Step> steps = new ArrayList<>();
+    for (State source : sources)
+      if (kind == ANY)
+        for (int i = 0; i < actionCount; i++) steps.addAll(stepsIn(evaluator.actionSteps(source, i)));
+      else if (kind == SILENT) steps.addAll(stepsIn(evaluator.step(source, Evaluator.SILENT, 0)));
+      else steps.addAll(stepsIn(evaluator.step(source, Evaluator.TAKE_LABELLED, kind)));
+    return steps;
+  }
+
+  /** Returns the fields of `EncodedOmissions` (steps.ts), and forgets the omissions. */
+  Map<String, Object> describeOmissions() {
+    Map<String, Object> omissions = Json.object("isTruncated", isTruncated, "hasLargeDomain", observer.hasSkippedDomain,
+        "failure", failure == null ? null : batch.model.describe(failure));
+    isTruncated = observer.hasSkippedDomain = false;
+    failure = null;
+    return omissions;
+  }
+
+  /** Writes the steps of all actions without their successors. */
+  private void summarize(List<State> sources, int budget, ValueTable table, Set<Object> written) {
+    int[] labels = new int[actionCount], examined = new int[actionCount];
+    boolean[] hasReachedLimit = new boolean[actionCount];
+    int total = 0;
+    for (State source : sources)
+      for (int action = 0; action < actionCount; action++) {
+        // An action keeps its share of the budget, however many steps the others have.
+        boolean hasUsedShare = total > budget && examined[action] > budget / actionCount;
+        if (hasUsedShare || hasReachedLimit[action] || labels[action] > MAX_LABELS) {
+          isTruncated = true;
+          continue;
+        }
+        Successors successors = evaluator.actionSteps(source, action);
+        List<Step> steps = stepsIn(successors);
+        // The action would probably take as long in each of the other states.
+        hasReachedLimit[action] = successors.isTruncated;
+        examined[action] += steps.size();
+        total += steps.size();
+        for (Step step : steps)
+          if (written.add(write(step, false, table))) labels[action]++;
+      }
+  }
+
+  private List<Step> stepsIn(Successors successors) {
+    Request.checkCancelled();
+    isTruncated |= successors.isTruncated;
+    if (failure == null) failure = successors.failure;
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < successors.states.size(); i++) {
+      State state = successors.states.get(i);
+      steps.add(new Step(successors.labels == null ? null : successors.labels.get(i), state.source, state, List.of()));
     }
-    return all;
+    for (Rejected step : successors.rejected == null ? List.<Rejected>of() : successors.rejected)
+      steps.add(new Step(step.state.label(), step.state, null, step.violated));
+    return steps;
   }
 
-  private Object write(Successors successors) {
-    List<Object> steps = new ArrayList<>();
-    for (int i = 0; i < successors.states.size(); i++)
-      steps.add(write(successors.labels == null ? null : successors.labels.get(i), successors.states.get(i).toStart(), -1));
-    if (successors.rejected != null)
-      for (Evaluator.Rejected step : successors.rejected)
-        steps.add(write(step.state.label(), new TupleValue(step.state.values()), step.property.number));
-    return Json.object("steps", steps, "isTruncated", successors.isTruncated, "failure",
-        successors.failure == null ? null : batch.model.describe(successors.failure));
-  }
-
-  private Object write(Value label, Value state, int violated) {
-    return List.of(label == null ? -1 : table.index(label), table.index(state), violated);
+  private static Object write(Step step, boolean hasState, ValueTable table) {
+    int state = !hasState ? -1
+        : table.index(step.state == null ? new TupleValue(step.successor.values()) : step.state.toStart());
+    return List.of(step.label == null ? -1 : table.index(step.label), state, step.violated);
   }
 }

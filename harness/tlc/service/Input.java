@@ -7,6 +7,7 @@ import tlc2.module.TLC;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
@@ -80,6 +81,8 @@ final class Input {
     if (word.equals("Conf_Empty")) return EMPTY;
     Value[] operands = skip("(") ? values(")") : null;
     if (word.equals("Conf_Below")) return IntValue.gen(-1 - ((IntValue) operands[0]).val);
+    if (word.equals("Conf_Interval"))
+      return new IntervalValue(((IntValue) operands[0]).val, ((IntValue) operands[1]).val);
     if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
     if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
     throw new IllegalStateException("the request has the unknown name " + word);

@@ -67,7 +67,9 @@ public final class Server {
       case "search":
         return new Batch(model, request).search();
       case "steps":
-        return new Steps(new Batch(model, request)).answer(request.in);
+        return Steps.answer(new Batch(model, request), request.in);
+      case "whyNot":
+        return WhyNot.answer(new Batch(model, request), request);
       case "states":
       case "path":
         return new Matches(new Batch(model, request)).answer(request);

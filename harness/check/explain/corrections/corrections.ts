@@ -9,7 +9,7 @@ import { parseStep } from "../../module/moduleMessages.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
 import { labelledOccurrences } from "../../search/traceModule.ts";
 import { eventKey, generateVariants, type Edit, type Move } from "./variant.ts";
-import { describeStop, type TlcFailure } from "./tlcFailure.ts";
+import { describeStop, type TlcFailure } from "../tlcFailure.ts";
 import { runCorrections, type Correction, type CorrectionTask } from "./correctionRun.ts";
 import { countCompleteEvents, type ExpandedStep, type Segment } from "../../input/composition.ts";
 import { argumentsMatch, stateDifferences } from "../../module/requiredValue.ts";

@@ -38,9 +38,9 @@ test.skipIf(!toolchain.ok)("explains a divergence although another action cannot
     const { verdict, divergence } = reportFor("diverging");
     expect(verdict).toBe("diverges");
     expect(divergence?.why).toMatchObject([{ kind: "guard", conjunct: "n > 5", values: { n: "0" } }]);
-    expect(divergence?.looksLike).toEqual([]);
+    expect(divergence?.looksLike).toMatchObject([{ kind: "action", action: "Push" }]);
     // Push was enabled, but Pop could not be evaluated.
-    expect(divergence?.enabled).toEqual([]);
+    expect(divergence?.enabled).toEqual([{ action: "Push", args: {} }]);
     expect(divergence?.incomplete).toMatchObject([{ what: "enabled" }]);
     expect(divergence?.incomplete?.[0]?.reason).toMatch(/Head|Tail/u);
     // The failure is deterministic, so the verdict is cached.
@@ -75,7 +75,13 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     expect(answer?.tlcFailure?.isTransient).toBe(false);
     expect(answer?.tlcFailure?.reason).toContain("Unknown operator: `Nonsense'");
     // The frontier states and the enabled steps cannot be computed either.
-    const rejected = { ...result, outcome: "rejected", blockingProperties: [] } as const;
+    const rejected = {
+      ...result,
+      input: result.trace,
+      frontier: { count: 1, states: ["<<0>>"] },
+      outcome: "rejected",
+      blockingProperties: [],
+    } as const;
     const session = {
       ...createTestSession(path.join(directory, "explain")),
       clashes,

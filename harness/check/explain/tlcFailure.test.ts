@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import type { TlcOutcome } from "../../../tlc/outcome.ts";
-import { describeTlcFailure } from "./tlcFailure.ts";
-import { createLikelyCauseWarnings } from "../../result/validationResult.ts";
+import type { Stop } from "../../evaluator/answer.ts";
+import { describeStop } from "./tlcFailure.ts";
+import { createLikelyCauseWarnings } from "../result/validationResult.ts";
 
 const spec = { specFile: "specs/Spec.tla" };
 
-test.each<readonly [string, TlcOutcome, string]>([
+test.each<readonly [string, Stop, string]>([
   [
     "uses the first line of SANY's first message as the reason",
     {
-      kind: "inputError",
+      cause: "input",
       problems: [
         { code: "SPC034", message: "Unknown operator: `Conf_x'.\nand more" },
         { code: "SPC034", message: "another" },
@@ -20,25 +20,19 @@ test.each<readonly [string, TlcOutcome, string]>([
   [
     "uses the first line of an evaluation error as the reason",
     {
-      kind: "evaluation",
-      message: "Attempted to apply Head to the empty sequence.\n at",
-      states: [],
-      locations: [],
+      cause: "evaluation",
+      error: { message: "Attempted to apply Head to the empty sequence.\n at", state: {} },
     },
-    "Attempted to apply Head to the empty sequence.",
+    "TLC cannot evaluate the spec: Attempted to apply Head to the empty sequence.",
   ],
-  [
-    "treats a timeout as transient",
-    { kind: "stopped", stopCause: "timeout", message: "timed out" },
-    "timed out",
-  ],
+  ["treats a timeout as transient", { cause: "timeout", reason: "timed out" }, "timed out"],
   [
     "falls back to a default reason if there is no message",
-    { kind: "inputError", problems: [] },
+    { cause: "input", problems: [] },
     "TLC did not report a reason",
   ],
-])("%s", (_, outcome, reason) => {
-  expect(describeTlcFailure(outcome)).toEqual({ reason, isTransient: outcome.kind === "stopped" });
+])("%s", (_, stop, reason) => {
+  expect(describeStop(stop)).toEqual({ reason, isTransient: stop.cause === "timeout" });
 });
 
 test("creates a single warning, regardless of the number and order of traces", () => {

@@ -1,21 +1,13 @@
-import type { Stop } from "../../../evaluator/answer.ts";
-import { formatEvaluationError } from "../../../spec/runModule.ts";
-import type { TlcOutcome } from "../../../tlc/outcome.ts";
+import type { Stop } from "../../evaluator/answer.ts";
+import { formatEvaluationError } from "../../spec/runModule.ts";
 
-/** The reason why a TLC run did not finish. */
+/** The reason why a request to the evaluator has no answer. */
 export interface TlcFailure {
   /** The first line of the first message from SANY or TLC. */
   readonly reason: string;
   /** Whether a retry may succeed, which is the case if TLC was stopped. */
   readonly isTransient: boolean;
 }
-
-/** Summarizes the outcome of a TLC run that did not finish. */
-export const describeTlcFailure = (outcome: TlcOutcome): TlcFailure => {
-  const source = outcome.kind === "inputError" ? outcome.problems[0] : outcome;
-  const message = source !== undefined && "message" in source ? source.message : "";
-  return toFailure(message, outcome.kind === "stopped");
-};
 
 /** Summarizes why a request to the evaluator has no answer. */
 export const describeStop = (stop: Stop): TlcFailure => {

@@ -1,0 +1,85 @@
+import { isCompleteValue } from "../../../traces/format/itf.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { encodeList } from "../../evaluator/values.ts";
+import { occurrencesOf, type ActionOccurrence } from "../../spec/actionContext.ts";
+import type { Expression } from "../../spec/expression.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { fromItf, interpretationsOf, seq } from "../../spec/value.ts";
+import type { SourceRange } from "../../tlc/messages.ts";
+import { boundArgumentsOf, isUsed, symbolicDomains } from "../module/binders.ts";
+import type { Vocabulary } from "../module/vocabulary.ts";
+import { encodeTuple } from "../search/steps.ts";
+
+// Tells DisabledAction.java where the action of an event occurs in Next. A target consists of the locations that lead
+// to the occurrence, the location of its body, the positions of the logged parameters in the event, and the bindings.
+
+/** A symbol, or a tuple of symbols, that a quantifier around an action binds. */
+export interface Binding {
+  readonly symbol: string;
+  /** The action's parameter for which the symbol is passed, or else the symbol. */
+  readonly parameter: string;
+  /** The expression that defines the domain, if the domain may be too large to enumerate. */
+  readonly definition: Expression | undefined;
+}
+
+export interface ActionTargets {
+  readonly encoded: string;
+  /** The answer refers to these by index. */
+  readonly bindings: readonly Binding[];
+}
+
+export const encodeLocation = ({ module, line, column, endLine, endColumn }: SourceRange): string =>
+  [module, line, column, endLine, endColumn].join("-");
+
+export const decodeLocation = (word: string): SourceRange => {
+  const [module = "", ...numbers] = word.split("-");
+  const [line = 0, column = 0, endLine = 0, endColumn = 0] = numbers.map(Number);
+  return { module, line, column, endLine, endColumn };
+};
+
+export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: LoadedSpec): ActionTargets => {
+  const parameters = vocabulary.parameters[vocabulary.actions.indexOf(event.action ?? "")] ?? [];
+  const positionOf = (parameter: string | null): number =>
+    parameter === null || event.args?.[parameter] === undefined ? 0 : parameters.indexOf(parameter) + 1;
+  const bindings: Binding[] = [];
+  const encodeBindings = (occurrence: ActionOccurrence): readonly string[] =>
+    occurrence.binders.flatMap((binder) => {
+      const bound = boundArgumentsOf(binder, occurrence.args, parameters);
+      const domains = symbolicDomains(binder, occurrence.args, { ...vocabulary, parameters });
+      const { tuple: isTuple } = binder.group;
+      return (isTuple ? [bound] : bound.map((symbol) => [symbol])).map((pattern, index) => {
+        const domain = domains[index];
+        const names = pattern.map(({ uid }) => spec.model.parameters.get(uid)?.name ?? uid).join(", ");
+        const parameter = isTuple ? null : (pattern[0]?.parameter ?? null);
+        const symbol = isTuple ? `<<${names}>>` : names;
+        const logged = pattern.flatMap((argument) => {
+          const value = event.args?.[argument.parameter ?? ""];
+          return value !== undefined && isCompleteValue(value) ? [fromItf(value, spec.modelValues)] : [];
+        });
+        const values = logged.length < pattern.length ? [] : isTuple ? [seq(logged)] : logged;
+        return [
+          bindings.push({ symbol, parameter: parameter ?? symbol, definition: domain?.expression }) - 1,
+          positionOf(parameter),
+          Number(domain !== undefined),
+          Number(domain === undefined || isUsed(domain.symbols, occurrence)),
+          encodeTuple(values.flatMap(interpretationsOf)),
+        ].join(" ");
+      });
+    });
+  const targets = occurrencesOf(event.action, spec.shape).map((occurrence) =>
+    [
+      encodeList(occurrence.route.map(encodeLocation)),
+      encodeLocation(innermost(occurrence.definition.body).at),
+      encodeList(
+        occurrence.args.flatMap(({ parameter }) =>
+          positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
+        ),
+      ),
+      encodeList(encodeBindings(occurrence)),
+    ].join(" "),
+  );
+  return { encoded: encodeList(targets), bindings };
+};
+
+const innermost = (expression: Expression): Expression =>
+  expression.kind === "let" || expression.kind === "substitution" ? innermost(expression.body) : expression;

@@ -1,0 +1,236 @@
+import { memoizeByIdentity } from "../../collections.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
+import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { decodeText } from "../../spec/moduleText.ts";
+import {
+  formatEvaluationError,
+  readEvaluationFailure,
+  type EvaluationFailure,
+} from "../../spec/runModule.ts";
+import { fn, stateText, type TlaValue } from "../../spec/value.ts";
+import type { IncompletePart } from "../checkReport.ts";
+import { readOmissions, StepReader, type EncodedOmissions, type Omissions } from "../search/steps.ts";
+import { decodeLocation, type Binding } from "./actionTargets.ts";
+import { STATE_TOO_LARGE } from "./evidence.ts";
+import type { FalsePart, Findings, MissingArgument, StateValues, Successor } from "./evidence.ts";
+import { compareOperands, type FailedComparison } from "./operandComparison.ts";
+
+/** A definition in the logged state. One with parameters is evaluated only at the logged points. */
+export interface LoggedDefinition {
+  readonly name: string;
+  readonly points: readonly TlaValue[] | undefined;
+}
+
+/** What the indexes in the answer to a query refer to. */
+export interface Query {
+  readonly definitions: readonly LoggedDefinition[];
+  readonly predicates: readonly string[];
+  readonly bindings: readonly Binding[];
+  /** The number of states that the search has found before the event, without silent steps. */
+  readonly stateCount: number;
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+/** The output of FalsePart.java. The keys of `values` are locations. */
+interface EncodedPart extends Omit<FalsePart, "condition"> {
+  readonly at: string;
+  readonly args: Texts;
+  readonly values: Texts;
+  readonly comparison: readonly [logged: string, expected: string, FailedComparison["relation"]] | null;
+}
+
+/** The index of the state in the table, and then that of each value of a logged definition. */
+type EncodedState = readonly number[];
+
+interface EncodedStep {
+  readonly from: number;
+  readonly label: number;
+  readonly state: EncodedState;
+  readonly violated: readonly number[];
+  readonly violationParts?: readonly (readonly EncodedPart[])[];
+  readonly predicate?: number;
+  readonly predicateParts?: readonly EncodedPart[];
+}
+
+interface EncodedDomain extends EncodedPart {
+  readonly binding: number;
+  readonly isEmpty: boolean;
+  /** Null if the set is too large to print. */
+  readonly set: string | null;
+}
+
+/** The answer of WhyNot.java to one query. */
+export interface EncodedFindings {
+  readonly values: readonly EncodedValue[];
+  /** The number of distinct given and initial states. */
+  readonly roots: number;
+  readonly states: readonly EncodedState[];
+  readonly stateOmissions: EncodedOmissions;
+  readonly isBoundReached: boolean;
+  readonly invalidStates: readonly EncodedStep[];
+  readonly successors: readonly EncodedStep[];
+  readonly successorOmissions: EncodedOmissions;
+  readonly hasOpenChoice: boolean;
+  readonly disabled?: {
+    readonly guards: readonly (readonly EncodedPart[])[];
+    readonly domains: readonly EncodedDomain[];
+    readonly otherInstances: readonly Texts[];
+    readonly failure: EvaluationFailure | null;
+  };
+}
+
+export const readFindings = (answer: EncodedFindings, query: Query, spec: LoadedSpec): Findings => {
+  const reader = new StepReader(answer.values, spec);
+  const readState = createStateReader(reader, query, spec);
+  const readParts = (parts: readonly EncodedPart[] = []): readonly FalsePart[] =>
+    parts.map((part) => readPart(part, spec));
+  const states = answer.states.map(readState);
+  const readSuccessor = ({ violated, predicate = -1, ...step }: EncodedStep): Successor => ({
+    ...reader.step(step.label, violated),
+    before: itemAt(states, step.from),
+    after: readState(step.state),
+    violations: violated.map((property, index) => ({
+      name: itemAt(checkedProperties(spec), property).name,
+      parts: readParts(step.violationParts?.[index]),
+    })),
+    falsePredicate:
+      predicate < 0
+        ? undefined
+        : { name: itemAt(query.predicates, predicate), parts: readParts(step.predicateParts) },
+  });
+  const successors = answer.successors.map(readSuccessor);
+  const keyOf = (state: StateValues): string => stateText(state.filter((value) => value !== undefined));
+  const frontier = [...new Map(states.map((state) => [keyOf(state), state])).values()];
+  const { guards = [], domains = [], otherInstances = [] } = answer.disabled ?? {};
+  return {
+    definitions: query.definitions.map(({ name }) => name),
+    states: answer.states.map(([state = -1]) => reader.tuple(state)),
+    frontier,
+    boundReached: answer.isBoundReached,
+    successors,
+    guards: guards.map(readParts),
+    missingArguments: domains.map((domain) =>
+      readDomain(domain, itemAt(query.bindings, domain.binding), spec),
+    ),
+    otherInstances: otherInstances.map(decodeTexts),
+    invalidInitialStates: answer.invalidStates.map(({ state, violated }) => ({
+      state: readState(state),
+      violated: reader.step(-1, violated).violated,
+    })),
+    enabled: [],
+    incomplete: [
+      ...incompleteParts(answer, query, spec),
+      ...(successors.some(({ after }) => spec.model.variables.some((_, index) => after[index] === undefined))
+        ? [{ what: "successors", reason: STATE_TOO_LARGE } as const]
+        : []),
+    ],
+    hasOpenChoice: answer.hasOpenChoice,
+    hasFailed: answer.successorOmissions.failure !== null,
+  };
+};
+
+const createStateReader = (
+  reader: StepReader,
+  { definitions }: Query,
+  { model }: LoadedSpec,
+): ((state: EncodedState) => StateValues) => {
+  const isTooLarge = memoizeByIdentity(containsUnlistedSet);
+  return ([state = -1, ...indexes]) =>
+    [
+      ...reader.tuple(state).slice(0, model.variables.length),
+      ...definitions.map(({ points }) => {
+        const values = indexes.splice(0, points?.length ?? 1).flatMap((index) => reader.value(index) ?? []);
+        if (points === undefined) return values[0];
+        return values.length < points.length
+          ? undefined
+          : fn(points.map((point, index) => [point, itemAt(values, index)]));
+      }),
+    ].map((value) => (value === undefined || isTooLarge(value) ? undefined : value));
+};
+
+/** Returns why steps may be missing from a list, if they may. `truncation` is the reason for a truncated list. */
+export const describeOmissions = (
+  { error, hasLargeDomain, isTruncated }: Omissions,
+  truncation: string,
+): string | undefined => {
+  if (error !== undefined) return formatEvaluationError(error);
+  if (hasLargeDomain) return "their arguments range over an infinite or very large set";
+  return isTruncated ? truncation : undefined;
+};
+
+const incompleteParts = (
+  { roots, states, successors, disabled, ...answer }: EncodedFindings,
+  { stateCount }: Query,
+  spec: LoadedSpec,
+): readonly IncompletePart[] => {
+  const describe = (omissions: EncodedOmissions, count: number, noun: string): string | undefined =>
+    describeOmissions(
+      readOmissions(omissions, spec),
+      count === 0
+        ? "the action has too many instances"
+        : `there are more than ${count} ${noun}; ${count} were examined`,
+    );
+  const statesReason =
+    roots < stateCount
+      ? `there are ${stateCount}; ${roots} were examined`
+      : describe(answer.stateOmissions, states.length, "states");
+  const reasons = [
+    ["states", statesReason],
+    ["guards", disabled?.failure && formatEvaluationError(readEvaluationFailure(disabled.failure, spec))],
+    ["successors", describe(answer.successorOmissions, successors.length, "successors")],
+    ["enabled", statesReason && "only some of the matching states were examined"],
+  ] as const;
+  return reasons.flatMap(([what, reason]) => (reason == null ? [] : { what, reason }));
+};
+
+const readPart = ({ at, args, values, comparison, ...flags }: EncodedPart, spec: LoadedSpec): FalsePart => {
+  const source = (location: string): string => spec.source(decodeLocation(location));
+  const texts = new Map(
+    Object.entries(decodeTexts(values))
+      .map(([location, value]) => [source(location), value] as const)
+      .filter(([text, value]) => text !== value),
+  );
+  const difference =
+    comparison &&
+    compareOperands(
+      { logged: source(comparison[0]), expected: source(comparison[1]), relation: comparison[2] },
+      texts,
+    );
+  const { module, line, column } = decodeLocation(at);
+  const condition = {
+    args: decodeTexts(args),
+    conjunct: flags.isNegated ? negate(source(at)) : source(at),
+    at: { module, line, column },
+    values: Object.fromEntries(texts),
+    ...(difference && { comparison: difference }),
+  };
+  return { ...flags, condition };
+};
+
+/** A large set is shown as the source text of its definition. */
+const readDomain = (
+  { set, isEmpty, ...part }: EncodedDomain,
+  { symbol, parameter, definition }: Binding,
+  spec: LoadedSpec,
+): MissingArgument => ({
+  symbol,
+  parameter,
+  isEmpty,
+  domain: readPart(part, spec).condition,
+  set:
+    set === null
+      ? spec.source(definition?.at ?? decodeLocation(part.at)).replaceAll(/\s+/gu, " ")
+      : readText(set),
+});
+
+/** TLC prints the empty sequence of a given state as `<< >>`, because it is a function without keys. */
+const readText = (text: string): string =>
+  decodeText(text).replaceAll(/("(?:[^"\\]|\\.)*")|<< >>/gu, (_, literal?: string) => literal ?? "<<>>");
+
+const decodeTexts = (texts: Texts): Texts =>
+  Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, readText(text)]));
+
+/** Negates an expression, as in `~Full` or `~(n > 3)`. */
+const negate = (text: string): string => (/^[\w!]+$/u.test(text) ? `~${text}` : `~(${text})`);

@@ -1,0 +1,173 @@
+import { createNumbering } from "../../collections.ts";
+import type { Stop } from "../../evaluator/answer.ts";
+import { checkedProperties } from "../../evaluator/properties.ts";
+import { encodeList } from "../../evaluator/values.ts";
+import { leafOccurrences, occurrencesOf } from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { operatorParameters } from "../../spec/loggableOperators.ts";
+import { childValues, quote, type TlaValue } from "../../spec/value.ts";
+import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
+import { loggedPoints, predicateOperands } from "../module/loggedOperators.ts";
+import { planSilentSteps } from "../module/silentSteps.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
+import { parseStateWithIntervals, type State } from "../search/states.ts";
+import { encodeSources, encodeTuple, STEP_KINDS } from "../search/steps.ts";
+import { withTraceEvaluator, type TraceEvaluator, type TraceSession } from "../search/traceEvaluator.ts";
+import { actionTargets } from "./actionTargets.ts";
+import { noFindings, STATE_TOO_LARGE, type Findings } from "./evidence.ts";
+import { readFindings, type EncodedFindings, type LoggedDefinition, type Query } from "./readFindings.ts";
+
+export interface WhyNotRequest {
+  /** Each has an unmatched event. */
+  readonly results: readonly SegmentResult[];
+  /** Whether to find the false parts of guards, properties and predicates. */
+  readonly wantsParts: boolean;
+  /** The number of successors that are examined for each event. */
+  readonly limit: number;
+}
+
+export interface WhyNotAnswer {
+  /** If the request was stopped, some results have none. */
+  readonly findings: readonly (Findings | undefined)[];
+  readonly stop: Stop | undefined;
+  readonly runs: number;
+}
+
+/** Asks the evaluator why the first unmatched event of each result cannot be taken. */
+export const whyNot = (
+  { results, wantsParts, limit }: WhyNotRequest,
+  spec: LoadedSpec,
+  session: TraceSession,
+): Promise<WhyNotAnswer> => {
+  const segments = results.flatMap((result) => [eventSegment(result), initialSegment(result, spec)]);
+  return withTraceEvaluator(segments, spec, session, async (traceEvaluator) => {
+    // Many histories of a small object fail at the same operation in the same states.
+    const distinct = createNumbering();
+    const queries = results.map((result, index) => {
+      const query = createQuery(result, { ...traceEvaluator, index: 2 * index, wantsParts }, spec);
+      return query && { ...query, number: distinct.number(query.encoded) };
+    });
+    const { evaluator, events } = traceEvaluator;
+    const args = [
+      events,
+      limit,
+      leafOccurrences(spec).length,
+      encodeList([...spec.modules.byName.keys()].filter((name) => /^\w+$/.test(name))),
+      quote(spec.cfg.specification ?? spec.cfg.next ?? ""),
+      `<<${checkedProperties(spec)
+        .map(({ name }) => quote(name))
+        .join(", ")}>>`,
+      encodeList(distinct.items),
+    ];
+    const parts: EncodedFindings[] = [];
+    const answer = await evaluator.request("whyNot", args.join(" "), {
+      onPart: (part) => parts.push(part as EncodedFindings),
+    });
+    const findings = queries.map((query) => {
+      if (query === null) return noFindings(STATE_TOO_LARGE);
+      const part = parts[query.number - 1];
+      return part && readFindings(part, query, spec);
+    });
+    return { findings, stop: answer.ok ? undefined : answer.stop, runs: evaluator.runs };
+  });
+};
+
+const unmatchedStep = ({ trace, matched }: SegmentResult): ExpandedStep => {
+  const step = trace.events[matched];
+  if (step === undefined) throw new Error("a fully matched trace cannot diverge");
+  return step;
+};
+
+/** The successors are compared with the logged state afterward, so the event has only its action and arguments. */
+const eventSegment = (result: SegmentResult): Segment => {
+  const { line, event, silentRules } = unmatchedStep(result);
+  const { seq, action, args } = event;
+  const { file, header } = result.trace;
+  return { file, header, events: [{ line, event: { seq, action, args }, silentRules }] };
+};
+
+const startsInInit = ({ trace, matched }: SegmentResult): boolean =>
+  matched === 0 && trace.start === undefined;
+
+/** Returns the events that determine the initial states, if the unmatched event is tried in these. */
+const initialSegment = (result: SegmentResult, spec: LoadedSpec): Segment => {
+  const { file, header, events, order } = result.input;
+  const isRelevant = (step: ExpandedStep, index: number): boolean => index === 0 || isInitialStep(step, spec);
+  return { file, header, order, events: startsInInit(result) ? events.filter(isRelevant) : [] };
+};
+
+/** The kind of an event that is no step of an action, as in WhyNot.java. */
+const NO_STEP = -3;
+
+/** `index` is that of the result's event segment in the tables. Returns null if the states are unknown. */
+const createQuery = (
+  result: SegmentResult,
+  { tables, index, wantsParts }: TraceEvaluator & { readonly index: number; readonly wantsParts: boolean },
+  spec: LoadedSpec,
+): (Query & { readonly encoded: string }) | null => {
+  const states = givenStates(result);
+  if (states.length === 0 && !startsInInit(result)) return null;
+  const { event } = unmatchedStep(result);
+  const first = startsInInit(result)
+    ? tables.initialValues.indexOf(tables.initialValues[index + 1] ?? "") + 1
+    : undefined;
+  const isAction = occurrencesOf(event.action, spec.shape).length > 0;
+  const ownKind = isAction ? (tables.traces[index]?.[0] ?? 0) - 1 : NO_STEP;
+  const definitions = Object.entries(event.state ?? {})
+    .filter(([name]) => !tables.stateVariables.includes(name))
+    .map(([name, logged]): LoggedDefinition => {
+      const hasParameters = operatorParameters(name, spec.model).length > 0;
+      return { name, points: hasParameters ? childValues(loggedPoints(logged, spec)) : undefined };
+    })
+    .toSorted((left, right) => (left.name < right.name ? -1 : 1));
+  const predicates = predicateOperands(event.where, spec);
+  const { encoded: targets, bindings } = actionTargets(event, tables, spec);
+  const encoded = [
+    encodeSources({ states, first, hasOmittedChoices: result.frontier?.hasOmittedChoices }),
+    encodeList(tables.silentRules[index]?.get(0)?.flat() ?? []),
+    silentBound(result, spec),
+    event.action === undefined ? STEP_KINDS.any : ownKind,
+    encodeCalls(definitions.flatMap((definition) => callsOf(definition, spec))),
+    encodeCalls(predicates.map(([name, operands]) => [name, childValues(operands)])),
+    Number(wantsParts),
+    targets,
+  ].join(" ");
+  const stateCount = result.frontier?.count ?? 0;
+  return { encoded, definitions, predicates: predicates.map(([name]) => name), bindings, stateCount };
+};
+
+/** The total length of the frontier states that are examined. The first state is examined in any case. */
+const MAX_STATE_CHARACTERS = 2_000_000;
+
+/** The search reports only a sample of very many states, so the start of a segment is added. */
+const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly State[] => {
+  let length = 0;
+  const texts = (frontier?.states ?? []).filter(
+    (text, index) => (length += text.length) <= MAX_STATE_CHARACTERS || index === 0,
+  );
+  return [
+    ...texts.map(parseStateWithIntervals).filter((state) => state !== undefined),
+    ...((matched === 0 && trace.start) || []),
+  ];
+};
+
+/** Returns the number of silent steps that the search allows before the unmatched step, or -1 if it allows none. */
+const silentBound = (result: SegmentResult, spec: LoadedSpec): number => {
+  const step = unmatchedStep(result);
+  const plan = planSilentSteps(spec);
+  if (plan === undefined || step.followsStateCheck === true || isInitialStep(step, spec)) return -1;
+  // The search takes relevant steps beyond the default bound. If that has hidden nothing, all states count.
+  const isUnbounded = !plan.isExplicit && result.frontier !== undefined && !result.hitSilentBound;
+  return isUnbounded ? 2 ** 30 : plan.max;
+};
+
+type Call = readonly [name: string, operands: readonly TlaValue[]];
+
+const callsOf = ({ name, points }: LoggedDefinition, { model }: LoadedSpec): readonly Call[] =>
+  points?.map((point) => [
+    name,
+    operatorParameters(name, model).length === 1 ? [point] : childValues(point),
+  ]) ?? [[name, []]];
+
+const encodeCalls = (calls: readonly Call[]): string =>
+  `<<${calls.map(([name, operands]) => `<<${quote(name)}, ${encodeTuple(operands)}>>`).join(", ")}>>`;

@@ -1,0 +1,216 @@
+package conformance.internals;
+
+import conformance.internals.FalseParts.Condition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tla2sany.semantic.FormalParamNode;
+import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import tlc2.value.impl.ValueEnumeration;
+
+/**
+ * Finds out why an action has no step from a state with the arguments of an event. It descends from the spec's own Next
+ * to each instance of the action, so every reason has a location in the spec.
+ */
+public final class DisabledAction {
+  /** An occurrence of the action in Next. actionTargets.ts describes the fields. */
+  public static final class Target {
+    public Set<String> route;
+    public String body;
+    public final List<Binding> bindings = new ArrayList<>();
+    public final Map<String, Integer> positions = new LinkedHashMap<>();
+  }
+
+  /** A symbol, or a tuple of symbols, that a quantifier on the route binds. */
+  public static final class Binding {
+    public int number, position;
+    public boolean mayBeLarge, isUsed;
+    public Value[] loggedValues;
+  }
+
+  private static final int MAX_LISTED = 1_000;
+
+  /** The domains that provide no argument, and the arguments of the instances that do not match the event. */
+  public final Set<Object> domains = new LinkedHashSet<>(), otherInstances = new LinkedHashSet<>();
+  /** Whether all guards of some instance hold. */
+  public boolean passesGuards;
+  /** If this is set, reasons may be missing. */
+  public Failure failure;
+
+  private final Definitions definitions;
+  private final Value event;
+  private final SpecState state;
+  private final FalseParts falseParts = new FalseParts();
+  private final List<FalsePart> guards = new ArrayList<>();
+  /** The current position in Next: the conjuncts around it, and the symbols that have been bound. */
+  private final List<Condition> before = new ArrayList<>(), after = new ArrayList<>();
+  private final List<FormalParamNode> symbols = new ArrayList<>();
+  private Target target;
+
+  /** `root` is the cfg's SPECIFICATION or NEXT. */
+  public DisabledAction(Definitions definitions, String root, List<Target> targets, Value event, SpecState state) {
+    this.definitions = definitions;
+    this.event = event;
+    this.state = state;
+    try {
+      Formula next = definitions.body(root);
+      if (next.level() > 2) next = new SafetyConditions(definitions, root).steps.get(0).formula;
+      for (Target occurrence : targets) {
+        target = occurrence;
+        descend(next.in(state.tlc, null), 0);
+      }
+    } catch (RuntimeException | StackOverflowError error) {
+      failure = Failure.of(error);
+    }
+  }
+
+  public List<Object> guards(int limit) {
+    return FalseParts.describe(guards, limit);
+  }
+
+  /** `bound` is the number of the target's bindings that enclose the formula. */
+  private void descend(Formula formula, int bound) {
+    int beforeSize = before.size(), afterSize = after.size(), symbolCount = symbols.size();
+    if (formula.location().equals(target.body)) visitInstance(formula);
+    else if (formula.is(Formula.EXISTS)) bind(formula, 0, 0, formula.context, bound);
+    else if (formula.isConjunction()) descendConjunction(formula.operands(), bound);
+    else if (formula.isDisjunction()) {
+      for (Formula disjunct : formula.operands())
+        if (isOnRoute(disjunct)) descend(disjunct, bound);
+    } else if (formula.isConditional()) descendBranch(formula, bound);
+    else if (formula.expansion() != null) {
+      if (formula.callee() != null) symbols.addAll(Arrays.asList(formula.callee().getParams()));
+      descend(formula.expansion(), bound);
+    }
+    before.subList(beforeSize, before.size()).clear();
+    after.subList(0, after.size() - afterSize).clear();
+    symbols.subList(symbolCount, symbols.size()).clear();
+  }
+
+  private void descendConjunction(List<Formula> conjuncts, int bound) {
+    Formula inner = null;
+    int later = 0;
+    for (Formula conjunct : conjuncts)
+      if (inner != null) after.add(later++, new Condition(conjunct, true));
+      else if (isOnRoute(conjunct)) inner = conjunct;
+      else before.add(new Condition(conjunct, true));
+    if (inner != null) descend(inner, bound);
+  }
+
+  private void descendBranch(Formula conditional, int bound) {
+    for (Formula[] branch : conditional.branches()) {
+      boolean isTaken = isOnRoute(branch[1]);
+      if (branch[0] != null) before.add(new Condition(branch[0], isTaken));
+      if (!isTaken) continue;
+      descend(branch[1], bound);
+      return;
+    }
+  }
+
+  /** The route omits the inside of an operator that wraps the action, or whose quantifiers provide its arguments. */
+  private boolean isOnRoute(Formula formula) {
+    if (formula.location().equals(target.body) || target.route.contains(formula.location())) return true;
+    if (formula.isConjunction() || formula.is(Formula.EXISTS))
+      for (Formula operand : formula.operands())
+        if (isOnRoute(operand)) return true;
+    return formula.isApplication() && formula.application().getOperator() instanceof FormalParamNode
+        && formula.expansion() != null && isOnRoute(formula.expansion());
+  }
+
+  /** Binds one symbol of a group of a quantifier, or the whole group if it is a tuple. */
+  private void bind(Formula quantifier, int group, int index, Context context, int bound) {
+    FormalParamNode[][] groups = quantifier.application().getBdedQuantSymbolLists();
+    if (group == groups.length) descend(quantifier.part(quantifier.application().getArgs()[0], context), bound);
+    else if (index == groups[group].length) bind(quantifier, group + 1, 0, context, bound);
+    else {
+      boolean isTuple = quantifier.application().isBdedQuantATuple()[group];
+      List<FormalParamNode> pattern = isTuple ? Arrays.asList(groups[group]) : List.of(groups[group][index]);
+      symbols.addAll(pattern);
+      for (Value element : elements(quantifier.domains().get(group), target.bindings.get(bound))) {
+        Context inner = context;
+        for (int i = 0; element != null && i < pattern.size(); i++)
+          inner = inner.cons(pattern.get(i), isTuple ? ((TupleValue) element.toTuple()).elems[i] : element);
+        bind(quantifier, group, index + pattern.size(), inner, bound + 1);
+      }
+      symbols.subList(symbols.size() - pattern.size(), symbols.size()).clear();
+    }
+  }
+
+  /** Returns the elements of a domain that match the event. Null stands for any element, if the symbol is unused. */
+  private List<Value> elements(Formula set, Binding binding) {
+    List<Value> elements = new ArrayList<>();
+    try {
+      Domain domain = new Domain(set);
+      boolean isLarge = binding.mayBeLarge && domain.isLarge(), isEmpty = !isLarge;
+      if (isLarge && !binding.isUsed) elements.add(null);
+      else if (isLarge && binding.loggedValues.length > 0) {
+        for (Value value : binding.loggedValues)
+          if (domain.contains(value)) elements.add(value);
+      } else {
+        ValueEnumeration all = ((Enumerable) set.value()).elements();
+        for (Value element; (element = all.nextElement()) != null; isEmpty = false) {
+          falseParts.countInstance();
+          if (isArgument(element, binding.position)) elements.add(element);
+        }
+      }
+      if (elements.isEmpty() && domains.size() < MAX_LISTED) {
+        Map<String, Object> description = new FalsePart(set, true).describe();
+        description.put("binding", binding.number);
+        description.put("isEmpty", isEmpty);
+        description.put("set", isLarge && !domain.isInterval() ? null : set.value().toString());
+        domains.add(description);
+      }
+    } catch (RuntimeException error) {
+      // A domain may only be defined where the conjuncts before it hold.
+      if (!guards.addAll(falseParts.ofFirst(before))) failure = Failure.of(error);
+    }
+    return elements;
+  }
+
+  private void visitInstance(Formula body) {
+    falseParts.countInstance();
+    if (passesGuards || isOtherInstance(body)) return;
+    List<Condition> conditions = new ArrayList<>(before);
+    conditions.add(new Condition(body, true));
+    conditions.addAll(after);
+    try {
+      passesGuards = !guards.addAll(falseParts.ofFirst(conditions));
+    } catch (RuntimeException | StackOverflowError error) {
+      failure = Failure.of(error);
+    }
+  }
+
+  private boolean isOtherInstance(Formula body) {
+    Map<String, FormalParamNode> innermost = new LinkedHashMap<>();
+    for (FormalParamNode symbol : symbols) innermost.put(symbol.getName().toString(), symbol);
+    Map<String, Object> args = new LinkedHashMap<>();
+    boolean isOther = false;
+    for (Map.Entry<String, Integer> parameter : target.positions.entrySet())
+      try {
+        Value value = body.valueOf(innermost.get(parameter.getKey()));
+        args.put(parameter.getKey(), value.toString());
+        isOther |= !isArgument(value, parameter.getValue());
+      } catch (RuntimeException undefined) {
+        // An argument such as Head(queue) may only be defined where the guards hold.
+      }
+    if (isOther && otherInstances.size() < MAX_LISTED) otherInstances.add(args);
+    return isOther;
+  }
+
+  /** Position 0 means that the event does not log the value. */
+  private boolean isArgument(Value value, int position) {
+    if (position == 0) return true;
+    Value[] operands = {value, event, IntValue.gen(position)};
+    Value matches = definitions.apply("Conf_IsArgument", operands, state, null);
+    return matches != null && ((BoolValue) matches).val;
+  }
+}

@@ -41,8 +41,6 @@ const VIEWER = {
 /** The TLA+ modules that generated modules extend, and the specs that warm up and test TLC. */
 const TLA_FILES = [
   "harness/spec/Conf_Lib.tla",
-  "harness/check/module/Conf_TraceSpec.tla",
-  "harness/check/module/Conf_Silent.tla",
   "harness/evaluator/Conf_Service.tla",
   "harness/tlc/Training.tla",
   "harness/tlc/Training.cfg",

@@ -21,17 +21,12 @@ Conf_Len(s) == Len(s)
 Conf_Append(s, e) == Append(s, e)
 Conf_Inc(n) == n + 1
 Conf_Less(a, b) == a < b
-Conf_Upto(n) == 1..n
 Conf_Register(n) == TLCGet(n)
 Conf_SetRegister(n, v) == TLCSet(n, v)
 \* Converts a function on 1..n to a tuple, because TLC would otherwise look up keys by linear search. The parameters
 \* are prefixed too: if one had the name of a spec variable, TLC would not treat the result as a constant and would
 \* recompute it at every use.
 Conf_Table(Conf_f) == Conf_f \o <<>>
-\* Tables of consecutive register numbers, in one and two dimensions.
-Conf_Row(Conf_first, Conf_many) == Conf_Table([Conf_n \in 1..Conf_many |-> Conf_first + Conf_n - 1])
-Conf_Rows(Conf_first, Conf_many, Conf_columns) ==
-  Conf_Table([Conf_n \in 1..Conf_many |-> Conf_Row(Conf_first + (Conf_n - 1) * Conf_columns, Conf_columns)])
 
 (***************************************************************************)
 (* Constructors for values.                                                *)

@@ -39,8 +39,6 @@ export interface GeneratedModule {
   /** The initial predicate and next-state relation. The defaults are `Conf_Init` and `Conf_Next`. */
   readonly behaviour?: { readonly init: string; readonly next: string };
   readonly constraint?: string;
-  /** The VIEW expression that identifies a state. The default is the whole state. */
-  readonly view?: string;
   /** The checks that TLC performs in every state. By default there are none. */
   readonly checks?: { readonly invariants: readonly string[]; readonly checkDeadlock: boolean };
 }
@@ -126,7 +124,7 @@ export const configText = (
   { cfg, order }: Pick<LoadedSpec, "cfg" | "order">,
   module: Omit<GeneratedModule, "runDir" | "name" | "lines">,
 ): string => {
-  const { constants = [], names, constraint, view, checks } = module;
+  const { constants = [], names, constraint, checks } = module;
   const { init, next } = module.behaviour ?? { init: "Conf_Init", next: "Conf_Next" };
   const lines = [
     // This fixes TLC's order of names, because TLC reads the cfg before any module and this line first.
@@ -144,7 +142,6 @@ export const configText = (
     `INIT ${init}`,
     `NEXT ${next}`,
     ...(constraint === undefined ? [] : [`CONSTRAINT ${constraint}`]),
-    ...(view === undefined ? [] : [`VIEW ${view}`]),
     ...(checks === undefined ? [] : [`INVARIANTS ${checks.invariants.join(" ")}`]),
     `CHECK_DEADLOCK ${checks?.checkDeadlock === true ? "TRUE" : "FALSE"}`,
     "",
@@ -153,36 +150,19 @@ export const configText = (
 
 /**
  * Allocates named TLC registers, so that no two parts of a module share one. Registers are not part of the
- * state, so they can record what has already been printed.
+ * state.
  */
 export interface Registers {
-  /**
-   * Allocates `name`, `name[n]` or `name[n][m]`, with indexes from 1 up to `sizes`. `initial` may refer to
-   * Conf_n.
-   */
-  readonly allocate: (name: string, initial: string, sizes?: readonly number[]) => void;
+  readonly allocate: (name: string, initial: string) => void;
   readonly lines: () => readonly string[];
 }
 
 export const createRegisters = (): Registers => {
   let nextRegister = FIRST_REGISTER;
   const definitions: string[] = [];
-  const allocate: Registers["allocate"] = (name, initial, [rows, columns] = []) => {
-    const first = nextRegister;
-    nextRegister += (rows ?? 1) * (columns ?? 1);
-    if (rows === undefined)
-      definitions.push(`${name} == ${first}`, `ASSUME Conf_SetRegister(${name}, ${initial})`);
-    else if (columns === undefined)
-      definitions.push(
-        `${name} == Conf_Row(${first}, ${rows})`,
-        `ASSUME \\A Conf_n \\in DOMAIN ${name} : Conf_SetRegister(${name}[Conf_n], ${initial})`,
-      );
-    else
-      definitions.push(
-        `${name} == Conf_Rows(${first}, ${rows}, ${columns})`,
-        `ASSUME \\A Conf_n \\in DOMAIN ${name} : \\A Conf_m \\in DOMAIN ${name}[Conf_n] :`,
-        `  Conf_SetRegister(${name}[Conf_n][Conf_m], ${initial})`,
-      );
+  const allocate: Registers["allocate"] = (name, initial) => {
+    definitions.push(`${name} == ${nextRegister}`, `ASSUME Conf_SetRegister(${name}, ${initial})`);
+    nextRegister += 1;
   };
   // Setting the highest register first makes TLC allocate all of them at once.
   return { allocate, lines: () => [`ASSUME Conf_SetRegister(${nextRegister}, 0)`, ...definitions] };

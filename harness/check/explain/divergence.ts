@@ -12,7 +12,7 @@ import type {
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 import { argumentsMatch, stateDifferences } from "../module/requiredValue.ts";
-import { namedArguments } from "../module/moduleMessages.ts";
+import { namedArguments } from "../search/stepLabels.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
 import {

@@ -14,10 +14,9 @@ import { tuple } from "./tlaText.ts";
 import { initialAction } from "../../spec/behaviour.ts";
 import { encodeStartParts, startParts, startPredicateText } from "./startStates.ts";
 
-/** The constants set in the header, and whether traces may have information about their initial states. */
+/** The constants set in the header, and whether some trace has a logged start. */
 interface InitialTables {
   readonly constants: ReadonlySet<string>;
-  readonly hasInitialValues: boolean;
   readonly hasStart: boolean;
 }
 
@@ -75,10 +74,6 @@ export const encodeInitialValues = (
   );
 };
 
-/** Returns whether the first event of some trace logs values that Init would otherwise have to search for. */
-export const hasInitialValues = ({ initialValues }: { readonly initialValues: readonly string[] }): boolean =>
-  initialValues.some((encodedValues) => encodedValues !== `<<${FIRST_EVENT.step}>>`);
-
 /**
  * Returns the predicate for the states in which trace number Conf_tid may start. `onInitialStart` is evaluated if a
  * logged start replaces nothing, because an initial state has the logged values.
@@ -122,7 +117,7 @@ const specInitText = (spec: LoadedSpec, tables: InitialTables): string => {
   const init = `(${spec.behaviour.init})`;
   const choices = initialChoices(spec, tables.constants);
   const wholeInit = [...choices.flatMap(overflowTest), init].join(" /\\ ");
-  if (choices.length === 0 || !tables.hasInitialValues) return wholeInit;
+  if (choices.length === 0) return wholeInit;
   const size = sizeText(choices);
   const choiceConjuncts = choices.map(
     (choice, index) => `${choice.variable} \\in ${candidatesText(choice, index, choice.sample)}`,

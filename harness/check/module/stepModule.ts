@@ -1,14 +1,21 @@
-import { occurrencesOf, occurrenceText } from "../../spec/actionContext.ts";
+import { occurrencesOf, type ActionOccurrence, type ArgumentConstraints } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { STATE_CHECK } from "../input/composition.ts";
 import { argumentConstraints } from "./binders.ts";
-import type { StepTexts } from "./stepRecorder.ts";
 import type { BatchTables } from "./tables.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
 
-// Generates the TLA+ that determines whether a step of the spec matches an event. The search and the trace
-// specs share this code.
+// Generates the TLA+ that determines whether a step of the spec matches an event.
+
+/** The TLA+ text of the spec's steps. */
+export interface StepTexts {
+  /** Returns the step for an occurrence of an action, under the given constraints. */
+  readonly forOccurrence: (occurrence: ActionOccurrence, constraints?: ArgumentConstraints) => string;
+  /** The step for an event that names no action. */
+  readonly anyStep: string;
+  /** The conjunct that is added to a stuttering step. */
+  readonly stutter: string;
+}
 
 /** Returns the tables of logged values, keyed by their names in the generated module. */
 export const valueTables = (tables: BatchTables): ReadonlyMap<string, readonly string[]> =>
@@ -22,21 +29,15 @@ export const valueTables = (tables: BatchTables): ReadonlyMap<string, readonly s
     ["Conf_R", tables.events],
   ]);
 
-type EventShape = Pick<BatchTables, "variables"> & { readonly hasOptionalEvents?: boolean };
-
 /** Defines `Conf_E`, the table of distinct events. */
-export const eventTable = (tables: EventShape): string =>
-  `Conf_E == Conf_Table([Conf_n \\in DOMAIN Conf_R |-> <<${eventComponents(tables).join(", ")}>>])`;
+export const eventTable = (vocabulary: Vocabulary): string =>
+  `Conf_E == Conf_Table([Conf_n \\in DOMAIN Conf_R |-> <<${eventComponents(vocabulary).join(", ")}>>])`;
 
-/**
- * Returns the components of event number Conf_n: its action, its arguments, its logged variables and its
- * `OPTIONAL` mode.
- */
-const eventComponents = ({ variables, hasOptionalEvents }: EventShape): readonly string[] => [
+/** Returns the components of event number Conf_n: its action, its arguments and its logged variables. */
+const eventComponents = ({ variables }: Vocabulary): readonly string[] => [
   "Conf_R[Conf_n][1]",
   "Conf_R[Conf_n][2]",
   ...variables.map((_, index) => `Conf_C${index + 1}[Conf_R[Conf_n][${index + 3}]]`),
-  ...(hasOptionalEvents === true ? [`Conf_R[Conf_n][${variables.length + 3}]`] : []),
 ];
 
 /**
@@ -45,29 +46,17 @@ const eventComponents = ({ variables, hasOptionalEvents }: EventShape): readonly
  */
 const loggedEntryText = (index: number): string => `Conf_e[${index + 3}]`;
 
-/** Returns the plain, uninstrumented steps of the spec. */
-export const specSteps = ({ behaviour }: LoadedSpec): StepTexts => ({
-  forOccurrence: occurrenceText,
-  anyStep: `(${behaviour.nextText})`,
-  stutter: "TRUE",
-});
-
 /**
  * Returns the definitions that match an event Conf_e. `Conf_CompleteState` assigns the logged values, `Conf_Step`
  * takes a step of the event's action, `Conf_Stutter` takes a stuttering step, and `Conf_Patterns` matches
- * partial values. `beforeInitial` contains extra conjuncts for an event that logs the initial state.
+ * partial values.
  */
-export const stepLines = (
-  spec: LoadedSpec,
-  vocabulary: Vocabulary,
-  steps: StepTexts,
-  beforeInitial = "",
-): readonly string[] => [
+export const stepLines = (spec: LoadedSpec, vocabulary: Vocabulary, steps: StepTexts): readonly string[] => [
   ...stepDefinitions(spec, vocabulary, steps),
   ...(vocabulary.predicates.length === 0 ? [] : [satisfiesDefinition(vocabulary.predicates, spec)]),
   ...patternsDefinition(spec, vocabulary),
   ...stutterLines(spec, vocabulary, steps.stutter),
-  ...stepCases(spec, vocabulary, steps.anyStep, beforeInitial),
+  ...stepCases(spec, vocabulary, steps.anyStep),
   ...assignmentsDefinition(vocabulary),
 ];
 
@@ -155,15 +144,14 @@ const stepCases = (
   { shape }: LoadedSpec,
   { actions, parameters }: Vocabulary,
   anyStep: string,
-  beforeInitial: string,
 ): readonly string[] => {
   const cases = actions.map((action, index) => {
     const argumentList = parameters[index]?.length === 0 ? "" : "(Conf_A[Conf_e[2]])";
-    // An event whose action is not in the spec logs the initial state, which no silent step may precede.
+    // An event whose action is not in the spec logs the initial state, or only checks the state.
     const step =
       occurrencesOf(action, shape).length > 0
         ? `Conf_Step${index + 1}${argumentList}`
-        : `${action === STATE_CHECK ? "" : beforeInitial}Conf_Stutter(Conf_e)`;
+        : "Conf_Stutter(Conf_e)";
     return `Conf_e[1] = ${index + 1} -> (${step})`;
   });
   const unnamedStep = `(${anyStep} \\/ Conf_Stutter(Conf_e))`;

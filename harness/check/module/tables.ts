@@ -8,7 +8,7 @@ import { encodeInitialValues } from "./initialValues.ts";
 import { tuple } from "./tlaText.ts";
 import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
 import { createValueEncoder, type ValueEncoder } from "./valueEncoder.ts";
-import { loggedVocabulary, type Vocabulary } from "./vocabulary.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
 import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
 
@@ -34,19 +34,8 @@ export interface BatchTables extends Vocabulary {
   readonly events: readonly string[];
   /** For each distinct event, its first occurrence in the traces. */
   readonly representativeEvents: readonly TraceEvent[];
-  /**
-   * Whether any event is optional. If so, every event has an additional last component, its `OPTIONAL` mode.
-   */
-  readonly hasOptionalEvents: boolean;
   /** For each trace, the numbers of its events, starting at 1. */
   readonly traces: readonly (readonly number[])[];
-  /**
-   * For each trace, the steps (numbered from 1) whose event logs their pre-state. No silent step may directly
-   * precede these steps.
-   */
-  readonly stepsWithLoggedPreState: readonly (readonly number[])[];
-  /** For each trace, the optional steps (numbered from 1) that are not the last step of their event. */
-  readonly innerOptionalSteps: readonly (readonly number[])[];
   /** For each trace, the silent rules of the steps that have any, by the index of the step. */
   readonly silentRules: readonly ReadonlyMap<
     number,
@@ -64,29 +53,18 @@ export interface BatchTables extends Vocabulary {
   readonly initialValues: readonly string[];
 }
 
-/**
- * Whether and when the step for an event may be replaced by stuttering:
- * - `never`: the step is required.
- * - `beforeSilentSteps`: only directly after the previous event.
- * - `anytime`: also after silent steps.
- * - `alwaysSkipped`: always, and TLC does not evaluate the action.
- */
-export const OPTIONAL = { never: 0, beforeSilentSteps: 1, anytime: 2, alwaysSkipped: 3 } as const;
-
 interface TableOptions {
   readonly names: Pick<ModelValueNames, "style">;
-  /** It must have all names that the traces use. By default it has no others. */
-  readonly vocabulary?: Vocabulary;
+  /** It must have all names that the traces use. */
+  readonly vocabulary: Vocabulary;
   readonly clashes: ComparisonPolicy;
-  /** The unmodified traces, if the caller has removed information from them. */
-  readonly originalTraces?: readonly Segment[];
 }
 
 /** Builds the tables for a batch, preserving the order of the traces. */
 export const buildTables = (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  { names, clashes, originalTraces = traces, vocabulary = loggedVocabulary(traces, spec) }: TableOptions,
+  { names, clashes, vocabulary }: TableOptions,
 ): BatchTables => {
   const { constants } = traces[0]?.header ?? {};
   const encoder = createValueEncoder(spec, names, clashes, constants);
@@ -102,24 +80,17 @@ export const buildTables = (
       return args.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
     }),
   );
-  const hasOptionalEvents = traces.some((trace) =>
-    trace.events.some((step) => optionalMode(step) !== OPTIONAL.never),
-  );
   const representativeEvents: TraceEvent[] = [];
-  const internEvent = (step: ExpandedStep): number => {
-    const { event } = step;
+  const internEvent = ({ event }: ExpandedStep): number => {
     const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
     const cells = columns.map((column) => column.number(event.state?.[column.name]));
     const vector = argumentEncoders[action]?.([event.args, event.where]) ?? 0;
-    const number = events.number(
-      tuple([action, vector, ...cells, ...(hasOptionalEvents ? [optionalMode(step)] : [])]),
-    );
+    const number = events.number(tuple([action, vector, ...cells]));
     representativeEvents[number - 1] ??= event;
     return number;
   };
   return {
     ...vocabulary,
-    hasOptionalEvents,
     representativeEvents,
     traces: traces.map((trace) => trace.events.map(internEvent)),
     silentRules: traces.map((trace) => internRules(trace, internEvent)),
@@ -129,17 +100,9 @@ export const buildTables = (
     patterns: columns.map((column) => column.patterns.items),
     cells: columns.map((column) => column.cells.items),
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
-    initialValues: originalTraces.map((trace) => encodeInitialValues(trace, spec, encoder)),
-    innerOptionalSteps: positionsOf(traces, isInnerOptional),
-    stepsWithLoggedPreState: positionsOf(traces, ({ followsStateCheck }) => followsStateCheck === true),
+    initialValues: traces.map((trace) => encodeInitialValues(trace, spec, encoder)),
   };
 };
-
-const isInnerOptional = ({ optional, hasNextStep }: ExpandedStep): boolean =>
-  optional !== undefined && hasNextStep === true && optional.isAlwaysSkipped !== true;
-
-const positionsOf = (traces: readonly Segment[], isWanted: (step: ExpandedStep) => boolean): number[][] =>
-  traces.map(({ events }) => events.flatMap((step, index) => (isWanted(step) ? index + 1 : [])));
 
 const internRules = (
   { events }: Segment,
@@ -157,20 +120,6 @@ const internRules = (
         : [],
     ),
   );
-
-/**
- * Returns the `OPTIONAL` mode of a step. Only the search treats an indeterminate operation as all-or-nothing;
- * for explanations, each of its steps is optional.
- */
-const optionalMode = ({ optional, indeterminate }: ExpandedStep): number => {
-  if (indeterminate === true) return OPTIONAL.anytime;
-  if (optional === undefined) return OPTIONAL.never;
-  return optional.isAlwaysSkipped === true
-    ? OPTIONAL.alwaysSkipped
-    : optional.maySkipAfterSilentSteps
-      ? OPTIONAL.anytime
-      : OPTIONAL.beforeSilentSteps;
-};
 
 /**
  * Creates the tables for one logged variable or definition. A definition cannot be assigned a value, so it is

@@ -10,7 +10,7 @@ import type { SearchReport, BlockedEvent } from "../checkReport.ts";
 import { toWaitingEvent } from "./waitingEvent.ts";
 import { groupSteps, type Segment } from "../input/composition.ts";
 import { initialStatesFailure, unknownInitialStateReason } from "../module/initialValues.ts";
-import { parseStep } from "../module/moduleMessages.ts";
+import { parseStep } from "./stepLabels.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";

@@ -11,8 +11,7 @@ import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { rewriteBinders } from "../module/binders.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
-import { eventTable, conjunctionLines, stepLines } from "../module/stepModule.ts";
-import type { StepTexts } from "../module/stepRecorder.ts";
+import { eventTable, conjunctionLines, stepLines, type StepTexts } from "../module/stepModule.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { obligationDefinitions } from "./obligationInput.ts";
 
@@ -49,7 +48,7 @@ export const createTraceModule = (
       "Conf_HasCoverage == FALSE",
     ],
     // The label marks a logged start that is an initial state.
-    init: initialPredicateText(spec, { ...vocabulary, hasInitialValues: true }, "Conf_label = 1"),
+    init: initialPredicateText(spec, vocabulary, "Conf_label = 1"),
     lines: [
       ...stepLines(spec, vocabulary, withLabels(step, spec)),
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),

@@ -5,7 +5,7 @@ import { canonicalText, fromItf } from "../../../spec/value.ts";
 import type { LikelyCause, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { groupItems } from "../../../collections.ts";
-import { parseStep } from "../../module/moduleMessages.ts";
+import { parseStep } from "../../search/stepLabels.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
 import { labelledOccurrences } from "../../search/traceModule.ts";
 import { eventKey, generateVariants, type Edit, type Move } from "./variant.ts";

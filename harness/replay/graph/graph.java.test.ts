@@ -293,7 +293,7 @@ describe.skipIf(!toolchain.ok)("an exploration", () => {
     const cacheEntry = {
       get: () => Promise.resolve(undefined),
       put: () => Promise.resolve(),
-      claimWorkDirectory: () => WorkDirectory.open(path.join(root, "pool.work")),
+      claimWorkDirectory: () => Promise.resolve(WorkDirectory.open(path.join(root, "pool.work"))),
     };
     const work = await cacheEntry.claimWorkDirectory();
     if (work === undefined) throw new Error("the directory is in use");

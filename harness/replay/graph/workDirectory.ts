@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import path from "node:path";
-import { errorCode } from "../../files.ts";
+import { errorCode, tryOrNull } from "../../files.ts";
 import type { GraphPart } from "./graphPart.ts";
 
 /** The parts of an unfinished exploration, from which a later run can resume it. */
@@ -16,12 +16,12 @@ export class WorkDirectory {
 
   /**
    * Claims a directory for this process, either one left by an earlier run or a new one. Returns undefined
-   * while another process holds it. Rejects on I/O errors.
+   * while another process holds it. Throws on I/O errors.
    */
-  static async open(directory: string): Promise<WorkDirectory | undefined> {
+  static open(directory: string): WorkDirectory | undefined {
     const claimed = claim(directory);
     if (claimed === undefined) return undefined;
-    await mkdir(claimed, { recursive: true });
+    mkdirSync(claimed, { recursive: true });
     return new WorkDirectory(directory, claimed);
   }
 
@@ -58,9 +58,10 @@ export class WorkDirectory {
   /** Keeps the directory for the next run if it has any parts, and returns whether it did. */
   async release(): Promise<boolean> {
     await rm(this.scratchFile, { force: true });
-    if (this.isEmpty || !existsSync(this.#claimed)) return this.remove().then(() => false);
-    renameSync(this.#claimed, this.#directory);
-    return true;
+    // Another process that started at the same time may have released its own directory first.
+    const isKept = !this.isEmpty && tryOrNull(() => renameSync(this.#claimed, this.#directory)) !== null;
+    if (!isKept) await this.remove();
+    return isKept;
   }
 
   remove(): Promise<void> {

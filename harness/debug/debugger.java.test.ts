@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readdir, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -20,7 +20,7 @@ import type { State } from "./protocol.ts";
 let directory = "";
 const openDebuggers: Debugger[] = [];
 
-const open = async (name: string, events: readonly Event[]): Promise<Debugger> => {
+const open = async (name: string, events: readonly Event[], idleMilliseconds?: number): Promise<Debugger> => {
   const runDir = path.join(directory, name);
   const spec = await loadFixtureSpec(name, runDir);
   const [file = ""] = await writeTraces([{ name, events }], name, path.join(runDir, "traces"));
@@ -32,7 +32,7 @@ const open = async (name: string, events: readonly Event[]): Promise<Debugger> =
   if (!trace.ok || report === undefined) throw new Error(JSON.stringify(trace));
   const system = { options: { files: {}, values: {} }, hasDriver: false };
   const session = createTestSession(path.join(runDir, "queries"));
-  const debug = new Debugger({ trace: trace.value, report }, spec, { session, system });
+  const debug = new Debugger({ trace: trace.value, report }, spec, { session, system, idleMilliseconds });
   openDebuggers.push(debug);
   return debug;
 };
@@ -115,6 +115,17 @@ describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => 
       problems: [{ code: "TRC042" }],
     });
   });
+});
+
+test.skipIf(!toolchain.ok)("the debugger keeps one module loaded until it is idle", async () => {
+  const debug = await open("Gate", [{ action: "Toggle" }, { action: "Add" }], 200);
+  const loadedModules = () => readdir(path.join(directory, "Gate", "queries"));
+  const [locked = stateOf({})] = valueOf(await debug.states({ trace: 0, position: 1 })).states;
+  expect(valueOf(await debug.next(locked, { trace: 0, position: 1 })).states).toHaveLength(1);
+  expect(await loadedModules()).toEqual(["query-1"]);
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  expect(valueOf(await debug.states({ trace: 0, position: 2 })).states).toHaveLength(2);
+  expect(await loadedModules()).toEqual(["query-1", "query-3"]);
 });
 
 test.skipIf(!toolchain.ok)(

@@ -53,15 +53,14 @@ interface LoadedTrace extends TraceWithReport {
 /** The time limit for a query. It is short because the user is waiting. */
 const TIMEOUT_SECONDS = 60;
 
-/** After this time without a query, the module is unloaded, because a loaded module keeps this process alive. */
-const IDLE_MILLISECONDS = 60_000;
-
 const STATE_VIOLATES_PROPERTY = "this state violates a property in the cfg, so no trace can continue from it";
 
 interface DebuggerOptions {
   /** If it has a pool, the debugger takes it over and closes it. */
   readonly session: EvaluatorSession;
   readonly system: SystemSettings;
+  /** After this time without a query, the module is unloaded, because a loaded module keeps this process alive. */
+  readonly idleMilliseconds?: number;
 }
 
 /**
@@ -82,16 +81,18 @@ export class Debugger {
   readonly #enabledStepsCache = createResponseCache<EnabledSteps>();
   readonly #closing = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
-  readonly #idleTimer = setTimeout(() => this.#unload(), IDLE_MILLISECONDS).unref();
+  readonly #idleTimer: NodeJS.Timeout;
   /** Its vocabulary has the names of all traces. */
   #session: QueryContext["session"];
   #runCount = 0;
 
-  constructor(opened: TraceWithReport, spec: LoadedSpec, { session, system }: DebuggerOptions) {
+  constructor(opened: TraceWithReport, spec: LoadedSpec, options: DebuggerOptions) {
+    const { session, system, idleMilliseconds = 60_000 } = options;
     this.#originalTrace = opened.trace;
     this.#spec = spec;
     this.#system = system;
     this.#evaluators = session.evaluators ?? new EvaluatorPool();
+    this.#idleTimer = setTimeout(() => this.#unload(), idleMilliseconds).unref();
     this.#session = withVocabularyOf([], spec, {
       ...session,
       evaluators: this.#evaluators,

@@ -1,6 +1,7 @@
+import { describeOmissions } from "../check/explain/readFindings.ts";
 import { listSteps, type SpecStep } from "../check/search/steps.ts";
+import { itemAt } from "../evaluator/values.ts";
 import { actionText } from "../replay/graph/stateGraph.ts";
-import { leafOccurrences } from "../spec/actionContext.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import type { EnabledSteps, EnabledStep } from "./protocol.ts";
 import {
@@ -12,7 +13,7 @@ import {
   type StateValues,
 } from "./state.ts";
 
-/** The maximum number of steps listed per state. */
+/** The approximate maximum number of steps listed for each action. */
 const MAX_STEPS = 1000;
 
 /** Lists the steps of all actions in a state, including the silent actions and the steps that a property rules out. */
@@ -20,24 +21,16 @@ export const computeEnabledSteps = async (
   state: StateValues,
   { header, spec, session }: QueryContext,
 ): Promise<EnabledSteps> => {
-  const actions = new Set(leafOccurrences(spec).map(({ name }) => name));
-  const queries = [...actions].map((action) => ({
-    from: state,
-    step: { line: 1, event: { seq: 1, action } },
-  }));
+  const queries = [{ from: state, step: "any" } as const];
   const answer = await listSteps({ header, queries, limit: MAX_STEPS }, spec, session);
   if (!answer.ok) return { steps: [], incompleteReason: describeStop(answer.stop) };
-  const allSteps = answer.value.flatMap(({ steps }) =>
-    steps.flatMap((step) => toEnabledStep(step, state, spec) ?? []),
-  );
+  const list = itemAt(answer.value, 0);
+  const allSteps = list.steps.flatMap((step) => toEnabledStep(step, state, spec) ?? []);
   const distinctSteps = new Map(allSteps.map((step) => [`${step.text} ${JSON.stringify(step.after)}`, step]));
-  const steps = [...distinctSteps.values()].slice(0, MAX_STEPS);
-  const error = answer.value.find((list) => list.error !== undefined)?.error;
-  if (error !== undefined) return { steps, incompleteReason: describeStop({ cause: "evaluation", error }) };
-  const isTruncated = distinctSteps.size > MAX_STEPS || answer.value.some((list) => list.isTruncated);
+  const omission = describeOmissions(list, "an action has too many steps to list");
   return {
-    steps,
-    incompleteReason: isTruncated ? `there may be more than these ${steps.length} steps` : undefined,
+    steps: [...distinctSteps.values()],
+    incompleteReason: omission && `some steps may be missing: ${omission}`,
   };
 };
 
@@ -52,7 +45,7 @@ const toEnabledStep = (
     const value = args[index];
     return value === undefined ? [] : [[parameter, value] as const];
   });
-  const violates = [violated ?? []].flat().toSorted();
+  const violates = violated.toSorted();
   const after = formatState(state, spec);
   return {
     action,

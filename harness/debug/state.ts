@@ -45,7 +45,10 @@ export const parseState = (
     const text = Object.hasOwn(variables, name) ? variables[name] : undefined;
     if (text === undefined) return failure(invalidStateProblem(`${name} is missing`));
     const value = tryParseTlaValue(text);
-    if (value === null) return failure(invalidStateProblem(`${name} is not a TLA+ value`));
+    if (value === null)
+      return failure(
+        invalidStateProblem(`${name} is not a TLA+ value, or has a set that is too large to list`),
+      );
     values.push(value);
   }
   for (const text of history ?? []) {

@@ -2,6 +2,7 @@ import type { Trace } from "../../traces/format/trace.ts";
 import { expandEvent, type Segment } from "../check/input/composition.ts";
 import type { MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
+import { containsUnlistedSet } from "../evaluator/values.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { describeStop, type StateValues } from "./state.ts";
 
@@ -58,14 +59,14 @@ export class TraceNavigator {
     while (from < lastCheckpoint) {
       const to = Math.min(lastCheckpoint, from + SEGMENT_EVENTS);
       const result = await this.#match(from, to, this.#checkpoints.get(from));
-      const isComplete = result.incompleteReason === undefined;
-      if (isComplete && result.matches.length > 0)
-        this.#checkpoints.set(
-          to,
-          result.matches.map(({ state }) => state),
-        );
-      if (to === position || result.matches.length === 0) return result;
-      if (!isComplete) break;
+      const states = result.matches.map(({ state }) => state);
+      const canResume =
+        states.length > 0 &&
+        result.incompleteReason === undefined &&
+        !states.flat().some(containsUnlistedSet);
+      if (canResume) this.#checkpoints.set(to, states);
+      if (to === position || states.length === 0) return result;
+      if (!canResume) break;
       from = to;
     }
     return this.#match(from, position, this.#checkpoints.get(from));

@@ -1,8 +1,8 @@
-import { decodeStrings, valueText } from "../spec/moduleText.ts";
+import { valueText } from "../spec/moduleText.ts";
 import { seq, type TlaValue } from "../spec/value.ts";
 import type { Answer } from "./answer.ts";
 import type { Evaluator } from "./evaluator.ts";
-import { createValueReader, LOGGED_VALUES, type EncodedValue } from "./values.ts";
+import { createLoggedValueReader, LOGGED_VALUES, type EncodedValue } from "./values.ts";
 
 /** Evaluates a definition of the loaded module in a state. The definition must not have parameters. */
 export const evaluateDefinition = async (
@@ -15,5 +15,5 @@ export const evaluateDefinition = async (
     readonly values: readonly EncodedValue[];
   }>("evaluate", `${definition} ${valueText(seq(state), LOGGED_VALUES)}`);
   if (!answer.ok) return answer;
-  return { ok: true, value: decodeStrings(createValueReader(answer.value.values)(answer.value.value)) };
+  return { ok: true, value: createLoggedValueReader(answer.value.values)(answer.value.value) };
 };

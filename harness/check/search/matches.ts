@@ -1,9 +1,8 @@
 import type { Answer } from "../../evaluator/answer.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import { createValueReader, type EncodedValue } from "../../evaluator/values.ts";
+import { createLoggedValueReader, type EncodedValue } from "../../evaluator/values.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { decodeStrings } from "../../spec/moduleText.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
@@ -107,14 +106,14 @@ const readMatches = (
   { values, matches, isTruncated, failure }: EncodedMatches,
   spec: LoadedSpec,
 ): MatchList => {
-  const valueAt = createValueReader(values);
+  const valueAt = createLoggedValueReader(values);
   const occurrences = labelledOccurrences(spec);
   return {
     matches: matches.map(([labels, index]): Match => {
-      const state = decodeStrings(valueAt(index));
+      const state = valueAt(index);
       return {
         state: state.kind === "seq" ? state.elements : [],
-        steps: labels.flatMap((label) => parseStep(decodeStrings(valueAt(label)), occurrences) ?? []),
+        steps: labels.flatMap((label) => parseStep(valueAt(label), occurrences) ?? []),
       };
     }),
     isTruncated,

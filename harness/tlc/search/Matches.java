@@ -20,7 +20,7 @@ final class Matches {
   private static final int TURN = 200;
 
   private final Batch batch;
-  private final ValueTable table = new ValueTable();
+  private final ValueTable table = ValueTable.limited();
   private Evaluator evaluator;
   private Run run;
   /** If either of these is set, states may be missing. */

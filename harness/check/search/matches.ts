@@ -7,7 +7,7 @@ import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runMod
 import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import { ALWAYS_TYPE_SAFE, NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
-import { parseStep } from "../module/moduleMessages.ts";
+import { parseStep } from "./stepLabels.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
 import { toRunEvents } from "./runEvents.ts";
 import { serializeSearchInput } from "./searchInput.ts";

@@ -1,1 +1,0 @@
-export { parseStep } from "../search/stepLabels.ts";

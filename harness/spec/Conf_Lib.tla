@@ -23,10 +23,6 @@ Conf_Inc(n) == n + 1
 Conf_Less(a, b) == a < b
 Conf_Register(n) == TLCGet(n)
 Conf_SetRegister(n, v) == TLCSet(n, v)
-\* Converts a function on 1..n to a tuple, because TLC would otherwise look up keys by linear search. The parameters
-\* are prefixed too: if one had the name of a spec variable, TLC would not treat the result as a constant and would
-\* recompute it at every use.
-Conf_Table(Conf_f) == Conf_f \o <<>>
 
 (***************************************************************************)
 (* Constructors for values.                                                *)

@@ -131,7 +131,7 @@ const runMonitors = (properties: readonly string[], length: number): Promise<rea
       `Conf_Next == Conf_Len(Conf_h) < ${length} /\\ Next /\\ Conf_h' = Conf_Append(Conf_h, x')`,
       `  /\\ Conf_m' = <<${nextValues.join(", ")}>>`,
       "Conf_Row1(Conf_v) == <<Conf_v[1] # {}, Conf_v[2] # {}, Conf_v[3]>>",
-      "Conf_Report == Conf_Print(<<Conf_h, Conf_Table([Conf_i \\in DOMAIN Conf_m |-> Conf_Row1(Conf_m[Conf_i])])>>)",
+      "Conf_Report == Conf_Print(<<Conf_h, [Conf_i \\in DOMAIN Conf_m |-> Conf_Row1(Conf_m[Conf_i])]>>)",
     ];
     const runDir = path.join(directory, "run");
     const checks = { invariants: ["Conf_Report"], checkDeadlock: false };

@@ -78,12 +78,11 @@ const MAX_REASONS = 20;
 const MAX_FRONTIER = 8;
 
 /**
- * Builds the divergence of a trace from the findings of the evaluator. Returns null if the findings do not
- * prove a divergence: either a successor matches the event and violates no property, or TLC has neither
- * rejected the event nor enumerated all successors.
+ * Builds the divergence of a rejected trace from the findings of the evaluator. Returns null if the findings show no
+ * reason, because a successor seems to match the event.
  */
 export const explainDivergence = (
-  { trace, matched, outcome, blockingProperties, reason }: SegmentResult,
+  { trace, matched, blockingProperties }: SegmentResult,
   spec: LoadedSpec,
   findings: Findings,
 ): Divergence | null => {
@@ -91,21 +90,10 @@ export const explainDivergence = (
   if (traceEvent === undefined) throw new Error("a fully matched trace cannot diverge");
   const variables = [...spec.model.variables.map(({ name }) => name), ...findings.definitions];
   const shape = { variables, modelValues: spec.modelValues };
-  const evidence: DivergenceEvidence = {
-    ...findings,
-    traceEvent,
-    blockingProperties,
-    evaluationError: reason,
-    shape,
-    spec,
-  };
+  const evidence: DivergenceEvidence = { ...findings, traceEvent, blockingProperties, shape, spec };
   const hasNoAction = traceEvent.event.action === undefined;
-  const isProven = outcome === "rejected" || hasAllSteps(evidence);
   const isInitial = logsInitialState(evidence);
-  const mayStutter = isInitial || traceEvent.optional !== undefined;
-  const mayRepeatState = hasNoAction || (mayStutter && outcome !== "rejected");
-  const reasons =
-    isProven && !(mayRepeatState && repeatsState(evidence)) ? findReasons(evidence, outcome) : null;
+  const reasons = hasNoAction && repeatsState(evidence) ? null : findReasons(evidence);
   if (reasons === null) return null;
   const isFirst = matched === 0 && trace.start === undefined;
   const initialStateReasons =
@@ -120,16 +108,6 @@ export const explainDivergence = (
         summary: summarizeInitialState(initialStateReasons, "the state before the event"),
       };
 };
-
-/**
- * Returns whether the evidence has every step by which the search could take the event, except stuttering. A stuttering
- * step may change the variables outside the subscript of Next, which `repeatsState` does not consider.
- */
-const hasAllSteps = (evidence: DivergenceEvidence): boolean =>
-  !isIncomplete("states", evidence) &&
-  !isIncomplete("successors", evidence) &&
-  !evidence.hasOpenChoice &&
-  (evidence.traceEvent.event.action !== undefined || evidence.spec.behaviour.unsubscripted.length === 0);
 
 const isIncomplete = (part: IncompletePart["what"], { incomplete }: Findings): boolean =>
   incomplete.some(({ what }) => what === part);
@@ -175,10 +153,7 @@ interface Candidate extends Pick<Successor, "violations" | "falsePredicate"> {
  * Returns the reasons why the event is not allowed, closest candidate first, or null if nothing rules the
  * event out.
  */
-const findReasons = (
-  evidence: DivergenceEvidence,
-  outcome: SegmentResult["outcome"],
-): readonly DivergenceReason[] | null => {
+const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] | null => {
   const { traceEvent, shape } = evidence;
   const candidates = evidence.successors.map((step): Candidate => ({
     ...step,
@@ -187,8 +162,7 @@ const findReasons = (
   const stateMatches = candidates.filter(({ differences }) => differences.length === 0);
   const exactMatches = stateMatches.filter(({ falsePredicate }) => falsePredicate === undefined);
   if (exactMatches.length > 0)
-    return (outcome === "rejected" && evidence.blockingProperties.length > 0) ||
-      exactMatches.every(violatesProperty)
+    return evidence.blockingProperties.length > 0 || exactMatches.every(violatesProperty)
       ? explainViolations(exactMatches, evidence)
       : null;
   // The search found a step that violates these properties, even though it is not among the candidates.
@@ -289,15 +263,13 @@ const toPropertyReason = (name: string): DivergenceReason => ({ kind: "law", nam
 
 /** Returns the reasons why the action has no successor for the event's arguments. */
 const explainDisabledAction = (evidence: DivergenceEvidence): readonly DivergenceReason[] => {
-  const { traceEvent, evaluationError } = evidence;
+  const { traceEvent } = evidence;
   const action = traceEvent.event.action ?? "a step";
   const guards = explainGuards(evidence.guards, action);
   if (guards.length > 0) return guards;
   const domains = explainDomains(evidence);
   if (domains.length > 0) return domains;
-  const evaluation: readonly DivergenceReason[] =
-    evaluationError === undefined ? [] : [{ kind: "evaluation", message: evaluationError }];
-  return [{ kind: "disabled", action, message: formatDisabledMessage(action, evidence) }, ...evaluation];
+  return [{ kind: "disabled", action, message: formatDisabledMessage(action, evidence) }];
 };
 
 const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): string => {

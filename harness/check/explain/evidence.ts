@@ -61,8 +61,6 @@ export interface Findings {
   /** The steps of all actions, if they were requested. */
   readonly enabled: readonly Omit<SpecStep, "state">[];
   readonly incomplete: readonly IncompletePart[];
-  /** Whether a logged definition or a predicate has made an open choice, so that it may also have other values. */
-  readonly hasOpenChoice: boolean;
   /** Whether TLC could not evaluate the event's action. */
   readonly hasFailed: boolean;
 }
@@ -71,8 +69,6 @@ export interface Findings {
 export interface DivergenceEvidence extends Findings {
   readonly traceEvent: ExpandedStep;
   readonly blockingProperties: readonly string[];
-  /** The evaluation error, if that is why the event did not match. */
-  readonly evaluationError?: string | undefined;
   readonly shape: StateShape;
   readonly spec: LoadedSpec;
 }
@@ -94,6 +90,5 @@ export const noFindings = (reason: string): Findings => ({
   invalidInitialStates: [],
   enabled: [],
   incomplete: ALL_PARTS.map((what) => ({ what, reason })),
-  hasOpenChoice: false,
   hasFailed: false,
 });

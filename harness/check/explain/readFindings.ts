@@ -72,7 +72,6 @@ export interface EncodedFindings {
   readonly invalidStates: readonly EncodedStep[];
   readonly successors: readonly EncodedStep[];
   readonly successorOmissions: EncodedOmissions;
-  readonly hasOpenChoice: boolean;
   readonly disabled?: {
     readonly guards: readonly (readonly EncodedPart[])[];
     readonly domains: readonly EncodedDomain[];
@@ -126,7 +125,6 @@ export const readFindings = (answer: EncodedFindings, query: Query, spec: Loaded
         ? [{ what: "successors", reason: STATE_TOO_LARGE } as const]
         : []),
     ],
-    hasOpenChoice: answer.hasOpenChoice,
     hasFailed: answer.successorOmissions.failure !== null,
   };
 };

@@ -33,6 +33,9 @@ const KIND = {
 const pattern = (kind: keyof typeof KIND, ...operands: readonly (number | string)[]): string =>
   tuple([KIND[kind], ...operands]);
 
+/** Returns whether a pattern has the form `<<1, value>>`. */
+export const containsValue = (text: string): boolean => text.startsWith(`<<${KIND.value}, `);
+
 /** Converts logged values to the TLA+ text of patterns. */
 export class PatternEncoder {
   readonly #modelValues: ModelValues;

@@ -1,11 +1,11 @@
 import { occurrencesOf, type ActionOccurrence, type ArgumentConstraints } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { argumentConstraints } from "./binders.ts";
-import type { BatchTables } from "./tables.ts";
-import type { Vocabulary } from "./vocabulary.ts";
 import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
+import { MODE } from "./tables.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 
-// Generates the TLA+ that determines whether a step of the spec matches an event.
+// Generates the TLA+ that determines whether a step of the spec matches an event Conf_e. tables.ts describes events.
 
 /** The TLA+ text of the spec's steps. */
 export interface StepTexts {
@@ -17,39 +17,13 @@ export interface StepTexts {
   readonly stutter: string;
 }
 
-/** Returns the tables of logged values, keyed by their names in the generated module. */
-export const valueTables = (tables: BatchTables): ReadonlyMap<string, readonly string[]> =>
-  new Map([
-    ["Conf_A", tables.args],
-    ...tables.variables.flatMap((_, index) => [
-      [`Conf_W${index + 1}`, tables.completeValues[index] ?? []] as const,
-      [`Conf_P${index + 1}`, tables.patterns[index] ?? []] as const,
-      [`Conf_C${index + 1}`, tables.cells[index] ?? []] as const,
-    ]),
-    ["Conf_R", tables.events],
-  ]);
-
-/** Defines `Conf_E`, the table of distinct events. */
-export const eventTable = (vocabulary: Vocabulary): string =>
-  `Conf_E == Conf_Table([Conf_n \\in DOMAIN Conf_R |-> <<${eventComponents(vocabulary).join(", ")}>>])`;
-
-/** Returns the components of event number Conf_n: its action, its arguments and its logged variables. */
-const eventComponents = ({ variables }: Vocabulary): readonly string[] => [
-  "Conf_R[Conf_n][1]",
-  "Conf_R[Conf_n][2]",
-  ...variables.map((_, index) => `Conf_C${index + 1}[Conf_R[Conf_n][${index + 3}]]`),
-];
+/** Returns the TLA+ for a variable's entry in the event. */
+const entryText = (index: number): string => `Conf_e[${index + 3}]`;
 
 /**
- * Returns the TLA+ for a variable's entry in the event Conf_e, which is
- * `<<number of the complete value or 0, <<pattern numbers>>>>`.
- */
-const loggedEntryText = (index: number): string => `Conf_e[${index + 3}]`;
-
-/**
- * Returns the definitions that match an event Conf_e. `Conf_CompleteState` assigns the logged values, `Conf_Step`
+ * Returns the definitions that match an event. `Conf_CompleteState` assigns the logged values, `Conf_Step`
  * takes a step of the event's action, `Conf_Stutter` takes a stuttering step, and `Conf_Patterns` matches
- * partial values.
+ * the values that were not assigned.
  */
 export const stepLines = (spec: LoadedSpec, vocabulary: Vocabulary, steps: StepTexts): readonly string[] => [
   ...stepDefinitions(spec, vocabulary, steps),
@@ -97,15 +71,15 @@ const patternsDefinition = (spec: LoadedSpec, { variables, predicates }: Vocabul
   conjunctionLines("Conf_Patterns(Conf_e)", [
     "TRUE",
     ...variables.map((name, index) => {
-      const value = loggedNameText(name, `${loggedEntryText(index)}[3]`, spec);
-      const pattern = `Conf_P${index + 1}[${loggedEntryText(index)}[2][Conf_q]]`;
-      return `(\\A Conf_q \\in DOMAIN ${loggedEntryText(index)}[2] : Conf_MatchesChange((${value})', ${value}, ${pattern}))`;
+      const entry = entryText(index);
+      const value = loggedNameText(name, `${entry}[3]`, spec);
+      return `(IF ${entry}[1] = ${MODE.matched} THEN Conf_MatchesChange((${value})', ${value}, ${entry}[2]) ELSE TRUE)`;
     }),
     ...(predicates.length === 0 ? [] : [PREDICATES_HOLD]),
   ]);
 
 /** The IF makes TLC evaluate the predicates as values, so that they neither assign variables nor multiply steps. */
-const PREDICATES_HOLD = `(IF \\E Conf_ps \\in {${predicatesInVector("Conf_A[Conf_e[2]]")}} : \\A Conf_q \\in DOMAIN Conf_ps : Conf_Satisfies(Conf_ps[Conf_q]) THEN TRUE ELSE FALSE)`;
+const PREDICATES_HOLD = `(IF \\E Conf_ps \\in {${predicatesInVector("Conf_e[2]")}} : \\A Conf_q \\in DOMAIN Conf_ps : Conf_Satisfies(Conf_ps[Conf_q]) THEN TRUE ELSE FALSE)`;
 
 /**
  * Defines `Conf_Stutter`, the stuttering step that `[][Next]_v` allows even if Next does not. It is used for
@@ -125,8 +99,8 @@ const stutterLines = (
   ]);
 
 /**
- * Returns the conjunct that leaves a variable unchanged. If the event logs a complete value, the variable has
- * already been assigned that value.
+ * Returns the conjunct that leaves a variable unchanged. For an event that names no action, a variable outside the
+ * subscript of Next may instead take the complete value that the event logs.
  */
 const variableUnchanged = (
   name: string,
@@ -134,9 +108,10 @@ const variableUnchanged = (
   isOutsideSubscript: boolean,
 ): string => {
   const index = stateVariables.indexOf(name);
-  if (index < 0) return `${name}' = ${name}`;
-  const unchanged = `${isOutsideSubscript ? "Conf_e[1] = 0 \\/ " : ""}${name}' = ${name}`;
-  return `(IF ${loggedEntryText(index)}[1] = 0 THEN ${name}' = ${name} ELSE ${unchanged})`;
+  const unchanged = `${name}' = ${name}`;
+  if (index < 0 || !isOutsideSubscript) return unchanged;
+  const values = `Conf_Values(<<${entryText(index)}[2]>>)`;
+  return `(IF Conf_e[1] = 0 /\\ ${values} # {} THEN ${name}' \\in ${values} ELSE ${unchanged})`;
 };
 
 /** Defines `Conf_Step`, which dispatches on the action's number so that no other action is evaluated. */
@@ -146,7 +121,7 @@ const stepCases = (
   anyStep: string,
 ): readonly string[] => {
   const cases = actions.map((action, index) => {
-    const argumentList = parameters[index]?.length === 0 ? "" : "(Conf_A[Conf_e[2]])";
+    const argumentList = parameters[index]?.length === 0 ? "" : "(Conf_e[2])";
     // An event whose action is not in the spec logs the initial state, or only checks the state.
     const step =
       occurrencesOf(action, shape).length > 0
@@ -169,7 +144,7 @@ const assignmentsDefinition = ({ stateVariables }: Vocabulary): readonly string[
   conjunctionLines("Conf_CompleteState(Conf_e)", [
     "TRUE",
     ...stateVariables.map((name, index) => {
-      const number = `${loggedEntryText(index)}[1]`;
-      return `(IF ${number} = 0 THEN TRUE ELSE ${name}' = Conf_W${index + 1}[${number}])`;
+      const entry = entryText(index);
+      return `(IF ${entry}[1] = ${MODE.assigned} THEN ${name}' = ${entry}[2][2] ELSE TRUE)`;
     }),
   ]);

@@ -1,37 +1,27 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { ModelValueNames } from "../../spec/moduleText.ts";
-import { eventOfRule, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { createNumbering, memoize } from "../../collections.ts";
-import { encodeInitialValues } from "./initialValues.ts";
-import { tuple } from "./tlaText.ts";
-import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
-import { createValueEncoder, type ValueEncoder } from "./valueEncoder.ts";
-import type { Vocabulary } from "./vocabulary.ts";
+import { encodeList } from "../../evaluator/values.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
+import { eventOfRule, type Segment } from "../input/composition.ts";
+import { encodeInitialValues } from "./initialValues.ts";
 import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
+import { tuple } from "./tlaText.ts";
+import { ValueEncoder } from "./valueEncoder.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 
-/**
- * The traces of a batch, encoded as tables of distinct TLA+ texts. Every literal adds to SANY's parsing time,
- * so each argument vector, value and event is emitted once, and the traces themselves are tuples of numbers.
- */
+// In the trace module, an event is `<<action, arguments, variable, ...>>`, in the order of the vocabulary. If there are
+// predicates, the arguments end with a sequence of `<<predicate number, operands>>`. A variable is
+// `<<MODE, pattern>>`, and an operator with parameters has its logged points as a third component.
+
+/** Whether a variable is absent from an event, is assigned before the action, or is matched after the action. */
+export const MODE = { unlogged: 0, assigned: 1, matched: 2 } as const;
+
+/** The traces of a batch, in which each distinct event and each distinct part of an event occurs once. */
 export interface BatchTables extends Vocabulary {
-  /** The argument vectors. If there are `predicates`, each ends with a sequence of `<<predicate number, operands>>`. */
-  readonly args: readonly string[];
-  /** For each variable, the distinct complete values. `patterns` likewise holds the distinct patterns. */
-  readonly completeValues: readonly (readonly string[])[];
-  readonly patterns: readonly (readonly string[])[];
-  /**
-   * For each variable, the distinct entries `<<value number, <<pattern numbers>>>>`. An event that does not
-   * log the variable has `<<0, <<>>>>`. For an operator with parameters, a third component has the logged points.
-   */
-  readonly cells: readonly (readonly string[])[];
-  /**
-   * The distinct events, as `<<action, arguments, cell of each variable>>`. All components are numbers,
-   * because nested tuples also slow SANY down.
-   */
-  readonly events: readonly string[];
+  /** The distinct events, as the constructor of EventTable.java reads them. */
+  readonly events: string;
   /** For each distinct event, its first occurrence in the traces. */
   readonly representativeEvents: readonly TraceEvent[];
   /** For each trace, the numbers of its events, starting at 1. */
@@ -53,52 +43,51 @@ export interface BatchTables extends Vocabulary {
   readonly initialValues: readonly string[];
 }
 
-interface TableOptions {
-  readonly names: Pick<ModelValueNames, "style">;
-  /** It must have all names that the traces use. */
-  readonly vocabulary: Vocabulary;
-  readonly clashes: ComparisonPolicy;
-}
-
-/** Builds the tables for a batch, preserving the order of the traces. */
+/** Builds the tables for a batch, preserving the order of the traces. The vocabulary must have all their names. */
 export const buildTables = (
   traces: readonly Segment[],
   spec: LoadedSpec,
-  { names, clashes, vocabulary }: TableOptions,
+  vocabulary: Vocabulary,
 ): BatchTables => {
-  const { constants } = traces[0]?.header ?? {};
-  const encoder = createValueEncoder(spec, names, clashes, constants);
+  const encoder = new ValueEncoder(spec, traces[0]?.header.constants);
   const { actions, parameters, variables, stateVariables, predicates } = vocabulary;
-  const [args, events] = [createNumbering(), createNumbering()];
-  const columns = variables.map((name) => createColumn(name, encoder, stateVariables.includes(name), spec));
+  const parts = createNumbering();
+  const events = createNumbering();
+  const variableEncoders = variables.map((name) => {
+    const isVariable = stateVariables.includes(name);
+    const number = memoize((logged: LoggedValue | undefined) =>
+      parts.number(encodeVariable({ name, isVariable }, logged, encoder, spec)),
+    );
+    return ({ state }: TraceEvent): number => number(state?.[name]);
+  });
   const argumentEncoders = [[], ...parameters].map((loggedParameters) =>
     memoize(([logged, where]: readonly [TraceEvent["args"], TraceEvent["where"]]) => {
       const texts = loggedParameters.map((name) => encoder.argument(logged?.[name]));
       const calls = predicateOperands(where, spec).map(([name, operands]) =>
         tuple([predicates.indexOf(name) + 1, encoder.print(operands)]),
       );
-      return args.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
+      return parts.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
     }),
   );
   const representativeEvents: TraceEvent[] = [];
-  const internEvent = ({ event }: ExpandedStep): number => {
+  const internEvent = (event: TraceEvent): number => {
     const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
-    const cells = columns.map((column) => column.number(event.state?.[column.name]));
-    const vector = argumentEncoders[action]?.([event.args, event.where]) ?? 0;
-    const number = events.number(tuple([action, vector, ...cells]));
+    const args = argumentEncoders[action]?.([event.args, event.where]) ?? 0;
+    const number = events.number(
+      encodeList([action, args, ...variableEncoders.map((encode) => encode(event))]),
+    );
     representativeEvents[number - 1] ??= event;
     return number;
   };
+  const numbers = traces.map((trace) => trace.events.map(({ event }) => internEvent(event)));
+  const silentRules = traces.map((trace) => internRules(trace, internEvent));
+  const infinite = stateVariables.flatMap((name, index) => (encoder.hasInfiniteChoice(name) ? index : []));
   return {
     ...vocabulary,
+    events: `${encodeList(infinite)} ${tuple(parts.items)} ${encodeList(events.items)}`,
     representativeEvents,
-    traces: traces.map((trace) => trace.events.map(internEvent)),
-    silentRules: traces.map((trace) => internRules(trace, internEvent)),
-    args: args.items,
-    events: events.items,
-    completeValues: columns.map((column) => column.completeValues.items),
-    patterns: columns.map((column) => column.patterns.items),
-    cells: columns.map((column) => column.cells.items),
+    traces: numbers,
+    silentRules,
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
     initialValues: traces.map((trace) => encodeInitialValues(trace, spec, encoder)),
   };
@@ -106,41 +95,26 @@ export const buildTables = (
 
 const internRules = (
   { events }: Segment,
-  intern: (step: ExpandedStep) => number,
+  intern: (event: TraceEvent) => number,
 ): BatchTables["silentRules"][number] =>
   new Map(
-    events.flatMap(({ line, silentRules }, index) =>
+    events.flatMap(({ silentRules }, index) =>
       silentRules
-        ? [
-            [
-              index,
-              silentRules.map((rule) => [intern({ line, event: eventOfRule(rule) }), ...rule.times] as const),
-            ] as const,
-          ]
+        ? [[index, silentRules.map((rule) => [intern(eventOfRule(rule)), ...rule.times] as const)] as const]
         : [],
     ),
   );
 
-/**
- * Creates the tables for one logged variable or definition. A definition cannot be assigned a value, so it is
- * always matched against patterns.
- */
-const createColumn = (
-  name: string,
-  { variable: encodeVariable, print }: ValueEncoder,
-  isVariable: boolean,
+/** A logged name that is not a variable is a definition, which cannot be assigned a value. */
+const encodeVariable = (
+  { name, isVariable }: { readonly name: string; readonly isVariable: boolean },
+  logged: LoggedValue | undefined,
+  encoder: ValueEncoder,
   spec: LoadedSpec,
-) => {
-  const [completeValues, patterns, cells] = [createNumbering(), createNumbering(), createNumbering()];
-  const encodeCell = (logged: LoggedValue | undefined): string => {
-    if (logged === undefined) return "<<0, <<>>>>";
-    const texts = encodeVariable(name, logged);
-    if (typeof texts === "string" && isVariable) return `<<${completeValues.number(texts)}, <<>>>>`;
-    const patternTexts = typeof texts === "string" ? [`<<1, ${texts}>>`] : texts;
-    const points =
-      operatorParameters(name, spec.model).length === 0 ? [] : [print(loggedPoints(logged, spec))];
-    return tuple([0, tuple(patternTexts.map(patterns.number)), ...points]);
-  };
-  const number = memoize((logged: LoggedValue | undefined) => cells.number(encodeCell(logged)));
-  return { name, completeValues, patterns, cells, number };
+): string => {
+  if (logged === undefined) return tuple([MODE.unlogged, "<<0>>"]);
+  const { pattern, isAssignable } = encoder.variable(name, logged);
+  const hasPoints = !isVariable && operatorParameters(name, spec.model).length > 0;
+  const points = hasPoints ? [encoder.print(loggedPoints(logged, spec))] : [];
+  return tuple([isVariable && isAssignable ? MODE.assigned : MODE.matched, pattern, ...points]);
 };

@@ -1,60 +1,65 @@
 import { isCompleteValue, type ItfValue, type LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText, type ModelValueNames } from "../../spec/moduleText.ts";
+import { valueText } from "../../spec/moduleText.ts";
 import { childValues, interpretationsOf, type TlaValue } from "../../spec/value.ts";
 import { findInfiniteChoices } from "./analysis/infiniteChoices.ts";
-import type { ComparisonPolicy } from "./analysis/typeClashes.ts";
-import { PatternEncoder } from "./patterns.ts";
+import { containsValue, PatternEncoder } from "./patterns.ts";
 import { tlaSet, tuple } from "./tlaText.ts";
 
-export type ValueEncoder = ReturnType<typeof createValueEncoder>;
+/** Converts logged values to TLA+ text for a request. */
+export class ValueEncoder {
+  /** Whether a variable is chosen from an infinite set, so that it must be assigned before the action. */
+  readonly hasInfiniteChoice: (variable: string) => boolean;
 
-/** Creates an encoder that converts logged values to TLA+ text. */
-export const createValueEncoder = (
-  spec: LoadedSpec,
-  names: Pick<ModelValueNames, "style">,
-  { needsSafeComparison }: ComparisonPolicy,
-  constants: TraceHeader["constants"] = {},
-) => {
-  const { order } = spec;
-  // Collect the characters that can occur in the spec's sequences. They occur in the spec as names or
-  // strings, or are derived from numbers.
-  const knownStrings = [...order, ...JSON.stringify(constants).split('"'), ...DIGITS];
-  const possibleCharacters = order.includes("SubSeq") ? null : new Set(knownStrings);
-  // A variable that is chosen from an infinite set must be assigned before the action is evaluated.
-  const hasInfiniteChoice = findInfiniteChoices(spec);
-  const print = (value: TlaValue): string => valueText(value, names);
-  const { decode, isRepresentable, ofLogged, ofValue } = new PatternEncoder(spec.modelValues, order, print);
-  return {
-    print,
-    pattern: ofValue,
-    /**
-     * Encodes a value for Conf_Matches and Conf_Values, as an empty tuple if it is not logged. If the pattern does
-     * not contain a complete value, the set of its interpretations follows.
-     */
-    argument: (logged: ItfValue | undefined): string => {
-      if (logged === undefined) return "<<>>";
-      if (!isCompleteValue(logged)) return tuple([ofLogged(logged)]);
-      const value = decode(logged);
-      if (isRepresentable(value)) return tuple([ofValue(value)]);
-      const elements = interpretationsOf(value);
-      return tuple([
-        ofValue(value),
-        tlaSet(isRepresentable({ kind: "set", elements }) ? elements.map(print) : []),
-      ]);
-    },
-    /** Encodes a variable as a complete value if TLC can assign it directly, and otherwise as patterns. */
-    variable: (name: string, logged: LoggedValue): string | readonly string[] => {
-      if (needsSafeComparison(name, logged) || !isCompleteValue(logged)) return [ofLogged(logged)];
-      const value = decode(logged);
-      return isRepresentable(value) &&
-        (hasInfiniteChoice(name) || !hasStringAmbiguity(value, possibleCharacters))
-        ? print(value)
-        : [ofValue(value)];
-    },
-  };
-};
+  readonly #patterns: PatternEncoder;
+  /** The characters that can occur in the spec's sequences, or null if any can. */
+  readonly #possibleCharacters: ReadonlySet<string> | null;
+
+  constructor(spec: LoadedSpec, constants: TraceHeader["constants"] = {}) {
+    const { order, modelValues } = spec;
+    this.hasInfiniteChoice = findInfiniteChoices(spec);
+    this.#patterns = new PatternEncoder(modelValues, order, this.print);
+    // The characters occur in the spec as names or strings, or are derived from numbers.
+    const knownStrings = [...order, ...JSON.stringify(constants).split('"'), ...DIGITS];
+    this.#possibleCharacters = order.includes("SubSeq") ? null : new Set(knownStrings);
+  }
+
+  readonly print = (value: TlaValue): string => valueText(value, LOGGED_VALUES);
+
+  readonly pattern = (value: TlaValue): string => this.#patterns.ofValue(value);
+
+  /**
+   * Encodes a value for Conf_Matches and Conf_Values, as an empty tuple if it is not logged. If the pattern does
+   * not contain a complete value, the set of its interpretations follows.
+   */
+  argument(logged: ItfValue | undefined): string {
+    const { decode, isRepresentable, ofLogged, ofValue } = this.#patterns;
+    if (logged === undefined) return "<<>>";
+    if (!isCompleteValue(logged)) return tuple([ofLogged(logged)]);
+    const value = decode(logged);
+    const pattern = ofValue(value);
+    if (containsValue(pattern)) return tuple([pattern]);
+    const elements = interpretationsOf(value);
+    return tuple([
+      pattern,
+      tlaSet(isRepresentable({ kind: "set", elements }) ? elements.map(this.print) : []),
+    ]);
+  }
+
+  /** Returns the pattern for a variable, and whether the value in that pattern may be assigned before the action. */
+  variable(name: string, logged: LoggedValue): { readonly pattern: string; readonly isAssignable: boolean } {
+    const { decode, ofLogged, ofValue } = this.#patterns;
+    if (!isCompleteValue(logged)) return { pattern: ofLogged(logged), isAssignable: false };
+    const value = decode(logged);
+    const pattern = ofValue(value);
+    const isAssignable =
+      containsValue(pattern) &&
+      (this.hasInfiniteChoice(name) || !hasStringAmbiguity(value, this.#possibleCharacters));
+    return { pattern, isAssignable };
+  }
+}
 
 const DIGITS = Array.from({ length: 10 }, (_, digit) => String(digit));
 

@@ -20,8 +20,8 @@ import {
   valueChanges,
   type ChangeContext,
   type ValueChange,
+  argumentLocation,
 } from "./valueChanges.ts";
-import { argumentLocation } from "../module/analysis/typeClashes.ts";
 import { canonicalText, isObject } from "../../../traces/format/jsonValue.ts";
 import { isItfValue } from "../../../traces/format/validateLine.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actionContext.ts";

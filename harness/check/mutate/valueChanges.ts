@@ -1,6 +1,5 @@
 import { isBigInt, isList, isSet, isTuple, canonicalText } from "../../../traces/format/jsonValue.ts";
 import { formatLoggedValue } from "../../spec/valueDisplay.ts";
-import { argumentLocation } from "../module/analysis/typeClashes.ts";
 import {
   type ItfRecord,
   type ItfValue,
@@ -239,3 +238,6 @@ export const formatShortValue = (value: ItfValue): string => {
         : formatLoggedValue(value, new Set());
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 };
+
+/** Returns the path pattern of an argument. */
+export const argumentLocation = (action: string, parameter: string): string => `${action}(${parameter})`;

@@ -6,7 +6,6 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
-import { ALWAYS_TYPE_SAFE, NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
 import { parseStep } from "./stepLabels.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
 import { toRunEvents } from "./runEvents.ts";
@@ -49,7 +48,6 @@ export const withVocabularyOf = <Session extends EvaluatorSession & Pick<TraceSe
   session: Session,
 ): Session & TraceSession => ({
   ...session,
-  clashes: NEVER_TYPE_SAFE,
   vocabulary: completeVocabulary(segments, spec, session.vocabulary),
 });
 
@@ -95,11 +93,7 @@ const requestMatches = async (
       `${events} ${input} ${request.position} ${MAX_STATES}`,
     );
   });
-  if (!answer.ok) return answer;
-  // The error may come from comparing values of different types.
-  if (answer.value.failure !== null && session.clashes !== ALWAYS_TYPE_SAFE)
-    return requestMatches(request, spec, { ...session, clashes: ALWAYS_TYPE_SAFE });
-  return { ok: true, value: readMatches(answer.value, spec) };
+  return answer.ok ? { ok: true, value: readMatches(answer.value, spec) } : answer;
 };
 
 const readMatches = (

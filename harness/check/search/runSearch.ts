@@ -5,7 +5,6 @@ import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { SearchReport } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
-import type { TypeClashes } from "../module/analysis/typeClashes.ts";
 import { toRunEvents } from "./runEvents.ts";
 import { serializeSearchInput } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
@@ -31,7 +30,6 @@ export interface SearchOptions extends Pick<TraceSession, "isLong"> {
 }
 
 export interface SearchSession extends TraceSession, SearchOptions {
-  readonly clashes: TypeClashes;
   /** If set, there is one request for each segment. */
   readonly anomalies?: readonly AnomalyRequest[];
 }

@@ -56,7 +56,6 @@ export const searchBatch = async (
     const stop = limitOutput ? limitReason(limitOutput, elapsed, session) : stopReason(search.stop);
     const isLimit = isStalled || stop.cause === "timeout" || stop.cause === "memory";
     const limitIndex = limitOutput?.run ?? (isLimit ? progress?.run : undefined);
-    const failedResults: SegmentResult[] = [];
     for (const [index, searchedRun] of search.runs.entries()) {
       const output = outputs[index];
       if (index === limitIndex && isBatch) deferred.push(searchedRun.segment);
@@ -68,7 +67,6 @@ export const searchBatch = async (
           searchedRun,
           spec,
         );
-        if (result.evaluationError !== undefined) failedResults.push(result);
         const isStopped = output === undefined || output === limitOutput;
         results.set(
           searchedRun.segment,
@@ -76,8 +74,6 @@ export const searchBatch = async (
         );
       }
     }
-    if (learnTypeClashes(failedResults, results, session))
-      for (const { input } of failedResults) results.delete(input);
     if (isStalled && !isBatch) currentSession = forLongSearch(currentSession, elapsed);
     pending = pending.filter((segment) => !results.has(segment) && !deferred.includes(segment));
   }
@@ -97,25 +93,6 @@ const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession
   isLong: true,
   timeoutSeconds: session.timeoutSeconds && Math.max(1, session.timeoutSeconds - elapsedMs / 1000),
 });
-
-/**
- * Updates the suspect types after evaluation errors, which may stem from comparing values of different types.
- * Returns whether more values now use type-safe comparisons.
- */
-const learnTypeClashes = (
-  failedResults: readonly SegmentResult[],
-  results: ReadonlyMap<Segment, SegmentResult>,
-  { clashes }: SearchSession,
-): boolean => {
-  if (failedResults.length === 0) return false;
-  const matched = new Map([...results.values()].map((result) => [result.trace, Math.max(0, result.matched)]));
-  return clashes.learn(
-    failedResults.flatMap(
-      ({ trace, evaluationError }) => trace.events[(evaluationError?.event ?? 0) - 1]?.event ?? [],
-    ),
-    matched,
-  );
-};
 
 interface StopReason {
   readonly cause: InconclusiveCause;

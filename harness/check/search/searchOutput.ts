@@ -127,8 +127,6 @@ interface SearchFailure extends EvaluationFailure {
   /** The event that could not be evaluated. Absent if the error occurred in the initial states. */
   readonly event?: number;
   readonly step?: number;
-  /** Whether everything before the failing step could be evaluated. */
-  readonly isOnly?: boolean;
 }
 
 export interface SearchedRun {
@@ -299,21 +297,17 @@ const withWitness = (
 };
 
 const withFailure = (result: SegmentResult, failure: SearchFailure, spec: LoadedSpec): SegmentResult => {
-  const { input, order, matched, frontier } = result;
   const evaluationError = readEvaluationFailure(failure, spec);
   if (failure.event === undefined)
-    return { ...result, cause: "evaluation", reason: initialStatesFailure(evaluationError, input, spec) };
-  const position = order.findIndex(({ index }) => index === failure.event);
+    return {
+      ...result,
+      cause: "evaluation",
+      reason: initialStatesFailure(evaluationError, result.input, spec),
+    };
+  const position = result.order.findIndex(({ index }) => index === failure.event);
   const event = (groupSteps(result.trace.events)[position]?.offset ?? 0) + (failure.step ?? 0) + 1;
-  // If the rest of the search was complete, analyzing this one step can still decide the trace.
-  const isDecidable =
-    input.order === undefined &&
-    failure.isOnly === true &&
-    event === matched + 1 &&
-    frontier?.count === frontier?.states.length;
   return {
     ...result,
-    outcome: isDecidable ? "evaluationFailed" : "unknown",
     cause: "evaluation",
     reason: formatEvaluationError(evaluationError),
     evaluationError: { ...evaluationError, event },

@@ -28,10 +28,9 @@ export interface SegmentResult {
    * - `accepted`: it found a witness.
    * - `rejected`: it completed without a witness, possibly within a bound on silent steps (see
    *   `hitSilentBound`).
-   * - `evaluationFailed`: like `rejected`, except that TLC could not evaluate the next step.
    * - `unknown`: see `cause`.
    */
-  readonly outcome: "accepted" | "rejected" | "evaluationFailed" | "unknown";
+  readonly outcome: "accepted" | "rejected" | "unknown";
   /** Whether the default bound on silent steps hid any states from the search. */
   readonly hitSilentBound: boolean;
   /** With `everyOrder`, whether the next step is disabled in some state that this interleaving leads to. */

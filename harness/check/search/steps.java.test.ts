@@ -5,7 +5,6 @@ import { expect, test } from "vitest";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { bool, int, canonicalText } from "../../spec/value.ts";
 import { createTestSession, loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
-import { NEVER_TYPE_SAFE } from "../module/analysis/typeClashes.ts";
 import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
 import type { TraceSession } from "./traceEvaluator.ts";
 
@@ -25,11 +24,7 @@ const withGate = (use: (ask: Ask, directory: string) => Promise<void>) =>
   withTempDir(async (directory) => {
     const spec = await loadFixtureSpec("Gate", directory);
     const { toolchain: cached, ...session } = createTestSession(path.join(directory, "run"));
-    const uncached = {
-      ...session,
-      toolchain: { ...cached, outputCache: undefined },
-      clashes: NEVER_TYPE_SAFE,
-    };
+    const uncached = { ...session, toolchain: { ...cached, outputCache: undefined } };
     await withEvaluatorPool(uncached, (pooled) =>
       use(
         (queries, overrides, limit = 50) =>

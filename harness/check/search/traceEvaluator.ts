@@ -1,19 +1,16 @@
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import { encodeList, LOGGED_VALUES } from "../../evaluator/values.ts";
+import { encodeList } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { tupleText } from "../../spec/moduleText.ts";
 import type { Segment } from "../input/composition.ts";
-import type { ComparisonPolicy } from "../module/analysis/typeClashes.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
-import { valueTables } from "../module/stepModule.ts";
 import { buildTables, type BatchTables } from "../module/tables.ts";
 import { completeVocabulary, type Vocabulary } from "../module/vocabulary.ts";
 import { relevantSilentSteps } from "./relevantSilentSteps.ts";
 import { createTraceModule } from "./traceModule.ts";
 
 export interface TraceSession extends EvaluatorSession {
-  readonly clashes: ComparisonPolicy;
   /** The vocabulary of earlier requests. With it, a request about fewer names can use the same loaded module. */
   readonly vocabulary?: Vocabulary | undefined;
   /** Whether the work is known to be long enough for the JVM's optimizing compiler to pay off. */
@@ -42,10 +39,9 @@ export const withTraceEvaluator = <Result>(
   use: (traceEvaluator: TraceEvaluator) => Promise<Result>,
 ): Promise<Result> => {
   const vocabulary = completeVocabulary(segments, spec, session.vocabulary);
-  const tables = buildTables(segments, spec, { names: LOGGED_VALUES, clashes: session.clashes, vocabulary });
+  const tables = buildTables(segments, spec, vocabulary);
   const plan = planSilentSteps(spec);
-  const values = new Map([...valueTables(tables)].map(([name, texts]) => [name, tupleText(texts)]));
-  values.set("Conf_First", tupleText(tables.initialValues));
+  const values = new Map([["Conf_First", tupleText(tables.initialValues)]]);
   if (plan !== undefined)
     values.set("Conf_Relevant", relevantSilentSteps(tables.representativeEvents, plan, spec));
   const events = [
@@ -54,6 +50,7 @@ export const withTraceEvaluator = <Result>(
     plan?.max ?? 0,
     plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
     encodeList([...values].map(([name, text]) => `${name} ${text}`)),
+    tables.events,
   ].join(" ");
   const module = createTraceModule(segments, spec, { vocabulary, tableNames: [...values.keys()] });
   return withEvaluator({ ...module, isLongRun: session.isLong }, spec, session, (evaluator) =>

@@ -11,7 +11,7 @@ import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { rewriteBinders } from "../module/binders.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
-import { eventTable, conjunctionLines, stepLines, type StepTexts } from "../module/stepModule.ts";
+import { conjunctionLines, stepLines, type StepTexts } from "../module/stepModule.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { obligationDefinitions } from "./obligationInput.ts";
 
@@ -43,7 +43,6 @@ export const createTraceModule = (
     constants: constantDefinitions(segments, spec, names),
     data: [
       ...tableNames.map((name) => `${name} == <<>>`),
-      eventTable(vocabulary),
       "Conf_IsLabelled == FALSE",
       "Conf_HasCoverage == FALSE",
     ],
@@ -55,7 +54,7 @@ export const createTraceModule = (
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
       ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, step)),
       ...listedStepLines(spec, vocabulary),
-      "Conf_IsArgument(Conf_v, Conf_e, Conf_i) == Conf_Matches(Conf_v, Conf_A[Conf_e[2]][Conf_i])",
+      "Conf_IsArgument(Conf_v, Conf_e, Conf_i) == Conf_Matches(Conf_v, Conf_e[2][Conf_i])",
       ...obligationDefinitions(spec),
     ],
     properties: checkedProperties(spec),

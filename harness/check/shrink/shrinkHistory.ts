@@ -5,7 +5,6 @@ import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../input/composition.ts";
 import { findRuns, readRuns } from "../input/mergedRuns.ts";
 import { mapValues } from "../input/values/mapValues.ts";
-import { createTypeClashes } from "../module/analysis/typeClashes.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 
@@ -45,7 +44,7 @@ export const shrinkHistory = async (
   spec: LoadedSpec,
   options: ShrinkSession,
 ): Promise<Trace | null> => {
-  const session = { ...options, coverage: undefined, clashes: createTypeClashes(spec.modelValues) };
+  const session = { ...options, coverage: undefined };
   const mapped = mapValues(history, spec);
   if (!mapped.ok) return null;
   const segment = expandTrace(mapped.value.trace, spec.declarations);

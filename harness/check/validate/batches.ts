@@ -15,7 +15,6 @@ import type { TraceSource } from "../input/traceSource.ts";
 import { toLoggedOutcome, withTypeHint } from "../result/mappedOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTraceAccumulator, type TraceOutcome, type TraceAccumulator } from "../result/traceOutcome.ts";
-import { createTypeClashes } from "../module/analysis/typeClashes.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
 
 /** A stream of traces to validate, with their total size. */
@@ -207,19 +206,14 @@ const searchAndExplain = async (
 ): Promise<BatchResult> => {
   const session = {
     ...options,
-    clashes: createTypeClashes(spec.modelValues),
     vocabulary: completeVocabulary(segments, spec, options.vocabulary),
     wantsWitness: onWitness !== undefined,
   };
   const searchResult = await searchAndConfirm(segments, spec, session);
   const { results } = searchResult;
   for (const result of results) if (result.outcome === "accepted") onAccepted?.(result);
-  // If the spec itself cannot be evaluated at that point, an explanation would fail too.
   const unmatched = results.filter(
-    ({ outcome, evaluationError, unmet }) =>
-      session.reasons !== "conforms" &&
-      unmet === undefined &&
-      (outcome === "rejected" || (outcome === "evaluationFailed" && evaluationError?.at === undefined)),
+    ({ outcome, unmet }) => session.reasons !== "conforms" && unmet === undefined && outcome === "rejected",
   );
   // Explaining takes about as long as the search, so report the verdict first.
   if (session.counter !== undefined && (session.reasons ?? "all") === "all")

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.TupleValue;
-import tlc2.value.impl.Value;
 
 /** The events and settings of a request about traces. `search` decides its runs, and sends a result for each. */
 final class Batch {
@@ -34,8 +33,7 @@ final class Batch {
   int firstPassBudget;
   /** The number of steps before a mismatch at which its explanation starts. */
   int lookBack;
-  /** The distinct events, as values of the generated module. */
-  final Value[] kinds;
+  final EventTable events;
   int monitors;
   final List<Obligation> obligations = new ArrayList<>();
   /** The reductions that have pruned anything in the current run. */
@@ -77,7 +75,7 @@ final class Batch {
     maxRelevantSilent = in.number();
     for (int count = in.number(); count > 0; count--) model.spec.define(in.word(), in.value());
     model.spec.define("Conf_HasCoverage", BoolValue.ValFalse);
-    kinds = ((TupleValue) model.spec.value("Conf_E", null, null, null).toTuple()).elems;
+    events = new EventTable(model.spec, in);
   }
 
   /** Determines whether the step for an event computes its arguments, which costs time and may fail. */

@@ -148,7 +148,7 @@ final class Corrections {
     Request.checkCancelled();
     if (recorded == STATE)
       return unedited.evaluate(node, new Event(0, 0, new int[] {kind}, new int[] {stepFlags}, null, 0, null, -1), 0);
-    String action = ((TupleValue) batch.kinds[kind]).elems[0].toString();
+    String action = ((TupleValue) batch.events.kinds[kind]).elems[0].toString();
     if (largeActions.contains(action)) return List.of();
     Successors next = unedited.evaluator.step(node.state, Evaluator.TAKE_LABELLED, kind);
     if (next.isTruncated) largeActions.add(action);

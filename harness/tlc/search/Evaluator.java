@@ -77,8 +77,6 @@ final class Evaluator extends Choices.Policy {
     /** If either of these is set, states may be missing. Only an observer truncates a result. */
     Failure failure;
     boolean isTruncated;
-    /** Whether the evaluation made an open choice. */
-    boolean hasChoice;
     /** The size of the largest set whose order was open. */
     int largestOrder;
 
@@ -167,7 +165,7 @@ final class Evaluator extends Choices.Policy {
   /** Returns the successors of a state under an event. `kind` is the index of the event among the distinct events. */
   Successors step(State from, int action, int kind) {
     long key = ((long) from.id << 32) | ((long) kind << 2) | action;
-    return evaluate(action, from, action == SILENT ? null : batch.kinds[kind], key);
+    return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], key);
   }
 
   /** Returns the silent steps that may be relevant to the given kinds of events. */
@@ -214,7 +212,6 @@ final class Evaluator extends Choices.Policy {
   /** A state remembers the choices that led to it, unless every combination leads to it. */
   private Successors merge(List<Successors> results, List<Choice> combinations) {
     Successors merged = new Successors();
-    merged.hasChoice = true;
     if (results.size() > MOST_COMBINATIONS) {
       merged.failure = Failure.of(Choices.tooMany());
       return merged;
@@ -258,8 +255,7 @@ final class Evaluator extends Choices.Policy {
     }
     try {
       if (action == TAKE || action == TAKE_LABELLED) batch.setLabelled(action == TAKE_LABELLED);
-      List<SpecState> found = from == null ? spec.initialStates(given)
-          : spec.successors(ACTIONS[action], from.source, given, batch.coverage == null ? observer : batch.coverage);
+      List<SpecState> found = from == null ? spec.initialStates(given) : successors(action, from.source, given);
       result.isTruncated = from != null && observer != null && observer.isTruncated();
       if (action >= SILENT) result.labels = new ArrayList<>();
       if (batch.coverage != null && from != null) result.branches = new ArrayList<>();
@@ -274,6 +270,13 @@ final class Evaluator extends Choices.Policy {
       result.failure = failure;
     }
     return result;
+  }
+
+  private List<SpecState> successors(int action, SpecState from, Value given) {
+    Observer active = batch.coverage == null ? observer : batch.coverage;
+    boolean takesEvent = action == TAKE || action == TAKE_LABELLED || action == STUTTER;
+    return takesEvent ? batch.events.successors(ACTIONS[action], from, given, active)
+                      : spec.successors(ACTIONS[action], from, given, active);
   }
 
   /**

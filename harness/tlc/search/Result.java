@@ -40,7 +40,6 @@ final class Result {
     if (!isWitness && decisive.evaluator.mode == Choices.Mode.FIXED_ORDER) {
       Successors untried = new Successors();
       untried.failure = Failure.of(Choices.tooMany());
-      untried.hasChoice = true;
       decisive.failure = new Obstacle(decisive.best, null, untried);
       mismatch = null;
     }
@@ -319,8 +318,7 @@ final class Result {
     if (node != null) {
       if (failure.stateTexts().isEmpty()) found.put("values", List.of(node.state.values));
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
-      found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0, "isOnly",
-          search.firstFailure == node.depth() && !search.failure.successors.hasChoice));
+      found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0));
     }
     fields.put("failure", found);
   }

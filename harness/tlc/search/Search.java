@@ -151,9 +151,8 @@ final class Search {
   /** The properties that have ruled out any step, and the steps near the furthest cut that they have ruled out. */
   final Set<Integer> violated = new TreeSet<>();
   final List<Obstacle> violations = new ArrayList<>();
-  /** The furthest step that TLC could not evaluate, and the depth of the earliest one. */
+  /** The furthest step that TLC could not evaluate. */
   Obstacle failure;
-  int firstFailure = Integer.MAX_VALUE;
   /** The sets of silent actions that form a cycle, with the node at which each was first seen. */
   final Map<Set<Integer>, Node> cycles = new LinkedHashMap<>();
 
@@ -503,11 +502,8 @@ final class Search {
   private List<State> note(Node node, Event event, Successors successors) {
     int depth = node == null ? -1 : node.depth();
     batch.largestOrder = Math.max(batch.largestOrder, successors.largestOrder);
-    if (successors.failure != null) {
-      firstFailure = Math.min(firstFailure, event == null ? -1 : depth);
-      if (failure == null || failure.node == null || depth > failure.node.depth())
-        failure = new Obstacle(node, event, successors);
-    }
+    if (successors.failure != null && (failure == null || failure.node == null || depth > failure.node.depth()))
+      failure = new Obstacle(node, event, successors);
     if (successors.violated != null) {
       violated.addAll(successors.violated);
       if (event != null && node.cut == best.cut) violations.add(new Obstacle(node, event, successors));

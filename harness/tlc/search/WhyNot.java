@@ -46,7 +46,6 @@ final class WhyNot {
   private ValueTable table;
   private Value[] definitionCalls, predicateCalls;
   private int explainedSteps;
-  private boolean hasOpenChoice;
 
   private WhyNot(Batch batch, Input in) {
     this.batch = batch;
@@ -67,7 +66,6 @@ final class WhyNot {
   private Object answerQuery() {
     steps = new Steps(batch, Steps.readMode(in), limit, actionCount);
     table = ValueTable.limited();
-    hasOpenChoice = false;
     List<Step> starts = steps.readStates(in);
     Set<State> roots = new LinkedHashSet<>(Steps.statesOf(starts));
     Frontier frontier = new Frontier(steps, roots, SilentRules.read(in), in.number());
@@ -87,7 +85,7 @@ final class WhyNot {
     List<Object> successors = kind == NO_STEP ? List.of() : successors(states, kind);
     Map<String, Object> answer = object("roots", roots.size(), "states", written, "stateOmissions", frontier.omissions,
         "isBoundReached", frontier.isBoundReached, "invalidStates", invalid, "successors", successors,
-        "successorOmissions", steps.describeOmissions(), "hasOpenChoice", hasOpenChoice, "values", table.entries);
+        "successorOmissions", steps.describeOmissions(), "values", table.entries);
     if (wantsParts && successors.isEmpty() && kind >= 0) answer.put("disabled", explainDisabled(states, targets, kind));
     return answer;
   }
@@ -185,7 +183,7 @@ final class WhyNot {
       DisabledAction action;
       beginChoices(state.choices);
       try {
-        action = new DisabledAction(definitions, root, targets, batch.kinds[kind], state.source);
+        action = new DisabledAction(definitions, root, targets, batch.events.kinds[kind], state.source);
         if (!action.passesGuards) guards.add(action.guards(Math.max(3, Math.min(200, MAX_GUARDS / states.size()))));
       } finally {
         endChoices();
@@ -213,7 +211,7 @@ final class WhyNot {
   }
 
   private void endChoices() {
-    if (batch.mayChoose) hasOpenChoice |= batch.choices.end();
+    if (batch.mayChoose) batch.choices.end();
   }
 
   private Value apply(Value call, SpecState from, SpecState to) {

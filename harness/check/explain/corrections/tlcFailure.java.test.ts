@@ -12,7 +12,6 @@ import {
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import type { TraceOutcome, VerdictStore } from "../../result/traceOutcome.ts";
 import { explainTraces } from "../explain.ts";
-import { createTypeClashes } from "../../module/analysis/typeClashes.ts";
 import { findLikelyCauses } from "./corrections.ts";
 
 const push = { action: "Push" };
@@ -64,11 +63,11 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     }));
     const header = { format: "tla-trace", version: 1, spec: "Stumbles" };
     const result = { trace: { file: "t", header, events }, matched: 1 } as unknown as SegmentResult;
-    const clashes = createTypeClashes(spec.modelValues);
-    const { outcomes } = await findLikelyCauses([{ result, enumerationFailed: false }], brokenSpec, {
-      ...createTestSession(path.join(directory, "run")),
-      clashes,
-    });
+    const { outcomes } = await findLikelyCauses(
+      [{ result, enumerationFailed: false }],
+      brokenSpec,
+      createTestSession(path.join(directory, "run")),
+    );
     const [answer, ...others] = [...outcomes.values()];
     expect(others).toEqual([]);
     expect(answer?.likelyCauses).toBeUndefined();
@@ -84,7 +83,6 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     } as const;
     const session = {
       ...createTestSession(path.join(directory, "explain")),
-      clashes,
       includeLikelyCauses: false,
     };
     const { explained } = await explainTraces([rejected], brokenSpec, session);

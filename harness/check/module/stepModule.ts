@@ -1,21 +1,13 @@
-import { occurrencesOf, type ActionOccurrence, type ArgumentConstraints } from "../../spec/actionContext.ts";
+import { STUTTERING_MARK } from "../../evaluator/branches.ts";
+import { occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { anyStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
 import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
 import { MODE } from "./tables.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
 // Generates the TLA+ that determines whether a step of the spec matches an event Conf_e. tables.ts describes events.
-
-/** The TLA+ text of the spec's steps. */
-export interface StepTexts {
-  /** Returns the step for an occurrence of an action, under the given constraints. */
-  readonly forOccurrence: (occurrence: ActionOccurrence, constraints?: ArgumentConstraints) => string;
-  /** The step for an event that names no action. */
-  readonly anyStep: string;
-  /** The conjunct that is added to a stuttering step. */
-  readonly stutter: string;
-}
 
 /** Returns the TLA+ for a variable's entry in the event. */
 const entryText = (index: number): string => `Conf_e[${index + 3}]`;
@@ -25,12 +17,12 @@ const entryText = (index: number): string => `Conf_e[${index + 3}]`;
  * takes a step of the event's action, `Conf_Stutter` takes a stuttering step, and `Conf_Patterns` matches
  * the values that were not assigned.
  */
-export const stepLines = (spec: LoadedSpec, vocabulary: Vocabulary, steps: StepTexts): readonly string[] => [
-  ...stepDefinitions(spec, vocabulary, steps),
+export const stepLines = (spec: LoadedSpec, vocabulary: Vocabulary): readonly string[] => [
+  ...stepDefinitions(spec, vocabulary),
   ...(vocabulary.predicates.length === 0 ? [] : [satisfiesDefinition(vocabulary.predicates, spec)]),
   ...patternsDefinition(spec, vocabulary),
-  ...stutterLines(spec, vocabulary, steps.stutter),
-  ...stepCases(spec, vocabulary, steps.anyStep),
+  ...stutterLines(spec, vocabulary),
+  ...stepCases(spec, vocabulary),
   ...assignmentsDefinition(vocabulary),
 ];
 
@@ -51,13 +43,12 @@ export const conjunctionLines = (
 const stepDefinitions = (
   spec: LoadedSpec,
   { actions, parameters: parametersByAction, constants }: Vocabulary,
-  steps: StepTexts,
 ): readonly string[] =>
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
     const disjuncts = occurrencesOf(action, spec.shape).map(
       (occurrence) =>
-        `(${steps.forOccurrence(occurrence, argumentConstraints(occurrence, { parameters, constants }))})`,
+        `(${labelledStep(spec, occurrence, argumentConstraints(occurrence, { parameters, constants }))})`,
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
     return `${head} == ${disjuncts.join(" \\/ ") || "FALSE"}`;
@@ -85,16 +76,12 @@ const PREDICATES_HOLD = `(IF \\E Conf_ps \\in {${predicatesInVector("Conf_e[2]")
  * Defines `Conf_Stutter`, the stuttering step that `[][Next]_v` allows even if Next does not. It is used for
  * events that name no action or that log the initial state.
  */
-const stutterLines = (
-  { model, behaviour }: LoadedSpec,
-  vocabulary: Vocabulary,
-  stutter: string,
-): readonly string[] =>
+const stutterLines = ({ model, behaviour }: LoadedSpec, vocabulary: Vocabulary): readonly string[] =>
   conjunctionLines("Conf_Stutter(Conf_e)", [
     ...model.variables.map(({ name }) =>
       variableUnchanged(name, vocabulary, behaviour.unsubscripted.includes(name)),
     ),
-    stutter,
+    STUTTERING_MARK,
     "Conf_Patterns(Conf_e)",
   ]);
 
@@ -115,21 +102,17 @@ const variableUnchanged = (
 };
 
 /** Defines `Conf_Step`, which dispatches on the action's number so that no other action is evaluated. */
-const stepCases = (
-  { shape }: LoadedSpec,
-  { actions, parameters }: Vocabulary,
-  anyStep: string,
-): readonly string[] => {
+const stepCases = (spec: LoadedSpec, { actions, parameters }: Vocabulary): readonly string[] => {
   const cases = actions.map((action, index) => {
     const argumentList = parameters[index]?.length === 0 ? "" : "(Conf_e[2])";
     // An event whose action is not in the spec logs the initial state, or only checks the state.
     const step =
-      occurrencesOf(action, shape).length > 0
+      occurrencesOf(action, spec.shape).length > 0
         ? `Conf_Step${index + 1}${argumentList}`
         : "Conf_Stutter(Conf_e)";
     return `Conf_e[1] = ${index + 1} -> (${step})`;
   });
-  const unnamedStep = `(${anyStep} \\/ Conf_Stutter(Conf_e))`;
+  const unnamedStep = `(${anyStep(spec)} \\/ Conf_Stutter(Conf_e))`;
   return [
     "Conf_Step(Conf_e) ==",
     `  ${cases.length === 0 ? unnamedStep : `CASE ${[...cases, `OTHER -> ${unnamedStep}`].join("\n    [] ")}`}`,

@@ -1,19 +1,21 @@
-import { createActionMarker, STUTTERING_MARK } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { leafOccurrences, occurrenceText, type ActionOccurrence } from "../../spec/actionContext.ts";
+import { leafOccurrences, occurrenceText } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { createModelValueNames } from "../../spec/moduleText.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
 import { constantDefinitions, createRegisters } from "../../spec/writeModule.ts";
 import type { Segment } from "../input/composition.ts";
+import { labelledOccurrences, labelText, markedStep } from "../module/actionSteps.ts";
 import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
 import { rewriteBinders } from "../module/binders.ts";
 import { initialPredicateText } from "../module/initialValues.ts";
 import { planSilentSteps, type SilentPlan } from "../module/silentSteps.ts";
-import { conjunctionLines, stepLines, type StepTexts } from "../module/stepModule.ts";
+import { conjunctionLines, stepLines } from "../module/stepModule.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { obligationDefinitions } from "./obligationInput.ts";
+
+export { labelledOccurrences };
 
 interface TraceModuleOptions {
   readonly vocabulary: Vocabulary;
@@ -29,7 +31,6 @@ export const createTraceModule = (
   spec: LoadedSpec,
   { vocabulary, tableNames }: TraceModuleOptions,
 ): EvaluatorModule => {
-  const step = markedStep(spec);
   const plan = planSilentSteps(spec);
   const names = createModelValueNames();
   const registers = createRegisters();
@@ -49,10 +50,10 @@ export const createTraceModule = (
     // The label marks a logged start that is an initial state.
     init: initialPredicateText(spec, vocabulary, "Conf_label = 1"),
     lines: [
-      ...stepLines(spec, vocabulary, withLabels(step, spec)),
+      ...stepLines(spec, vocabulary),
       ...eventAction("Conf_Take", "Conf_Step(Conf_e) /\\ Conf_Patterns(Conf_e)"),
       ...eventAction("Conf_Stay", "Conf_Stutter(Conf_e)"),
-      ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, step)),
+      ...(plan === undefined ? ["Conf_AnySilent == FALSE"] : silentStepLines(plan, spec)),
       ...listedStepLines(spec, vocabulary),
       "Conf_IsArgument(Conf_v, Conf_e, Conf_i) == Conf_Matches(Conf_v, Conf_e[2][Conf_i])",
       ...obligationDefinitions(spec),
@@ -62,49 +63,6 @@ export const createTraceModule = (
     countsLevels: spec.warnings.some(({ code }) => code === "SPC022"),
     hasOpenChoices: isPure && mayExposeNameOrder(bodies, spec.model),
   };
-};
-
-/** The occurrences that the labels of steps refer to: first the silent actions, then all actions. */
-export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence[] => [
-  ...(planSilentSteps(spec)?.occurrences ?? []),
-  ...spec.shape.occurrences,
-];
-
-const labelText = ({ args }: ActionOccurrence, index: number): string =>
-  `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
-
-/**
- * Returns the step of an occurrence, in which the action is marked for coverage. An operator without parameters that
- * only combines actions is preceded by these actions, so that its steps count for them.
- */
-const markedStep = (spec: LoadedSpec): StepTexts["forOccurrence"] => {
-  const mark = createActionMarker(spec);
-  return (occurrence, constraints) => {
-    const step = occurrenceText(mark(occurrence), constraints);
-    const parts = leafOccurrences(spec).filter(({ path }) => path.includes(occurrence.name));
-    if (occurrence.leaf || occurrence.definition.parameters.length > 0 || parts.length === 0) return step;
-    return `((Conf_HasCoverage /\\ ${anyOf(parts.map((part) => occurrenceText(mark(part))))}) \\/ (${step}))`;
-  };
-};
-
-const anyOf = (steps: readonly string[]): string =>
-  `(${steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE"})`;
-
-/** Makes every step report its action and arguments on request, because an event may leave them open. */
-const withLabels = (step: StepTexts["forOccurrence"], spec: LoadedSpec): StepTexts => {
-  const forOccurrence: StepTexts["forOccurrence"] = (
-    occurrence,
-    constraints = { beforeAction: [], afterAction: [] },
-  ) => {
-    const label = `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
-    return occurrence.args.length === 0
-      ? `(${step(occurrence, constraints)}) /\\ ${label}`
-      : step(occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
-  };
-  // Next itself follows the labelled actions, because some of its steps may belong to no named action.
-  const leaves = anyOf(leafOccurrences(spec).map((occurrence) => forOccurrence(occurrence)));
-  const anyStep = `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${leaves}) \\/ (${spec.behaviour.nextText}))`;
-  return { forOccurrence, anyStep, stutter: STUTTERING_MARK };
 };
 
 /**
@@ -135,10 +93,7 @@ const eventAction = (name: string, step: string): readonly string[] =>
  * Defines the silent steps. `Conf_RelevantSilent` allows only those that are relevant to the events whose
  * numbers are in `Conf_given`.
  */
-const silentStepLines = (
-  { occurrences }: SilentPlan,
-  step: StepTexts["forOccurrence"],
-): readonly string[] => {
+const silentStepLines = ({ occurrences }: SilentPlan, spec: LoadedSpec): readonly string[] => {
   const steps = (isFiltered: boolean): string =>
     occurrences
       .map((occurrence, index) => {
@@ -148,7 +103,7 @@ const silentStepLines = (
         const relevanceCheck = isFiltered
           ? [`Conf_IsRelevant(${index + 1}, <<${constantArgs}>>) = TRUE`]
           : [];
-        return `(${step(occurrence, { beforeAction: relevanceCheck, afterAction: [label] })})`;
+        return `(${markedStep(spec, occurrence, { beforeAction: relevanceCheck, afterAction: [label] })})`;
       })
       .join(" \\/ ") || "FALSE";
   return [

@@ -1,0 +1,57 @@
+import { createActionMarker } from "../../evaluator/branches.ts";
+import {
+  leafOccurrences,
+  occurrenceText,
+  type ActionOccurrence,
+  type ArgumentConstraints,
+} from "../../spec/actionContext.ts";
+import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { planSilentSteps } from "./silentSteps.ts";
+
+// The TLA+ text of the spec's steps in the trace module.
+
+/** The occurrences that the labels of steps refer to: first the silent actions, then all actions. */
+export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence[] => [
+  ...(planSilentSteps(spec)?.occurrences ?? []),
+  ...spec.shape.occurrences,
+];
+
+export const labelText = ({ args }: ActionOccurrence, index: number): string =>
+  `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
+
+/**
+ * Returns the step of an occurrence, in which the action is marked for coverage. An operator without parameters that
+ * only combines actions is preceded by these actions, so that its steps count for them.
+ */
+export const markedStep = (
+  spec: LoadedSpec,
+  occurrence: ActionOccurrence,
+  constraints: ArgumentConstraints,
+): string => {
+  const mark = createActionMarker(spec);
+  const step = occurrenceText(mark(occurrence), constraints);
+  const parts = leafOccurrences(spec).filter(({ path }) => path.includes(occurrence.name));
+  if (occurrence.leaf || occurrence.definition.parameters.length > 0 || parts.length === 0) return step;
+  return `((Conf_HasCoverage /\\ ${anyOf(parts.map((part) => occurrenceText(mark(part))))}) \\/ (${step}))`;
+};
+
+/** Returns a step that reports its action and arguments on request, because an event may leave them open. */
+export const labelledStep = (
+  spec: LoadedSpec,
+  occurrence: ActionOccurrence,
+  constraints: ArgumentConstraints = { beforeAction: [], afterAction: [] },
+): string => {
+  const label = `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
+  return occurrence.args.length === 0
+    ? `(${markedStep(spec, occurrence, constraints)}) /\\ ${label}`
+    : markedStep(spec, occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
+};
+
+/** Returns a step of any action. Next itself follows the actions, because some of its steps may belong to none. */
+export const anyStep = (spec: LoadedSpec): string => {
+  const actions = anyOf(leafOccurrences(spec).map((occurrence) => labelledStep(spec, occurrence)));
+  return `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${actions}) \\/ (${spec.behaviour.nextText}))`;
+};
+
+const anyOf = (steps: readonly string[]): string =>
+  `(${steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE"})`;

@@ -24,6 +24,7 @@ import { sha256 } from "../../../tlc/cache/store.ts";
 import { commandLine, pluralize } from "../../../text.ts";
 import { exitCode, strictVerdicts } from "../../../verdict.ts";
 import { defineCommand, failOn, usageError, orFail } from "../../session/command.ts";
+import { findUnreadFiles, groupIntoRuns, mayHaveLogs, mergesLogs } from "../../session/groupRuns.ts";
 import type { Project } from "../../config/project.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import type { CoverageOptions } from "../coverage.ts";
@@ -271,9 +272,6 @@ interface CheckInput {
 /** Imports the log handling lazily, because traces with cached verdicts do not need it. */
 const importLogFiles = () => import("../../../check/input/logFiles.ts");
 
-const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: Project["declarations"]): boolean =>
-  fromLog !== undefined || (findFromLog !== undefined && files.some((file) => !file.endsWith(".ndjson")));
-
 /** Resolves paths to the runs to validate. The traces in `previouslyFailed` are ordered first. */
 const findInput = async (
   explicitPaths: readonly string[],
@@ -290,8 +288,8 @@ const findInput = async (
     explicitPaths.length > 0 ? await expandGlobs(explicitPaths) : await findConfiguredTraces(project);
   // `fromRun` needs all logs of a run together to derive its events.
   const needsWholeRun = declarations.fromRun !== undefined;
-  const isMergeExplicit = merge !== undefined || declarations.merge !== undefined;
-  if (needsWholeRun || (merge ?? (declarations.merge === true || everyOrder))) {
+  const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
+  if (mergesLogs(grouping)) {
     const { findRuns, findRunsForFromRun, runName, groupByDirectory } =
       await import("../../../check/input/mergedRuns.ts");
     const discoverRuns = needsWholeRun ? findRunsForFromRun : findRuns;
@@ -299,7 +297,7 @@ const findInput = async (
       explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : await groupByDirectory(paths);
     const files = allRuns.flatMap((run) => run.files);
     const hasLogs = mayHaveLogs(files, declarations);
-    const rotationWarnings = await (await importLogFiles()).unreadRotationWarnings(files, true);
+    const rotationWarnings = await findUnreadFiles(files, true);
     return {
       ...withRunPrefetcher(
         selectShardRuns(allRuns, (run) => run.files, shard),
@@ -314,16 +312,15 @@ const findInput = async (
     (left, right) => Number(previouslyFailed.has(right)) - Number(previouslyFailed.has(left)),
   );
   const hasLogs = mayHaveLogs(files, declarations);
-  const logFilesModule = hasLogs && !isMergeExplicit ? await importLogFiles() : undefined;
-  const grouping = (await logFilesModule?.groupRotatedLogs(files)) ?? { runs: files, warnings: [] };
+  const { runs: allRuns, warnings } = await groupIntoRuns(files, grouping);
   const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
-  const runs = selectShardRuns(grouping.runs, filesOf, shard);
+  const runs = selectShardRuns(allRuns, filesOf, shard);
   return {
     ...{ runs, files, hasLogs },
     // Composed events cannot be scanned ahead, because their meaning depends on the spec.
     prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
-    traces: grouping.runs.flatMap((run) => filesOf(run).slice(-1)),
-    warnings: [...grouping.warnings, ...((await logFilesModule?.unreadRotationWarnings(files)) ?? [])],
+    traces: allRuns.flatMap((run) => filesOf(run).slice(-1)),
+    warnings,
   };
 };
 

@@ -1,41 +1,15 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../../../traces/format/encode.ts";
-import { failure, partitionResults, success, type Problem, type Result } from "../../../../traces/problem.ts";
-import { groupRotatedLogs, unreadRotationWarnings } from "../../../check/input/logFiles.ts";
-import {
-  findEarlierIncarnations,
-  groupByDirectory,
-  readRuns,
-  type MergedRun,
-} from "../../../check/input/mergedRuns.ts";
+import { failure, partitionResults, success, type Result } from "../../../../traces/problem.ts";
+import { findEarlierIncarnations, readRuns } from "../../../check/input/mergedRuns.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import type { RecordRequest } from "../../config/defineConfig.ts";
 import type { Project } from "../../config/project.ts";
+import { mergesLogs } from "../../session/groupRuns.ts";
 import { recordTraces } from "../record.ts";
 import { runExclusively } from "./projectSession.ts";
-
-/** Runs to validate. Each is the path of one file, or several logs to merge. */
-export type Runs = readonly (string | MergedRun)[];
-
-/** Returns whether the files in each directory form one run. `fromRun` always needs them together. */
-export const mergesLogs = ({ declarations }: LoadedSpec): boolean =>
-  declarations?.merge === true || declarations?.fromRun !== undefined;
-
-/** Groups files into runs: one per log, or one per directory if the system merges its logs. */
-export const groupIntoRuns = async (
-  files: readonly string[],
-  spec: LoadedSpec,
-): Promise<{ runs: Runs; warnings: readonly Problem[] }> => {
-  const { fromLog } = spec.declarations ?? {};
-  const merge = mergesLogs(spec) || spec.declarations?.merge;
-  if (merge === false || (merge === undefined && fromLog === undefined)) return { runs: files, warnings: [] };
-  const { runs, warnings } =
-    merge === true ? { runs: await groupByDirectory(files), warnings: [] } : await groupRotatedLogs(files);
-  const groupedFiles = runs.flatMap((run) => (typeof run === "string" ? run : run.files));
-  return { runs, warnings: [...warnings, ...(await unreadRotationWarnings(groupedFiles, merge))] };
-};
 
 /** Returns the defaults for a request to the system's recorder. */
 export const defaultRecordRequest = ({ progress, signal = new AbortController().signal }: TlcSession) => ({
@@ -53,7 +27,7 @@ export const recordRuns = async (project: Project, request: RecordRequest, spec:
   const recording = await runExclusively(() => recordTraces(project, request));
   if (!recording.ok) return { files: [], failures: [], problems: recording.problems };
   const { files, failures } = recording.value;
-  if (mergesLogs(spec)) return { files, failures, problems: [] };
+  if (mergesLogs(spec.declarations)) return { files, failures, problems: [] };
   const { values, problems } = partitionResults(
     await Promise.all(files.map((file) => joinIncarnations(file, request.folder, spec))),
   );

@@ -16,7 +16,8 @@ import { isInterrupted } from "../../session/command.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
-import { defaultRecordRequest, groupIntoRuns, mergesLogs, recordRuns } from "./recordRuns.ts";
+import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
+import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
 import type { ModelGraph } from "./replayModels.ts";
 import { VERDICTS_ONLY } from "./validateProject.ts";
 
@@ -174,13 +175,14 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
       else startupErrors.set(mutant, [crash]);
       continue;
     }
-    for (const file of recording.files) mutantByRun.set(mergesLogs(spec) ? path.dirname(file) : file, mutant);
+    for (const file of recording.files)
+      mutantByRun.set(mergesLogs(spec.declarations) ? path.dirname(file) : file, mutant);
     files.push(...recording.files);
     // A mutant may prevent the implementation from writing any trace. That is neither an error nor a kill.
     problems.push(...recording.problems.filter(({ code }) => code !== "CFG071"));
   }
   if (mutantByRun.size === 0) return;
-  const { runs } = await groupIntoRuns(files, spec);
+  const { runs } = await groupIntoRuns(files, spec.declarations);
   const { traces } = await validateTraces(runs, spec, { ...session, ...VERDICTS_ONLY });
   for (const { file, outcome } of traces) {
     const { verdict, divergence } = outcome.report;

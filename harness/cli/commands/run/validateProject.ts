@@ -29,7 +29,8 @@ import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
-import { defaultRecordRequest, groupIntoRuns, mergesLogs, recordRuns, type Runs } from "./recordRuns.ts";
+import { groupIntoRuns, mergesLogs, type Runs } from "../../session/groupRuns.ts";
+import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 
 export interface ProjectValidation
@@ -71,7 +72,7 @@ export const validateProject = async (
   const spec = loaded.value;
   const { files, failures, problems } = await collectTraceFiles(project, spec, settings, session);
   if (files.length === 0) return { ...NOT_VALIDATED, spec, problems, failures };
-  const { runs, warnings: groupingWarnings } = await groupIntoRuns(files, spec);
+  const { runs, warnings: groupingWarnings } = await groupIntoRuns(files, spec.declarations);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
   const quickResult = await validateTraces(runs, spec, {
     ...session,
@@ -169,7 +170,7 @@ const findNegativeLogs = async (
   for (const { file } of mustReject.filter(
     (entry) => existsSync(entry.file) && !stored.includes(entry.file),
   )) {
-    const others = mergesLogs(spec)
+    const others = mergesLogs(spec.declarations)
       ? await findTraces([path.dirname(file)])
       : success(
           spec.declarations?.merge === false ? [] : (await listRotatedFiles(file)).map((part) => part.file),

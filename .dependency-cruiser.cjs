@@ -75,6 +75,13 @@ module.exports = {
       from: { pathNot: "\\.test\\.ts$|^scripts/" },
       to: { path: "/(trace|config)Definition\\.ts$" },
     },
+    {
+      name: "ask-the-evaluator",
+      comment: "Model-based testing and the debugger ask the evaluator, and do not generate TLA+ for traces.",
+      severity: "error",
+      from: { path: "^harness/(replay|debug)/", pathNot: "\\.test\\.ts$" },
+      to: { path: "^harness/check/module/" },
+    },
     ...layerRules,
     ...stageRules,
     {

@@ -77,7 +77,7 @@ const compareWithGraph = async (name: string) => {
     ),
   );
   await use(async (generator) => {
-    const behaviours = await walks(600, 16)(generator);
+    const behaviours = await walks(1000, 16)(generator);
     const taken = new Set(behaviours.flatMap(edgesOf));
     expect([...taken].filter((edge) => !edges.has(edge))).toEqual([]);
     expect(taken.size).toBeGreaterThan(0.9 * Math.min(edges.size, 1000));

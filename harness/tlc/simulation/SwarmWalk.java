@@ -1,10 +1,10 @@
 package conformance;
 
-import static conformance.StateSpace.fraction;
 import static conformance.StateSpace.mix;
 
 import conformance.StateSpace.State;
 import conformance.StateSpace.Transition;
+import conformance.Strategy.Preferences;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,58 +17,43 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.ToDoubleFunction;
 
-/**
- * Generates one random behaviour within the constraints. With uniform choices, all walks look alike, and faults undo
- * any progress before it matters. Each walk therefore has its own weights (swarm testing), so that some hardly ever
- * time out, and others hold back a message for a long time.
- */
+/** Generates one random behaviour within the constraints, with the preferences of its `Strategy`. */
 final class SwarmWalk {
-  /** Weights range from 1 to e raised to these powers. */
-  private static final double DISJUNCT_SPREAD = 4.5, STEP_SPREAD = 5;
-  /**
-   * The disjuncts that are enabled from the start tend to be timeouts and faults, and the others tend to be reactions.
-   * A walk favours the others by up to this much, or it would use up the model's bounds before anything has happened.
-   */
-  private static final double REACTION_SPREAD = 6;
   /** The number of steps that a walk may undo without getting longer. */
   private static final int MAX_UNDONE = 30;
-  /** These walks neither backtrack nor avoid repetition, so that every behaviour remains possible. */
-  private static final double PLAIN_FRACTION = 0.1;
 
   private final StateSpace space;
-  private final long weightSeed;
+  private final Strategy strategy;
   private final SplittableRandom random;
+  /** The number of steps in the earlier parts of the behaviour. */
+  private final int offset;
   private final int length;
-  private final boolean isPlain;
-  private final boolean[] isEnabledInitially;
   private final Behaviour behaviour;
-  private final Set<Long> takenTransitions = new HashSet<>();
   private final Set<Long> deadEnds = new HashSet<>();
 
   SwarmWalk(StateSpace space, Input in) {
     this.space = space;
     int seed = in.number();
     int number = in.number();
-    weightSeed = mix(seed, number);
-    isPlain = fraction(mix(weightSeed, -2)) < PLAIN_FRACTION;
-    // The parts of one behaviour have the same weights, but different choices.
-    random = new SplittableRandom(mix(weightSeed, in.number()));
+    offset = in.number();
     length = in.number();
+    // The parts of one behaviour have the same strategy, but different choices.
+    strategy = new Strategy(space, seed, number, length);
+    random = new SplittableRandom(mix(strategy.seed, offset));
     State start = space.readState(in);
     List<State> initial = space.initialStates();
-    isEnabledInitially = space.enabledInitially();
     behaviour = new Behaviour(start != null ? start : initial.get(random.nextInt(initial.size())).copy());
   }
 
   /** If every step from a state violates the constraints, the walk backtracks. Its longest attempt counts. */
   Behaviour run() {
     List<Transition> path = new ArrayList<>();
-    Deque<Choices> stack = new ArrayDeque<>(List.of(new Choices(behaviour.start)));
+    Deque<Choices> stack = new ArrayDeque<>(List.of(new Choices(strategy.new Preferences(behaviour.start, offset))));
     for (int undone = 0; path.size() < length;) {
       Transition next = stack.peek().next();
       if (next != null) {
         path.add(next);
-        stack.push(new Choices(next.target()));
+        stack.push(new Choices(stack.peek().preferences.after(next)));
         continue;
       }
       State state = stack.pop().state;
@@ -78,7 +63,8 @@ final class SwarmWalk {
         behaviour.transitions = new ArrayList<>(path);
         undone = 0;
       }
-      if (isPlain || path.isEmpty() || ++undone > MAX_UNDONE) return finish(behaviour.transitions, "constraint");
+      if (strategy.isPlain || path.isEmpty() || ++undone > MAX_UNDONE)
+        return finish(behaviour.transitions, "constraint");
       deadEnds.add(state.fingerprint);
       path.remove(path.size() - 1);
     }
@@ -89,11 +75,6 @@ final class SwarmWalk {
     behaviour.transitions = path;
     behaviour.end = end;
     return behaviour;
-  }
-
-  private double logWeight(int disjunct) {
-    double bonus = isEnabledInitially[disjunct] ? 0 : REACTION_SPREAD * fraction(mix(weightSeed, -1));
-    return bonus + DISJUNCT_SPREAD * fraction(mix(weightSeed, disjunct));
   }
 
   /** Returns the items in a weighted random order, by adding Gumbel noise to the logarithms of their weights. */
@@ -110,17 +91,19 @@ final class SwarmWalk {
   /** The untried transitions of a state. A disjunct is only evaluated if those before it offer nothing. */
   private final class Choices {
     final State state;
+    final Preferences preferences;
     private final Deque<Integer> disjuncts;
     private final Map<Integer, Deque<Transition>> untried = new HashMap<>();
-    /** The transitions that the walk has taken before. They come last. */
-    private final Deque<Transition> repeated = new ArrayDeque<>();
+    /** The transitions that the strategy avoids. They come last. */
+    private final Deque<Transition> avoided = new ArrayDeque<>();
     private boolean isBounded;
 
-    Choices(State state) {
-      this.state = state;
+    Choices(Preferences preferences) {
+      this.preferences = preferences;
+      state = preferences.state;
       List<Integer> all = new ArrayList<>();
       for (int disjunct = 0; disjunct < space.actions.length; disjunct++) all.add(disjunct);
-      disjuncts = shuffle(all, SwarmWalk.this::logWeight);
+      disjuncts = shuffle(all, preferences::ofDisjunct);
     }
 
     Transition next() {
@@ -131,22 +114,21 @@ final class SwarmWalk {
             isBounded = true;
             continue;
           }
-          long hash = mix(mix(state.fingerprint, candidate.stepHash()), candidate.target().fingerprint);
-          if (isPlain || takenTransitions.add(hash)) {
+          if (preferences.accept(candidate)) {
             // If this leads to a dead end, the rest of the disjunct probably does too.
             disjuncts.add(disjunct);
             return candidate;
           }
-          repeated.add(candidate);
+          avoided.add(candidate);
         }
       }
       // Stuttering at the edge of the model would only pretend to go deeper.
-      if (isBounded) repeated.removeIf(transition -> transition.target().fingerprint == state.fingerprint);
-      return repeated.poll();
+      if (isBounded) avoided.removeIf(transition -> transition.target().fingerprint == state.fingerprint);
+      return avoided.poll();
     }
 
     private Deque<Transition> shuffledTransitions(int disjunct) {
-      return shuffle(state.transitions(disjunct), step -> STEP_SPREAD * fraction(mix(~weightSeed, step.stepHash())));
+      return shuffle(state.transitions(disjunct), preferences::ofStep);
     }
   }
 }

@@ -2,6 +2,7 @@ package conformance;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.LongToDoubleFunction;
 import tlc2.util.FP64;
 import tlc2.value.impl.Enumerable;
@@ -37,6 +38,13 @@ final class Values {
                            : distance(entry.getValue(), other, StateSpace.mix(path, entry.getKey()), weight);
     }
     return sum + unmatched.size() * weight.applyAsDouble(path);
+  }
+
+  /** Visits the leaves of a value, each with a hash of its path. A set is one leaf. */
+  static void forEachLeaf(Value value, long path, BiConsumer<Long, Value> visit) {
+    FcnRcdValue function = (FcnRcdValue) value.toFcnRcd();
+    if (function == null) visit.accept(path, value);
+    else entries(function).forEach((key, entry) -> forEachLeaf(entry, StateSpace.mix(path, key), visit));
   }
 
   private static int size(Value value) {

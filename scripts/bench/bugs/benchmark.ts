@@ -74,8 +74,8 @@ const majorityTime = (findings: readonly (Finding | null)[]): number => {
 
 const findingText = (finding: Finding | null): string => {
   if (finding === null) return "no failure";
-  const { cpuSeconds, shrunk } = finding;
-  const time = `${cpuSeconds.toFixed(1)} s`;
+  const { cpuSeconds, behaviour, shrunk } = finding;
+  const time = `${cpuSeconds.toFixed(1)} s${behaviour === undefined ? "" : ` (behaviour ${behaviour})`}`;
   return shrunk === undefined
     ? time
     : `${time}, shrunk to ${shrunk.steps} steps in ${shrunk.cpuSeconds.toFixed(1)} s`;

@@ -15,6 +15,8 @@ export interface SearchOptions extends Pick<Bench, "directory" | "signal"> {
 export interface Finding {
   /** The CPU time until the first failure, including the start of all processes. */
   readonly cpuSeconds: number;
+  /** The number of the first behaviour that failed. */
+  readonly behaviour?: number;
   readonly shrunk?: { readonly steps: number; readonly cpuSeconds: number };
 }
 
@@ -24,6 +26,7 @@ export type Search = (options: SearchOptions) => Promise<Finding | null>;
 interface Report {
   readonly verdict?: string;
   readonly failures?: readonly {
+    readonly behaviour?: number;
     readonly path: readonly string[];
     readonly shortest: readonly string[] | null;
   }[];
@@ -53,7 +56,7 @@ export const simulation =
         steps: (failure.shortest ?? failure.path).length,
         cpuSeconds: cpuSeconds() - failedAt,
       };
-      return { cpuSeconds: failedAt, shrunk };
+      return { cpuSeconds: failedAt, behaviour: failure.behaviour, shrunk };
     });
 
 /** Searches by validating batches of logs from a build of docs/example/etcd/log. */

@@ -1,5 +1,5 @@
 import { memoizeByIdentity } from "../collections.ts";
-import { createModelValueNames, decodeStrings, type ModelValueNames } from "../spec/moduleText.ts";
+import { createModelValueNames, decodeText, type ModelValueNames } from "../spec/moduleText.ts";
 import {
   bool,
   collectModelValueNames,
@@ -71,7 +71,7 @@ export const createValueReader = (
 
 /** Returns a reader for an answer about traces, which restores the logged strings. */
 export const createLoggedValueReader = (table: readonly EncodedValue[]): ValueReader =>
-  createValueReader(table, (text) => decodeStrings(string(text)));
+  createValueReader(table, (text) => string(decodeText(text)));
 
 /**
  * In a limited table, a set that is too large to list is a model value whose name is TLC's text for it, such as

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import {
   createModelValueNames,
   declarationLines,
-  decodeStrings,
+  decodeText,
   standardInstances,
   extractPrinted,
   valueText,
@@ -24,7 +24,8 @@ describe("a value in a generated module", () => {
       fc.property(text, (original) => {
         const literal = valueText(string(original), createModelValueNames());
         expect(literal).toMatch(/^"[\u0020-\u005f\u0061-\u007e\u00a0-\u00ff]*"$/);
-        expect(decodeStrings(parseTlaValue(literal))).toEqual(string(original));
+        const parsed = parseTlaValue(literal);
+        expect(parsed.kind === "string" && decodeText(parsed.value)).toBe(original);
       }),
     );
   });

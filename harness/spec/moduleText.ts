@@ -1,14 +1,5 @@
 import { PRINT_MARK } from "../tlc/outputCache.ts";
-import {
-  childValues,
-  printValue,
-  quote,
-  record,
-  string,
-  type TlaValue,
-  type ValueStyle,
-  withChildValues,
-} from "./value.ts";
+import { printValue, quote, type TlaValue, type ValueStyle } from "./value.ts";
 
 /**
  * The names that a generated module uses for model values and long strings. Every generated name starts with
@@ -85,14 +76,6 @@ export const hasEncodedText = (text: string): boolean => text.includes("Conf_u")
 
 /** Returns the string literal for use in text that is otherwise copied verbatim into a generated module. */
 export const stringLiteral = (text: string): string => quote(encodeText(text));
-
-/** Restores the original strings of the trace in a value that TLC printed. */
-export const decodeStrings = (value: TlaValue): TlaValue => {
-  if (value.kind === "string") return string(decodeText(value.value));
-  if (value.kind === "record")
-    return record(value.fields.map(([name, field]) => [decodeText(name), decodeStrings(field)]));
-  return withChildValues(value, childValues(value).map(decodeStrings));
-};
 
 /** Formats a value for use in a generated module. */
 export const valueText = (value: TlaValue, names: Pick<ModelValueNames, "style">): string =>

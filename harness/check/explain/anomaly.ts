@@ -1,14 +1,15 @@
 import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
+import type { ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
 import { countCompleteEvents, groupSteps } from "../input/composition.ts";
 import type { RunEvent } from "../search/runEvents.ts";
 import { runSearch, type SearchSession } from "../search/runSearch.ts";
-import type { AnomalyOutput } from "../search/searchOutput.ts";
+import { valueReaderOf, type AnomalyOutput } from "../search/searchOutput.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { parseStatesWithinLimit } from "../search/states.ts";
+import { elementsOf, listedStates } from "../search/states.ts";
 import { explainTraces, type Explanations, type ExplainSession } from "./explain.ts";
 import { findValueSources } from "./valueSources.ts";
 
@@ -23,6 +24,7 @@ export const isRefutedHistory = ({ outcome, matched, hitSilentBound, input }: Se
 
 interface FoundAnomaly extends AnomalyOutput {
   readonly events: readonly RunEvent[];
+  readonly valueAt: ValueReader;
 }
 
 /** Finds the conflicting operations of refuted histories. A history may have no result. */
@@ -59,8 +61,9 @@ export const findAnomalies = async (
   );
   const found = new Map(
     runs.flatMap(({ segment, events }, index) => {
-      const anomaly = outputs[index]?.anomaly;
-      return anomaly === undefined ? [] : [[segment, { ...anomaly, events }] as const];
+      const output = outputs[index];
+      if (output?.anomaly === undefined) return [];
+      return [[segment, { ...output.anomaly, events, valueAt: valueReaderOf(output) }] as const];
     }),
   );
   return { anomalies: found, runs: tlcRuns };
@@ -106,7 +109,8 @@ const obstacleProbes = (
   found: FoundAnomaly | undefined,
 ): readonly (readonly [Obstacle, SegmentResult])[] =>
   (found?.obstacles ?? []).flatMap((obstacle) => {
-    const [start, events] = [parseStatesWithinLimit([obstacle.state]), found?.events[obstacle.event]?.steps];
+    const start = listedStates([elementsOf(found?.valueAt(obstacle.state))]);
+    const events = found?.events[obstacle.event]?.steps;
     if (start === null || events === undefined) return [];
     const trace = { ...history.trace, start, events };
     return [

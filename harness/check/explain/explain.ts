@@ -5,7 +5,7 @@ import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
-import { parseStatesWithinLimit } from "../search/states.ts";
+import { listedStates, takeStates } from "../search/states.ts";
 import { listSteps } from "../search/steps.ts";
 import type { TraceSession } from "../search/traceEvaluator.ts";
 import { toWaitingEvent } from "../search/waitingEvent.ts";
@@ -226,6 +226,9 @@ const withFailedSource = (
   ];
 };
 
+/** The maximum total length of the states from which corrections are tried. */
+const MAX_START_CHARACTERS = 200_000;
+
 /** Returns the suffix of a long trace that is relevant to the unmatched step. */
 const trimToSuffix = (result: SegmentResult): SegmentResult => {
   const { trace, matched, frontier } = result;
@@ -235,8 +238,8 @@ const trimToSuffix = (result: SegmentResult): SegmentResult => {
     frontier && frontier.count > frontier.states.length
       ? { matched, states: frontier.states }
       : result.prefixStates;
-  const start = checkpoint && parseStatesWithinLimit(checkpoint.states);
-  if (checkpoint === undefined || start == null) return result;
+  const start = checkpoint && listedStates(takeStates(checkpoint.states, MAX_START_CHARACTERS));
+  if (checkpoint === undefined || start == null || start.length === 0) return result;
   return {
     ...result,
     trace: { ...trace, start, events: trace.events.slice(checkpoint.matched) },

@@ -10,8 +10,8 @@ import { isInitialStep, type ExpandedStep, type Segment } from "../input/composi
 import { loggedPoints, predicateOperands } from "../module/loggedOperators.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
-import { parseStateWithIntervals, type State } from "../search/states.ts";
-import { encodeSources, encodeTuple, STEP_KINDS } from "../search/steps.ts";
+import { takeStates, type State } from "../search/states.ts";
+import { canBeSent, encodeSources, encodeTuple, STEP_KINDS } from "../search/steps.ts";
 import { withTraceEvaluator, type TraceEvaluator, type TraceSession } from "../search/traceEvaluator.ts";
 import { actionTargets } from "./actionTargets.ts";
 import { noFindings, STATE_TOO_LARGE, type Findings } from "./evidence.ts";
@@ -140,16 +140,10 @@ const createQuery = (
 const MAX_STATE_CHARACTERS = 2_000_000;
 
 /** The search reports only a sample of very many states, so the start of a segment is added. */
-const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly State[] => {
-  let length = 0;
-  const texts = (frontier?.states ?? []).filter(
-    (text, index) => (length += text.length) <= MAX_STATE_CHARACTERS || index === 0,
-  );
-  return [
-    ...texts.map(parseStateWithIntervals).filter((state) => state !== undefined),
-    ...((matched === 0 && trace.start) || []),
-  ];
-};
+const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly State[] => [
+  ...takeStates(frontier?.states ?? [], MAX_STATE_CHARACTERS).filter(canBeSent),
+  ...((matched === 0 && trace.start) || []),
+];
 
 /** Returns the number of silent steps that the search allows before the unmatched step, or -1 if it allows none. */
 const silentBound = (result: SegmentResult, spec: LoadedSpec): number => {

@@ -1,3 +1,4 @@
+import type { ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
 import { canonicalText, int, seq, string, type TlaValue } from "../../spec/value.ts";
@@ -6,16 +7,16 @@ import type { PendingObligation } from "../checkReport.ts";
 import { groupSteps } from "../input/composition.ts";
 import { missingTimesReason } from "./obligationInput.ts";
 import type { SegmentResult } from "./segmentResult.ts";
-import { parseSearchValue } from "./states.ts";
+import { elementsOf } from "./states.ts";
 
-/** The output of Obligations.java. An instance is printed as `<<obligation, value, since, due>>`. */
+/** The output of Obligations.java. An instance is the index of the value `<<obligation, value, since, due>>`. */
 export interface ObligationOutput {
   /** The instances that are pending at the end of the path, or that have missed their deadline. */
-  readonly pending: readonly string[];
+  readonly pending: readonly number[];
   /** Set if the events match, but no behaviour that matches them meets the obligations. */
   readonly unmet?: "deadline" | "end";
   /** If the trace continues, the instances in each of its final states. */
-  readonly ends?: readonly (readonly string[])[];
+  readonly ends?: readonly (readonly number[])[];
   /** The reasons why obligations could not be tracked, by their indexes. */
   readonly abandoned: Readonly<Record<string, string>>;
 }
@@ -24,12 +25,13 @@ export interface ObligationOutput {
 export const withObligations = (
   result: SegmentResult,
   output: ObligationOutput,
+  valueAt: ValueReader,
   spec: LoadedSpec,
 ): SegmentResult => {
   const { obligations } = obligationsOf(spec);
-  const parse = createInstanceParser(result);
+  const read = createInstanceReader(result, valueAt);
   const pending = output.pending
-    .flatMap((text) => toPendingObligation(parse(text), spec) ?? [])
+    .flatMap((instance) => toPendingObligation(read(instance), spec) ?? [])
     .toSorted(
       (left, right) =>
         (left.since?.event ?? 0) - (right.since?.event ?? 0) ||
@@ -43,7 +45,7 @@ export const withObligations = (
   });
   const finalStates = result.finalStates.map((state, index) => [
     ...state,
-    seq((output.ends?.[index] ?? []).map((text) => seq(parse(text)))),
+    seq((output.ends?.[index] ?? []).map((instance) => seq(read(instance)))),
   ]);
   const tracked = { ...result, finalStates, pending, untracked: abandoned.map(({ reason }) => reason) };
   if (result.outcome !== "accepted") return tracked;
@@ -56,13 +58,16 @@ export const withObligations = (
 
 const sortKey = ({ name, args }: PendingObligation): string => [name, ...Object.values(args)].join(" ");
 
-/** Returns a parser that replaces the index of an event by its location, which stays valid in later segments. */
-const createInstanceParser = ({ trace, order }: SegmentResult): ((text: string) => readonly TlaValue[]) => {
+/** Returns a reader that replaces the index of an event by its location, which stays valid in later segments. */
+const createInstanceReader = (
+  { trace, order }: SegmentResult,
+  valueAt: ValueReader,
+): ((instance: number) => readonly TlaValue[]) => {
   const steps = new Map(
     groupSteps(trace.events).map((group, position) => [order[position]?.index, group.steps[0]]),
   );
-  return (text) => {
-    const parts = elementsOf(parseSearchValue(text));
+  return (instance) => {
+    const parts = elementsOf(valueAt(instance));
     const step = parts[2]?.kind === "int" ? steps.get(parts[2].value) : undefined;
     if (step === undefined) return parts;
     const { line, file = "", event, checkedEvent = event, part } = step;
@@ -72,9 +77,6 @@ const createInstanceParser = ({ trace, order }: SegmentResult): ((text: string) 
     );
   };
 };
-
-const elementsOf = (value: TlaValue | null | undefined): readonly TlaValue[] =>
-  value?.kind === "seq" ? value.elements : [];
 
 const toPendingObligation = (
   [index, instance, since]: readonly TlaValue[],

@@ -1,5 +1,7 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
+import { createLoggedValueReader, type EncodedValue, type ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import {
   readEvaluationFailure,
@@ -17,15 +19,16 @@ import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./
 import { labelledOccurrences } from "./traceModule.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { slowSearchWarning, type StateCounts } from "./slowSearch.ts";
-import { parseStates, parseSearchValue } from "./states.ts";
+import { elementsOf, lazyStates, listedStates } from "./states.ts";
 import { buildWitnessSteps } from "./witness.ts";
 
 /**
- * The JSON that Result.java prints for a run. Events are identified by index, and states are in TLC's output
- * syntax.
+ * The JSON that Result.java prints for a run. Events are identified by index, and states and labels by their
+ * index in `values`.
  */
 export interface SearchOutput {
   readonly run: number;
+  readonly values: readonly EncodedValue[];
   /**
    * How the search ended. `failure` means that it ran to completion but TLC could not evaluate some step. The
    * last two values are resource limits.
@@ -44,7 +47,7 @@ export interface SearchOutput {
    * The silent steps on the path. Each has the number of preceding events, the step of the next event that it
    * precedes, and its label.
    */
-  readonly silent?: readonly (readonly [events: number, step: number, label: string])[];
+  readonly silent?: readonly (readonly [events: number, step: number, label: number])[];
   /** The events on the path that name no action and can be stuttering steps. */
   readonly stuttering?: readonly number[];
   /**
@@ -62,16 +65,16 @@ export interface SearchOutput {
    * The next three fields describe a witness: all final states if the trace continues, whether every step can
    * be a stuttering step, and the states on the path.
    */
-  readonly ends?: readonly string[];
+  readonly ends?: readonly number[];
   readonly isIdle?: boolean;
-  readonly states?: readonly string[];
+  readonly states?: readonly number[];
 
   /** The indexes of the properties that ruled out any step or initial state. */
   readonly violated?: readonly number[];
   /** The candidate next events after the path, none of which is enabled. */
   readonly blocked?: readonly BlockedEventOutput[];
   /** The states after a prefix of the path. */
-  readonly earlier?: { readonly events: number; readonly states: readonly string[] };
+  readonly earlier?: { readonly events: number; readonly states: readonly number[] };
   /**
    * The event after the path at which obligations are unmet or, if every interleaving must match, a candidate
    * next event that is not enabled.
@@ -100,7 +103,7 @@ export interface AnomalyOutput {
   /** Maps conflicting operations to the operation that produces the state they need. */
   readonly enablers: Readonly<Record<number, number>>;
   /** For conflicting operations, the state after another one, in which they are not enabled. */
-  readonly obstacles: readonly { readonly event: number; readonly after: number; readonly state: string }[];
+  readonly obstacles: readonly { readonly event: number; readonly after: number; readonly state: number }[];
   /** The other operations that may write something that the conflicting ones access. */
   readonly writers: readonly number[];
   /** If the blocked operation conflicts with no other, the few writers that are concurrent with it. */
@@ -119,7 +122,7 @@ interface BlockedEventOutput {
   readonly count: number;
   /** Whether the states allow no silent step, because the earlier steps of the event were skipped. */
   readonly isDirect: boolean;
-  readonly states: readonly string[];
+  readonly states: readonly number[];
   readonly hasOmittedChoices: boolean;
 }
 
@@ -150,16 +153,25 @@ export interface SearchProgress {
  * interleaving that the search had found.
  */
 export const unfinishedOutput = (run: number, progress: SearchProgress | undefined): SearchOutput => ({
-  ...{ run, end: "OutOfTime", moves: progress?.moves ?? 0 },
+  run,
+  end: "OutOfTime",
+  moves: progress?.moves ?? 0,
+  values: [],
   ...(progress && { order: Array.from({ length: progress.matched }, (_, index) => index) }),
 });
+
+export const valueReaderOf: (output: SearchOutput) => ValueReader = memoizeByIdentity(
+  ({ values }: SearchOutput) => createLoggedValueReader(values),
+);
 
 /**
  * Converts the output of the search to a result. If a resource limit was reached, the caller adds the cause.
  */
 export const toSegmentResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
   const result = toMatchResult(output, run, spec);
-  return output.obligations === undefined ? result : withObligations(result, output.obligations, spec);
+  return output.obligations === undefined
+    ? result
+    : withObligations(result, output.obligations, valueReaderOf(output), spec);
 };
 
 const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
@@ -181,7 +193,7 @@ const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec)
       spec,
     ),
     violated: propertyNames(output.violated ?? [], spec),
-    ...(blocked && { frontier: blocked }),
+    ...(blocked && { frontier: { ...blocked, states: lazyStates(blocked.states, valueReaderOf(output)) } }),
   });
   const result = resultAt(primary);
   if (failure !== undefined) return withFailure(result, failure, spec);
@@ -230,6 +242,7 @@ const pathResult = (
     width: stateCounts,
     branches,
   } = output;
+  const valueAt = valueReaderOf(output);
   const order = completeOrder(events, { order: path, skipped }, next.event);
   const steps = stepsInOrder(segment, events, order);
   /** For each position in the order, the index of that event's first step in `trace`. */
@@ -247,20 +260,18 @@ const pathResult = (
   // A first event without an action may log the initial state, which is not a step.
   const initialEvent = segment.start === undefined ? path[0] : undefined;
   return {
-    ...{
-      input: segment,
-      trace,
-      order,
-      outcome: "unknown",
-      hitSilentBound: output.isBounded === true,
-      isStartInitial: output.isStartInitial,
-      canAllStutter: false,
-      finalStates: [],
-    },
+    input: segment,
+    trace,
+    order,
+    outcome: "unknown",
+    hitSilentBound: output.isBounded === true,
+    isStartInitial: output.isStartInitial,
+    canAllStutter: false,
+    finalStates: [],
     matched: output.order === undefined ? -1 : matched,
     search: { mode, moves: output.moves, reductions: output.reductions ?? [] },
     silent: silent.flatMap(([count, step, label]) => {
-      const parsedStep = parseStep(parseSearchValue(label), occurrences);
+      const parsedStep = parseStep(valueAt(label), occurrences);
       return parsedStep === null ? [] : [{ before: stepCount(count) + step + 1, ...parsedStep }];
     }),
     cycles: cycles.map(([event, actions]) =>
@@ -270,23 +281,25 @@ const pathResult = (
     ...(branches && { branches }),
     ...(output.nameOrder && { nameOrder: output.nameOrder.filter((name) => PLAIN_NAME.test(name)) }),
     ...(prefixStates && {
-      prefixStates: { matched: stepCount(prefixStates.events), states: prefixStates.states },
+      prefixStates: {
+        matched: stepCount(prefixStates.events),
+        states: lazyStates(prefixStates.states, valueAt),
+      },
     }),
-    ...(stateCounts && { slowSearchWarning: slowSearchWarning(stateCounts, trace, spec) }),
+    ...(stateCounts && { slowSearchWarning: slowSearchWarning(stateCounts, valueAt, trace, spec) }),
   };
 };
 
 const STATE_TOO_LARGE =
   "this trace is validated in segments, and the state at a segment boundary contains a set that is too large to carry over";
 
-const withWitness = (
-  result: SegmentResult,
-  { ends: finalStateTexts = [], isIdle: canAllStutter, states }: SearchOutput,
-  spec: LoadedSpec,
-): SegmentResult => {
-  const finalStates = parseStates(finalStateTexts);
+const withWitness = (result: SegmentResult, output: SearchOutput, spec: LoadedSpec): SegmentResult => {
+  const { ends = [], isIdle: canAllStutter, states } = output;
+  const decode = (indexes: readonly number[]): ReturnType<typeof listedStates> =>
+    listedStates(indexes.map((index) => elementsOf(valueReaderOf(output)(index))));
+  const finalStates = decode(ends);
   if (finalStates === null) return { ...result, cause: "state-too-large", reason: STATE_TOO_LARGE };
-  const witness = states && buildWitnessSteps(result, states, spec);
+  const witness = states && buildWitnessSteps(result, decode(states) ?? [], spec);
   return {
     ...result,
     outcome: "accepted",

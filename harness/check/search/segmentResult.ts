@@ -10,7 +10,7 @@ import type {
 } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import type { SilentCycle, SilentStep } from "../module/silentSteps.ts";
-import type { State } from "./states.ts";
+import type { LazyState, State } from "./states.ts";
 import type { WitnessStep } from "./witness.ts";
 
 /** The result of the search for a run, or for one segment of a long trace. */
@@ -57,7 +57,7 @@ export interface SegmentResult {
   readonly canAllStutter: boolean;
   /** All states in which the segment can end. Only computed if the trace continues. */
   readonly finalStates: readonly State[];
-  /** The matching behaviour, if requested. It is empty if a state is too large to parse. */
+  /** The matching behaviour, if requested. It is empty if a state is too large to list. */
   readonly witness?: readonly WitnessStep[];
   /** An order of logged names in which plain TLC makes the same choices as the matched steps, as far as possible. */
   readonly nameOrder?: readonly string[];
@@ -80,17 +80,17 @@ export interface SegmentResult {
   /** The properties that ruled out any step during the search. */
   readonly violated?: readonly string[];
   /**
-   * The states before the first unmatched step, in TLC's output syntax. `count` is their total number; if it
+   * The states before the first unmatched step. `count` is their total number; if it
    * is very large, `states` is a sample.
    */
   readonly frontier?: {
     readonly count: number;
-    readonly states: readonly string[];
+    readonly states: readonly LazyState[];
     /** Whether the states have been reached with TLC's own open choices, which they do not record. */
     readonly hasOmittedChoices?: boolean;
   };
   /** The states after a shorter prefix, from which the search for suggested corrections starts. */
-  readonly prefixStates?: { readonly matched: number; readonly states: readonly string[] };
+  readonly prefixStates?: { readonly matched: number; readonly states: readonly LazyState[] };
   /**
    * For each other candidate next event that is not enabled, a function that returns this result with that
    * event next.

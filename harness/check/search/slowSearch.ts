@@ -1,9 +1,10 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { parametersOf } from "../../spec/actionContext.ts";
+import type { ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { canonicalText, type TlaValue } from "../../spec/value.ts";
 import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
-import { parseStates } from "./states.ts";
+import { elementsOf } from "./states.ts";
 
 /** The number of states that the search of a single trace visited, as printed by the search. */
 export interface StateCounts {
@@ -11,7 +12,7 @@ export interface StateCounts {
   readonly counts: readonly number[];
   /** The first count of matched events that has many states. `states` is a sample of those states. */
   readonly events: number;
-  readonly states: readonly string[];
+  readonly states: readonly number[];
 }
 
 /** A search is slow if it visits more than this many states per event. */
@@ -33,6 +34,7 @@ export const findLargestGrowth = ({ counts, events }: Omit<StateCounts, "states"
  */
 export const slowSearchWarning = (
   stateCounts: StateCounts,
+  valueAt: ValueReader,
   trace: Segment,
   spec: LoadedSpec,
 ): Problem | undefined => {
@@ -42,7 +44,7 @@ export const slowSearchWarning = (
   const event = findLargestGrowth(stateCounts);
   const located = groupSteps(trace.events)[event - 1]?.steps[0];
   const names = spec.model.variables.map(({ name }) => name);
-  const states = (parseStates(stateCounts.states) ?? []).map((state) => state.slice(0, names.length));
+  const states = stateCounts.states.map((index) => elementsOf(valueAt(index)).slice(0, names.length));
   const variables = distinguishingVariables(states).flatMap((index) => names[index] ?? []);
   const unloggedArgs = located === undefined ? [] : unloggedArguments(located, spec);
   const unloggedNames = [...variables, ...unloggedArgs.map((name) => `the argument ${name}`)];

@@ -1,52 +1,31 @@
-import { tryOrNull } from "../../files.ts";
-import { decodeStrings } from "../../spec/moduleText.ts";
-import { childValues, model, withChildValues, type TlaValue } from "../../spec/value.ts";
-import { parseTlaValue } from "../../spec/valueParser.ts";
+import { containsUnlistedSet, type ValueReader } from "../../evaluator/values.ts";
+import { stateText, type TlaValue } from "../../spec/value.ts";
 
 /** The values of the variables, followed by the states of the monitors for temporal properties. */
 export type State = readonly TlaValue[];
 
-/**
- * Parses a value printed by the search. Returns null if it contains a set that is too large to enumerate,
- * such as `1..1000000`.
- */
-export const parseSearchValue = (text: string): TlaValue | null =>
-  tryOrNull(() => decodeStrings(parseTlaValue(text)));
+/** A state in an answer. Most are never needed, so each is decoded on demand. */
+export type LazyState = () => State;
 
-/** Parses states printed by the search. Returns null if any of them cannot be parsed. */
-export const parseStates = (texts: readonly string[]): readonly State[] | null => {
-  const states = texts
-    .map(parseSearchValue)
-    .flatMap((value) => (value?.kind === "seq" ? [value.elements] : []));
-  return states.length === texts.length ? states : null;
-};
+export const elementsOf = (value: TlaValue | undefined): readonly TlaValue[] =>
+  value?.kind === "seq" ? value.elements : [];
 
-const INTERVAL_MARK = "Conf_Interval ";
+export const lazyStates = (indexes: readonly number[], valueAt: ValueReader): readonly LazyState[] =>
+  indexes.map((index) => () => elementsOf(valueAt(index)));
 
-/** Parses a state, in which an interval that is too large to list becomes a model value, as in `containsUnlistedSet`. */
-export const parseStateWithIntervals = (text: string): State | undefined => {
-  const state = parseStates([text])?.[0];
-  if (state !== undefined) return state;
-  const marked = text.replaceAll(
-    /"(?:[^"\\]|\\.)*"|(-?\d+)\.\.(-?\d+)/gu,
-    (match, low?: string, high?: string) =>
-      Number(high) - Number(low) >= 100_000 ? `"${INTERVAL_MARK}${match}"` : match,
-  );
-  const restore = (value: TlaValue): TlaValue =>
-    value.kind === "string" && value.value.startsWith(INTERVAL_MARK)
-      ? model(value.value.slice(INTERVAL_MARK.length))
-      : withChildValues(value, childValues(value).map(restore));
-  return parseStates([marked])?.[0]?.map(restore);
-};
+/** Returns the states, or null if one contains a set that is too large to list, such as `1..1000000`. */
+export const listedStates = (states: readonly State[]): readonly State[] | null =>
+  states.some((state) => state.some(containsUnlistedSet)) ? null : states;
 
-/**
- * The maximum total length of the states from which corrections are tried.
- */
-const MAX_STATE_CHARACTERS = 200_000;
-
-/** Parses as many of the states as the limit allows. Returns null if there are none. */
-export const parseStatesWithinLimit = (texts: readonly string[]): readonly State[] | null => {
+/** Decodes the first state, and as many more as the limit on the length of their text allows. */
+export const takeStates = (states: readonly LazyState[], maxCharacters: number): readonly State[] => {
+  const taken: State[] = [];
   let length = 0;
-  const prefix = texts.filter((text) => (length += text.length) <= MAX_STATE_CHARACTERS);
-  return prefix.length === 0 ? null : parseStates(prefix);
+  for (const decode of states) {
+    const state = decode();
+    length += stateText(state).length;
+    if (length > maxCharacters && taken.length > 0) break;
+    taken.push(state);
+  }
+  return taken;
 };

@@ -1,16 +1,30 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Answer } from "../../evaluator/answer.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { createLoggedValueReader, encodeList, itemAt, LOGGED_VALUES } from "../../evaluator/values.ts";
+import {
+  containsUnlistedSet,
+  createLoggedValueReader,
+  encodeList,
+  itemAt,
+  LOGGED_VALUES,
+} from "../../evaluator/values.ts";
 import type { EncodedValue } from "../../evaluator/values.ts";
 import { leafOccurrences, type ActionOccurrence } from "../../spec/actionContext.ts";
 import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { valueText } from "../../spec/moduleText.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
-import { int, model, printValue, seq, type TlaValue, type ValueStyle } from "../../spec/value.ts";
+import {
+  collectModelValueNames,
+  int,
+  model,
+  printValue,
+  seq,
+  type TlaValue,
+  type ValueStyle,
+} from "../../spec/value.ts";
 import type { ExpandedStep, Segment } from "../input/composition.ts";
-import type { State } from "./states.ts";
+import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
 import { labelledOccurrences } from "./traceModule.ts";
 
@@ -111,11 +125,19 @@ interface Sources {
 export const encodeSources = ({ states, first = 0, hasOmittedChoices = false }: Sources): string =>
   `${Number(hasOmittedChoices)} ${encodeTuple(states.map((state) => seq(state)))} ${first}`;
 
+const INTERVAL = /^(-?\d+)\.\.(-?\d+)$/u;
+
+/** Returns whether a request can contain a state from an answer. */
+export const canBeSent = (state: State): boolean =>
+  state
+    .flatMap(collectModelValueNames)
+    .every((name) => !containsUnlistedSet(model(name)) || INTERVAL.test(name));
+
 /** Unlike other sets that are too large to list (`containsUnlistedSet`), an interval can be sent back. */
 const STYLE: ValueStyle = {
   ...LOGGED_VALUES.style,
   modelValue: (name) => {
-    const bounds = /^(-?\d+)\.\.(-?\d+)$/u.exec(name)?.slice(1);
+    const bounds = INTERVAL.exec(name)?.slice(1);
     return bounds === undefined
       ? valueText(model(name), LOGGED_VALUES)
       : `Conf_Interval(${bounds.map((bound) => valueText(int(Number(bound)), LOGGED_VALUES)).join(", ")})`;
@@ -164,9 +186,6 @@ export class StepReader {
     };
   }
 }
-
-const elementsOf = (value: TlaValue | undefined): readonly TlaValue[] =>
-  value?.kind === "seq" ? value.elements : [];
 
 const readStepLists = ({ values, answers }: EncodedSteps, spec: LoadedSpec): readonly StepList[] => {
   const reader = new StepReader(values, spec);

@@ -4,14 +4,14 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlaValue } from "../../spec/value.ts";
 import type { ExpandedStep } from "../input/composition.ts";
 import type { SilentStep } from "../module/silentSteps.ts";
-import { parseStates } from "./states.ts";
+import type { State } from "./states.ts";
 
 /** A behaviour of the spec that matches a run. */
 export interface Witness {
   /** The name of the run in the report. */
   readonly file: string;
   readonly header: TraceHeader;
-  /** The steps, starting with the initial state. The list is empty if a state is too large to parse. */
+  /** The steps, starting with the initial state. The list is empty if a state is too large to list. */
   readonly steps: readonly WitnessStep[];
   /** An order of logged names in which TLC makes the same choices as the witness. */
   readonly nameOrder?: readonly string[] | undefined;
@@ -47,13 +47,12 @@ const stepsOfPath = ({ trace, silent }: Path): readonly Omit<WitnessStep, "state
   return [...steps, ...silent.slice(silentIndex).map(({ action, args }) => ({ silent: { action, args } }))];
 };
 
-/** Pairs the states printed by the search with the steps that lead to them. */
+/** Pairs the states of a path with the steps that lead to them. */
 export const buildWitnessSteps = (
   path: Path,
-  texts: readonly string[],
+  states: readonly State[],
   { model }: LoadedSpec,
 ): readonly WitnessStep[] => {
-  const states = parseStates(texts) ?? [];
   const steps = [{}, ...stepsOfPath(path).filter(({ event }) => event?.optional?.isAlwaysSkipped !== true)];
   if (states.length !== steps.length) return [];
   return states.map((state, index) => ({ ...steps[index], state: state.slice(0, model.variables.length) }));

@@ -7,13 +7,15 @@ import {
   type EncodedValue,
 } from "../../evaluator/values.ts";
 import { leafOccurrences } from "../../spec/actionContext.ts";
+import { tryOrNull } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { parseTlaValue } from "../../spec/valueParser.ts";
 import { toItf } from "../../spec/value.ts";
 import type { Segment } from "../input/composition.ts";
 import { startEvents } from "../input/loggedStart.ts";
 import { mapWithoutStandIns } from "../input/values/mapValues.ts";
 import { withVocabularyOf } from "../search/matches.ts";
-import { parseSearchValue, type State } from "../search/states.ts";
+import type { State } from "../search/states.ts";
 import { withTraceEvaluator } from "../search/traceEvaluator.ts";
 import type { Candidate, DivergingTrace, ShrinkSession } from "./candidates.ts";
 
@@ -90,6 +92,6 @@ const requestPath = (
 
 /** Parses a state of the report. Returns null if a value cannot be parsed. */
 const parseState = (texts: Readonly<Record<string, string>>, { model }: LoadedSpec): State | null => {
-  const values = model.variables.map(({ name }) => parseSearchValue(texts[name] ?? ""));
+  const values = model.variables.map(({ name }) => tryOrNull(() => parseTlaValue(texts[name] ?? "")));
   return values.every((value) => value !== null) ? values : null;
 };

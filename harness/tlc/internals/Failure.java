@@ -57,9 +57,13 @@ public final class Failure extends RuntimeException {
 
   /** Returns the values of the state in which the evaluation failed. The list is empty if there is no such state. */
   public List<String> stateTexts() {
+    return query == null || query.from == null ? List.of() : textsOf(query.from.values());
+  }
+
+  /** An error shows values as TLC prints them. */
+  public static List<String> textsOf(Object[] values) {
     List<String> texts = new ArrayList<>();
-    if (state != null)
-      for (Object value : state.values()) texts.add(value.toString());
+    for (Object value : values) texts.add(value.toString());
     return texts;
   }
 }

@@ -46,11 +46,6 @@ final class Evaluator extends Choices.Policy {
       parts[values.length] = all.toValue();
       return new TupleValue(parts);
     }
-
-    @Override
-    public String toString() {
-      return new TupleValue(values).toString();
-    }
   }
 
   /** A successor that properties rule out. */

@@ -46,9 +46,8 @@ final class Obligations {
       return order != 0 ? order : Long.compare(fingerprint, other.fingerprint);
     }
 
-    @Override
-    public String toString() {
-      return "<<" + obligation.number + ", " + value + ", " + since + ", \"" + due + "\">>";
+    Value toValue() {
+      return new TupleValue(new Value[] {IntValue.gen(obligation.number), value, since, new StringValue("" + due)});
     }
   }
 

@@ -18,6 +18,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
 
 /** The result of a search, as JSON. searchOutput.ts documents the fields. */
 final class Result {
@@ -110,9 +112,26 @@ final class Result {
   }
 
   Map<String, Object> toJson(int run, long moves) {
-    fields.put("run", run);
-    fields.put("moves", moves);
-    return fields;
+    ValueTable table = ValueTable.limited();
+    Map<String, Object> json = object("run", run, "moves", moves, "values", table.entries);
+    for (Map.Entry<String, Object> field : fields.entrySet()) json.put(field.getKey(), encode(field.getValue(), table));
+    return json;
+  }
+
+  /** Replaces values by their indexes. This happens last, because most searches have a result that is never sent. */
+  private static Object encode(Object item, ValueTable table) {
+    if (item instanceof Value) return table.index((Value) item);
+    if (item instanceof State) return table.index(new TupleValue(((State) item).values));
+    if (item instanceof Obligations.Instance) return table.index(((Obligations.Instance) item).toValue());
+    if (item instanceof Map) {
+      Map<Object, Object> map = new LinkedHashMap<>();
+      for (Map.Entry<?, ?> entry : ((Map<?, ?>) item).entrySet()) map.put(entry.getKey(), encode(entry.getValue(), table));
+      return map;
+    }
+    if (!(item instanceof Collection)) return item;
+    List<Object> list = new ArrayList<>();
+    for (Object element : (Collection<?>) item) list.add(encode(element, table));
+    return list;
   }
 
   /** In a single trace, the first steps of the event that does not match belong to the path. */
@@ -139,7 +158,7 @@ final class Result {
     List<Node> path = pathTo(last);
     for (Node node : path.subList(1, path.size())) {
       if (node.label != null)
-        silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label.toString()));
+        silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label));
       else if (!node.isInsideEvent()) order.add(node.event.id);
       if (node.isSkipped) skipped.add(node.event.id);
       else if (node.label == null && (node.event.stepFlags[node.done - 1] & Event.UNNAMED) != 0
@@ -214,9 +233,10 @@ final class Result {
   }
 
   private void addWitness(Search search) {
-    Set<String> ends = new LinkedHashSet<>();
-    if (search.run.continues)
-      for (Node node : search.ends) ends.add(node.state.toStart().toString());
+    Set<State> distinct = new HashSet<>();
+    List<Value> ends = new ArrayList<>();
+    for (Node node : search.run.continues ? search.ends : List.<Node>of())
+      if (distinct.add(node.state)) ends.add(node.state.toStart());
     fields.put("ends", ends);
     fields.put("isIdle", isIdle(search));
     if (!search.evaluator.batch.wantsStates) return;
@@ -316,7 +336,7 @@ final class Result {
     Failure failure = search.failure.successors.failure;
     Map<String, Object> found = search.evaluator.batch.model.describe(failure);
     if (node != null) {
-      if (failure.stateTexts().isEmpty()) found.put("values", List.of(node.state.values));
+      if (failure.stateTexts().isEmpty()) found.put("values", Failure.textsOf(node.state.values));
       Event event = search.failure.event == null ? nextEvent(node, search) : search.failure.event;
       found.putAll(object("event", event.id, "step", node.isInsideEvent() ? node.done : 0));
     }

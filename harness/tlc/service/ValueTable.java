@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Enumerable;
-import tlc2.value.impl.FcnLambdaValue;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.IntervalValue;
@@ -49,7 +48,7 @@ final class ValueTable {
   Integer index(Value value) {
     Integer index = indexByIdentity.get(value);
     if (index != null) return index;
-    Object entry = isLimited && isTooLarge(value) ? List.of("model", value.toString()) : entry(value);
+    Object entry = isLimited ? limitedEntry(value) : entry(value);
     index = indexByEntry.putIfAbsent(entry, entries.size());
     if (index == null) {
       index = entries.size();
@@ -59,19 +58,18 @@ final class ValueTable {
     return index;
   }
 
-  private static boolean isTooLarge(Value value) {
+  private Object limitedEntry(Value value) {
     boolean isConstructed =
         value instanceof SubsetValue || value instanceof SetOfFcnsOrRcdsValue || value instanceof SetOfTuplesValue;
     try {
-      if (value instanceof Enumerable || value instanceof FcnLambdaValue)
-        return value.size() > (isConstructed ? MAX_CONSTRUCTED
-                : value instanceof IntervalValue ? MAX_INTERVAL : Integer.MAX_VALUE);
-      return false;
-    } catch (RuntimeException notCountable) {
+      boolean isTooLarge =
+          isConstructed ? value.size() > MAX_CONSTRUCTED : value instanceof IntervalValue && value.size() > MAX_INTERVAL;
+      if (!isTooLarge) return entry(value);
+    } catch (RuntimeException notEnumerable) {
       // This passes on a lack of memory.
-      Failure.of(notCountable);
-      return true;
+      Failure.of(notEnumerable);
     }
+    return List.of("model", value.toString());
   }
 
   private Object entry(Value value) {

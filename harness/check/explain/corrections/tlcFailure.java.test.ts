@@ -9,6 +9,7 @@ import {
   createTestSession,
   toolchain,
 } from "../../fixtures/validate.ts";
+import { int } from "../../../spec/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import type { TraceOutcome, VerdictStore } from "../../result/traceOutcome.ts";
 import { explainTraces } from "../explain.ts";
@@ -77,7 +78,7 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     const rejected = {
       ...result,
       input: result.trace,
-      frontier: { count: 1, states: ["<<0>>"] },
+      frontier: { count: 1, states: [() => [int(0)]] },
       outcome: "rejected",
       blockingProperties: [],
     } as const;

@@ -29,7 +29,7 @@ type EventSteps = readonly ExpandedStep[];
 type BatchedSpec = Pick<LoadedSpec, "modelValues" | "declarations">;
 
 export interface BatchLimits {
-  /** The size of the largest data module that SANY can parse with the available memory. */
+  /** The limit on the estimated size of the events, which this process and TLC keep in memory. */
   readonly maxBytes: number;
   /** The maximum number of steps per segment. Each step is one level of TLC's search. */
   readonly maxSteps: number;
@@ -228,9 +228,8 @@ const constantsKey = (
 type SizeEstimator = ReturnType<typeof createSizeEstimator>;
 
 /**
- * Creates an estimator for the size of a batch's data module. SANY needs about 200 times that size in memory
- * to parse it. Each distinct value, argument vector and event is emitted once (tables.ts) and referenced by
- * number.
+ * Creates an estimator for the size of a batch's request. Each distinct value, argument vector and event is sent
+ * once (tables.ts) and referenced by number.
  */
 export const createSizeEstimator = () => {
   const idByText = new Map<string, number>();
@@ -258,5 +257,5 @@ export const createSizeEstimator = () => {
   return { add, addStart };
 };
 
-/** The overhead in bytes of a value in a generated module, of a distinct event, and of a repeated event. */
+/** The overhead in bytes of a value in a request, of a distinct event, and of a repeated event. */
 const [VALUE_BYTES, EVENT_BYTES, REFERENCE_BYTES] = [24, 60, 7];

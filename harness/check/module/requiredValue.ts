@@ -27,6 +27,9 @@ import { truncateText } from "../../text.ts";
 import { findUnpaired, type Unpaired } from "./partialChange.ts";
 import { diffByElements, type ValueDifference } from "./valueDifference.ts";
 
+// Describes how the spec's values differ from logged ones, for reports. Verdicts come from Patterns.java, and
+// requiredValue.java.test.ts checks that the two agree.
+
 /**
  * The spec's values that correspond to a logged value: the value after the step and, for logged changes, the
  * value before it.
@@ -48,7 +51,10 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
   if (change !== null) {
     // A change cannot be checked without the value before the step.
     if (specValues.before === undefined && specValues.after !== undefined) return specValues.after;
-    return applyChange(change, specValues.before ?? placeholderBefore(change), specValues);
+    const { before = placeholderBefore(change), modelValues } = specValues;
+    return canChange(change, before)
+      ? applyChange(change, before, specValues)
+      : model(formatLoggedValue(logged, modelValues));
   }
   const excluded = excludedValues(logged);
   if (excluded !== undefined) {
@@ -64,14 +70,10 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
       : model(`${count} elements`);
   }
   const { entries, isComplete } = loggedEntries(logged, decode);
-  const requiredEntries = entries.map(([key, image]) => {
-    const entryValues = {
-      ...specValues,
-      after: valueAt(specValues.after, key),
-      before: valueAt(specValues.before, key),
-    };
-    return [key, requiredValue(image, entryValues)] as const;
-  });
+  if (entries.length === 0 && specValues.after !== undefined) return specValues.after;
+  const requiredEntries = entries.map(
+    ([key, image]) => [key, requiredValue(image, entryValuesAt(specValues, key))] as const,
+  );
   return fn([
     ...(isComplete || specValues.after === undefined ? [] : entriesOf(specValues.after)),
     ...requiredEntries,
@@ -87,8 +89,23 @@ export const partialDifferences = (
 ): readonly ValueDifference[] =>
   diffValues(path, value, requiredValue(logged, { after: value, before: value, modelValues }));
 
-const sizeOf = (value: TlaValue): number =>
-  value.kind === "set" ? value.elements.length : entriesOf(value).length;
+/** A key that the previous value lacks gets a placeholder, to which no change applies. */
+const entryValuesAt = ({ after, before, modelValues }: SpecValues, key: TlaValue): SpecValues => ({
+  after: valueAt(after, key),
+  before: before && (valueAt(before, key) ?? ELLIPSIS),
+  modelValues,
+});
+
+const isFunction = ({ kind }: TlaValue): boolean =>
+  kind === "seq" || kind === "record" || kind === "function";
+
+const isBag = (value: TlaValue): boolean =>
+  isFunction(value) && entriesOf(value).every(([, count]) => count.kind === "int");
+
+const sizeOf = (value: TlaValue): number | undefined => {
+  if (value.kind === "set") return value.elements.length;
+  return isFunction(value) ? entriesOf(value).length : undefined;
+};
 
 type Pairs = readonly (readonly [ItfValue, ItfValue])[];
 
@@ -116,6 +133,14 @@ const placeholderBefore = (change: Change): TlaValue => {
 };
 
 const ELLIPSIS = model("...");
+
+/** Returns whether a value has a type to which the change applies. */
+const canChange = (change: Change, value: TlaValue): boolean => {
+  const { "#added": added = [], "#removed": removed = [] } = change;
+  if (change["#appended"] !== undefined) return value.kind === "seq";
+  if (change["#changed"] !== undefined) return isFunction(value);
+  return value.kind === "set" || (added.length + removed.length === 0 ? isFunction(value) : isBag(value));
+};
 
 const applyChange = (change: Change, before: TlaValue, { after, modelValues }: SpecValues): TlaValue => {
   const {
@@ -146,6 +171,7 @@ const applyChange = (change: Change, before: TlaValue, { after, modelValues }: S
     ]);
   if (after && partialChangeDifferences("", change, { before, after, modelValues })?.length === 0)
     return after;
+  if (isFunction(before) && !isBag(before)) return before;
   const [addedValues, removedValues] = [added.map(decode), removed.map(decode)];
   if (before.kind !== "set") return applyBagChange(before, addedValues, removedValues, after);
   return set([
@@ -169,6 +195,7 @@ const applyBagChange = (
     counts.set(text, { key, count: (counts.get(text)?.count ?? 0) + delta });
   };
   for (const [key, count] of entriesOf(before)) add(key, count.kind === "int" ? count.value : 0);
+  for (const [key] of entriesOf(after ?? ELLIPSIS)) add(key, 0);
   for (const key of added) add(key, 1);
   for (const key of removed) add(key, -1);
   // Some specs keep an element with a count of 0.
@@ -264,8 +291,8 @@ const loggedDifferences = (
   return logged["#at"].flatMap(([key, image]) => {
     const point = fromItf(key, specValues.modelValues);
     const entryPath = `${path}[${canonicalText(point)}]`;
-    const after = valueAt(specValues.after, point);
-    const entryValues = { ...specValues, after, before: valueAt(specValues.before, point) };
+    const entryValues = entryValuesAt(specValues, point);
+    const { after } = entryValues;
     if (after !== undefined) return loggedDifferences(entryPath, image, { ...entryValues, after });
     return [
       { path: entryPath, expected: "absent", logged: canonicalText(requiredValue(image, entryValues)) },
@@ -280,6 +307,7 @@ const partialChangeDifferences = (
   { before, after, modelValues }: SpecValues & { readonly after: TlaValue },
 ): readonly ValueDifference[] | undefined => {
   if (before === undefined || [...added, ...removed].every(isCompleteValue)) return undefined;
+  if (!(before.kind === "set" ? after.kind === "set" : isBag(before) && isBag(after))) return undefined;
   const matches = (logged: ItfValue, element: TlaValue): boolean =>
     sameValue(requiredValue(logged, { after: element, before: element, modelValues }), element);
   const unpaired = findUnpaired({ added, removed }, before, after, matches);

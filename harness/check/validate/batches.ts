@@ -132,10 +132,7 @@ const MIN_BATCH_BYTES = 400 * 1024;
 const MAX_BATCH_BYTES = 1.5 * 1024 * 1024;
 /** The default segment length. The search keeps all states of a segment in memory. */
 const SEGMENT_EVENTS = 20_000;
-/**
- * The size of a data module allowed per MiB of TLC's heap. At this ratio, SANY was measured to use a third of
- * the heap.
- */
+/** The size of a batch's events per MiB of TLC's heap. This also limits the memory that they take in this process. */
 const BYTES_PER_MIB = 2000;
 
 const batchLimits = (

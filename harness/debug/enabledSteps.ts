@@ -21,7 +21,7 @@ export const computeEnabledSteps = async (
   state: StateValues,
   { header, spec, session }: QueryContext,
 ): Promise<EnabledSteps> => {
-  const queries = [{ from: state, step: "any" } as const];
+  const queries = [{ states: [state] }];
   const answer = await listSteps({ header, queries, limit: MAX_STEPS }, spec, session);
   if (!answer.ok) return { steps: [], incompleteReason: describeStop(answer.stop) };
   const list = itemAt(answer.value, 0);

@@ -75,7 +75,7 @@ export const createLoggedValueReader = (table: readonly EncodedValue[]): ValueRe
 
 /**
  * In a limited table, a set that is too large to list is a model value whose name is TLC's text for it, such as
- * `1..1000000` or `SUBSET 1..20`. It can be shown, but a request that contains it fails.
+ * `1..1000000` or `SUBSET 1..20`. It can be shown, but only `encodeTuple` (steps.ts) can put it in a request.
  */
 export const containsUnlistedSet = (value: TlaValue): boolean =>
   collectModelValueNames(value).some((name) => /[ .(]/u.test(name));

@@ -28,7 +28,7 @@ export interface ActionTargets {
   readonly bindings: readonly Binding[];
 }
 
-export const encodeLocation = ({ module, line, column, endLine, endColumn }: SourceRange): string =>
+const encodeLocation = ({ module, line, column, endLine, endColumn }: SourceRange): string =>
   [module, line, column, endLine, endColumn].join("-");
 
 export const decodeLocation = (word: string): SourceRange => {

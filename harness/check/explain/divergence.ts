@@ -266,10 +266,11 @@ const explainDisabledAction = (evidence: DivergenceEvidence): readonly Divergenc
   const { traceEvent } = evidence;
   const action = traceEvent.event.action ?? "a step";
   const guards = explainGuards(evidence.guards, action);
-  if (guards.length > 0) return guards;
-  const domains = explainDomains(evidence);
-  if (domains.length > 0) return domains;
-  return [{ kind: "disabled", action, message: formatDisabledMessage(action, evidence) }];
+  const reasons = guards.length > 0 ? guards : explainDomains(evidence);
+  const hasOnlyOtherInstances = !evidence.hasInstance && evidence.otherInstances.length > 0;
+  return reasons.length === 0 || (guards.length > 0 && hasOnlyOtherInstances)
+    ? [{ kind: "disabled", action, message: formatDisabledMessage(action, evidence) }, ...guards]
+    : reasons;
 };
 
 const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): string => {

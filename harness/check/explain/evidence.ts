@@ -56,6 +56,8 @@ export interface Findings {
   readonly guards: readonly (readonly FalsePart[])[];
   readonly missingArguments: readonly MissingArgument[];
   readonly otherInstances: readonly Readonly<Record<string, string>>[];
+  /** If this is not set, the false guards belong to instances whose arguments are undefined. */
+  readonly hasInstance: boolean;
   /** The initial states that violate properties. */
   readonly invalidInitialStates: readonly (Pick<SpecStep, "violated"> & { readonly state: StateValues })[];
   /** The steps of all actions, if they were requested. */
@@ -73,8 +75,6 @@ export interface DivergenceEvidence extends Findings {
   readonly spec: LoadedSpec;
 }
 
-export const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
-
 export const ALL_PARTS: readonly IncompletePart["what"][] = ["states", "guards", "successors", "enabled"];
 
 /** Returns the findings for an event that the evaluator has not examined. */
@@ -87,6 +87,7 @@ export const noFindings = (reason: string): Findings => ({
   guards: [],
   missingArguments: [],
   otherInstances: [],
+  hasInstance: false,
   invalidInitialStates: [],
   enabled: [],
   incomplete: ALL_PARTS.map((what) => ({ what, reason })),

@@ -79,7 +79,12 @@ const explainWithPool = async (
       }))
       .toSorted((left, right) => mismatchDistance(left.reasons) - mismatchDistance(right.reasons)),
   );
-  const closestEvents = rankedGroups.flatMap(([first]) => first?.event ?? []);
+  // With more time, an event that was not examined might have come closest.
+  const closestEvents = rankedGroups.flatMap((group) =>
+    group
+      .slice(0, 1)
+      .map(({ event }) => ({ ...event, stop: group.find(({ event }) => event.stop)?.event.stop })),
+  );
   const closest = isDetailed
     ? await addEnabledSteps(closestEvents, spec, session)
     : { examined: closestEvents.map((event) => withOmission(event, "enabled", SKIPPED)), runs: 0 };
@@ -135,7 +140,8 @@ const addEnabledSteps = async (events: readonly Examined[], spec: LoadedSpec, se
   const header = asked[0]?.result.trace.header;
   if (header === undefined) return { examined: events, runs: 0 };
   const queries = asked.map(({ result, findings }) => ({
-    fromAny: findings?.states ?? [],
+    states: findings?.states ?? [],
+    isSummary: true,
     hasOmittedChoices: result.frontier?.hasOmittedChoices,
   }));
   const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, ENABLED_STEPS_SECONDS);
@@ -197,8 +203,8 @@ const addLikelyCauses = async (
     const [suffix, explanation] = [suffixes[index], result.explanation];
     const outcome = suffix && outcomes.get(suffix.result.trace);
     if (outcome === undefined || explanation?.divergence == null) return result;
-    const { likelyCauses, tlcFailure } = outcome;
-    const isComplete = explanation.isComplete && tlcFailure?.isTransient !== true;
+    const { likelyCauses, tlcFailure, isTransient } = outcome;
+    const isComplete = explanation.isComplete && !isTransient;
     return {
       ...result,
       explanation: {

@@ -12,7 +12,6 @@ import { fn, stateText, type TlaValue } from "../../spec/value.ts";
 import type { IncompletePart } from "../checkReport.ts";
 import { readOmissions, StepReader, type EncodedOmissions, type Omissions } from "../search/steps.ts";
 import { decodeLocation, type Binding } from "./actionTargets.ts";
-import { STATE_TOO_LARGE } from "./evidence.ts";
 import type { FalsePart, Findings, MissingArgument, StateValues, Successor } from "./evidence.ts";
 import { compareOperands, type FailedComparison } from "./operandComparison.ts";
 
@@ -76,9 +75,12 @@ export interface EncodedFindings {
     readonly guards: readonly (readonly EncodedPart[])[];
     readonly domains: readonly EncodedDomain[];
     readonly otherInstances: readonly Texts[];
+    readonly hasInstance: boolean;
     readonly failure: EvaluationFailure | null;
   };
 }
+
+const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
 
 export const readFindings = (answer: EncodedFindings, query: Query, spec: LoadedSpec): Findings => {
   const reader = new StepReader(answer.values, spec);
@@ -102,7 +104,7 @@ export const readFindings = (answer: EncodedFindings, query: Query, spec: Loaded
   const successors = answer.successors.map(readSuccessor);
   const keyOf = (state: StateValues): string => stateText(state.filter((value) => value !== undefined));
   const frontier = [...new Map(states.map((state) => [keyOf(state), state])).values()];
-  const { guards = [], domains = [], otherInstances = [] } = answer.disabled ?? {};
+  const { guards = [], domains = [], otherInstances = [], hasInstance = false } = answer.disabled ?? {};
   return {
     definitions: query.definitions.map(({ name }) => name),
     states: answer.states.map(([state = -1]) => reader.tuple(state)),
@@ -114,6 +116,7 @@ export const readFindings = (answer: EncodedFindings, query: Query, spec: Loaded
       readDomain(domain, itemAt(query.bindings, domain.binding), spec),
     ),
     otherInstances: otherInstances.map(decodeTexts),
+    hasInstance,
     invalidInitialStates: answer.invalidStates.map(({ state, violated }) => ({
       state: readState(state),
       violated: reader.step(-1, violated).violated,

@@ -36,6 +36,8 @@ Implied == (n = 0 => Cardinality(DOMAIN q) * 2 > n) /\ Keep
 Local == LET Far(d) == n + d > 9 IN Far(1) /\ Keep
 Odd == ~Even(n) /\ Keep
 Primed == n' = n + 1 /\ Low(n') /\ q' = q
+Branch == n' = n + 1 /\ (IF n' > 0 THEN q # <<>> ELSE TRUE) /\ q' = q
+Unreached == n' = n + 1 /\ n' < 0 /\ 1 \div n > 0 /\ q' = q
 Put(v) == n > 0 /\ Keep
 Fixed(v) == Keep
 Pair(a, b) == a > b /\ Keep
@@ -45,7 +47,7 @@ Set(v) == n' = v /\ q' = q
 Init == n = 0 /\ q = <<>>
 Next ==
   \/ \E i \in {0, 1} : Named(i) \/ Logged(Put(i), "put")
-  \/ Some \/ None \/ Either \/ Nested \/ Implied \/ Local \/ Odd \/ Primed
+  \/ Some \/ None \/ Either \/ Nested \/ Implied \/ Local \/ Odd \/ Primed \/ Branch \/ Unreached
   \/ (n = 7 /\ Fixed(1)) \/ (n = 8 /\ Fixed(2))
   \/ \E <<a, b>> \in Nat \X Nat : Pair(a, b)
   \/ \E t \in {x \in 0..2000000000 : x % 2 = 0} : Wait(t)
@@ -88,6 +90,8 @@ const REASON_CASES: readonly (readonly [string, Line, ...string[]])[] = [
   ["an operator of a LET", act("Local"), "n + d > 9, where n + d = 1 and n = 0 and d = 1"],
   ["a recursive operator", act("Odd"), "~Even(n), where n = 0"],
   ["a conjunct about the next state", act("Primed"), "p < 1, where p = 1"],
+  ["a guard in a branch that the next state selects", act("Branch"), "q # <<>>, where q = <<>>"],
+  ["the conjunct before an undefined guard", act("Unreached"), "n' < 0, where n' = 1"],
   ["an action in a wrapper", act("Put", { v: 1 }), "n > 0, where n = 0"],
   ["only the instance with the arguments", act("Fixed", { v: 2 }), "n = 8, where n = 0"],
   ["other instances", act("Fixed", { v: 3 }), "existing instances: v = 1; v = 2"],
@@ -150,9 +154,13 @@ describe.skipIf(!toolchain.ok)("the reasons for a divergence", () => {
   });
 });
 
-const STEPS = String.raw`EXTENDS Naturals
+const STEPS = String.raw`EXTENDS Integers, TLC
+CONSTANT Nobody
 VARIABLES n, sealed, names
-Fill == sealed /\ names' = 1..200000 /\ UNCHANGED <<n, sealed>>
+Sets == <<1..200000, SUBSET (-3..9), [1..7 -> {"a \" b", "c", "d", "e"}], [k : 1..80, v : {TRUE} \X (1..80)],
+          {0 :> <<>> @@ 2 :> <<Nobody>>} \X {[k |-> {}]} \X (1..6000)>>
+Fill == sealed /\ names' = Sets /\ UNCHANGED <<n, sealed>>
+Check == sealed /\ names = Sets /\ n = 100 /\ UNCHANGED <<n, sealed, names>>
 Start == n = 0 /\ n' = 1 /\ UNCHANGED <<sealed, names>>
 Tick == n \in 1..5 /\ n' = n + 1 /\ UNCHANGED <<sealed, names>>
 Seal == sealed' = ~sealed /\ UNCHANGED <<n, names>>
@@ -160,9 +168,10 @@ Late == n = 6 /\ n' = 7 /\ UNCHANGED <<sealed, names>>
 Open == n' = 9 /\ UNCHANGED <<sealed, names>>
 Know(s) == names = {} /\ names' = s /\ UNCHANGED <<n, sealed>>
 Pick(x) == ~sealed /\ names # {} /\ x = (CHOOSE y \in names : TRUE) /\ UNCHANGED <<n, sealed, names>>
+At(k) == n > 1 /\ k < 0 /\ UNCHANGED <<n, sealed, names>>
 Stop == n = 100 /\ UNCHANGED <<n, sealed, names>>
 Init == n = 0 /\ sealed = FALSE /\ names = {}
-Next == Fill \/ Start \/ Tick \/ Seal \/ Late \/ Open \/ Stop \/ (\E s \in SUBSET STRING : Know(s)) \/ \E x \in names : Pick(x)
+Next == Fill \/ Check \/ At(6 \div (n - 1)) \/ Start \/ Tick \/ Seal \/ Late \/ Open \/ Stop \/ (\E s \in SUBSET STRING : Know(s)) \/ \E x \in names : Pick(x)
 StaysShut == [](sealed => [](n # 9))
 NoJump == [][sealed => n' # 9]_n`;
 
@@ -182,11 +191,23 @@ describe.skipIf(!toolchain.ok)("the enabled steps are those that the search can 
     ["after the first choice", [know, act("Pick", { x: "a" }), stop], "Open Pick(a) Seal Start"],
     ["after the other choice", [know, act("Pick", { x: "b" }), stop], "Open Pick(b) Seal Start"],
   ];
-  const options = { module: STEPS, cfg: "PROPERTIES StaysShut NoJump", declarations: { silent: ["Tick"] } };
+  const options = {
+    module: STEPS,
+    cfg: "CONSTANT Nobody = Nobody\nPROPERTIES StaysShut NoJump",
+    declarations: { silent: ["Tick"] },
+  };
   let reports: Reports;
   beforeAll(async () => {
     const traces = Object.fromEntries(CASES.map(([name, events]) => [name, events]));
-    reports = await explain({ ...traces, sealed: [seal, stop], large: [seal, act("Fill"), stop] }, options);
+    reports = await explain(
+      {
+        ...traces,
+        sealed: [seal, stop],
+        large: [seal, act("Fill"), act("Check")],
+        other: [start, act("At", { k: 7 })],
+      },
+      options,
+    );
   });
   const namesOf = ({ enabled }: Divergence): string =>
     enabled
@@ -204,10 +225,17 @@ describe.skipIf(!toolchain.ok)("the enabled steps are those that the search can 
     expect(incomplete).toMatchObject([{ what: "enabled" }]);
   });
 
-  test("in a state with a large interval, which also has its reasons", () => {
+  test("in a state with sets that are too large to list, which also has its reasons", () => {
     const divergence = divergenceOf(reports, "large");
     expect(divergence.why).toMatchObject([{ conjunct: "n = 100" }]);
     expect(namesOf(divergence)).toBe("Fill Seal Start");
+  });
+
+  test("and an argument that is undefined in one state does not hide its values in the others", () => {
+    expect(divergenceOf(reports, "other").why).toMatchObject([
+      { message: expect.stringContaining("existing instances: k = 6; k = 3") as unknown },
+      { conjunct: "n > 1" },
+    ]);
   });
 
   test("in a later segment", { tags: "nightly" }, async () => {

@@ -1,7 +1,7 @@
 import { createNumbering } from "../../collections.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { encodeList } from "../../evaluator/values.ts";
+import { encodeList, itemAt } from "../../evaluator/values.ts";
 import { leafOccurrences, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
@@ -11,10 +11,10 @@ import { loggedPoints, predicateOperands } from "../module/loggedOperators.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { takeStates, type State } from "../search/states.ts";
-import { canBeSent, encodeSources, encodeTuple, STEP_KINDS } from "../search/steps.ts";
+import { encodeSources, encodeTuple } from "../search/steps.ts";
 import { withTraceEvaluator, type TraceEvaluator, type TraceSession } from "../search/traceEvaluator.ts";
 import { actionTargets } from "./actionTargets.ts";
-import { noFindings, STATE_TOO_LARGE, type Findings } from "./evidence.ts";
+import { noFindings, type Findings } from "./evidence.ts";
 import { readFindings, type EncodedFindings, type LoggedDefinition, type Query } from "./readFindings.ts";
 
 export interface WhyNotRequest {
@@ -64,7 +64,7 @@ export const whyNot = (
       onPart: (part) => parts.push(part as EncodedFindings),
     });
     const findings = queries.map((query) => {
-      if (query === null) return noFindings(STATE_TOO_LARGE);
+      if (query === null) return noFindings("the states before the event are unknown");
       const part = parts[query.number - 1];
       return part && readFindings(part, query, spec);
     });
@@ -96,7 +96,8 @@ const initialSegment = (result: SegmentResult, spec: LoadedSpec): Segment => {
   return { file, header, order, events: startsInInit(result) ? events.filter(isRelevant) : [] };
 };
 
-/** The kind of an event that is no step of an action, as in WhyNot.java. */
+/** The kinds of an event that names no action (Steps.java), and of one that is no step (WhyNot.java). */
+const ANY_STEP = -2;
 const NO_STEP = -3;
 
 /** `index` is that of the result's event segment in the tables. Returns null if the states are unknown. */
@@ -110,9 +111,9 @@ const createQuery = (
   const { event } = unmatchedStep(result);
   const first = startsInInit(result)
     ? tables.initialValues.indexOf(tables.initialValues[index + 1] ?? "") + 1
-    : undefined;
+    : 0;
   const isAction = occurrencesOf(event.action, spec.shape).length > 0;
-  const ownKind = isAction ? (tables.traces[index]?.[0] ?? 0) - 1 : NO_STEP;
+  const ownKind = isAction ? itemAt(itemAt(tables.kinds, index), 0) : NO_STEP;
   const definitions = Object.entries(event.state ?? {})
     .filter(([name]) => !tables.stateVariables.includes(name))
     .map(([name, logged]): LoggedDefinition => {
@@ -123,10 +124,11 @@ const createQuery = (
   const predicates = predicateOperands(event.where, spec);
   const { encoded: targets, bindings } = actionTargets(event, tables, spec);
   const encoded = [
-    encodeSources({ states, first, hasOmittedChoices: result.frontier?.hasOmittedChoices }),
+    encodeSources({ states, hasOmittedChoices: result.frontier?.hasOmittedChoices }),
+    first,
     encodeList(tables.silentRules[index]?.get(0)?.flat() ?? []),
     silentBound(result, spec),
-    event.action === undefined ? STEP_KINDS.any : ownKind,
+    event.action === undefined ? ANY_STEP : ownKind,
     encodeCalls(definitions.flatMap((definition) => callsOf(definition, spec))),
     encodeCalls(predicates.map(([name, operands]) => [name, childValues(operands)])),
     Number(wantsParts),
@@ -141,7 +143,7 @@ const MAX_STATE_CHARACTERS = 2_000_000;
 
 /** The search reports only a sample of very many states, so the start of a segment is added. */
 const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly State[] => [
-  ...takeStates(frontier?.states ?? [], MAX_STATE_CHARACTERS).filter(canBeSent),
+  ...takeStates(frontier?.states ?? [], MAX_STATE_CHARACTERS),
   ...((matched === 0 && trace.start) || []),
 ];
 

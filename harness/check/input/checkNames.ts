@@ -264,15 +264,3 @@ const checkAction = (
           : `The action has no parameters. If it chooses ${name} internally, make ${name} a parameter, or log the state that reveals it.`,
     }));
 };
-
-/** Returns the names of the definitions, as opposed to variables, whose values the traces log. */
-export const loggedDefinitions = (
-  traces: readonly Pick<Trace, "events">[],
-  { model }: Pick<LoadedSpec, "model">,
-): readonly string[] => {
-  const variables = new Set(model.variables.map(({ name }) => name));
-  const names = new Set(
-    traces.flatMap(({ events }) => events.flatMap(({ event }) => Object.keys(event.state ?? {}))),
-  );
-  return [...names].filter((name) => !variables.has(name)).toSorted();
-};

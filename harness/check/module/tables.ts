@@ -24,8 +24,8 @@ export interface BatchTables extends Vocabulary {
   readonly events: string;
   /** For each distinct event, its first occurrence in the traces. */
   readonly representativeEvents: readonly TraceEvent[];
-  /** For each trace, the numbers of its events, starting at 1. */
-  readonly traces: readonly (readonly number[])[];
+  /** For each trace, the kind of each step, which is the index of its distinct event. */
+  readonly kinds: readonly (readonly number[])[];
   /** For each trace, the silent rules of the steps that have any, by the index of the step. */
   readonly silentRules: readonly ReadonlyMap<
     number,
@@ -79,14 +79,14 @@ export const buildTables = (
     representativeEvents[number - 1] ??= event;
     return number;
   };
-  const numbers = traces.map((trace) => trace.events.map(({ event }) => internEvent(event)));
+  const kinds = traces.map((trace) => trace.events.map(({ event }) => internEvent(event) - 1));
   const silentRules = traces.map((trace) => internRules(trace, internEvent));
   const infinite = stateVariables.flatMap((name, index) => (encoder.hasInfiniteChoice(name) ? index : []));
   return {
     ...vocabulary,
     events: `${encodeList(infinite)} ${tuple(parts.items)} ${encodeList(events.items)}`,
     representativeEvents,
-    traces: numbers,
+    kinds,
     silentRules,
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
     initialValues: traces.map((trace) => encodeInitialValues(trace, spec, encoder)),

@@ -109,10 +109,8 @@ const serializeRuns = (
   const footprintOf = createFootprintLookup(tables, spec);
   return runs.map(({ segment, events, mode, isEveryOrder, anomaly }, runIndex) => {
     const usesReductions = mode === "default";
-    const numbers = tables.traces[runIndex] ?? [];
-    const eventIndexes = events.map(({ offset, steps }) =>
-      steps.map((_, step) => (numbers[offset + step] ?? 0) - 1),
-    );
+    const kinds = tables.kinds[runIndex] ?? [];
+    const eventIndexes = events.map(({ offset, steps }) => kinds.slice(offset, offset + steps.length));
     // Only the second step of an event can have rules.
     const rules = events.map(
       ({ offset, steps }) => (steps[1] && tables.silentRules[runIndex]?.get(offset + 1)) ?? [],

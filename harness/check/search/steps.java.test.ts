@@ -9,7 +9,6 @@ import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps
 import type { TraceSession } from "./traceEvaluator.ts";
 
 const header = { format: "tla-trace", version: 1, spec: "Gate" } as const;
-const step = (action: string, args = {}) => ({ line: 1, event: { seq: 1, action, args } });
 const show = ({ occurrence, args, state, violated }: SpecStep) =>
   `${occurrence?.name ?? ""}(${args.map((value) => canonicalText(value)).join()}) ${canonicalText(state[0] ?? int(-1))} ${violated.join() || "allowed"}`;
 const ZERO = [int(0), bool(false)];
@@ -41,37 +40,25 @@ const listsOf = (answer: Awaited<ReturnType<Ask>>): readonly StepList[] => {
 
 test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and truncated lists", () =>
   withGate(async (ask, directory) => {
-    const first = await ask([
-      { first: [] },
-      ...[
-        step("Add"),
-        step("Jump", { to: 5 }),
-        step("Divide"),
-        step("Jump"),
-        step("Spin"),
-        step("Toggle"),
-      ].map((event) => ({ from: ZERO, step: event })),
+    const first = await ask([{ states: [ZERO] }, { states: [ZERO, [int(1), bool(false)]], isSummary: true }]);
+    const [list, summary] = listsOf(first);
+    // Neither the error, nor the large domain of Jump, nor the limit that Spin reaches hides the other steps.
+    expect(list?.steps.map(show)).toEqual(["Add(1) 1 allowed", "Add(9) 9 Small", "Toggle() 0 allowed"]);
+    expect(list).toMatchObject({
+      hasLargeDomain: true,
+      isTruncated: true,
+      error: { operator: "Divide", at: { line: 7 } },
+    });
+    expect(summary?.steps.map(show)).toEqual([
+      "Add(1) -1 allowed",
+      "Add(9) -1 Small",
+      "Toggle() -1 allowed",
+      "Divide() -1 allowed",
     ]);
-    const [initial, add, jump, divide, anyJump, spin, lock] = listsOf(first);
-    expect(initial?.steps.map(show)).toEqual(["() 0 allowed", "() 1 allowed"]);
-    expect(add?.steps.map(show)).toEqual(["Add(1) 1 allowed", "Add(9) 9 Small"]);
-    expect(jump).toMatchObject({ isTruncated: false, error: undefined, steps: [{ args: [int(5)] }] });
-    expect(divide).toMatchObject({ steps: [], error: { operator: "Divide", at: { line: 7 } } });
-    expect(anyJump?.isTruncated).toBe(true);
-    expect(anyJump?.steps.length).toBeLessThan(60);
-    expect(spin).toMatchObject({ steps: [], isTruncated: true });
 
     // The state carries the monitor of the temporal property from one request to the next.
-    const locked = lock?.steps[0]?.state ?? [];
-    const second = await ask([
-      { from: locked, step: step("Toggle") },
-      { from: locked, step: "any" },
-    ]);
-    const [unlock, any] = listsOf(second);
-    expect(unlock?.steps.map(show)).toEqual(["Toggle() 0 StaysLocked"]);
-    // Neither the error nor the large domains hide the steps of the other actions.
-    expect(any?.steps.map(show)).toEqual(["Add(1) 1 allowed", "Add(9) 9 Small", "Toggle() 0 StaysLocked"]);
-    expect(any).toMatchObject({ hasLargeDomain: true, error: { operator: "Divide" } });
+    const second = await ask([{ states: [list?.steps[2]?.state ?? []] }]);
+    expect(listsOf(second)[0]?.steps.map(show)).toContain("Toggle() 0 StaysLocked");
     expect([first.runs, second.runs]).toEqual([1, 0]);
 
     if (process.platform === "win32") return;
@@ -87,8 +74,9 @@ test.skipIf(!toolchain.ok)(
   { tags: "nightly" },
   () =>
     withGate(async (ask) => {
-      const endless = await ask([{ from: ZERO, step: step("Spin") }], { timeoutSeconds: 0.5 }, 2e9);
+      await ask([{ states: [ZERO] }]);
+      const endless = await ask([{ states: [ZERO] }], { timeoutSeconds: 0.5 }, 2e9);
       expect(endless).toMatchObject({ ok: false, stop: { cause: "timeout" } });
-      expect(await ask([{ from: ZERO, step: step("Add") }])).toMatchObject({ ok: true, runs: 1 });
+      expect(await ask([{ states: [ZERO] }])).toMatchObject({ ok: true, runs: 1 });
     }),
 );

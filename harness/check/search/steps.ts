@@ -14,33 +14,22 @@ import type { EvaluationError } from "../../spec/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { valueText } from "../../spec/moduleText.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
-import {
-  collectModelValueNames,
-  int,
-  model,
-  printValue,
-  seq,
-  type TlaValue,
-  type ValueStyle,
-} from "../../spec/value.ts";
-import type { ExpandedStep, Segment } from "../input/composition.ts";
+import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from "../../spec/value.ts";
 import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
 import { labelledOccurrences } from "./traceModule.ts";
 
-export type StepQuery =
-  /**
-   * The steps that match an event, the silent steps, or the steps of all actions. An event with only an action matches
-   * all of its steps.
-   */
-  | { readonly from: State; readonly step: ExpandedStep | "silent" | "any" }
-  /** The steps of all actions from any of the states. Their `state` is empty, so each occurs only once. */
-  | { readonly fromAny: readonly State[]; readonly hasOmittedChoices?: boolean | undefined }
-  /** The states in which a trace with these events may begin. */
-  | { readonly first: readonly ExpandedStep[] };
+/** Asks for the steps of all actions from any of some states. */
+export interface StepQuery {
+  readonly states: readonly State[];
+  /** If set, open choices are made in TLC's own way, as on the path to these states. */
+  readonly hasOmittedChoices?: boolean | undefined;
+  /** If set, the `state` of the steps is empty, so that each step occurs only once. */
+  readonly isSummary?: boolean;
+}
 
 export interface SpecStep {
-  /** Absent for an initial state, a stuttering step, and possibly the step of an event that names no action. */
+  /** Absent for a stuttering step, and possibly for the step of an event that names no action. */
   readonly occurrence: ActionOccurrence | undefined;
   /** The values of the occurrence's arguments. */
   readonly args: readonly TlaValue[];
@@ -67,12 +56,9 @@ export interface StepRequest {
   /** The header of the trace, for its constants. */
   readonly header: TraceHeader;
   readonly queries: readonly StepQuery[];
-  /** The steps of an event or an action from one state are truncated at about this number. */
+  /** The steps of an action from one state are truncated at about this number. */
   readonly limit: number;
 }
-
-/** The kinds of steps other than those of an event, as in Steps.java. */
-export const STEP_KINDS = { silent: -1, any: -2 } as const;
 
 export interface EncodedOmissions extends Omit<Omissions, "error"> {
   readonly failure: EvaluationFailure | null;
@@ -91,57 +77,23 @@ export const listSteps = (
   { header, queries, limit }: StepRequest,
   spec: LoadedSpec,
   session: TraceSession,
-): Promise<Answer<readonly StepList[]> & { readonly runs: number }> => {
-  const segments = queries.map((query): Segment => ({ file: "", header, events: eventsOf(query) }));
-  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
-    const encodedQueries = queries.map((query, index) => {
-      if ("first" in query) return `${encodeSources({ states: [], first: index + 1 })} states`;
-      if ("fromAny" in query) return `${encodeSources({ ...query, states: query.fromAny })} summary`;
-      const kind =
-        typeof query.step === "string" ? STEP_KINDS[query.step] : (tables.traces[index]?.[0] ?? 0) - 1;
-      return `${encodeSources({ states: [query.from] })} steps ${kind}`;
-    });
-    const args = [events, limit, leafOccurrences(spec).length, encodeList(encodedQueries)].join(" ");
+): Promise<Answer<readonly StepList[]> & { readonly runs: number }> =>
+  withTraceEvaluator([{ file: "", header, events: [] }], spec, session, async ({ evaluator, events }) => {
+    const encoded = queries.map((query) => `${encodeSources(query)} ${Number(query.isSummary !== true)}`);
+    const args = [events, limit, leafOccurrences(spec).length, encodeList(encoded)].join(" ");
     const answer = await evaluator.request<EncodedSteps>("steps", args);
     const { runs } = evaluator;
     return answer.ok ? { ok: true, value: readStepLists(answer.value, spec), runs } : { ...answer, runs };
   });
-};
 
-const eventsOf = (query: StepQuery): readonly ExpandedStep[] => {
-  if ("first" in query) return query.first;
-  return "step" in query && typeof query.step !== "string" ? [query.step] : [];
-};
+export const encodeSources = ({ states, hasOmittedChoices = false }: StepQuery): string =>
+  `${Number(hasOmittedChoices)} ${encodeTuple(states.map((state) => seq(state)))}`;
 
-/** The states from which a query starts. */
-interface Sources {
-  readonly states: readonly State[];
-  /** The number of a segment of the request, starting at 1, whose initial states are included. */
-  readonly first?: number | undefined;
-  /** If set, open choices are made in TLC's own way, as on the path to these states. */
-  readonly hasOmittedChoices?: boolean | undefined;
-}
-
-export const encodeSources = ({ states, first = 0, hasOmittedChoices = false }: Sources): string =>
-  `${Number(hasOmittedChoices)} ${encodeTuple(states.map((state) => seq(state)))} ${first}`;
-
-const INTERVAL = /^(-?\d+)\.\.(-?\d+)$/u;
-
-/** Returns whether a request can contain a state from an answer. */
-export const canBeSent = (state: State): boolean =>
-  state
-    .flatMap(collectModelValueNames)
-    .every((name) => !containsUnlistedSet(model(name)) || INTERVAL.test(name));
-
-/** Unlike other sets that are too large to list (`containsUnlistedSet`), an interval can be sent back. */
+/** A set that is too large to list goes back as the text that TLC has printed, which PrintedValue.java parses. */
 const STYLE: ValueStyle = {
   ...LOGGED_VALUES.style,
-  modelValue: (name) => {
-    const bounds = INTERVAL.exec(name)?.slice(1);
-    return bounds === undefined
-      ? valueText(model(name), LOGGED_VALUES)
-      : `Conf_Interval(${bounds.map((bound) => valueText(int(Number(bound)), LOGGED_VALUES)).join(", ")})`;
-  },
+  modelValue: (name) =>
+    containsUnlistedSet(model(name)) ? `Conf_Printed(${quote(name)})` : valueText(model(name), LOGGED_VALUES),
 };
 
 /** Unlike an empty value, an empty list is a tuple in TLC. */

@@ -14,7 +14,6 @@ import { toItf } from "../../spec/value.ts";
 import type { Segment } from "../input/composition.ts";
 import { startEvents } from "../input/loggedStart.ts";
 import { mapWithoutStandIns } from "../input/values/mapValues.ts";
-import { withVocabularyOf } from "../search/matches.ts";
 import type { State } from "../search/states.ts";
 import { withTraceEvaluator } from "../search/traceEvaluator.ts";
 import type { Candidate, DivergingTrace, ShrinkSession } from "./candidates.ts";
@@ -79,10 +78,10 @@ const requestPath = (
   session: ShrinkSession,
 ): Promise<EncodedPath | null> => {
   const timeoutSeconds = Math.min(SEARCH_TIMEOUT_SECONDS, session.timeoutSeconds ?? Infinity);
-  const traceSession = withVocabularyOf([segment], spec, { ...session, timeoutSeconds });
+  const traceSession = { ...session, timeoutSeconds };
   return withTraceEvaluator([segment], spec, traceSession, async ({ evaluator, tables, events }) => {
     session.total.runs += evaluator.runs;
-    const kinds = encodeList(itemAt(tables.traces, 0).map((number) => number - 1));
+    const kinds = encodeList(itemAt(tables.kinds, 0));
     const targets = encodeList(itemAt(tables.startStates, 0));
     const args = [events, maxLength, BUDGET_PER_MIB * session.memoryMiB, kinds, targets].join(" ");
     const answer = await evaluator.request<EncodedPath>("shortest", args);

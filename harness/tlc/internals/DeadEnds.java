@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import tlc2.tool.TLCState;
 
-/** Finds the conjuncts about the next state, such as x' < 3, at which TLC's evaluation of an action ends furthest. */
+/**
+ * Finds the conjuncts at which TLC's evaluation of an action ends furthest. Those about the next state, such as x' < 3,
+ * take precedence, because a false guard may belong to an instance with other arguments.
+ */
 public final class DeadEnds extends Observer {
   private static final int MAX_PARTS = 20;
 
   private final Definitions definitions;
   private final List<FalsePart> furthest = new ArrayList<>();
-  private int depth;
+  private long furthestRank;
 
   public DeadEnds(Spec spec, Definitions definitions, int maxSuccessors, long maxFormulas) {
     super(spec, maxSuccessors, maxFormulas);
@@ -23,12 +26,13 @@ public final class DeadEnds extends Observer {
 
   @Override
   void onDeadEnd(TLCState from, TLCState to) {
-    if (stack.size() < depth || (stack.size() == depth && furthest.size() == MAX_PARTS)) return;
     Frame top = stack.get(stack.size() - 1);
-    Formula conjunct = new Formula(definitions, top.node, top.context, from, to.copy());
-    if (!conjunct.hasSource() || conjunct.level() < 2) return;
-    if (stack.size() > depth) furthest.clear();
-    depth = stack.size();
-    furthest.add(new FalsePart(conjunct, true));
+    Formula conjunct = new Formula(definitions, top.node, top.context, from, to);
+    if (!conjunct.hasSource()) return;
+    long rank = stack.size() + (conjunct.level() < 2 ? 0L : Integer.MAX_VALUE);
+    if (rank > furthestRank) furthest.clear();
+    if (rank < furthestRank || furthest.size() == MAX_PARTS) return;
+    furthestRank = rank;
+    furthest.add(new FalsePart(conjunct.in(from, to.copy()), true));
   }
 }

@@ -41,8 +41,8 @@ public final class DisabledAction {
 
   /** The domains that provide no argument, and the arguments of the instances that do not match the event. */
   public final Set<Object> domains = new LinkedHashSet<>(), otherInstances = new LinkedHashSet<>();
-  /** Whether all guards of some instance hold. */
-  public boolean passesGuards;
+  /** Whether some instance is known to have the event's arguments, and whether all guards of some instance hold. */
+  public boolean hasInstance, passesGuards;
   /** If this is set, reasons may be missing. */
   public Failure failure;
 
@@ -74,7 +74,7 @@ public final class DisabledAction {
   }
 
   public List<Object> guards(int limit) {
-    return FalseParts.describe(guards, limit);
+    return passesGuards ? List.of() : FalseParts.describe(guards, limit);
   }
 
   /** `bound` is the number of the target's bindings that enclose the formula. */
@@ -203,6 +203,7 @@ public final class DisabledAction {
         // An argument such as Head(queue) may only be defined where the guards hold.
       }
     if (isOther && otherInstances.size() < MAX_LISTED) otherInstances.add(args);
+    hasInstance |= !isOther && args.size() == target.positions.size();
     return isOther;
   }
 

@@ -120,7 +120,7 @@ final class Corrections {
         for (Successors next : openSteps(node, openKinds[i], flags[start], recorded))
           for (int j = 0; j < next.states.size(); j++) {
             State state = next.states.get(j);
-            Value value = recorded == LABEL ? next.labels.get(j) : variablesOf(state);
+            Value value = recorded == LABEL ? next.labels.get(j) : new TupleValue(state.source.values());
             if (value == null) continue;
             String key = recorded == LABEL ? value.toString() : Integer.toString(state.id);
             values.putIfAbsent(key, value);
@@ -203,10 +203,6 @@ final class Corrections {
       begin = end;
     }
     return Run.sequence(events);
-  }
-
-  private Value variablesOf(State state) {
-    return new TupleValue(Arrays.copyOf(state.values, batch.variableCount));
   }
 
   private static int[] select(int[] values, int[] indexes) {

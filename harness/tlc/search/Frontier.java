@@ -47,7 +47,7 @@ final class Frontier {
     boolean mayReachMore = isIncomplete();
     omissions = steps.describeOmissions();
     for (int i = 0; i < atBound.size() && !mayReachMore; i++)
-      mayReachMore = !states().containsAll(Steps.statesOf(steps.from(List.of(atBound.get(i)), Steps.SILENT)));
+      mayReachMore = !states().containsAll(Steps.statesOf(steps.from(atBound.get(i), Steps.SILENT)));
     isBoundReached = rules == null && maxSilent >= 0 && (mayReachMore || isIncomplete());
     steps.describeOmissions();
   }
@@ -59,7 +59,7 @@ final class Frontier {
   private void expand(Node node, int rule) {
     int[] counts = node.counts.clone();
     counts[rule]++;
-    for (State state : Steps.statesOf(steps.from(List.of(node.state), rules == null ? Steps.SILENT : rules.kind(rule))))
+    for (State state : Steps.statesOf(steps.from(node.state, rules == null ? Steps.SILENT : rules.kind(rule))))
       visit(state, counts);
   }
 

@@ -17,12 +17,12 @@ import tlc2.value.impl.Value;
 
 /** Lists the steps that the search can take from given states. steps.ts describes the request and the answer. */
 final class Steps {
-  /** Besides the number of an event, a query may ask for the silent steps or for the steps of all actions. */
+  /** Besides the kind of an event, one may ask for the silent steps or for the steps of all actions. */
   static final int SILENT = -1, ANY = -2;
   /** The number of formulas that may be evaluated for each successor that is asked for. */
   static final long FORMULAS_PER_SUCCESSOR = 1_000;
-  /** A summary may examine this many times the successors of a list, and has about this many labels for each action. */
-  private static final int SUMMARY_FACTOR = 20, MAX_LABELS = 1_000;
+  /** A list may examine this many times the limit of one evaluation, and has about this many labels for each action. */
+  private static final int BUDGET_FACTOR = 20, MAX_LABELS = 1_000;
 
   /** A step, or an initial state. */
   static final class Step {
@@ -37,6 +37,12 @@ final class Steps {
       this.successor = successor;
       this.state = state;
       this.violated = violated;
+    }
+
+    /** Returns the indexes of the label, or -1, and of the successor, and then the violated properties. */
+    List<Object> write(ValueTable table, boolean hasState) {
+      int index = !hasState ? -1 : table.index(state == null ? new TupleValue(successor.values()) : state.toStart());
+      return List.of(label == null ? -1 : table.index(label), index, violated);
     }
   }
 
@@ -61,14 +67,7 @@ final class Steps {
     List<Object> answers = new ArrayList<>();
     for (int count = in.number(); count > 0; count--) {
       Steps steps = new Steps(batch, readMode(in), limit, actionCount);
-      List<Step> sources = steps.readStates(in);
-      Set<Object> written = new LinkedHashSet<>();
-      String question = in.word();
-      if (question.equals("summary")) steps.summarize(statesOf(sources), SUMMARY_FACTOR * limit, table, written);
-      else {
-        List<Step> found = question.equals("states") ? sources : steps.from(statesOf(sources), in.number());
-        for (Step step : found) written.add(write(step, true, table));
-      }
+      Set<Object> written = steps.list(statesOf(steps.readStates(in)), in.flag(), BUDGET_FACTOR * limit, table);
       Map<String, Object> answer = steps.describeOmissions();
       answer.put("steps", written);
       answers.add(answer);
@@ -87,23 +86,17 @@ final class Steps {
     return states;
   }
 
-  /** Reads given states, and the number of a trace whose initial states are to be added, or 0. */
   List<Step> readStates(Input in) {
     Value[] given = ((TupleValue) in.value()).elems;
-    List<Step> states = given.length == 0 ? new ArrayList<>() : stepsIn(evaluator.initial(0, given));
-    int first = in.number();
-    if (first > 0) states.addAll(stepsIn(evaluator.initial(first, new Value[0])));
-    return states;
+    return given.length == 0 ? new ArrayList<>() : stepsIn(evaluator.initial(0, given));
   }
 
   /** Each action is evaluated on its own, so that an error or a limit in one action does not hide the others. */
-  List<Step> from(List<State> sources, int kind) {
+  List<Step> from(State source, int kind) {
+    if (kind == SILENT) return stepsIn(evaluator.step(source, Evaluator.SILENT, 0));
+    if (kind != ANY) return stepsIn(evaluator.step(source, Evaluator.TAKE_LABELLED, kind));
     List<Step> steps = new ArrayList<>();
-    for (State source : sources)
-      if (kind == ANY)
-        for (int i = 0; i < actionCount; i++) steps.addAll(stepsIn(evaluator.actionSteps(source, i)));
-      else if (kind == SILENT) steps.addAll(stepsIn(evaluator.step(source, Evaluator.SILENT, 0)));
-      else steps.addAll(stepsIn(evaluator.step(source, Evaluator.TAKE_LABELLED, kind)));
+    for (int i = 0; i < actionCount; i++) steps.addAll(stepsIn(evaluator.actionSteps(source, i)));
     return steps;
   }
 
@@ -116,8 +109,9 @@ final class Steps {
     return omissions;
   }
 
-  /** Writes the steps of all actions without their successors. */
-  private void summarize(List<State> sources, int budget, ValueTable table, Set<Object> written) {
+  /** Writes the distinct steps of all actions. The budget only matters if there are several sources. */
+  private Set<Object> list(List<State> sources, boolean hasStates, int budget, ValueTable table) {
+    Set<Object> written = new LinkedHashSet<>();
     int[] labels = new int[actionCount], examined = new int[actionCount];
     boolean[] hasReachedLimit = new boolean[actionCount];
     int total = 0;
@@ -136,11 +130,12 @@ final class Steps {
         examined[action] += steps.size();
         total += steps.size();
         for (Step step : steps)
-          if (written.add(write(step, false, table))) labels[action]++;
+          if (written.add(step.write(table, hasStates))) labels[action]++;
       }
+    return written;
   }
 
-  private List<Step> stepsIn(Successors successors) {
+  List<Step> stepsIn(Successors successors) {
     Request.checkCancelled();
     isTruncated |= successors.isTruncated;
     if (failure == null) failure = successors.failure;
@@ -152,11 +147,5 @@ final class Steps {
     for (Rejected step : successors.rejected == null ? List.<Rejected>of() : successors.rejected)
       steps.add(new Step(step.state.label(), step.state, null, step.violated));
     return steps;
-  }
-
-  private static Object write(Step step, boolean hasState, ValueTable table) {
-    int state = !hasState ? -1
-        : table.index(step.state == null ? new TupleValue(step.successor.values()) : step.state.toStart());
-    return List.of(step.label == null ? -1 : table.index(step.label), state, step.violated);
   }
 }

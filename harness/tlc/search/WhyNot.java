@@ -67,6 +67,8 @@ final class WhyNot {
     steps = new Steps(batch, Steps.readMode(in), limit, actionCount);
     table = ValueTable.limited();
     List<Step> starts = steps.readStates(in);
+    int first = in.number();
+    if (first > 0) starts.addAll(steps.stepsIn(steps.evaluator.initial(first, new Value[0])));
     Set<State> roots = new LinkedHashSet<>(Steps.statesOf(starts));
     Frontier frontier = new Frontier(steps, roots, SilentRules.read(in), in.number());
     int kind = in.number();
@@ -94,9 +96,8 @@ final class WhyNot {
     List<Object> successors = new ArrayList<>();
     for (int i = 0; i < states.size() && !steps.isTruncated; i++) {
       Set<Object> seen = new HashSet<>();
-      for (Step step : steps.from(List.of(states.get(i)), kind)) {
-        Value state = step.state == null ? new TupleValue(step.successor.values()) : step.state.toStart();
-        if (!seen.add(List.of(labelOf(step), table.index(state), step.violated))) continue;
+      for (Step step : steps.from(states.get(i), kind)) {
+        if (!seen.add(step.write(table, true))) continue;
         if (successors.size() < limit) successors.add(writeStep(i, states.get(i), step));
         else {
           steps.isTruncated = true;
@@ -113,7 +114,7 @@ final class WhyNot {
     Choice choices = step.state != null ? step.state.choices : from != null ? from.choices : null;
     Object state = writeState(new TupleValue(step.successor.values()), step.successor, choices);
     Map<String, Object> written =
-        object("from", index, "label", labelOf(step), "state", state, "violated", step.violated);
+        object("from", index, "label", step.write(table, false).get(0), "state", state, "violated", step.violated);
     if (from == null) return written;
     boolean wantsParts = explainedSteps < MAX_EXPLAINED_STEPS;
     beginChoices(choices);
@@ -178,23 +179,29 @@ final class WhyNot {
     List<Object> guards = new ArrayList<>();
     Set<Object> domains = new LinkedHashSet<>(), otherInstances = new LinkedHashSet<>();
     Failure failure = null;
+    boolean hasInstance = false;
     for (State state : states) {
       Request.checkCancelled();
       DisabledAction action;
+      List<Object> parts;
       beginChoices(state.choices);
       try {
         action = new DisabledAction(definitions, root, targets, batch.events.kinds[kind], state.source);
-        if (!action.passesGuards) guards.add(action.guards(Math.max(3, Math.min(200, MAX_GUARDS / states.size()))));
+        parts = action.guards(Math.max(3, Math.min(200, MAX_GUARDS / states.size())));
       } finally {
         endChoices();
       }
-      if (failure == null) failure = action.failure;
-      if (action.passesGuards) guards.add(deadEnds(state, kind));
+      // A guard may be undefined because TLC never reaches it, if a conjunct about the next state is false.
+      boolean isObserved = action.passesGuards || (action.failure != null && parts.isEmpty());
+      if (isObserved) parts = deadEnds(state, kind);
+      if (failure == null && (!isObserved || parts.isEmpty())) failure = action.failure;
+      guards.add(parts);
+      hasInstance |= action.hasInstance;
       if (!action.passesGuards && domains.size() < MAX_GUARDS) domains.addAll(action.domains);
       if (!action.passesGuards && otherInstances.size() < MAX_GUARDS) otherInstances.addAll(action.otherInstances);
     }
-    return object("guards", guards, "domains", domains, "otherInstances", otherInstances, "failure",
-        failure == null ? null : batch.model.describe(failure));
+    return object("guards", guards, "domains", domains, "otherInstances", otherInstances, "hasInstance", hasInstance,
+        "failure", failure == null ? null : batch.model.describe(failure));
   }
 
   private List<Object> deadEnds(State state, int kind) {
@@ -216,10 +223,6 @@ final class WhyNot {
 
   private Value apply(Value call, SpecState from, SpecState to) {
     return definitions.apply(textOf(itemsOf(call)[0]), itemsOf(itemsOf(call)[1]), from, to);
-  }
-
-  private int labelOf(Step step) {
-    return step.label == null ? -1 : table.index(step.label);
   }
 
   private Target readTarget() {

@@ -3,11 +3,11 @@ package conformance;
 import conformance.internals.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import tlc2.module.TLC;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
-import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
@@ -20,7 +20,7 @@ import util.UniqueString;
  * Parses a request: numbers, and values in the subset of TLA+ that values.ts prints. SANY is not used, because it needs
  * about a millisecond for each record literal, far more than the search needs for an event.
  */
-final class Input {
+class Input {
   /** The empty sequence. TLC considers <<>> equal to "", whereas a function with an empty domain only equals <<>>. */
   private static final Value EMPTY = new FcnRcdValue(new Value[0], new Value[0], true);
 
@@ -71,7 +71,7 @@ final class Input {
   Value value() {
     if (skip("<<")) return new TupleValue(values(">>"));
     if (skip("{")) return new SetEnumValue(values("}"), false);
-    if (skip("[")) return record();
+    if (skip("[")) return record("|->");
     if (skip("\"")) return new StringValue(string());
     if (skip("@\"")) return modelValue(string());
     String word = word();
@@ -81,14 +81,13 @@ final class Input {
     if (word.equals("Conf_Empty")) return EMPTY;
     Value[] operands = skip("(") ? values(")") : null;
     if (word.equals("Conf_Below")) return IntValue.gen(-1 - ((IntValue) operands[0]).val);
-    if (word.equals("Conf_Interval"))
-      return new IntervalValue(((IntValue) operands[0]).val, ((IntValue) operands[1]).val);
+    if (word.equals("Conf_Printed")) return new PrintedValue(((StringValue) operands[0]).val.toString()).value();
     if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
     if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
     throw new IllegalStateException("the request has the unknown name " + word);
   }
 
-  private Value[] values(String end) {
+  Value[] values(String end) {
     List<Value> values = new ArrayList<>();
     for (; !skip(end); skip(",")) values.add(value());
     return values.toArray(new Value[0]);
@@ -100,12 +99,12 @@ final class Input {
     throw Failure.of(new IllegalStateException("The state contains a set that is too large to list: " + name));
   }
 
-  private Value record() {
+  RecordValue record(String separator) {
     List<UniqueString> names = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     for (; !skip("]"); skip(",")) {
       names.add(UniqueString.uniqueStringOf(word()));
-      skip("|->");
+      skip(separator);
       values.add(value());
     }
     return new RecordValue(names.toArray(new UniqueString[0]), values.toArray(new Value[0]), false);
@@ -122,7 +121,12 @@ final class Input {
     return Character.isLetterOrDigit(c) || c == '_' || c == '-';
   }
 
-  private boolean skip(String token) {
+  boolean isAt(Pattern pattern) {
+    skipSpace();
+    return pattern.matcher(text).region(at, text.length()).lookingAt();
+  }
+
+  boolean skip(String token) {
     skipSpace();
     boolean isThere = text.startsWith(token, at);
     if (isThere) at += token.length();

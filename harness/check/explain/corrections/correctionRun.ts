@@ -57,7 +57,7 @@ export const runCorrections = (
   ]);
   return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
     const encodedTasks = tasks.map((task, index) => {
-      const kinds = kindsOf(tables, 2 * index + 1);
+      const kinds = [...itemAt(tables.kinds, 2 * index + 1)];
       const variants = itemAt(openSteps, index).map(({ length }, number) =>
         encodeVariant(itemAt(task.variants, number), kinds.splice(0, length)),
       );
@@ -93,9 +93,6 @@ const openStepsOf = (
   return events.map((fields) => ({ line, event: { seq: event.seq, ...fields } }));
 };
 
-const kindsOf = (tables: BatchTables, segment: number): number[] =>
-  itemAt(tables.traces, segment).map((number) => number - 1);
-
 const encodeTrace = (
   { trace: { events }, failedIndex }: CorrectionTask,
   segment: number,
@@ -109,7 +106,7 @@ const encodeTrace = (
     segment + 1,
     failedIndex,
     encodeList(itemAt(tables.startStates, segment)),
-    encodeList(kindsOf(tables, segment)),
+    encodeList(itemAt(tables.kinds, segment)),
     encodeList(events.map(flagsOf)),
     encodeList(events.map(({ hasNextStep }) => Number(hasNextStep === true))),
     ...events.map((_, index) => encodeList(tables.silentRules[segment]?.get(index)?.flat() ?? [])),

@@ -28,6 +28,8 @@ interface DivergingTrace {
 interface CorrectionOutcome {
   readonly likelyCauses?: readonly LikelyCause[];
   readonly tlcFailure?: TlcFailure;
+  /** Whether another attempt may find more, because a request has reached a limit. */
+  readonly isTransient: boolean;
 }
 
 /**
@@ -54,12 +56,13 @@ export const findLikelyCauses = async (
     runs += run.runs;
     for (const [index, { result }] of pending.splice(0, run.correctionsByTask.length).entries()) {
       const likelyCauses = rankLikelyCauses(result, run.correctionsByTask[index] ?? [], spec);
-      outcomes.set(result.trace, { likelyCauses });
+      outcomes.set(result.trace, { likelyCauses, isTransient: hasStopped });
     }
     if (run.stop === undefined) continue;
     const tlcFailure = describeStop(run.stop);
     if (hasStopped || (run.stop.cause !== "timeout" && run.stop.cause !== "memory"))
-      for (const { result } of pending.splice(0)) outcomes.set(result.trace, { tlcFailure });
+      for (const { result } of pending.splice(0))
+        outcomes.set(result.trace, { tlcFailure, isTransient: tlcFailure.isTransient });
     hasStopped = true;
   }
   return { outcomes, runs };

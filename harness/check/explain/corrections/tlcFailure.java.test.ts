@@ -96,3 +96,15 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     expect(incomplete?.[0]?.reason).toMatch(/Unknown operator: `Nonsense'/u);
   }),
 );
+
+test.skipIf(!toolchain.ok)("marks the causes as transient if a timeout has reduced the corrections", () =>
+  withTempDir(async (directory) => {
+    const spec = await loadFixtureSpec("Stalls", directory);
+    const header = { format: "tla-trace", version: 1, spec: "Stalls" };
+    const events = [{ line: 2, event: { seq: 1, ...wait } }];
+    const result = { trace: { file: "t", header, events }, matched: 0 } as unknown as SegmentResult;
+    const session = { ...createTestSession(path.join(directory, "run")), timeoutSeconds: 10 };
+    const { outcomes } = await findLikelyCauses([{ result, enumerationFailed: false }], spec, session);
+    expect([...outcomes.values()]).toMatchObject([{ likelyCauses: [{ kind: "extra" }], isTransient: true }]);
+  }),
+);

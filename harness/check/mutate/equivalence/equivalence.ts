@@ -2,11 +2,11 @@ import path from "node:path";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { constantsKey, type Mutant } from "../mutant.ts";
+import type { TraceSession } from "../../search/traceEvaluator.ts";
 import {
   computeSemantics,
   type TraceSemantics,
   type SemanticsByTrace,
-  type SemanticsSession,
   type SemanticsTask,
   type TransitionRelation,
 } from "./semantics.ts";
@@ -39,7 +39,7 @@ export interface Survivor {
 export const compareWithOriginals = async (
   survivors: readonly Survivor[],
   spec: LoadedSpec,
-  session: SemanticsSession,
+  session: TraceSession,
 ): Promise<{ readonly comparisons: ReadonlyMap<Mutant, Comparison>; readonly runs: number }> => {
   const comparisons = new Map<Mutant, Comparison>();
   let runs = 0;

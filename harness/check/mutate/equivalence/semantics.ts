@@ -1,12 +1,8 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
-import type { EvaluatorSession } from "../../../evaluator/pool.ts";
 import { encodeList, itemAt } from "../../../evaluator/values.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../input/composition.ts";
-import { withVocabularyOf } from "../../search/matches.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
-
-export type SemanticsSession = EvaluatorSession & Pick<TraceSession, "vocabulary">;
 
 /** A trace whose semantics should be computed, skipping the first `from` events. */
 export interface SemanticsTask {
@@ -48,7 +44,7 @@ interface EncodedSemantics {
 export const computeSemantics = async (
   allTasks: readonly SemanticsTask[],
   spec: LoadedSpec,
-  session: SemanticsSession,
+  session: TraceSession,
 ): Promise<{ readonly semanticsByTrace: SemanticsByTrace; readonly runs: number }> => {
   const semanticsByTrace = new Map<Trace, TraceSemantics>();
   const tasks = allTasks
@@ -56,11 +52,10 @@ export const computeSemantics = async (
     .filter(({ segment }) => segment.events.every(isPlainStep));
   if (tasks.length === 0) return { semanticsByTrace, runs: 0 };
   const segments = tasks.map(({ segment }) => segment);
-  const traceSession = withVocabularyOf(segments, spec, session);
-  return withTraceEvaluator(segments, spec, traceSession, async ({ evaluator, tables, events }) => {
+  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
     const encodedTasks = tasks.map(
       ({ segment, from, limit }, index) =>
-        `${from} ${limit} ${encodeEvents(segment.events, itemAt(tables.traces, index), spec)}`,
+        `${from} ${limit} ${encodeEvents(segment.events, itemAt(tables.kinds, index), spec)}`,
     );
     const parts: (EncodedSemantics | null)[] = [];
     await evaluator.request("transitions", `${events} ${encodeList(encodedTasks)}`, {
@@ -77,19 +72,13 @@ const isPlainStep = ({ part, optional, indeterminate, silentRules }: ExpandedSte
   (part ?? optional ?? indeterminate ?? silentRules) === undefined;
 
 /** Encodes whether a silent step may precede each event, and then the kinds of each event's steps. */
-const encodeEvents = (
-  steps: readonly ExpandedStep[],
-  numbers: readonly number[],
-  spec: LoadedSpec,
-): string => {
+const encodeEvents = (steps: readonly ExpandedStep[], kinds: readonly number[], spec: LoadedSpec): string => {
   const events = groupSteps(steps);
   const allowsSilent = events.map(({ steps: [first] }) =>
     Number(first.followsStateCheck !== true && !isInitialStep(first, spec)),
   );
-  const kinds = events.map(({ offset, steps: { length } }) =>
-    numbers.slice(offset, offset + length).map((number) => number - 1),
-  );
-  return [allowsSilent, ...kinds].map(encodeList).join(" ");
+  const kindsByEvent = events.map(({ offset, steps: { length } }) => kinds.slice(offset, offset + length));
+  return [allowsSilent, ...kindsByEvent].map(encodeList).join(" ");
 };
 
 const readSemantics = ({ initial, steps }: EncodedSemantics): TraceSemantics => ({

@@ -1,16 +1,15 @@
 package conformance;
 
+import conformance.StateQueue.Node;
 import conformance.internals.ArgumentLog;
 import conformance.internals.Failure;
 import conformance.internals.Observer;
 import conformance.internals.SearchCounters;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
 
@@ -26,23 +25,12 @@ abstract class Exploration implements SearchCounters.Source {
   static final int CUT = -1;
   private static final int BEYOND_LIMIT = -2;
 
-  private static final class Node {
-    final SpecState state;
-    /** The number of steps from an initial state. */
-    final int depth;
-
-    Node(SpecState state, int depth) {
-      this.state = state;
-      this.depth = depth;
-    }
-  }
-
   final Spec spec;
   private final List<String> disjuncts;
   private final Observer observer;
   private final ArgumentLog arguments;
   private final Map<Long, Integer> numberByFingerprint = new HashMap<>();
-  private final Queue<Node> queue = new ArrayDeque<>();
+  private final StateQueue queue;
   private int maxStates = Integer.MAX_VALUE;
   private int maxDepth = Integer.MAX_VALUE;
   private int deepest;
@@ -52,9 +40,13 @@ abstract class Exploration implements SearchCounters.Source {
   Exploration(Model model, List<String> disjuncts, Observer observer) {
     spec = model.spec;
     arguments = new ArgumentLog(spec);
+    queue = new StateQueue(spec);
     this.disjuncts = disjuncts;
     this.observer = observer;
   }
+
+  /** Called before the search, which continues from the states that this method restores. */
+  void onStart() {}
 
   void onFound(SpecState state, int depth) {}
 
@@ -74,17 +66,18 @@ abstract class Exploration implements SearchCounters.Source {
     int number = numberByFingerprint.size();
     if (numberByFingerprint.put(fingerprintOf(state), number) != null)
       throw new IllegalStateException("a state was saved twice");
-    if (number >= exploredCount) queue.add(new Node(state, depth));
+    if (number >= exploredCount) queue.add(state, depth);
     deepest = depth;
   }
 
   /** Returns false if the search has ended at a limit. */
   final boolean run() {
-    try (SearchCounters counters = new SearchCounters(spec, this)) {
+    try (queue; SearchCounters counters = new SearchCounters(spec, this)) {
+      onStart();
       boolean hasInitialStates = deepest > 0 || queue.size() < numberByFingerprint.size();
       if (!hasInitialStates)
         for (SpecState state : spec.initialStates(IntValue.gen(1))) numberOf(state, 0);
-      while (!queue.isEmpty())
+      while (queue.size() > 0)
         if (!explore(queue.remove())) return false;
       return true;
     }
@@ -128,7 +121,7 @@ abstract class Exploration implements SearchCounters.Source {
     int number = numberByFingerprint.size();
     if (number >= maxStates && depth > 0) return BEYOND_LIMIT;
     numberByFingerprint.put(fingerprint, number);
-    queue.add(new Node(state, depth));
+    queue.add(state, depth);
     deepest = depth;
     onFound(state, depth);
     return number;

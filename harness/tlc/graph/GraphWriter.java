@@ -50,7 +50,6 @@ final class GraphWriter extends Exploration {
   /** Returns whether the graph is complete. */
   Object answer(Input in) {
     limit(in.number(), in.number());
-    if (in.flag()) resume(((StringValue) in.value()).val.toString(), in.number());
     try {
       boolean isComplete = run();
       send();
@@ -59,6 +58,12 @@ final class GraphWriter extends Exploration {
       send();
       throw error;
     }
+  }
+
+  @Override
+  void onStart() {
+    Input in = request.in;
+    if (in.flag()) resume(((StringValue) in.value()).val.toString(), in.number());
   }
 
   /** Reads the states of earlier parts, as `encodeFoundStates` writes them. */

@@ -1,4 +1,14 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -37,8 +47,9 @@ describe("the work directory of an unfinished exploration", () => {
   it("has the parts of all earlier runs, in order", async () => {
     const directory = path.join(root, "b.work");
     const parts = Array.from({ length: 12 }, (_, number) => partWith(number));
-    for (const part of parts) {
+    for (const [number, part] of parts.entries()) {
       const work = acquire(directory);
+      expect([...work.parts()]).toEqual(parts.slice(0, number));
       work.save(part);
       expect(await work.release()).toBe(true);
       expect(existsSync(directory)).toBe(true);
@@ -46,15 +57,42 @@ describe("the work directory of an unfinished exploration", () => {
     expect([...acquire(directory).parts()]).toEqual(parts);
   });
 
-  it("saves no further part after one could not be written", () => {
-    const work = acquire(path.join(root, "c.work"));
+  /** Saves two parts, and returns the directory and the file of the second part. */
+  const saveParts = async (name: string, firstValue = 1) => {
+    const directory = path.join(root, name);
+    const work = acquire(directory);
+    work.save(partWith(firstValue));
+    work.save(partWith(2));
+    await work.release();
+    return { directory, file: path.join(directory, "1.json") };
+  };
+
+  it("rejects a damaged part that is still valid JSON", async () => {
+    const { directory, file } = await saveParts("damaged.work");
+    writeFileSync(file, readFileSync(file, "utf8").replace("[2]", "[3]"));
+    expect(() => [...acquire(directory).parts()]).toThrow("part 1 has the wrong checksum");
+  });
+
+  it("rejects the parts of another model, and a part of another exploration of the same model", async () => {
+    const renamed = path.join(root, "renamed.work");
+    renameSync((await saveParts("original.work")).directory, renamed);
+    expect(() => [...acquire(renamed).parts()]).toThrow("part 0 has the wrong checksum");
+    const { directory, file } = await saveParts("first/same.work");
+    copyFileSync((await saveParts("second/same.work", 5)).file, file);
+    expect(() => [...acquire(directory).parts()]).toThrow("part 1 has the wrong checksum");
+  });
+
+  it("saves no further part after one could not be written", async () => {
+    const directory = path.join(root, "c.work");
+    const work = acquire(directory);
     const claimed = path.dirname(work.scratchFile);
     work.save(partWith(1));
     renameSync(claimed, path.join(root, "away"));
     work.save(partWith(2));
     renameSync(path.join(root, "away"), claimed);
     work.save(partWith(3));
-    expect([...work.parts()]).toEqual([partWith(1)]);
+    await work.release();
+    expect([...acquire(directory).parts()]).toEqual([partWith(1)]);
   });
 
   it("is dropped if another process has released its own first", async () => {

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFile
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { errorCode, tryOrNull } from "../../files.ts";
+import { sha256 } from "../../tlc/cache/store.ts";
 import type { GraphPart } from "./graphPart.ts";
 
 /** The parts of an unfinished exploration, from which a later run can resume it. */
@@ -12,6 +13,8 @@ export class WorkDirectory {
   readonly #directory: string;
   readonly #claimed: string;
   #count: number;
+  /** Covers the name of the directory, which identifies the model, and all parts so far. */
+  #checksum: string;
   #isWritable = true;
 
   /**
@@ -29,6 +32,7 @@ export class WorkDirectory {
     this.#directory = directory;
     this.#claimed = claimed;
     this.#count = listDirectory(claimed).filter((file) => file.endsWith(".json")).length;
+    this.#checksum = path.basename(directory);
     this.scratchFile = path.resolve(claimed, "scratch");
   }
 
@@ -36,10 +40,13 @@ export class WorkDirectory {
     return this.#count === 0;
   }
 
-  /** Throws if a part is missing or unreadable. */
+  /** Throws if a part is missing, damaged, or from another exploration. Must be called before `save`. */
   *parts(): Generator<GraphPart> {
-    for (let number = 0; number < this.#count; number += 1)
-      yield JSON.parse(readFileSync(this.#fileOf(number), "utf8")) as GraphPart;
+    for (let number = 0; number < this.#count; number += 1) {
+      const [checksum, json = ""] = readFileSync(this.#fileOf(number), "utf8").split("\n");
+      if (checksum !== this.#extendChecksum(json)) throw new Error(`part ${number} has the wrong checksum`);
+      yield JSON.parse(json) as GraphPart;
+    }
   }
 
   /** If the disk is full, this part and all later ones are dropped. The earlier parts stay valid. */
@@ -47,7 +54,8 @@ export class WorkDirectory {
     if (!this.#isWritable) return;
     try {
       const partial = path.join(this.#claimed, "partial");
-      writeFileSync(partial, JSON.stringify(part));
+      const json = JSON.stringify(part);
+      writeFileSync(partial, `${this.#extendChecksum(json)}\n${json}`);
       renameSync(partial, this.#fileOf(this.#count));
       this.#count += 1;
     } catch {
@@ -66,6 +74,10 @@ export class WorkDirectory {
 
   remove(): Promise<void> {
     return rm(this.#claimed, { recursive: true, force: true });
+  }
+
+  #extendChecksum(json: string): string {
+    return (this.#checksum = sha256(this.#checksum + json));
   }
 
   #fileOf(number: number): string {

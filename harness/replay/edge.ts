@@ -33,11 +33,12 @@ export type DiversionRule = (edge: number, outcome: EdgeOutcome<unknown>) => boo
 /** Runs the step of an edge against the implementation and checks the result. */
 export const checkEdge = <World>(
   engine: ReplayEngine<World>,
-  { world, before, alternatives }: ReplayPoint<World>,
+  from: ReplayPoint<World>,
   edge: number,
   mayDivert?: DiversionRule,
 ): CheckedEdge<World> => {
   const { graph, driver } = engine;
+  const { world, before, alternatives } = from;
   const step = edgeStep(graph, edge, before);
   const request = { world, step, edge };
   const results = possibleResults(driver, world, step);
@@ -49,7 +50,7 @@ export const checkEdge = <World>(
   const exchange = { request: step, results: resultsOf(outcome, results) };
   const checked = { edge, after: step.after, outcome, exchange };
   if (outcome.kind === "same") return checked;
-  const diversion = mayDivert && findDiversion(engine, request, checked, mayDivert);
+  const diversion = mayDivert && findDiversion(engine, from, request, checked, mayDivert);
   if (diversion !== undefined) return diversion;
   return mayDependOnState(outcome) && isAllowedInAlternative(engine, alternatives, exchange)
     ? { ...checked, outcome: { kind: "undecided" } }
@@ -58,11 +59,13 @@ export const checkEdge = <World>(
 
 /** Returns another edge with the same source and label that explains a result of the requested edge. */
 const findDiversion = <World>(
-  { graph, driver }: ReplayEngine<World>,
+  engine: ReplayEngine<World>,
+  from: ReplayPoint<World>,
   { world, step: request, edge: requested }: EdgeRequest<World>,
   { outcome: original, exchange: { results } }: CheckedEdge<World>,
   mayDivert: DiversionRule,
 ): CheckedEdge<World> | undefined => {
+  const { graph, driver } = engine;
   // One allowed result does not make up for another that the spec does not allow.
   if (original.kind === "different" && results.length > 1) return undefined;
   const siblings = [...edgesFrom(graph, atEdge(graph.from, requested))].filter(
@@ -74,10 +77,19 @@ const findDiversion = <World>(
       siblings.map((edge) => {
         const step = edgeStep(graph, edge, request.before);
         // A driver that only confirms the request does not say which arguments the implementation chose.
-        const performed = isSameAction(request, result) ? { ...result, args: step.args } : result;
+        const isConfirmation = isSameAction(request, result);
+        const performed = isConfirmation ? { ...result, args: step.args } : result;
         const outcome = checkStepResult(driver, world, step, performed);
-        const exchange = { request, results: [result] };
-        return { edge, after: step.after, outcome, exchange, isReported: isSameAction(step, result) };
+        const isReported = isSameAction(step, result);
+        // Without `chooses`, the effect of other arguments may just as well be a bug. An implementation that
+        // does choose them also takes the edge when it is requested.
+        const isDoubtful =
+          isConfirmation &&
+          !isOpenAction(driver, step.action) &&
+          stepNumber(graph, edge) !== stepNumber(graph, requested);
+        if (isDoubtful && outcome.kind !== "different")
+          return { ...checkEdge(engine, from, edge), isReported };
+        return { edge, after: step.after, outcome, exchange: { request, results: [result] }, isReported };
       }),
     );
   const matching = candidates.filter(({ outcome }) => outcome.kind === "same" || isViolation(outcome));

@@ -120,16 +120,19 @@ export const isAllowedInAlternative = <World>(
   return targets === "unknown" || targets.length > 0;
 };
 
-/** Returns the alternatives to the target of an edge that the implementation appears to have taken, if any. */
+/**
+ * Returns the alternatives to the target of an edge that the implementation appears to have taken, if any.
+ * `isDiverted` means that another edge was requested, which shows a choice even if the driver declares none.
+ */
 export const alternativesAfter = <World>(
   engine: Engine<World>,
   alternatives: Alternatives | undefined,
-  edge: number,
+  { edge, isDiverted }: { readonly edge: number; readonly isDiverted: boolean },
   exchange: Exchange<World>,
 ): Alternatives | undefined => {
   const { graph, driver } = engine;
-  if (graph.isBehaviour || (alternatives === undefined && !isOpenAction(driver, exchange.request.action)))
-    return undefined;
+  const mayHaveChosen = isDiverted || isOpenAction(driver, exchange.request.action);
+  if (graph.isBehaviour || (alternatives === undefined && !mayHaveChosen)) return undefined;
   const [source, target] = [atEdge(graph.from, edge), atEdge(graph.to, edge)];
   const result = mainResult(exchange.results);
   if (result.kind !== "taken" || isCompleteProjection(graph.stateOf(target), driver.project(result.world)))

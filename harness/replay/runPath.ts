@@ -136,10 +136,11 @@ const takeEdge = <World>(
 ): CheckedStep<World> => {
   const { edge, after, outcome, exchange } = checkEdge(engine, from, requested, mayDivert);
   const state = atEdge(engine.graph.to, edge);
+  const isDiverted = edge !== requested;
   const trail = { previous: from.trail, edge };
   const next = once(() => {
     if (outcome.kind !== "same") return loadPoint(engine, state, trail);
-    const alternatives = alternativesAfter(engine, from.alternatives, edge, exchange);
+    const alternatives = alternativesAfter(engine, from.alternatives, { edge, isDiverted }, exchange);
     return { state, trail, before: after, world: outcome.world, alternatives };
   });
   return {
@@ -153,7 +154,7 @@ const takeEdge = <World>(
     next,
     outcome,
     exchange,
-    isDiverted: edge !== requested,
+    isDiverted,
   };
 };
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { int } from "../../spec/value.ts";
-import type { ReplayDriver, SpecStep } from "../driver.ts";
+import type { ReplayDriver, SpecState, SpecStep } from "../driver.ts";
 import { pathText } from "../pathText.ts";
 import { randomReport } from "./randomReport.ts";
 import { runRandomWalks, type RandomWalks } from "./randomWalks.ts";
@@ -269,4 +269,65 @@ it("reports a crash even though the step succeeds when a different outcome is re
     { walks: 50, length: 20, seed: 1 },
   );
   expect(difference).toMatchObject({ shortest: { reasons: [{ kind: "failed" }] } });
+});
+
+describe("a walk through a step with a state-dependent argument", () => {
+  // Take(n) leads from 0 to n, for n = 1 or 2.
+  const steps = [1, 2].map((n) => createLabel("Take", { n: int(n) }, ["n"]));
+  const graph = indexGraph({
+    states: 3,
+    initial: [0],
+    labels: [createLabel("Take", {}, ["n"])],
+    beyond: 0,
+    cutLabels: () => [],
+    from: Int32Array.of(0, 0),
+    to: Int32Array.of(1, 2),
+    label: Int32Array.of(0, 0),
+    chosenSteps: { steps, byEdge: Int32Array.of(0, 1) },
+    stateOf: (state) => new Map([["floor", int(state)]]),
+  });
+
+  /** Returns the kinds of the reasons why the walks fail. `take` returns null to reject the step. */
+  const failuresOf = async (take: (n: number) => number | null, chooses: readonly string[] = []) => {
+    const perform: ReplayDriver<number>["perform"] = (floor, { action, args }) => {
+      const world = floor === 0 && args["n"]?.kind === "int" ? take(args["n"].value) : null;
+      return world === null ? { kind: "refused", reason: "no" } : { kind: "taken", world, action, args };
+    };
+    const driver = { ...driverOf(), perform, chooses: new Set(chooses) };
+    const { difference } = await runRandomWalks(graph, driver, { walks: 20, length: 2, seed: 1 });
+    return difference?.shortest.reasons.map(({ kind }) => kind) ?? [];
+  };
+
+  it("accepts an implementation that chooses the argument", async () => {
+    expect(await failuresOf(() => 2)).toEqual([]);
+    expect(await failuresOf((n) => 3 - n, ["Take"])).toEqual([]);
+  });
+
+  it("rejects an implementation that confuses the arguments", async () => {
+    expect(await failuresOf((n) => 3 - n)).toEqual(["state"]);
+  });
+
+  it.each([[], ["Take"]])("fails if one enabled step is rejected, as in every mode", async (...chooses) => {
+    expect(await failuresOf((n) => (n === 1 ? null : n), chooses)).toEqual(["refused"]);
+  });
+});
+
+it("does not guess the unreported part of an outcome that was not requested", async () => {
+  // Call leads to 1, 2 or 3, and only 3 allows Idle. The driver reports only whether the floor is above 1.
+  const graph = {
+    ...graphOf([...[1, 2, 3].map((to) => ({ from: 0, to, label: CALL })), { from: 3, to: 3, label: IDLE }]),
+    stateOf: (floor: number) => new Map([["floor", int(floor)] as const, ["zone", int(Math.min(floor, 2))]]),
+  };
+  const driver: ReplayDriver<number> = {
+    ...driverOf(),
+    perform: (floor, step) => {
+      const { action, args, after }: SpecStep & { readonly after?: SpecState } = step;
+      if (action !== (floor === 0 ? "Call" : floor === 3 ? "Idle" : ""))
+        return { kind: "refused", reason: "no" };
+      // Floor 1 is closed, so the implementation goes to 3 instead.
+      return { kind: "taken", world: isDeepStrictEqual(after?.get("floor"), int(2)) ? 2 : 3, action, args };
+    },
+    project: (floor) => new Map([["zone", int(Math.min(floor, 2))]]),
+  };
+  expect((await runRandomWalks(graph, driver, { walks: 50, length: 20, seed: 1 })).difference).toBeNull();
 });

@@ -33,12 +33,11 @@ export type DiversionRule = (edge: number, outcome: EdgeOutcome<unknown>) => boo
 /** Runs the step of an edge against the implementation and checks the result. */
 export const checkEdge = <World>(
   engine: ReplayEngine<World>,
-  from: ReplayPoint<World>,
+  { world, before, alternatives }: Omit<ReplayPoint<World>, "state" | "trail">,
   edge: number,
   mayDivert?: DiversionRule,
 ): CheckedEdge<World> => {
   const { graph, driver } = engine;
-  const { world, before, alternatives } = from;
   const step = edgeStep(graph, edge, before);
   const request = { world, step, edge };
   const results = possibleResults(driver, world, step);
@@ -50,7 +49,7 @@ export const checkEdge = <World>(
   const exchange = { request: step, results: resultsOf(outcome, results) };
   const checked = { edge, after: step.after, outcome, exchange };
   if (outcome.kind === "same") return checked;
-  const diversion = mayDivert && findDiversion(engine, from, request, checked, mayDivert);
+  const diversion = mayDivert && findDiversion(engine, request, checked, mayDivert);
   if (diversion !== undefined) return diversion;
   return mayDependOnState(outcome) && isAllowedInAlternative(engine, alternatives, exchange)
     ? { ...checked, outcome: { kind: "undecided" } }
@@ -60,7 +59,6 @@ export const checkEdge = <World>(
 /** Returns another edge with the same source and label that explains a result of the requested edge. */
 const findDiversion = <World>(
   engine: ReplayEngine<World>,
-  from: ReplayPoint<World>,
   { world, step: request, edge: requested }: EdgeRequest<World>,
   { outcome: original, exchange: { results } }: CheckedEdge<World>,
   mayDivert: DiversionRule,
@@ -88,7 +86,7 @@ const findDiversion = <World>(
           !isOpenAction(driver, step.action) &&
           stepNumber(graph, edge) !== stepNumber(graph, requested);
         if (isDoubtful && outcome.kind !== "different")
-          return { ...checkEdge(engine, from, edge), isReported };
+          return { ...checkEdge(engine, { world, before: request.before }, edge), isReported };
         return { edge, after: step.after, outcome, exchange: { request, results: [result] }, isReported };
       }),
     );

@@ -44,7 +44,7 @@ interface RankedGroup {
 export type FailureGroups = ReturnType<typeof createFailureGroups>;
 
 /** The limit on groups, so that a thoroughly broken implementation cannot exhaust the memory. */
-export const MAX_GROUPS = 1000;
+const MAX_GROUPS = 1000;
 export const MAX_EXAMPLES = 3;
 
 /** Creates a collector that groups findings as they arrive. It scales to millions of findings. */

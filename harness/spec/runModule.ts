@@ -18,8 +18,6 @@ export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dialogue" | 
   readonly onUserLine?: (line: string) => void;
   /** Whether the run is long enough to benefit from full JIT optimization. */
   readonly isLongRun?: boolean;
-  /** The number of TLC workers. The default is 1, which makes the order of the output deterministic. */
-  readonly workers?: number;
 }
 
 /** Copies the spec's modules next to a generated module. */
@@ -32,7 +30,7 @@ export const runGenerated = async (
   spec: LoadedSpec,
   session: TlcSession,
 ): Promise<TlcRun> => {
-  const { module, config, onUserLine, isLongRun = false, workers = 1 } = run;
+  const { module, config, onUserLine, isLongRun = false } = run;
   await copySpecModules(run, spec);
   return runTlc({
     ...session,
@@ -46,7 +44,7 @@ export const runGenerated = async (
     },
     workingDirectory: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
-    workers,
+    workers: 1,
     isShortRun: !isLongRun,
     checkDeadlock: false,
   });

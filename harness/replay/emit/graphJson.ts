@@ -2,8 +2,10 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Result } from "../../../traces/problem.ts";
+import type { Declaration } from "../../spec/expression.ts";
 import { plainArgs, plainState } from "../driverFile/plainValue.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
+import { compareTexts } from "../graph/stateDigest.ts";
 import {
   allSteps,
   edgesFrom,
@@ -12,6 +14,7 @@ import {
   internalChoiceArgs,
   stepNumber,
   type GraphLabel,
+  type StateGraph,
 } from "../graph/stateGraph.ts";
 import type { Suite } from "./suite.ts";
 import { canonicalizeGraph, joinSuiteLines, writeFiles, type WrittenSuite } from "./writeSuite.ts";
@@ -22,6 +25,25 @@ import { canonicalizeGraph, joinSuiteLines, writeFiles, type WrittenSuite } from
 export const GRAPH_FILE_PREFIX = '{"format":"tla-graph",';
 
 export const graphFileName = (name: string): string => `${name}.graph.json`;
+
+/**
+ * Lists the variables of each state in the order of their declaration. SANY lists them in the order of a hash
+ * table, with which a new definition in the spec could change every line of a graph file.
+ */
+export const inDeclarationOrder = (
+  graph: StateGraph,
+  variables: readonly Pick<Declaration, "name" | "at">[],
+): StateGraph => {
+  const names = variables
+    .toSorted(
+      ({ at: left }, { at: right }) =>
+        compareTexts(left.module, right.module) || left.line - right.line || left.column - right.column,
+    )
+    .map(({ name }) => name);
+  const stateOf: StateGraph["stateOf"] = (state) =>
+    new Map([...graph.stateOf(state)].sort(([left], [right]) => names.indexOf(left) - names.indexOf(right)));
+  return { ...graph, stateOf };
+};
 
 /** Returns the content of a graph file that is to be stored in a directory. Problems: RPL006, RPL007. */
 export const graphContent = (suite: Suite, directory: string): Result<string> =>

@@ -269,7 +269,7 @@ export const distinctSteps = (steps: readonly (GraphLabel | undefined)[], indice
 };
 
 /** Returns the distinct labels, sorted by text. */
-export const sortedLabels = (labels: readonly GraphLabel[]): readonly GraphLabel[] => {
+const sortedLabels = (labels: readonly GraphLabel[]): readonly GraphLabel[] => {
   const byText = new Map(labels.map((label) => [label.text, label]));
   return [...byText.keys()].sort().flatMap((text) => byText.get(text) ?? []);
 };

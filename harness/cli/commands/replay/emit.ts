@@ -3,7 +3,12 @@ import type { DriverReference, Project } from "../../config/project.ts";
 import type { Problem, Result } from "../../../../traces/problem.ts";
 import { leafOccurrences } from "../../../spec/actionContext.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
-import { graphContent, graphFileName, writeGraphJson } from "../../../replay/emit/graphJson.ts";
+import {
+  graphContent,
+  graphFileName,
+  inDeclarationOrder,
+  writeGraphJson,
+} from "../../../replay/emit/graphJson.ts";
 import {
   relativeImport,
   runnerText,
@@ -86,7 +91,8 @@ const buildGraphSuite = (file: string, input: EmitInput): Promise<Suite> => {
     "--out",
     path.basename(file),
   );
-  return buildSuite(input, directory, {
+  const graph = inDeclarationOrder(input.graph, input.spec.model.variables);
+  return buildSuite({ ...input, graph }, directory, {
     name: path.basename(file).replace(/(\.graph)?\.json$/, ""),
     command,
   });

@@ -10,7 +10,7 @@ import {
   toolchain,
   withTempDir,
 } from "../fixtures/validate.ts";
-import { listSteps } from "../search/steps.ts";
+import { searchBatch } from "../search/searchBatch.ts";
 import { stateDifferences } from "./requiredValue.ts";
 
 const header = { format: "tla-trace", version: 1, spec: "Becomes" } as const;
@@ -24,22 +24,23 @@ test.runIf(toolchain.ok)("reports find a difference exactly if the search reject
     )
       .filter(({ before, after }) => isRepresentable(before, ranks) && isRepresentable(after, ranks))
       .map((values) => ({ ...values, event: { seq: 1, action: "Step", state: { x: values.logged } } }));
-    const queries = cases.map(({ before, after, event }) => ({
-      from: [before, after],
-      step: { line: 1, event },
+    const segments = cases.map(({ before, after, event }) => ({
+      file: "t",
+      header,
+      start: [[before, after]],
+      events: [{ line: 1, event }],
     }));
-    const answer = await listSteps({ header, queries, limit: 10 }, spec, createTestSession(directory));
-    if (!answer.ok) throw new Error(JSON.stringify(answer.stop));
+    const { results } = await searchBatch(segments, spec, createTestSession(directory));
 
     const shape = { variables: ["x"], modelValues: spec.modelValues };
     const disagreements = cases.flatMap(({ before, after, logged, event }, index) => {
-      const { steps = [], error } = answer.value[index] ?? {};
+      const { outcome, reason } = results[index] ?? {};
       const differences = stateDifferences(event, { before: [before], after: [after] }, shape);
-      if (error === undefined && steps.length > 0 === (differences.length === 0)) return [];
-      return `${canonicalText(before)} to ${canonicalText(after)}: ${JSON.stringify([logged, steps.length, error])}`;
+      if (outcome === (differences.length === 0 ? "accepted" : "rejected")) return [];
+      return `${canonicalText(before)} to ${canonicalText(after)}: ${JSON.stringify([logged, outcome, reason])}`;
     });
     expect(disagreements).toEqual([]);
-    const matched = answer.value.filter(({ steps }) => steps.length > 0).length;
+    const matched = results.filter(({ outcome }) => outcome === "accepted").length;
     expect(Math.min(matched, cases.length - matched)).toBeGreaterThan(cases.length / 4);
   }),
 );

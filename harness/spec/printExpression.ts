@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from "../collections.ts";
 import {
   subexpressionsOf,
   locationKey,
@@ -236,18 +237,21 @@ const isAffectedBySubstitution = ({ body }: Definition, { model, substituted: sy
 const isParameterized = (definition: Definition, model: SpecModel): boolean =>
   parametersOfInstance(definition, model).length > 0;
 
-/** Returns the parameters of `Inst!Op` that belong to its INSTANCE. */
+/** Returns the parameters of `Inst!Op` that belong to its INSTANCE. It shares the others with `Op`. */
 export const parametersOfInstance = (
-  { name, parameters, body }: Definition,
+  { name, parameters }: Definition,
   model: SpecModel,
-): readonly Parameter[] => {
-  if (!name.includes("!")) return [];
-  const values = unwrapSubstitutions(body).wrappers.flatMap(({ substitutions }) =>
-    substitutions.map(({ value }) => value),
-  );
-  const { symbols } = collectReachable(values, model);
-  return parameters.filter(({ uid }) => symbols.has(uid));
-};
+): readonly Parameter[] =>
+  name.includes("!") ? parameters.filter(({ uid }) => !operatorParameterUids(model).has(uid)) : [];
+
+const operatorParameterUids = memoizeByIdentity(
+  ({ definitions }: SpecModel): ReadonlySet<string> =>
+    new Set(
+      [...definitions.values()].flatMap(({ name, parameters }) =>
+        name.includes("!") ? [] : uidsOf(parameters),
+      ),
+    ),
+);
 
 /**
  * Resolves an operator to its definition. Inside an INSTANCE, it prefers the root module's instantiated copy,

@@ -201,3 +201,20 @@ describeCorpus("Refines", [
     diverges: { at: 1, why: { kind: "state", path: "x", expected: "1", logged: "6" } },
   },
 ]);
+
+describeCorpus("UnusedParameter", [
+  { name: "no action of an instance", events: [{ action: "Increment", state: { count: 1 } }] },
+  {
+    name: "the actions of all instances",
+    events: [
+      { action: "Worker!Add", args: { name: "a", id: 2, n: 3 }, state: { count: 6 } },
+      { action: "Admin!Set", args: { name: "b", n: 0 }, state: { count: 0 } },
+      { action: "Plain!Set", args: { n: 1 }, state: { count: 1 } },
+    ],
+  },
+  {
+    name: "a wrong argument for the unused parameter",
+    events: [{ action: "Admin!Set", args: { name: "c" } }],
+    diverges: { at: 1, why: { kind: "disabled", action: "Admin!Set" } },
+  },
+]);

@@ -11,7 +11,7 @@ import { toStop, type Stop } from "./answer.ts";
 
 /** A line that Server.java sends. Every request ends with an `answer` or an `error`. */
 export interface Reply {
-  readonly kind: "ready" | "progress" | "part" | "answer" | "error";
+  readonly kind: "ready" | "progress" | "part" | "limited" | "answer" | "error";
   readonly json: string;
 }
 
@@ -65,7 +65,6 @@ export class Connection {
     this.#logFile = path.join(runDir, REQUEST_LOG);
     this.ready = new Promise((resolve) => (this.#onReady = resolve));
     writeFileSync(this.#logFile, "");
-    this.#send("0 attach", false);
     this.#send(`0 load ${settings}`, true);
     const dialogue = {
       inputFile: this.#logFile,

@@ -85,7 +85,8 @@ export class Evaluator {
     }
     const { kind, json = "null" } = replies.at(-1) ?? {};
     if (kind !== "answer") return { ok: false, stop: this.#readError(JSON.parse(json) as ErrorReply) };
-    const isRepeatable = cached === undefined && !this.#isCancelled && this.assumptionError === undefined;
+    const isLimited = this.#isCancelled || replies.some((reply) => reply.kind === "limited");
+    const isRepeatable = cached === undefined && !isLimited && this.assumptionError === undefined;
     if (key !== undefined && isRepeatable) cache?.putText(key, JSON.stringify(replies));
     return { ok: true, value: JSON.parse(json) as Value };
   }

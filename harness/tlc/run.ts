@@ -64,6 +64,9 @@ export const runTlc = async (job: TlcJob): Promise<TlcRun> => {
   return job.limiter === undefined ? run() : job.limiter(run);
 };
 
+/** The main class that runs TLC until its standard input ends. */
+const ATTACHED_TLC = "Conf_Attached";
+
 const runInJvm = async (
   job: TlcJob,
   modules: ModuleTexts,
@@ -74,13 +77,12 @@ const runInJvm = async (
   const { java, classArchive, outputCache } = job.toolchain;
   const program = tlcProgram(job, scratch);
   const archive = usesResidentJvm ? undefined : await classArchive?.ensureBuilt();
-  const args = [
+  const options = [
     ...archiveOptions(archive),
     `-Dtlaconformance.scratch=${scratch}`,
     ...tlcJavaArguments(job, scratch),
-    ...program,
   ];
-  const command = [java.path, ...args];
+  const command = [java.path, ...options, ...program];
   const cwd = path.resolve(job.workingDirectory ?? path.dirname(job.module));
   await writeFile(path.join(job.runDir, "command.txt"), commandText(command, cwd, scratch, job));
   const key = outputCache && (await outputKey(job, modules));
@@ -92,7 +94,7 @@ const runInJvm = async (
         startInResidentJvm(job, cwd, tlcProgram(job, path.basename(scratch)))
       : startProcess({
           file: java.path,
-          args,
+          args: [...options, ...(job.dialogue === undefined ? program : program.with(0, ATTACHED_TLC))],
           cwd,
           timeoutSeconds,
           signal,
@@ -116,10 +118,19 @@ const runInJvm = async (
  * Matches the strings whose meaning depends on when the JVM started: the clock of TLCGet, and the rank of
  * names that SANY and the records of TLCGet intern.
  */
-const JVM_DEPENDENT_STRINGS = /"(?:duration|LAMBDA)"|TLCGet\(\s*"(?:stats|config|spec|revision|action)"/;
+const JVM_DEPENDENT_STRINGS = /"(?:duration|LAMBDA)"|TLCGet\w*\(\s*"(?:stats|config|spec|revision|action)"/;
 
-/** These are impure, but unlike Json or IOUtils they use neither the working directory nor the standard input. */
+/** These are impure, but unlike IOUtils or CSV they use neither the working directory nor the standard input. */
 const RESIDENT_SAFE_NAMES = new Set([...IMPURE_OPERATORS, "Randomization"]);
+
+/** For the modules that are safe except for a few operators, a pattern that matches these operators. */
+const UNSAFE_OPERATORS = new Map([
+  ["Json", /Json(?:Des|S)erialize/],
+  ["TLCExt", /PickSuccessor/],
+]);
+
+const isResidentSafe = (name: string, { texts }: ModuleTexts): boolean =>
+  RESIDENT_SAFE_NAMES.has(name) || texts.every((text) => UNSAFE_OPERATORS.get(name)?.test(text) === false);
 
 /**
  * Returns whether a job can run in a resident JVM. For example, TLC decides once per JVM whether to collect
@@ -131,7 +142,7 @@ const canRunInResidentJvm = (job: TlcJob, modules: ModuleTexts): boolean =>
   job.server === undefined &&
   (job.classPath ?? []).length === 0 &&
   !modules.texts.some((text) => JVM_DEPENDENT_STRINGS.test(text)) &&
-  findImpureNames(modules, job.toolchain.jar).every((name) => RESIDENT_SAFE_NAMES.has(name)) &&
+  findImpureNames(modules, job.toolchain.jar).every((name) => isResidentSafe(name, modules)) &&
   canUseResidentJvm(job);
 
 /**

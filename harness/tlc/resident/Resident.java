@@ -82,8 +82,7 @@ public final class Resident {
       if (isTraining) serving.join();
     }
     if (isTraining) System.exit(0);
-    FileUtil.deleteDir(new File(SCRATCH), true);
-    Runtime.getRuntime().halt(1);
+    RunInput.exitAtEnd();
   }
 
   /** Installs an empty MBean server for TLC to register with, because creating the JVM's own MBeans takes 0.1 s. */

@@ -1,13 +1,23 @@
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import util.FileUtil;
 
-/** The standard input of one run in a resident JVM. It has no end, because the JVM exits with its own input. */
+/** The standard input of one TLC run. It has no end, because the JVM exits with its own input. */
 final class RunInput extends InputStream {
   private final BlockingQueue<byte[]> chunks = new LinkedBlockingQueue<>();
   private ByteArrayInputStream current = new ByteArrayInputStream(new byte[0]);
+
+  /** Usually the client was killed, so nobody else can end an evaluation or remove the JVM's directory. */
+  static void exitAtEnd() {
+    System.err.println("Java's standard input has ended. If java is a script, it must pass its input on to the JVM.");
+    System.err.flush();
+    FileUtil.deleteDir(new File(System.getProperty("tlaconformance.scratch")), true);
+    Runtime.getRuntime().halt(1);
+  }
 
   void add(byte[] chunk) {
     chunks.add(chunk);

@@ -196,6 +196,17 @@ describe.skipIf(
     },
   );
 
+  it.runIf(toolchainResult.ok && toolchainResult.value.jar.support.modules.includes("Json"))(
+    "is used for a spec that imports Json and TLCExt but reads no files",
+    async () => {
+      const { pid } = await runFixture("Counter.ok");
+      const value = "LET J == INSTANCE Json  E == INSTANCE TLCExt IN E!TLCNoOp(J!ToJson(<<41, 42>>))";
+      const result = await run(...writePrintingSpec([value]));
+      expect(result.text).toContain("[41,42]");
+      expect(result.pid).toBe(pid);
+    },
+  );
+
   it("reports an evaluation error in a temporal property as such", async () => {
     expect(classifyRun(await runFixture("Counter.livenessEvaluation")).kind).toBe("evaluation");
   });

@@ -33,7 +33,8 @@ const MIN_HEAP_MIB = 512;
 /** Returns whether runs with these requirements may share a resident JVM. */
 export const canUseResidentJvm = ({ toolchain: { java, jar }, memoryMiB = 0 }: JvmRequirements): boolean =>
   jar.supportsResidentJvm === true &&
-  java.identity !== undefined &&
+  // On Windows, only a shell can start a script.
+  (java.identity !== undefined || process.platform !== "win32") &&
   memoryMiB >= MIN_HEAP_MIB &&
   (process.env["TLA_CONFORMANCE_PLAIN_TLC"] ?? "0") === "0";
 
@@ -53,7 +54,7 @@ export const startInResidentJvm = async (
 
 const keyOf = ({ toolchain: { java, jar }, memoryMiB }: JvmRequirements): string =>
   JSON.stringify([
-    java.identity,
+    java.identity ?? [java.path, java.version],
     jar.path,
     jar.support.digest,
     memoryMiB,

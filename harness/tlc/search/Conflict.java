@@ -84,7 +84,7 @@ final class Conflict {
   }
 
   private boolean mayContinue() {
-    return witnesses.size() < MOST_OPERATIONS && undecided < MOST_UNDECIDED && System.nanoTime() - deadline < 0;
+    return witnesses.size() < MOST_OPERATIONS && undecided < MOST_UNDECIDED && !watchdog.hasPassed(deadline);
   }
 
   /** Returns the first position on the path that may come after position `from` or after the blocked operation. */

@@ -59,7 +59,7 @@ final class Shrinker {
   }
 
   private void tryDelete(List<Event> operations) {
-    if (System.nanoTime() - deadline > 0) return;
+    if (histories.evaluator.batch.watchdog.hasPassed(deadline)) return;
     BitSet smaller = (BitSet) kept.clone();
     smaller.andNot(Subhistories.idsOf(operations));
     histories.evaluator.batch.watchdog.setBudget(Integer.MAX_VALUE, MILLISECONDS / 4);

@@ -57,9 +57,19 @@ final class Watchdog extends Thread {
   void move(int matchedEvents) {
     matched = matchedEvents;
     if (request.isCancelled) throw new Request.Cancelled();
-    if (isOutOfMemory) throw new OutOfMemoryError();
+    if (isOutOfMemory) {
+      request.sendLimited();
+      throw new OutOfMemoryError();
+    }
     moves++;
-    if (lastMove < Long.MAX_VALUE && (moves > lastMove || System.nanoTime() - budgetEnd > 0)) throw new OverBudget();
+    if (lastMove < Long.MAX_VALUE && (moves > lastMove || hasPassed(budgetEnd))) throw new OverBudget();
+  }
+
+  /** Returns whether a value of System.nanoTime has passed. The answer then depends on the speed of the machine. */
+  boolean hasPassed(long deadline) {
+    if (System.nanoTime() - deadline <= 0) return false;
+    request.sendLimited();
+    return true;
   }
 
   void setBudget(long furtherMoves, long milliseconds) {

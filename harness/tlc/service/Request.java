@@ -15,6 +15,7 @@ final class Request implements Runnable {
   final Input in;
   volatile boolean isCancelled;
   private final Server server;
+  private boolean isLimited;
 
   Request(Server server, int id, String method, Input in) {
     this.server = server;
@@ -37,6 +38,12 @@ final class Request implements Runnable {
   /** Sends a part of the answer, which stays valid even if the request is never finished. */
   void sendPart(Object part) {
     server.reply(id, "part", part);
+  }
+
+  /** Tells the client not to cache the answer, because the clock or the size of the heap has cut some work short. */
+  void sendLimited() {
+    if (!isLimited) server.reply(id, "limited", true);
+    isLimited = true;
   }
 
   void sendProgress(Object progress) {

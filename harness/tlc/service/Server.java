@@ -6,7 +6,6 @@ import conformance.internals.Failure;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import tlc2.value.impl.TupleValue;
-import util.FileUtil;
 
 /** Reads requests from stdin and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
 public final class Server {
@@ -30,19 +28,14 @@ public final class Server {
   public void run() throws IOException, InterruptedException {
     BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8), 1 << 16);
     ExecutorService workers = null;
-    boolean hasClient = false;
     reply(0, "ready", true);
     try {
-      while (true) {
-        String line = lines.readLine();
-        if (line == null && hasClient) exitWithoutClient();
-        if (line == null) break;
+      for (String line; (line = lines.readLine()) != null;) {
         Input in = new Input(line);
         int id = in.number();
         String method = in.word();
         if (method.equals("close")) break;
-        if (method.equals("attach")) hasClient = true;
-        else if (method.equals("cancel")) cancel(id);
+        if (method.equals("cancel")) cancel(id);
         else if (method.equals("load")) {
           workers = Executors.newFixedThreadPool(in.number());
           model = new Model(in);
@@ -123,6 +116,9 @@ public final class Server {
         return Json.object("cause", "evaluation", "failure", model.describe(Failure.of(error)));
     } catch (OutOfMemoryError full) {
       return Json.object("cause", "memory");
+    } catch (RuntimeException | Error other) {
+      // Without a reply, the client would wait until its time limit.
+      other.printStackTrace();
     }
     error.printStackTrace();
     return Json.object("cause", "bug", "message", error.toString());
@@ -138,12 +134,5 @@ public final class Server {
     byte[] line = (mark + ":" + id + " " + kind + " " + Json.text(value) + "\n").getBytes(UTF_8);
     System.out.write(line, 0, line.length);
     System.out.flush();
-  }
-
-  /** The client was killed, so nobody else can end an evaluation or remove the JVM's directory. */
-  private static void exitWithoutClient() {
-    String scratch = System.getProperty("tlaconformance.scratch");
-    if (scratch != null) FileUtil.deleteDir(new File(scratch), true);
-    Runtime.getRuntime().halt(1);
   }
 }

@@ -1,0 +1,31 @@
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import tlc2.TLC;
+
+/** Runs TLC once, and exits as soon as the standard input ends, even if TLC is still loading the spec. */
+public final class Conf_Attached extends Thread {
+  private final InputStream source = System.in;
+  private final RunInput input = new RunInput();
+
+  public static void main(String[] args) throws Exception {
+    Conf_Attached reader = new Conf_Attached();
+    System.setIn(reader.input);
+    reader.setDaemon(true);
+    reader.start();
+    TLC.main(args);
+  }
+
+  @Override
+  public void run() {
+    byte[] buffer = new byte[1 << 16];
+    try {
+      for (int count; (count = source.read(buffer)) >= 0; ) input.add(Arrays.copyOf(buffer, count));
+    } catch (IOException | OutOfMemoryError error) {
+      // Requests have been lost, so the client must not wait for their answers.
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    }
+    RunInput.exitAtEnd();
+  }
+}

@@ -12,7 +12,8 @@ test.skipIf(!toolchain.ok)(
       stdio: ["pipe", "pipe", "inherit"],
     });
     const lines = ["assign orders billing", "kill S1", "restart S1", "assign parcels ship", "fly", "leave"];
-    let [output, sentCount] = ["", 0];
+    let output = "";
+    let sentCount = 0;
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       output += text;
       // Send one line for each prompt.

@@ -37,7 +37,9 @@ const PNPM = {
 };
 
 describe.skipIf(!hasJava || !hasCurrentNode)("installation", { timeout: TIMEOUT_MS }, () => {
-  let [root, repository, commit] = ["", "", ""];
+  let root = "";
+  let repository = "";
+  let commit = "";
 
   const shell = async (script: string, cwd: string, manager = ""): Promise<string> => {
     const PATH = [path.join(root, manager, "node_modules", ".bin"), process.env["PATH"]].join(path.delimiter);

@@ -104,7 +104,8 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
   test("links from a timeline entry to its log line", async () => {
     const name = "node1.log";
     const result: SyntheticResult = {
-      ...{ name, events: [{ action: "Go" }, { action: "Go" }, { action: "Go" }] },
+      name,
+      events: [{ action: "Go" }, { action: "Go" }, { action: "Go" }],
       log: ["starts", "goes once", "goes <b>twice</b>", "goes again"],
       story: [
         { text: "one node", at: [] },
@@ -122,7 +123,9 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
 
   test("shows each client's operations around the failing operation", async () => {
     const operation = (node: string, action: string, began: number, ended?: number) => ({
-      ...{ node, action, began },
+      node,
+      action,
+      began,
       ...(ended !== undefined && { ended }),
     });
     const earlier = Array.from({ length: 40 }, (_, index) =>
@@ -170,8 +173,10 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
 
   test("keeps labels visible with many clients, and opens at the operation where the search stopped", async () => {
     const operations = Array.from({ length: 30 }, (_, index) => ({
-      ...{ node: `c${index + 10}`, action: `Call${index}` },
-      ...{ began: index + 1, ended: index + 1.5 },
+      node: `c${index + 10}`,
+      action: `Call${index}`,
+      began: index + 1,
+      ended: index + 1.5,
     }));
     const events = [{ node: "c0", action: "Early", began: 0 }, ...operations];
     writeFileSync(file("many.html"), await syntheticReport([{ name: "many.edn", events, matched: 29 }]));
@@ -210,7 +215,8 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
           action: "Go",
           received: payload,
           state: { x: "y".repeat(10_000_000) },
-          ...{ began: 2, ended: 3 },
+          began: 2,
+          ended: 3,
         },
       ],
       failed: { event: 2, action: payload, conjunct: payload },

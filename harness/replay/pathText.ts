@@ -91,7 +91,8 @@ const parseSteps = (graph: StateGraph, start: number, text: string): Result<Test
   const texts = allSteps(graph).map((step) => step.text);
   const byText = stepSpellings(texts);
   const edges: number[] = [];
-  let [state, rest] = [start, text];
+  let state = start;
+  let rest = text;
   const invalidStep = (description: string, repair = formatEnabledSteps(graph, state)) =>
     invalidPath(`step ${edges.length + 1} ${description}`, repair);
   while (rest !== "") {

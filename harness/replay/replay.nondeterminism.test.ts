@@ -159,7 +159,10 @@ describe("a choice that the driver does not report", () => {
       ["secret", int(secret)],
     ]);
   const secrets = indexGraph({
-    ...{ states: states.length, initial: [0], beyond: 0, cutLabels: () => [] },
+    states: states.length,
+    initial: [0],
+    beyond: 0,
+    cutLabels: () => [],
     labels: actions.map((action) => createLabel(action, {})),
     from: Int32Array.from(steps, ([from]) => from),
     to: Int32Array.from(steps, ([, to]) => to),

@@ -150,7 +150,10 @@ it("keeps separate counts for deviations with the same ID", () => {
   const driver: ReplayDriver<Counter> = {
     ...counterWith((world, step) => (step.after === undefined ? { ...step, kind: "taken", world } : null)),
     deviations: [true, false].map((isInc) => ({
-      ...{ id: "d", reason: "r", where: "w", matches: () => false },
+      id: "d",
+      reason: "r",
+      where: "w",
+      matches: () => false,
       allows: ({ step }) => (step.action === "Inc") === isInc,
     })),
   };

@@ -3,7 +3,10 @@ import type { SearchReport, TraceReport } from "../check/checkReport.ts";
 import { formatTrace } from "./checkText.ts";
 
 const traceOf = (verdict: TraceReport["verdict"], search: Partial<SearchReport>): TraceReport => ({
-  ...{ file: "run.ndjson", verdict, events: 3, matched: verdict === "conforms" ? 3 : 2 },
+  file: "run.ndjson",
+  verdict,
+  events: 3,
+  matched: verdict === "conforms" ? 3 : 2,
   search: { mode: "default", decidedBy: null, reductions: [], moves: 7, ...search },
 });
 

@@ -291,7 +291,8 @@ const TOKEN =
 /** Splits a cfg file into tokens, skipping comments and whitespace. */
 export const tokenizeCfg = (text: string): readonly CfgToken[] => {
   const code = withoutComments(text);
-  let [line, end] = [1, 0];
+  let line = 1;
+  let end = 0;
   return [...code.matchAll(TOKEN)].map(({ 0: token, 1: quoted, 2: number, 3: name, index }) => {
     line += code.slice(end, index).split("\n").length - 1;
     end = index;

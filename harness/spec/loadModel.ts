@@ -57,13 +57,14 @@ export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>>
   const wrapperFile = path.join(directory, `${WRAPPER_MODULE}.tla`);
   await writeFile(wrapperFile, moduleText(WRAPPER_MODULE, [`EXTENDS ${extension ?? root}`]));
   const exportResult = await exportXml({
-    ...{ toolchain, runDir, memoryMiB, signal },
-    ...{
-      module: wrapperFile,
-      extendedModule: extension === undefined ? rootCopy : path.join(directory, `${extension}.tla`),
-      onStarted: whileParsing,
-      mayWarn: hasChecksums(modules),
-    },
+    toolchain,
+    runDir,
+    memoryMiB,
+    signal,
+    module: wrapperFile,
+    extendedModule: extension === undefined ? rootCopy : path.join(directory, `${extension}.tla`),
+    onStarted: whileParsing,
+    mayWarn: hasChecksums(modules),
   });
   if (!exportResult.ok) return failure(...mapToUserFiles(exportResult.problems, source));
   return success({

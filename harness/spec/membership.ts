@@ -92,7 +92,10 @@ const describeStructurally = (
     if (description === null) return null;
     const { test, size, sample, candidates, expression } = description;
     return {
-      ...{ test: wrapInLet(test), size: wrapInLet(size), sample: wrapInLet(sample), expression },
+      test: wrapInLet(test),
+      size: wrapInLet(size),
+      sample: wrapInLet(sample),
+      expression,
       candidates: (search) => candidates(search).map(wrapInLet),
     };
   }

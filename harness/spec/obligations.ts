@@ -174,7 +174,9 @@ const withCondition = (context: Context, condition: FormulaPart): Context | null
   const candidates = binder && candidatesIn(condition, binder, spec.model);
   const guard = (instances: string): string => `IF (${text}) THEN ${instances} ELSE {}`;
   return {
-    ...{ ...context, binder: undefined, isConditional: context.isConditional || level > 0 },
+    ...context,
+    binder: undefined,
+    isConditional: context.isConditional || level > 0,
     enclose: (instances) =>
       candidates ? binder.encloseWithin(candidates, guard(instances)) : enclose(guard(instances)),
   };
@@ -250,7 +252,10 @@ const collectGoal = (
     symbols.map((symbol, index) => `\\E ${symbol} \\in {${instance}[${index + 1}]} : `).join("");
   return [
     {
-      ...{ name, expression, parameters, isMemoryless },
+      name,
+      expression,
+      parameters,
+      isMemoryless,
       goalExpression: wrapInFrames(withPolarity(part), part.frames, spec.model),
       goalSource: part.isPositive ? source : `~(${source})`,
       triggered: context.enclose(`{<<${symbols.join(", ")}>>}`),

@@ -10,7 +10,8 @@ const COMMENT_OR_STRING = /\\\*[^\n\r]*|\(\*|"(?:[^"\\\n]|\\.)*"/g;
 
 /** Replaces the comments in a module or cfg with spaces. */
 export const withoutComments = (code: string): string => {
-  let [text, end] = ["", 0];
+  let text = "";
+  let end = 0;
   COMMENT_OR_STRING.lastIndex = 0;
   for (let match = COMMENT_OR_STRING.exec(code); match !== null; match = COMMENT_OR_STRING.exec(code)) {
     if (match[0].startsWith('"')) continue;

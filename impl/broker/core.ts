@@ -333,7 +333,11 @@ export const toElectionTransition = (transition: Transition<Broker>): ElectionTr
 const toElectionWorld = (world: BrokerWorld): World => {
   const { nodes, sentCount, connected, links, crashed } = world;
   return {
-    ...{ nodes, sentCount, connected, links, crashed },
+    nodes,
+    sentCount,
+    connected,
+    links,
+    crashed,
     states: mapValues(world.states, ({ elector }) => elector),
     channels: mapValues(world.channels, filterElectorMessages),
     disks: mapValues(world.disks, (disk) => ({

@@ -103,7 +103,9 @@ test("a clock never goes backward, and a timer fires only after its delay has el
   const change = fc.record({ wait: fc.nat({ max: 500 }), rate: fc.constantFrom(0.1, 0.5, 1, 1.1, 3, 10) });
   fc.assert(
     fc.property(fc.array(change), fc.nat({ max: 5000 }), (changes, ms) => {
-      let [now, lastReading, clocks]: [number, number, Clocks] = [0, 0, {}];
+      let now: number = 0;
+      let lastReading: number = 0;
+      let clocks: Clocks = {};
       for (const { wait, rate } of changes) {
         now += wait;
         expect(localTime({ now, clocks }, "S1")).toBeGreaterThanOrEqual(lastReading);

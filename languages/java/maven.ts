@@ -26,7 +26,8 @@ const elementContent = (xml: string, name: string): string | undefined =>
  * Removes the named elements. Tracks depth, because plugin configuration may nest elements of the same name.
  */
 const removeElements = (xml: string, ...names: readonly string[]): string => {
-  let [rest, depth] = ["", 0];
+  let rest = "";
+  let depth = 0;
   const tags = new RegExp(`(</?(?:${names.join("|")})(?:\\s[^>]*)?(?<!/)>)`);
   for (const [index, part] of xml.split(tags).entries()) {
     if (index % 2 === 1) depth += part.startsWith("</") ? -1 : 1;

@@ -20,7 +20,8 @@ let issuedCount = 0;
 /** A step function that issues the next update as soon as one is committed. */
 const stepWithLoad: LedgerStepFunction = (state, event) => {
   const result = step(state, event);
-  let [current, messages] = [result.state, result.messages];
+  let current = result.state;
+  let messages = result.messages;
   while (current.fsm === "LDR_HEALED" && current.uncommitted.length < inFlight) {
     const order = { kind: "assign", queue: "busy", apps: [`app${++issuedCount}`] } as const;
     const next = step(current, order);

@@ -145,7 +145,8 @@ const [BY_NUMBER, BY_DATE] = [-2, -1];
  */
 const parseNumberSuffix = (name: string, names: ReadonlySet<string>): Rotation | undefined => {
   const toRotation = (log: string, number: string, isCertain: boolean): Rotation => ({
-    ...{ log, isCertain },
+    log,
+    isCertain,
     key: [BY_NUMBER, -Number(number)],
   });
   const [, base = "", suffixNumber = ""] = /^(.+)\.(\d{1,3})$/u.exec(name) ?? [];

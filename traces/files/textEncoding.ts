@@ -153,7 +153,8 @@ const WINDOWS_1252 = new TextDecoder("windows-1252");
  */
 const firstInvalidByte = (bytes: Buffer): number => {
   const text = bytes.toString();
-  let [from, start] = [0, 0];
+  let from = 0;
+  let start = 0;
   for (;;) {
     const index = text.indexOf(REPLACEMENT, from);
     start += Buffer.byteLength(text.slice(from, index));

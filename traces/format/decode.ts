@@ -86,7 +86,9 @@ const createCollector = (file: string) => {
     if (!decoded.ok) return decoded;
     const { header, gap, secondGap } = decoded.value;
     return success({
-      ...{ file, header, events },
+      file,
+      header,
+      events,
       ...(gap && { gap }),
       ...(afterLeadingGap.length > 0 && {
         afterLeadingGap: { events: afterLeadingGap, ...(secondGap && { gap: secondGap }) },

@@ -16,7 +16,8 @@ export const parseExactJson = (text: string, readNumeral: NumeralReader = toBigI
   const value: unknown = parse(text);
   if (roundedNumerals(text).length === 0) return value;
   const token = /"|-?\d[\d.eE+-]*/g;
-  let [quoted, copiedTo] = ["", 0];
+  let quoted = "";
+  let copiedTo = 0;
   for (let match = token.exec(text); match !== null; match = token.exec(text)) {
     if (match[0] === '"') token.lastIndex = endOfString(text, match.index) + 1;
     else if (isRounded(match[0])) {

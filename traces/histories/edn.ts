@@ -93,7 +93,8 @@ const nextToken = (text: string, start: number): string | undefined => {
 
 /** Finds the end of a collection that is too deeply nested to parse. */
 const skipCollection = (text: string, start: number): ParsedEdn | undefined => {
-  let [end, open] = [start, 0];
+  let end = start;
+  let open = 0;
   do {
     end += tokenAt(SPACE, text, end)?.length ?? 0;
     const isClosing = /[}\])]/.test(text.charAt(end));

@@ -125,7 +125,9 @@ export const unsuccessfulHistory = (
 ): Trace | undefined =>
   Reflect.get(earlierRecords, HAS_SUCCESS) === false
     ? {
-        ...{ file, header: { format: TRACE_FORMAT, version: TRACE_VERSION, spec }, events: [] },
+        file,
+        header: { format: TRACE_FORMAT, version: TRACE_VERSION, spec },
+        events: [],
         gap: { line: 1, reason: NO_SUCCESS, skipped: 0, logsInvocations: true },
       }
     : undefined;

@@ -31,7 +31,8 @@ const readRunsFromFile = async (file: string, fromLog: FromLog = fromRegisterHis
   const runs = await readLog(file, { spec: "Register", fromLog });
   if (!runs.ok) throw new Error(runs.problems.map(({ message }) => message).join());
   return runs.value.map(({ run, events, gap }) => ({
-    ...{ run, gap: gap?.line },
+    run,
+    gap: gap?.line,
     events: events
       .map(({ event: { node, action, args, began, ended } }) => ({ node, action, args, began, ended }))
       .toSorted((left, right) => (left.began ?? 0) - (right.began ?? 0)),
@@ -59,7 +60,9 @@ const ENTRY_FIELDS = EDN_LINES.filter((line) => !line.includes("nemesis")).map((
 );
 const TEXT_LINES = ENTRY_FIELDS.map((parts) => parts.join("\t"));
 const OBJECTS = ENTRY_FIELDS.map(([process, type = "", f = "", value = ""]) => ({
-  ...{ process: Number(process), type: type.slice(1), f: f.slice(1) },
+  process: Number(process),
+  type: type.slice(1),
+  f: f.slice(1),
   value: JSON.parse(value.replace("nil", "null").replace(" ", ",")) as unknown,
 }));
 const JSON_LINES = OBJECTS.map((object) => JSON.stringify(object));

@@ -137,7 +137,10 @@ const createOperationConverter = (
     const event = handler?.({
       process,
       processNumber: toProcessNumber(process),
-      ...{ input, output, asked: input, answer: output },
+      input,
+      output,
+      asked: input,
+      answer: output,
       error: response?.error,
       invocation: invocation.fields,
       get fields() {

@@ -130,7 +130,10 @@ const parseTextEntry = (text: string): HistoryEntry | "lost" | undefined => {
   const trailing = rest.slice(parsed?.end).trim();
   const error = parseEdn(trailing, 0);
   const [entry] = toEntry({
-    ...{ process, type, f, value: parsed?.value },
+    process,
+    type,
+    f,
+    value: parsed?.value,
     error: error?.end === trailing.length ? error.value : trailing || undefined,
   });
   return entry;

@@ -74,7 +74,9 @@ const parseFragment = (value: unknown): Fragment | undefined => {
     return criHeader === undefined
       ? undefined
       : {
-          ...{ stream, text: value.slice(criHeader.length), isLast: () => flag === "F" },
+          stream,
+          text: value.slice(criHeader.length),
+          isLast: () => flag === "F",
           withText: (text) => `${prefix} F ${text}`,
         };
   }

@@ -46,7 +46,8 @@ const namedParts = (texts: readonly string[], pattern: RegExp): Parts =>
 /** Splits a type at the separators that are outside all brackets. */
 const splitAt = (separator: "->" | "," | "|", text: string): readonly string[] => {
   const parts: string[] = [];
-  let [start, depth] = [0, 0];
+  let start = 0;
+  let depth = 0;
   for (const { 0: token, 1: opening, 2: closing, index } of text.matchAll(
     /->|[,|]|(<<|[([{])|(>>|[)\]}])/g,
   )) {

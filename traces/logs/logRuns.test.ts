@@ -91,7 +91,9 @@ test("rejects a constant with two values in one run, and a run that starts twice
 
 describe("gap detection with id and needs", () => {
   const numberedEvent = (id: number, node?: string): LogEvent => ({
-    ...{ id, action: "A", needs: id > 1 ? id - 1 : undefined },
+    id,
+    action: "A",
+    needs: id > 1 ? id - 1 : undefined,
     ...(node !== undefined && { node }),
   });
   const gapIndexes = (...events: readonly LogEvent[]) =>

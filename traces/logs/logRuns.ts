@@ -430,7 +430,9 @@ const isNumericId = (id: LogEvent["id"]): boolean => /^\d{1,15}$/.test(String(id
  */
 const isNumberedPerNode = (entries: readonly LogEntry[]): boolean => {
   const lastIdByNode = new Map<string | undefined, LogEvent["id"]>();
-  let [nodeMatches, logMatches, lastId] = [0, 0, undefined as LogEvent["id"]];
+  let nodeMatches = 0;
+  let logMatches = 0;
+  let lastId = undefined as LogEvent["id"];
   for (const { event: { id, node, needs: requiredId } = {} } of entries) {
     if (id === undefined) continue;
     if (requiredId !== undefined && requiredId === lastIdByNode.get(node)) nodeMatches += 1;
@@ -507,22 +509,21 @@ const combineRecords = (
   const definedFields = (event: object) =>
     Object.fromEntries(Object.entries(event).filter(([, value]) => value !== undefined));
   return {
-    ...{ ...last, ...definedFields(first) },
+    ...last,
+    ...definedFields(first),
     ...definedFields(
       Object.fromEntries(MUST_AGREE.map((key) => [key, reconcile(key, first[key], last[key], false)])),
     ),
     ...definedFields({
       action: picksAlternative ? last.action : reconcile("action", first.action, last.action, true),
     }),
-    ...{
-      ...combineValues("args"),
-      ...combineValues("state"),
-      ...combineValues("before"),
-      ...combineValues("where"),
-      ...combineSilentRules(first, last),
-      ...combineIds("sent"),
-      ...combineIds("after"),
-    },
+    ...combineValues("args"),
+    ...combineValues("state"),
+    ...combineValues("before"),
+    ...combineValues("where"),
+    ...combineSilentRules(first, last),
+    ...combineIds("sent"),
+    ...combineIds("after"),
   };
 };
 

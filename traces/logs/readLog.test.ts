@@ -334,7 +334,8 @@ describe("a log of several runs", () => {
       value: [
         { run: "a", header: { constants: { N: 1 } }, events: [readEvent(7, 2, 5), readEvent(5, 3, 4)] },
         {
-          ...{ run: "bb", header: { constants: { N: 2 } } },
+          run: "bb",
+          header: { constants: { N: 2 } },
           events: [{ line: 7, event: { action: "Read", began: 7 } }, { event: { action: "Crash" } }],
         },
       ],

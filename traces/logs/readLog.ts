@@ -215,7 +215,8 @@ const convertRecords = async (text: string, log: LogState): Promise<Result<reado
 };
 
 const placeOf = (line: number, { file, run, isGrowing }: LogState): RecordPlace => ({
-  ...{ file, line },
+  file,
+  line,
   // A growing log may name any number of runs, so its records are counted together.
   run: isGrowing ? undefined : run,
 });

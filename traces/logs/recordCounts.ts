@@ -101,7 +101,9 @@ const checkSkipped = (
 };
 
 const toCounts = ({ read, skipped, kinds }: Tally): RecordCounts => ({
-  ...{ read, mapped: read - skipped, skipped },
+  read,
+  mapped: read - skipped,
+  skipped,
   skippedKinds: [...kinds.values()],
 });
 
@@ -120,7 +122,9 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     count: group.reduce((total, { count }) => total + count, 0),
   }));
   return {
-    ...{ read: sum("read"), mapped: sum("mapped"), skipped: sum("skipped") },
+    read: sum("read"),
+    mapped: sum("mapped"),
+    skipped: sum("skipped"),
     skippedKinds: mostFrequent(kinds, MAX_REPORTED_KINDS),
   };
 };

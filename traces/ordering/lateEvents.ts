@@ -62,7 +62,8 @@ const windowsOf = (events: readonly LocatedEvent[], initialCount: number): reado
 
 /** Returns the length of the prefix in which a condition holds. It must hold nowhere else. */
 export const countWhile = <Item>(items: readonly Item[], holds: (item: Item) => boolean): number => {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (holds(items[middle] as Item)) low = middle + 1;

@@ -93,7 +93,8 @@ const withStepTimes = (sequence: Process, incarnations: readonly Trace[]): Proce
 const splitProcess = (sequence: Process, parts: readonly (readonly LocatedEvent[])[]): readonly Process[] => {
   const last = sequence.events.findLast(({ event }) => !isIndeterminate(event)) ?? sequence.events.at(-1);
   return parts.map((events) => ({
-    ...{ ...sequence, events },
+    ...sequence,
+    events,
     gap: last === undefined || events.includes(last) ? sequence.gap : undefined,
   }));
 };

@@ -46,7 +46,8 @@ export const openOutput = (file: string, { maxBytes, keep }: FileOptions): Outpu
   const target = openTarget(file, { maxBytes, keep });
   // The program may change its working directory later.
   const absolutePath = resolve(file);
-  let [written, isClosed] = [0, false];
+  let written = 0;
+  let isClosed = false;
   const close = (reason?: string): void => {
     if (isClosed) return;
     isClosed = true;

@@ -174,17 +174,15 @@ const withAnomaly = (
     const { action = null, args = {}, before, state, node } = checkedEvent;
     return [
       {
-        ...{
-          line,
-          file,
-          also,
-          node,
-          event: numberOf(index),
-          action: part?.event ?? action,
-          args,
-          before,
-          state,
-        },
+        line,
+        file,
+        also,
+        node,
+        event: numberOf(index),
+        action: part?.event ?? action,
+        args,
+        before,
+        state,
         conflicts: conflict.includes(index),
         after: listed.filter((other) => ancestors.get(index)?.has(other)).map(numberOf),
         enables: conflict.filter((other) => enablers[other] === index).map(numberOf),

@@ -66,8 +66,15 @@ export const createUnexplainedDivergence = (result: SegmentResult): Divergence =
   const { line, also, event } = traceEvent;
   const reasons = blockingProperties.map(toPropertyReason);
   return {
-    ...{ line, also, event: event.seq, action: event.action ?? null, args: event.args ?? {} },
-    ...{ frontier: [], frontierStates: frontier?.count ?? 0, why: reasons, enabled: [] },
+    line,
+    also,
+    event: event.seq,
+    action: event.action ?? null,
+    args: event.args ?? {},
+    frontier: [],
+    frontierStates: frontier?.count ?? 0,
+    why: reasons,
+    enabled: [],
     incomplete: ALL_PARTS.map((part) => ({ what: part, reason: "TLC did not produce an explanation" })),
     summary: summarize(event, reasons),
   };

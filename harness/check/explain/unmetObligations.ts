@@ -14,7 +14,15 @@ export const explainUnmetObligations = (
   const names = [...new Set(unmet.obligations.map(({ name }) => name))];
   const modelValues = modelValuesIn([{ args }], spec);
   return {
-    ...{ line, also, event: seq, action, args, unmet, frontier: [], frontierStates: 0, enabled: [] },
+    line,
+    also,
+    event: seq,
+    action,
+    args,
+    unmet,
+    frontier: [],
+    frontierStates: 0,
+    enabled: [],
     ...(modelValues.length > 0 && { modelValues }),
     why: names.map((name) => ({ kind: "law", name })),
     incomplete: (["states", "enabled"] as const).map((what) => ({

@@ -145,7 +145,8 @@ describe("runs with several files", () => {
     mkdirSync(path.join(directory, "logs/old"), { recursive: true });
     for (const file of files) writeFileSync(file, "starts\nrests\n");
     const fromLog: FromLog = (record, { file, earlier }) => ({
-      ...{ action: String(record), node: path.basename(file, ".log") },
+      action: String(record),
+      node: path.basename(file, ".log"),
       args: { n: earlier.length },
     });
     const model = { rootModule: "Net" } as LoadedSpec["model"];

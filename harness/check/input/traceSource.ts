@@ -256,7 +256,8 @@ export const EVENT_BYTES = 150;
  * out of time order, so that the line order does not determine the step order.
  */
 const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
-  let [latestTime, latestResponseTime] = [-Infinity, -Infinity];
+  let latestTime = -Infinity;
+  let latestResponseTime = -Infinity;
   return ({ event }) => {
     // An indeterminate operation may take effect after any later event.
     if (!isOperation(event) && latestTime < Infinity) {

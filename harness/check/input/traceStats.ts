@@ -259,7 +259,8 @@ type ValueTracker = ReturnType<typeof createValueTracker>;
  * or once values vary.
  */
 const createValueTracker = () => {
-  let [events, varies] = [0, false];
+  let events = 0;
+  let varies = false;
   let onlyValue: string | null = null;
   const points = new Map<string, string>();
   const seenTexts = new Set<string>();

@@ -34,7 +34,8 @@ export const findCommonSubsequence = (
 };
 
 const countEndingBefore = (chains: readonly Chain[], index: number): number => {
-  let [low, high] = [0, chains.length];
+  let low = 0;
+  let high = chains.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((chains[middle]?.index ?? index) < index) low = middle + 1;

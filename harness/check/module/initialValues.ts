@@ -251,7 +251,10 @@ export const initialChoices = (
       isIndependent ||
       conjuncts.slice(0, index).every((earlier) => (earlier.variable ?? variable) !== variable);
     return {
-      ...{ ...membership, variable, isIndependent, isEnumerated },
+      ...membership,
+      variable,
+      isIndependent,
+      isEnumerated,
       set: printExpression(set, scope),
       conjunct: expression,
     };

@@ -57,7 +57,8 @@ describe.skipIf(!toolchain.ok)("logged values", () => {
     withTempDir(async (directory) => {
       const header = { format: "tla-trace", version: 1, spec: "Given" } as const;
       const log = (file: string, ...events: readonly Event[]) => ({
-        ...{ file, header },
+        file,
+        header,
         events: events.map((event, index) => ({
           line: index + 2,
           event: { seq: index + 1, ...event },

@@ -152,7 +152,8 @@ export const withRequiredSteps = (divergence: Divergence, rules: readonly Silent
     ...divergence,
     summary: message,
     why: [{ kind: "disabled", action: divergence.action ?? "", message }, ...differences],
-    ...{ enabled: [], forbidden: undefined },
+    enabled: [],
+    forbidden: undefined,
     incomplete: [
       ...(divergence.incomplete ?? []).filter(({ what }) => what !== "enabled"),
       { what: "enabled", reason: "they depend on the state after the required silent steps" },

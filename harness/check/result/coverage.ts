@@ -38,7 +38,8 @@ export const createTraceCoverage = (plan: CoveragePlan) => {
     newCounts(),
     newCounts(),
   ];
-  let [steps, lacksBranches] = [0, false];
+  let steps = 0;
+  let lacksBranches = false;
   const stutterBranch = stutteringBranch(plan);
   const add = ({ matched, branches }: CoveredTrace): void => {
     const silentCount = branches.filter((event) => event.silent === true).length;

@@ -226,7 +226,8 @@ const POLL_MILLISECONDS = 10;
  */
 const withFileLock = async <T>(file: string, update: () => Promise<T>): Promise<T> => {
   const lock = `${file}.lock`;
-  let [lastHolder, heldSince] = ["", 0];
+  let lastHolder = "";
+  let heldSince = 0;
   while (!(await tryLock(lock))) {
     const stats = await stat(lock, { bigint: true }).catch(() => null);
     const holder = stats === null ? "" : `${stats.ino} ${stats.mtimeNs}`;

@@ -93,18 +93,17 @@ test("a mismatch is inconclusive if the log may be missing lines", () => {
   const undecided = "the log was emptied";
   // The reason still points to the mismatch, because that is the likely location of the problem.
   expect(outcomeOf({ ...source, file: "t.ndjson", missingLinesReason: undecided })).toMatchObject({
-    ...{
-      verdict: "inconclusive",
-      cause: "gap",
-      reason: `t.ndjson:4: Go is not enabled; however, ${undecided}`,
-    },
+    verdict: "inconclusive",
+    cause: "gap",
+    reason: `t.ndjson:4: Go is not enabled; however, ${undecided}`,
   });
 });
 
 test("a refuted trace diverges even if the explanation fails", () => {
   const explanation = { divergence: null, boundReached: true, isComplete: false };
   expect(combine({ matched: 2, outcome: "rejected", explanation }).report).toMatchObject({
-    ...{ verdict: "diverges", search: { decidedBy: "refutation" } },
+    verdict: "diverges",
+    search: { decidedBy: "refutation" },
     divergence: { line: 4, summary: "Go is not allowed by the spec in this state" },
   });
 });

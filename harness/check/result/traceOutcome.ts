@@ -112,8 +112,11 @@ export const createTraceAccumulator = (
   const actions = new Map<string, ActionCount>();
   const coverage = plan && createTraceCoverage(plan);
   const cycles: LocatedCycle[] = [];
-  let [matched, stuttering, silentSteps] = [0, 0, 0];
-  let [canAllStutter, hitSilentBound] = [true, false];
+  let matched = 0;
+  let stuttering = 0;
+  let silentSteps = 0;
+  let canAllStutter = true;
+  let hitSilentBound = false;
   let silent: SilentReport | undefined;
   let search: SearchSummary | undefined;
   let lastSegment: LastSegment | undefined;

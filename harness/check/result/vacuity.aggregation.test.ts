@@ -20,7 +20,12 @@ const trace = (file: string, action: string, { report, ...overrides }: Overrides
   const collector = createStatsCollector();
   collector.add({ seq: 1, action, state: { x: 1, ...(action === "B" ? { y: 2 } : {}) } });
   const outcome = {
-    ...{ facts: collector.stats(), idle: false, expected: false, actions: {}, silentSteps: 0, circles: [] },
+    facts: collector.stats(),
+    idle: false,
+    expected: false,
+    actions: {},
+    silentSteps: 0,
+    circles: [],
     report: { verdict: "conforms", events: 1, matched: 1, ...report },
     ...overrides,
   } as const;

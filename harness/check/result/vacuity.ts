@@ -59,7 +59,9 @@ export const collectVacuityInput = (
     stats: conformingTraces.reduce((stats, { outcome }) => mergeStats(stats, outcome.facts), EMPTY_STATS),
     conformingTraces: conformingTraces.map(
       ({ file, outcome: { idle: canAllStutter, facts: stats, report } }) => ({
-        ...{ file, canAllStutter, contentKey: stats.content },
+        file,
+        canAllStutter,
+        contentKey: stats.content,
         mostlyStutters: (report.stuttering ?? 0) > report.matched / 2,
       }),
     ),

@@ -49,7 +49,8 @@ export const createReportMetadata = (
   { toolchain, runDir, meter: { started, runs } }: TlcSession & { readonly meter: CostMeter },
 ): ValidationResult["report"] => ({
   durationMs: Math.round(performance.now() - started),
-  ...{ warnings, errors },
+  warnings,
+  errors,
   tlc: { version: toolchain.jar.version ?? "unknown", runs },
   spec: { file: specFile, cfg: cfgFile },
   runDir,
@@ -158,7 +159,8 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
     {
       // VAC014: a run conforms, although `mustReject` in the config file requires a divergence
       code: "VAC014",
-      ...{ file, line },
+      file,
+      line,
       message: "this line must be rejected according to mustReject, but the run conforms",
       repair: "Find out whether the line is skipped, or why the spec allows the faulty behaviour.",
     },

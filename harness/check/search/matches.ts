@@ -12,7 +12,7 @@ import { toRunEvents } from "./runEvents.ts";
 import { serializeSearchInput } from "./searchInput.ts";
 import type { State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
-import { labelledOccurrences } from "./traceModule.ts";
+import { labelledOccurrences } from "../module/actionSteps.ts";
 
 // Asks the search for the states along a trace. A segment must have no `order`. Obligations are ignored.
 

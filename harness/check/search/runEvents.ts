@@ -55,7 +55,10 @@ export const toRunEvents = (
       const previous = processEvents[position - 1];
       const crossProcessPredecessors = dependencies[index] ?? [];
       events[index] = {
-        ...{ steps: group.steps, offset: group.offset, process, isIndeterminate },
+        steps: group.steps,
+        offset: group.offset,
+        process,
+        isIndeterminate,
         predecessors:
           previous === undefined ? crossProcessPredecessors : [previous, ...crossProcessPredecessors],
         isDetached: allowDetached && isIndeterminate && isLast,

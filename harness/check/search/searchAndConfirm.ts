@@ -66,13 +66,11 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
   return {
     segment: { ...trace, events: orderedSteps },
     combine: (secondResult) => ({
-      ...{
-        ...secondResult,
-        input,
-        missingEvent: missingEventIn(input),
-        search: { ...secondResult.search, mode: "exhaustive" },
-        order: secondResult.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
-      },
+      ...secondResult,
+      input,
+      missingEvent: missingEventIn(input),
+      search: { ...secondResult.search, mode: "exhaustive" },
+      order: secondResult.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
       // Obligations need to be met in only one interleaving, which may be another.
       ...((secondResult.outcome === "accepted" || secondResult.unmet !== undefined) && {
         outcome: "unknown",

@@ -240,7 +240,8 @@ describe.skipIf(!toolchain.ok)("obligations", () => {
 
 /** Returns, for each prefix of an order, whether request 1 is asked and done. Returns null if the spec rejects it. */
 const statesOf = (order: readonly Operation[]) => {
-  let [asked, done] = [false, false];
+  let asked = false;
+  let done = false;
   const states = [];
   for (const { text } of order) {
     if (text === "Look 1" && done) return null;

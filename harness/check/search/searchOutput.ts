@@ -16,7 +16,7 @@ import { parseStep } from "./stepLabels.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";
-import { labelledOccurrences } from "./traceModule.ts";
+import { labelledOccurrences } from "../module/actionSteps.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { slowSearchWarning, type StateCounts } from "./slowSearch.ts";
 import { elementsOf, lazyStates, listedStates } from "./states.ts";

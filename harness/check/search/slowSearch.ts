@@ -20,7 +20,8 @@ const MAX_STATES_PER_EVENT = 10;
 
 /** Returns the event, numbered from 1, after which the number of states grew by the largest factor. */
 export const findLargestGrowth = ({ counts, events }: Omit<StateCounts, "states">): number => {
-  let [event, maxFactor] = [1, 0];
+  let event = 1;
+  let maxFactor = 0;
   for (let index = 1; index <= events; index += 1) {
     const factor = (counts[index] ?? 0) / Math.max(1, counts[index - 1] ?? 0);
     if (factor > maxFactor) [event, maxFactor] = [index, factor];

@@ -17,7 +17,7 @@ import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runMod
 import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from "../../spec/value.ts";
 import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
-import { labelledOccurrences } from "./traceModule.ts";
+import { labelledOccurrences } from "../module/actionSteps.ts";
 
 /** Asks for the steps of all actions from any of some states. */
 export interface StepQuery {

@@ -15,8 +15,6 @@ import { conjunctionLines, stepLines } from "../module/stepModule.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { obligationDefinitions } from "./obligationInput.ts";
 
-export { labelledOccurrences };
-
 interface TraceModuleOptions {
   readonly vocabulary: Vocabulary;
   readonly tableNames: readonly string[];

@@ -32,7 +32,9 @@ export const toWaitingEvent = (
   return {
     line,
     ...(file !== undefined && { file }),
-    ...{ action: part?.event ?? action, args, why: reasons },
+    action: part?.event ?? action,
+    args,
+    why: reasons,
     ...(names.length > 0 && { modelValues: names }),
     ...(blocker && {
       after: { line: blocker.line, ...(blocker.file !== undefined && { file: blocker.file }) },

@@ -119,7 +119,10 @@ const toWitness = (
   { file, header, mapping }: TraceSource,
   { witness = [], nameOrder }: SegmentResult,
 ): Witness => ({
-  ...{ file, header, steps: witness, nameOrder },
+  file,
+  header,
+  steps: witness,
+  nameOrder,
   mappings: mapping?.changes,
 });
 

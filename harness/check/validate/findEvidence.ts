@@ -28,7 +28,8 @@ export const withEvidence = async (
 ): Promise<ValidationResult> => {
   const candidates = candidatesIn(result);
   const runOf = createRunLookup(runs);
-  let [tlcRuns, searchCount] = [result.report.tlc.runs, 0];
+  let tlcRuns = result.report.tlc.runs;
+  let searchCount = 0;
   const search = async (name: string): Promise<RequirementReport> => {
     const restricted = avoiding(name, spec);
     const options = { ...session, verdicts: verdictsFor?.(restricted), reasons: "conforms" } as const;

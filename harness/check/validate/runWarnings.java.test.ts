@@ -95,7 +95,8 @@ describe("the warning about timestamps that are not compared", () => {
   ) =>
     unusedTimestampWarnings(
       {
-        ...{ file: "run", header: { format: "tla-trace", version: 1, spec: "Disk" } },
+        file: "run",
+        header: { format: "tla-trace", version: 1, spec: "Disk" },
         events: files.map((file) => ({
           file,
           line: 2,

@@ -95,7 +95,11 @@ const randomRun = (seed: number, minLength = 3): readonly Trace[] => {
     const isSent = random.below(2) === 0;
     const log = logs[p - 1];
     log?.push({
-      ...{ seq: log.length + 1, node: `p${p}`, action, args, state },
+      seq: log.length + 1,
+      node: `p${p}`,
+      action,
+      args,
+      state,
       ...(received !== undefined && { received }),
       ...(isSent && { sent: [id] }),
     });
@@ -239,7 +243,9 @@ const randomHistory = (seed: number): Trace => {
     const at = 10 * events.length;
     const isIndeterminate = below(6) === 0;
     events.push({
-      ...{ seq: events.length + 1, action, args: action === "Put" ? args : { p: args.p } },
+      seq: events.length + 1,
+      action,
+      args: action === "Put" ? args : { p: args.p },
       began: at - below(25),
       ...(!isIndeterminate && { ended: at + below(25), state: loggedState(workshop, [pick(VARIABLES)]) }),
     });
@@ -352,7 +358,9 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
         runs,
         { reasons: "none" },
         {
-          ...{ silent: SILENT_ACTIONS, maxSilent: 3, compose: new Map() },
+          silent: SILENT_ACTIONS,
+          maxSilent: 3,
+          compose: new Map(),
         },
       );
       expect(traces.map(({ verdict }) => verdict)).toEqual(
@@ -456,7 +464,8 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
     ];
     const [trace] = (await validate([run], "all")).traces;
     expect(trace).toMatchObject({
-      ...{ verdict: "diverges", matched: 2 },
+      verdict: "diverges",
+      matched: 2,
       divergence: { file: "p1.ndjson", line: 3, action: "Return" },
       waiting: [
         { file: "p2.ndjson", line: 3, why: [{ kind: "guard", conjunct: "tool = 0" }] },
@@ -493,8 +502,11 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
 
   test("reports only the next candidates among the blocked operations", async () => {
     const operation = (p: number, action: string, began: number) => ({
-      ...{ node: `c${p}`, action, args: { p: 1 } },
-      ...{ began, ended: began + 1 },
+      node: `c${p}`,
+      action,
+      args: { p: 1 },
+      began,
+      ended: began + 1,
     });
     const laterOperations = [3, 4, 5].map((p) => operation(p, "Make", 4));
     const run = [
@@ -533,12 +545,15 @@ describe.skipIf(!toolchain.ok)("runs of several processes", () => {
         runs.map(async (run) => (await validate([run], "all")).traces[0]),
       );
       expect(matchesToEnd).toMatchObject({
-        ...{ verdict: "diverges", matched: 5, events: 9 },
+        verdict: "diverges",
+        matched: 5,
+        events: 9,
         broken: [{ name: "Calm", line: 7, file: "p1.ndjson" }],
         divergence: { line: 7, why: [{ kind: "law", name: "Calm" }] },
       });
       expect(divergesLater).toMatchObject({
-        ...{ verdict: "diverges", matched: 7 },
+        verdict: "diverges",
+        matched: 7,
         broken: [{ name: "Calm", line: 7, file: "p1.ndjson" }],
         divergence: { line: 9, action: "Take", why: [{ kind: "guard", conjunct: "tool = 0" }] },
       });

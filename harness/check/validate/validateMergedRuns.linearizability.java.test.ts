@@ -121,8 +121,11 @@ describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
 
   test("report why the other operations are blocked, in three TLC runs and two for the anomaly", async () => {
     const operation = (node: string, action: string, v: number, began: number): Operation => ({
-      ...{ node, action, args: { v } },
-      ...{ began, ended: began + 2 },
+      node,
+      action,
+      args: { v },
+      began,
+      ended: began + 2,
     });
     const history = [
       ...[operation("a", "Write", 1, 1), operation("a", "Read", 1, 4), operation("b", "Write", 2, 7)],
@@ -245,8 +248,11 @@ describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
 
   test("are partitioned by key when all keys together have too many interleavings", async () => {
     const operation = (action: string, key: string, v: number, began: number): Operation => ({
-      ...{ node: `${action} ${key} ${v}`, action, args: { key, v } },
-      ...{ began, ended: began + 10 },
+      node: `${action} ${key} ${v}`,
+      action,
+      args: { key, v },
+      began,
+      ended: began + 10,
     });
     // Each read requires one particular write to be linearized last: the write to its key that responds
     // first.

@@ -113,7 +113,9 @@ const withReportFields = (
 
 /** Returns the run with its events renumbered in the order that the search found. */
 const reorderTrace = ({ file, header, gap, events }: Trace, order: readonly OrderedEvent[]): Trace => ({
-  ...{ file, header, gap },
+  file,
+  header,
+  gap,
   events: order.flatMap(({ index, ...effect }, position) => {
     const located = events[index];
     if (located === undefined) return [];

@@ -64,7 +64,11 @@ const findViolations = async (
   let searchCount = 0;
   const validateWith = async (isEnabled: (name: string) => boolean, reasons: "all" | "conforms") => {
     const { traces, orders } = await validateInputs([run], withOnlyProperties(spec, isEnabled), {
-      ...{ ...session, reasons, coverage: false, onWitness: undefined, progress: () => undefined },
+      ...session,
+      reasons,
+      coverage: false,
+      onWitness: undefined,
+      progress: () => undefined,
       counter: undefined,
       runDir: path.join(runDir, String((searchCount += 1))),
       timeoutSeconds: Math.min(timeoutSeconds, EXTRA_SEARCH_SECONDS),

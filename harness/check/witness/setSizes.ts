@@ -113,8 +113,16 @@ const last: Combination = (numbers) => numbers.at(-1) ?? 1;
 const min: Combination = (numbers) => Math.min(...numbers);
 
 const COMBINATIONS: Readonly<Record<string, Combination>> = {
-  ...{ "+": sum, "\\cup": sum, "\\union": sum, "*": product, $CartesianProd: product, $SetOfRcds: product },
-  ...{ "\\cap": min, "\\intersect": min, $Pair: last, UNION: last },
+  "+": sum,
+  "\\cup": sum,
+  "\\union": sum,
+  "*": product,
+  $CartesianProd: product,
+  $SetOfRcds: product,
+  "\\cap": min,
+  "\\intersect": min,
+  $Pair: last,
+  UNION: last,
   "-": ([left = 0, right = 0]) => left - right,
   "-.": ([value = 0]) => -value,
   "^": ([base = 1, power = 1]) => base ** power,

@@ -103,7 +103,8 @@ describe.skipIf(!toolchain.ok)("the witness of a lock", () => {
     expect([vars, states.length]).toEqual([["holder", "waiting"], 6]);
     expect(states[1]).toEqual({
       "#meta": { index: 1, origin: "run.ndjson:2", action: "Acquire", args: { c: "c1" } },
-      ...{ holder: "c1", waiting: [] },
+      holder: "c1",
+      waiting: [],
     });
   });
 

@@ -198,8 +198,20 @@ const EMPTY_MODEL_REPORT = {
 };
 
 const EMPTY_REPLAY_REPORT = {
-  ...{ states: 0, edges: 0, edgesCovered: 0, tests: 0, steps: 0, performed: 0, seed: 0, durationMs: 0 },
+  states: 0,
+  edges: 0,
+  edgesCovered: 0,
+  tests: 0,
+  steps: 0,
+  performed: 0,
+  seed: 0,
+  durationMs: 0,
   negative: { pairs: 0, checked: 0, rate: 0, seed: 0, exempt: {}, excused: 0, ignored: 0 },
   unobserved: { edges: 0, chosen: 0, actions: {} },
-  ...{ deviations: [], failures: [], failuresTotal: 0, failureKinds: 0, actions: {}, compared: [] },
+  deviations: [],
+  failures: [],
+  failuresTotal: 0,
+  failureKinds: 0,
+  actions: {},
+  compared: [],
 };

@@ -80,7 +80,9 @@ const runVitest = (...args: readonly string[]) => {
       timeout: 200_000,
       env: {
         ...process.env,
-        ...{ VITEST: undefined, NO_COLOR: "1", FORCE_COLOR: undefined },
+        VITEST: undefined,
+        NO_COLOR: "1",
+        FORCE_COLOR: undefined,
         ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }),
       },
     },

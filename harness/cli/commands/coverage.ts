@@ -31,7 +31,13 @@ export const coverage = defineCommand(
     const errors = await writeFiles(combined, { lcov, coverageOut: out });
     const report = {
       command: "coverage" as const,
-      ...{ spec, files, checks, traces, coverage: toCoverageReport(combined), errors, warnings: [] },
+      spec,
+      files,
+      checks,
+      traces,
+      coverage: toCoverageReport(combined),
+      errors,
+      warnings: [],
     };
     return {
       json: report,

@@ -253,7 +253,8 @@ const unknownActionWarnings = (
     .filter((name) => !actionNames.includes(name) && isGuess !== true && !isInitialEvent({ action: name }))
     .map((name) => ({
       code: "VAC041",
-      ...{ file, line },
+      file,
+      line,
       message: `the spec has no action ${name}`,
       repair: suggestName(name, actionNames),
     }));

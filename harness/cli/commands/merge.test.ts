@@ -235,19 +235,26 @@ describe("merging check shards", () => {
     const traceResults = Object.entries(traces).map(([file, verdict]) => ({
       file,
       outcome: {
-        ...{
-          report: { verdict, events: 2, matched: verdict === "conforms" ? 2 : 1 },
-          facts: createStatsCollector().stats(),
-        },
-        ...{ idle: false, expected: false, actions: {}, silentSteps: 0, circles: [] },
+        report: { verdict, events: 2, matched: verdict === "conforms" ? 2 : 1 },
+        facts: createStatsCollector().stats(),
+        idle: false,
+        expected: false,
+        actions: {},
+        silentSteps: 0,
+        circles: [],
       },
     }));
     const shape = { shape: { occurrences: [] }, model: { variables: variables.map((name) => ({ name })) } };
     const part = {
-      ...{ spec: { specFile: spec, warnings: [], isSilent: false, ...shape }, traces: traceResults },
+      spec: { specFile: spec, warnings: [], isSilent: false, ...shape },
+      traces: traceResults,
       report: {
-        ...{ durationMs: 1, warnings: [], errors: [], tlc: { version: "2.18", runs: 1 } },
-        ...{ spec: { file: spec, cfg }, runDir: root },
+        durationMs: 1,
+        warnings: [],
+        errors: [],
+        tlc: { version: "2.18", runs: 1 },
+        spec: { file: spec, cfg },
+        runDir: root,
       },
     };
     const report = {
@@ -272,7 +279,9 @@ describe("merging check shards", () => {
         );
         return checkShard({ shard, traces: Object.fromEntries(verdicts) }, name);
       },
-      ...{ verbose: false, strict: false, blobRequest },
+      verbose: false,
+      strict: false,
+      blobRequest,
     });
   };
 

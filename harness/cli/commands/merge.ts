@@ -163,7 +163,10 @@ const combineRunReports = (
   );
   return {
     ...first,
-    ...{ shard: undefined, verdict, targets: projectReports, errors },
+    shard: undefined,
+    verdict,
+    targets: projectReports,
+    errors,
     warnings: [...warnings, ...distinctProblems(cacheWarnings)],
     durationMs: Math.max(...shardReports.map(({ durationMs }) => durationMs)),
   };

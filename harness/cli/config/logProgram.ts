@@ -84,7 +84,8 @@ const createResponseWaiter = (
   receiveMessage: (timeoutMs: number) => ParserMessage | undefined,
   stop: () => void,
 ) => {
-  let [lastYieldTime, hasWarned] = [performance.now(), false];
+  let lastYieldTime = performance.now();
+  let hasWarned = false;
   const controller = new AbortController();
   const interrupt = (): void => {
     stop();

@@ -204,7 +204,11 @@ const sharedSettings = (
     libraries: libraries.map((name) => path.resolve(path.dirname(file), name)),
     acknowledge,
     declarations: {
-      ...{ silent, maxSilent, skew, merge, values },
+      silent,
+      maxSilent,
+      skew,
+      merge,
+      values,
       fromRun: fromRun && withExactNumbers(fromRun),
       constantsOf: constants && withExactNumbers(constants),
       start: start && "logged",
@@ -212,7 +216,9 @@ const sharedSettings = (
       fromLog: converter && Object.assign(converter, { maySkip: maySkip as LogConverter["maySkip"] }),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
-      ...{ complete, deadlines, definitions },
+      complete,
+      deadlines,
+      definitions,
     },
   };
 };

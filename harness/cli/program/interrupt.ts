@@ -7,7 +7,8 @@ import { setMaxListeners } from "node:events";
 const controller = new AbortController();
 // Every TLC run adds a listener, and many runs may be active at once.
 setMaxListeners(0, controller.signal);
-let [firstSignalTime, isForced] = [0, false];
+let firstSignalTime = 0;
+let isForced = false;
 
 /**
  * Signals within this interval count as one, because npm and the terminal may both forward the same Ctrl-C.

@@ -338,7 +338,8 @@ const BROKEN_PIPE_EXIT_CODE = 141;
  * Unix exit code.
  */
 const handleOutputErrors = (): void => {
-  let [stdoutError, stderrError] = ["", ""];
+  let stdoutError = "";
+  let stderrError = "";
   process.stdout.on("error", (error: Error) => (stdoutError ||= errorReason(error)));
   process.stderr.on("error", (error: Error) => (stderrError ||= errorReason(error)));
   process.on("exit", (code) => {

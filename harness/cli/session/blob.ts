@@ -138,7 +138,9 @@ export const encodeBlob = async (
 ): Promise<Buffer> => {
   const { json, text, exitCode } = result;
   const unshardedResult: ShardResult = {
-    ...{ shard: SINGLE_SHARD, words: [json.command], input: {} },
+    shard: SINGLE_SHARD,
+    words: [json.command],
+    input: {},
     found: { kind: "result", json, text, exitCode },
   };
   const { traces, conforming, others } = await listReportFiles(json, read);

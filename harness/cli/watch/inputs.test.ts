@@ -16,7 +16,9 @@ const config = inRoot("app/conformance.config.json");
 writeFileSync(
   config,
   JSON.stringify({
-    ...{ spec: "../spec/Lock.tla", cfg: "../spec/Lock.cfg", traces: ["logs/*/node-*.txt"] },
+    spec: "../spec/Lock.tla",
+    cfg: "../spec/Lock.cfg",
+    traces: ["logs/*/node-*.txt"],
     driver: { command: ["./model", "."] },
   }),
 );

@@ -124,7 +124,8 @@ let batchEnds: number[] = [];
 let seq = 1;
 let batchSize = 1;
 /** When the driver began its current batch, and when it last responded. */
-let [batchStartedAt, lastResponseAt] = [0, 0];
+let batchStartedAt = 0;
+let lastResponseAt = 0;
 let retry: Retry | null = null;
 let hasEnded = false;
 let isStopped = false;

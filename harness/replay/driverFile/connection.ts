@@ -21,7 +21,8 @@ export const connect = (options: CommandOptions, signal?: AbortSignal) => {
   const { port, worker, receive } = handle;
   const thread = { ...handle, exited: new Promise((resolve) => worker.once("exit", resolve)) };
   const post = (message: EngineMessage): void => port.postMessage(message);
-  let [responses, index]: [readonly string[], number] = [[], 0];
+  let responses: readonly string[] = [];
+  let index: number = 0;
   let failure: CommandFailure | null = null;
   /**
    * Blocks until the next message. The thread always posts either a response or a failure, so this

@@ -105,7 +105,8 @@ const STEP_CALLS: ReadonlySet<string> = new Set(["perform", "race", "settle"]);
 const openThread = (source: DriverSource, stopTimeout: number | null, interrupts: Interrupts) => {
   const { port, worker, posted, receive } = startThread("driverHost", source);
   Atomics.wait(posted, 0, 0, LOAD_TIMEOUT_MS);
-  let [hasEnded, lastId] = [false, 0];
+  let hasEnded = false;
+  let lastId = 0;
   let crash: string | null = null;
   const end = async (): Promise<void> => {
     hasEnded = true;

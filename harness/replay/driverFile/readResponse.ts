@@ -19,7 +19,8 @@ export type ResponseReader = (text: string, step: SpecStep | null, onError?: () 
  * `deviations` collects the known deviations that the driver has reported so far.
  */
 export const createResponseReader = (context: DriverContext) => {
-  let [cache, cachedLength] = [new Map<string, DriverResponse>(), 0];
+  let cache = new Map<string, DriverResponse>();
+  let cachedLength = 0;
   const deviations: Deviation[] = [];
   const read: ResponseReader = (text, step, onError) => {
     const cached = cache.get(text);

@@ -106,7 +106,9 @@ const withRestartBudget = <World>(
   take: ReplayDriver<World>["perform"],
   restartSystem: System["restart"],
 ): Pick<ReplayDriver<World>, "perform" | "restart"> => {
-  let [failures, spent, budget] = [0, 0, RESTART_BUDGET];
+  let failures = 0;
+  let spent = 0;
+  let budget = RESTART_BUDGET;
   const perform: typeof take = (world, step) => {
     if (spent >= budget) {
       // The extra budget lets the failures found so far be reproduced on shorter paths.
@@ -324,7 +326,10 @@ export const wrapDeclarations = (
     deviations: deviations.map((deviation) => {
       const { id, reason, where, needs, allows } = deviation;
       return {
-        ...{ id, reason, where, needs },
+        id,
+        reason,
+        where,
+        needs,
         matches: ({ step, expected, actual }) =>
           callPredicate("matches", ` of ${id}`, () =>
             deviation.matches({

@@ -62,7 +62,8 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const kinds = new Map<string, RaceKind>();
   const groups = new Set<string>();
   const counts = { runs: 0, open: 0, astray: 0 };
-  let [canOverlap, batchMs] = [false, MIN_BATCH_MS];
+  let canOverlap = false;
+  let batchMs = MIN_BATCH_MS;
   let compared: readonly string[] = [];
   const report = throttleProgress(progress ?? (() => undefined));
   const deadline = performance.now() + seconds * 1000;

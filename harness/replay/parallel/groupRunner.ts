@@ -133,7 +133,8 @@ export const reproducesSequentially = (
     edges: group.edges.slice(0, index),
     steps: [stepNumber(graph, edge)],
   }));
-  let [state, edges] = [from, group.edges];
+  let state = from;
+  let edges = group.edges;
   for (const step of order.map((index) => group.steps[index] ?? -1)) {
     const { request, target } = stepInState(graph, state, step);
     sequence.push(request);

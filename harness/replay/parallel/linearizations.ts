@@ -43,7 +43,8 @@ export const createLinearizabilityChecker = (graph: StateGraph, exemptions: Exem
     steps: readonly number[],
     responses: readonly SystemResponse[],
   ) => {
-    let [states, isUnknown] = [from, false];
+    let states = from;
+    let isUnknown = false;
     for (const [index, step] of steps.entries()) {
       const response = responses[index];
       if (response === undefined) throw new Error("a step has no response");

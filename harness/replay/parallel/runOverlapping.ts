@@ -34,7 +34,8 @@ type DriverFunctions = Readonly<Record<"start" | "perform" | "project", (argumen
  * The number of runs so far, and how long the concurrent steps took when they were last started without a
  * timer delay.
  */
-let [runs, lastDurationMs] = [0, 0];
+let runs = 0;
+let lastDurationMs = 0;
 
 export const runOverlapping = async (driver: DriverFunctions, race: PlainRace): Promise<PlainRuns> => {
   const outcomes = createOutcomeCounter<PlainOutcome>();

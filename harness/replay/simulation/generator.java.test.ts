@@ -26,7 +26,11 @@ const unwrap = <T>(result: Result<T>): T => {
 const open = async (name: string) => {
   const base = path.resolve(packageFile("harness", "replay"), name);
   const session = {
-    ...{ memoryMiB: 512, jobs: 2, timeoutSeconds: 60, seed: 1, progress: () => undefined },
+    memoryMiB: 512,
+    jobs: 2,
+    timeoutSeconds: 60,
+    seed: 1,
+    progress: () => undefined,
     toolchain: unwrap(toolchain),
     runDir: mkdtempSync(path.join(root, "run-")),
   };

@@ -10,7 +10,8 @@ const start = { fingerprint: 1, outgoing: [], violated: [] };
 
 /** Counts the behaviours of one second each that fit in a budget of 3 seconds. */
 const countBehaviours = async (warmUpSeconds: number): Promise<number> => {
-  let [now, count] = [0, 0];
+  let now = 0;
+  let count = 0;
   vi.spyOn(performance, "now").mockImplementation(() => now);
   const walk = () => {
     now = Math.max(now, 1000 * warmUpSeconds);

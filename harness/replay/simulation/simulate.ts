@@ -74,7 +74,9 @@ export const simulate = async (
   const tally = createTally(generator.model, request.depth);
   const report = throttleProgress(session.progress);
   const problems: Problem[] = [];
-  let [count, steps, wasStopped] = [0, 0, false];
+  let count = 0;
+  let steps = 0;
+  let wasStopped = false;
   try {
     for (const { number, walk } of requestWalks(generator, request, consumer, session.jobs)) {
       const generated = await beforeDeadline(walk, deadline);

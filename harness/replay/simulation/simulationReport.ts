@@ -131,16 +131,19 @@ export const simulationReplayReport = (result: SimulationResult): SimulationRepl
       tested: steps,
       isComplete: gaps.length + errors.length === 0,
     }),
-    ...{
-      states: distinct,
-      edges: steps,
-      edgesCovered: steps - total("failedSteps"),
-      tests: behaviours,
-      steps,
-    },
+    states: distinct,
+    edges: steps,
+    edgesCovered: steps - total("failedSteps"),
+    tests: behaviours,
+    steps,
     negative: {
-      ...{ pairs: total("pairs"), checked: total("checked"), ignored: total("ignored") },
-      ...{ rate: result.negativeRate, seed, exempt: counts.exempt, excused: totalOf(counts.excusedNegative) },
+      pairs: total("pairs"),
+      checked: total("checked"),
+      ignored: total("ignored"),
+      rate: result.negativeRate,
+      seed,
+      exempt: counts.exempt,
+      excused: totalOf(counts.excusedNegative),
     },
     unobserved: counts.unobserved,
     deviations: result.deviations.map((deviation) => ({
@@ -155,7 +158,13 @@ export const simulationReplayReport = (result: SimulationResult): SimulationRepl
       [...gaps, ...summary.warnings, ...violationWarnings(result), ...result.warnings],
       result.acknowledge,
     ),
-    ...{ errors, simulated, compared, seed, spec, runDir, durationMs },
+    errors,
+    simulated,
+    compared,
+    seed,
+    spec,
+    runDir,
+    durationMs,
   };
 };
 

@@ -111,7 +111,10 @@ export const createTally = (
     if (fingerprints.length > 3 * MAX_EXACT_STATES) fingerprints = smallestFingerprints(fingerprints);
   };
   const result = (): Tally => ({
-    ...{ actions, labels: labels.length, counts, invariants: [...invariantStats.values()] },
+    actions,
+    labels: labels.length,
+    counts,
+    invariants: [...invariantStats.values()],
     branches: coverage.actions.flatMap(({ name: action, definition, branches }) => {
       const texts = branchLabels(branches, { definition, source: spec.source });
       return branches.map(({ at: { module, line } }, index) => ({
@@ -188,13 +191,11 @@ export const summarizeTally = ({
   const untaken = actions.filter((name) => countOf(counts.taken, name) === 0);
   const largest = fingerprints[MAX_EXACT_STATES - 1];
   return {
-    ...{
-      behaviours,
-      steps: totalOf(counts.taken),
-      shortest: lengths[0] ?? 0,
-      median,
-      longest: lengths.at(-1) ?? 0,
-    },
+    behaviours,
+    steps: totalOf(counts.taken),
+    shortest: lengths[0] ?? 0,
+    median,
+    longest: lengths.at(-1) ?? 0,
     ended: behaviours - countOf(counts.ends, "complete"),
     ends: counts.ends,
     cutShort: totalOf(counts.cutShort),

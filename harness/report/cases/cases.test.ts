@@ -173,7 +173,10 @@ describe("CI reports", () => {
       shortest: null,
     });
     const failures = [failure("refused"), failure("forbidden"), failure("outcome")].map((fields) => ({
-      ...{ count: 1, examples: [], seed: 1, command: null },
+      count: 1,
+      examples: [],
+      seed: 1,
+      command: null,
       ...fields,
     }));
     const replay = { command: "replay", verdict: "diverges", deviations: [], failures, warnings: [] };

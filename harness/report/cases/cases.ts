@@ -162,7 +162,11 @@ const toReplayCases = (
     const details = formatReplayFailure(failure);
     const reason = details.find((line) => line.startsWith("    "))?.trim() ?? reasons[0]?.kind ?? "";
     return {
-      ...{ suite, name: step, verdict: "diverges", message: `${step}: ${reason}`, details },
+      suite,
+      name: step,
+      verdict: "diverges",
+      message: `${step}: ${reason}`,
+      details,
       subject: { kind: "replay", failure, spec },
       location: spec && { file: spec.cfg },
     };

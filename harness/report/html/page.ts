@@ -105,7 +105,14 @@ const buildEntries = async (
     const tooLargeNote =
       part === null ? "The events are omitted to limit the size of this report." : undefined;
     entries.set(testCase, {
-      ...{ suite, name, verdict, message, location, duplicateOf, part, spec },
+      suite,
+      name,
+      verdict,
+      message,
+      location,
+      duplicateOf,
+      part,
+      spec,
       summary: formatCaseSummary(testCase),
       timeline: timeline && attachTimeline(timeline, behaviour?.events ?? [], name),
       missingReason: isEmpty ? missingFileNote : tooLargeNote,

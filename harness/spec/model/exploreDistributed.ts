@@ -174,7 +174,8 @@ const runBoundedCheck = async (
   const runDir = path.join(session.runDir, name);
   const checkDeadlock = cfg.checkDeadlock === true;
   const files = await writeModule(spec, {
-    ...{ runDir, names },
+    runDir,
+    names,
     name: "Conf_Part",
     lines: [
       `Conf_Init == ${init}`,

@@ -40,7 +40,9 @@ export const runDistributed = (
     const server = { address, port: await findFreePort(address) };
     const [serverAbort, workersAbort] = [new AbortController(), new AbortController()];
     const showStatus = createStatusReporter(progress);
-    let [isSearchDone, workerCount, workersDone] = [false, 0, Promise.resolve()];
+    let isSearchDone = false;
+    let workerCount = 0;
+    let workersDone = Promise.resolve();
     // Without workers, the server would wait forever. After the search, however, it shuts down its workers and
     // may keep computing for a long time.
     const onWorkersLost = (): void => {

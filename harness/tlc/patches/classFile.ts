@@ -105,7 +105,11 @@ export const parseClassFile = (bytes: Buffer): ClassFile => {
   const methodsStart = offset;
   const methods = Array.from({ length: readCount() }, readMember);
   return {
-    ...{ bytes, fields, methods, poolEnd, methodsStart },
+    bytes,
+    fields,
+    methods,
+    poolEnd,
+    methodsStart,
     name: classAt(poolEnd + 2),
     flags: bytes.readUInt16BE(poolEnd),
     supertypes: [poolEnd + 4, ...interfaces].map(classAt),

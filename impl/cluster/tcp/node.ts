@@ -278,7 +278,8 @@ const createStepper = <T extends CoreTypes>(options: StepperOptions<T>): Stepper
   let state = core.create({ self, nodes, peers: [] }, disk);
   let events = 0;
   let latestId = "";
-  let [frozen, ended] = [false, false];
+  let frozen = false;
+  let ended = false;
   const isFrozen = (): boolean => frozen;
   const freeze = (): void => {
     frozen = true;

@@ -133,11 +133,14 @@ const ROLES: Readonly<Record<Role, string>> = {
 const ofSize = (count: number) => ({ "#size": count });
 
 const stateAfter = (i: string, { role, leader, term }: StateChange) => ({
-  ...{ state: at(i, ROLES[role]), leaderId: at(i, serverName(leader)), currentTerm: at(i, term) },
+  state: at(i, ROLES[role]),
+  leaderId: at(i, serverName(leader)),
+  currentTerm: at(i, term),
 });
 
 const stateBefore = (i: string, { before: { role, leader } }: StateChange) => ({
-  ...{ state: at(i, ROLES[role]), leaderId: at(i, serverName(leader)) },
+  state: at(i, ROLES[role]),
+  leaderId: at(i, serverName(leader)),
 });
 
 /**
@@ -195,7 +198,8 @@ const stateChangeStep = (i: string, change: StateChange): PartialStep => {
     // In an unchanged term, the node is receiving its leader's heartbeats again after a pause. Heartbeats are
     // not logged.
     ...changeStep(change.before.term === term ? "HearsLeaderAgain" : "HearsLeader", { args: { j, term } }),
-    ...{ receives: { key: `lead ${j} ${term}` }, sends: [`vote ${i} ${j} ${term}`] },
+    receives: { key: `lead ${j} ${term}` },
+    sends: [`vote ${i} ${j} ${term}`],
   };
 };
 
@@ -228,7 +232,8 @@ const STEP_BY_ENTRY_KIND: {
     const j = serverName(by);
     return {
       ...createStep(i, "ApplyScoutingRequestEvent", {
-        ...{ args: { j }, before: { ...nextMessageTerm(i, j, term), ...termState(i, ownTerm) } },
+        args: { j },
+        before: { ...nextMessageTerm(i, j, term), ...termState(i, ownTerm) },
       }),
       receives: { key: `scout ${j} ${term}` },
       sends: [`answer ${j} ${term}`, ...(willVote ? [`yes ${j} ${term}`] : [])],
@@ -238,7 +243,8 @@ const STEP_BY_ENTRY_KIND: {
     ...createStep(i, skipsScouting ? "StandsAlone" : "ApplyScoutingResponseEvent", {
       state: termState(i, term),
     }),
-    ...{ causesChange: ({ role }) => role === "CANDIDATE", sends: [`proposal ${i} ${term}`] },
+    causesChange: ({ role }) => role === "CANDIDATE",
+    sends: [`proposal ${i} ${term}`],
     receives: { key: `yes ${i} ${term}`, senderCount: quorum - 1 },
   }),
   scoutingRejected: (i, { term }, { peerCount }) => ({
@@ -254,7 +260,8 @@ const STEP_BY_ENTRY_KIND: {
     const state = { ...termState(i, term), tentativeLeaderId: at(i, j) };
     return {
       ...createStep(i, "ApplyElectionProposalEvent", { args: { j }, before: termState(i, ownTerm), state }),
-      ...{ receives: { key: `proposal ${j} ${term}` }, sends: [`vote ${i} ${j} ${term}`] },
+      receives: { key: `proposal ${j} ${term}` },
+      sends: [`vote ${i} ${j} ${term}`],
       ...(voterRole === "CANDIDATE" && { causesChange: ({ role }) => role === "FOLLOWER" }),
     };
   },
@@ -285,7 +292,8 @@ const STEP_BY_ENTRY_KIND: {
     const state = { ...termState(i, term), leaderId: at(i, j) };
     return {
       ...createStep(i, "HearsLeader", { args: { j, term }, state }),
-      ...{ receives: { key: `lead ${j} ${term}` }, sends: [`vote ${i} ${j} ${term}`] },
+      receives: { key: `lead ${j} ${term}` },
+      sends: [`vote ${i} ${j} ${term}`],
       causesChange: ({ leader }) => leader === id,
     };
   },
@@ -305,7 +313,8 @@ const STEP_BY_ENTRY_KIND: {
       i,
       message === "ELECTION_RESPONSE" ? "ApplyElectionResponseEvent" : "ApplyHeartbeatResponseEvent",
       {
-        ...{ args: { j: serverName(by) }, state: termState(i, term) },
+        args: { j: serverName(by) },
+        state: termState(i, term),
       },
     ),
     causesChange: ({ code }) => code === "LEADER_PREEMPTED",

@@ -141,7 +141,11 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /^Cluster \(\S+\): ElectorStateChangeCb new state: (?<role>\w+), new code: (?<code>\w+), new leaderNodeId: (?<leader>-?\d+), new term: (?<term>\d+), old state: (?<oldRole>\w+), old leaderNodeId: (?<oldLeader>-?\d+), old term: (?<oldTerm>\d+)/,
     ({ role, code = "", leader, term, oldRole, oldLeader, oldTerm }) => ({
-      ...{ kind: "state", role: role as Role, code, leader: parseNode(leader), term: parseNumber(term) },
+      kind: "state",
+      role: role as Role,
+      code,
+      leader: parseNode(leader),
+      term: parseNumber(term),
       before: { role: oldRole as Role, leader: parseNode(oldLeader), term: parseNumber(oldTerm) },
     }),
   ],
@@ -157,13 +161,11 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /^Elector received SCOUTING_REQUEST from node \[(?<by>\d+)\] with term \[(?<term>\d+)\].*?(?:Self term|with term) \[(?<ownTerm>\d+)\]\. (?<decision>Supporting|Not)/,
     ({ by, term, ownTerm, decision }) => ({
-      ...{
-        kind: "scoutingRequestReceived",
-        by: parseNumber(by),
-        term: parseNumber(term),
-        ownTerm: parseNumber(ownTerm),
-        willVote: decision === "Supporting",
-      },
+      kind: "scoutingRequestReceived",
+      by: parseNumber(by),
+      term: parseNumber(term),
+      ownTerm: parseNumber(ownTerm),
+      willVote: decision === "Supporting",
     }),
   ],
   [
@@ -185,12 +187,10 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /^Elector:(?<role>\w+) received ELECTION_PROPOSAL from node \[(?<by>\d+)\] with newer term \[(?<term>\d+)\]\. Current term \[(?<ownTerm>\d+)\]/,
     ({ role, by, term, ownTerm }) => ({
-      ...{
-        kind: "voteGranted",
-        candidate: parseNumber(by),
-        term: parseNumber(term),
-        ownTerm: parseNumber(ownTerm),
-      },
+      kind: "voteGranted",
+      candidate: parseNumber(by),
+      term: parseNumber(term),
+      ownTerm: parseNumber(ownTerm),
       role: role as Role,
     }),
   ],
@@ -260,11 +260,9 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /^Elector:\w+ received NODE_UNAVAILABLE from (?:a FOLLOWER )?node \[(?<by>\d+)\](?:.*Updated quorum: (?<votes>\d+))?(?<leaderLost>.*No leader from this point)?/,
     ({ by, votes, leaderLost }) => ({
-      ...{
-        kind: "nodeUnavailable",
-        node: parseNumber(by),
-        votes: votes === undefined ? null : parseNumber(votes),
-      },
+      kind: "nodeUnavailable",
+      node: parseNumber(by),
+      votes: votes === undefined ? null : parseNumber(votes),
       isLeader: leaderLost !== undefined,
     }),
   ],
@@ -285,11 +283,9 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /: Received (?:failed )?(?:[Ff]ollower|[Rr]egistration|cluster) .*?(?:category = (?<category>\w+).*)?from (?:node )?\[.*?, (?<by>\d+)\](?:.*, rc = (?<code>\w+))?/,
     ({ by, category = "E_REFUSED", code }) => ({
-      ...{
-        kind: "message",
-        from: parseNumber(by),
-        isResponse: category === "E_REFUSED" && code === undefined,
-      },
+      kind: "message",
+      from: parseNumber(by),
+      isResponse: category === "E_REFUSED" && code === undefined,
     }),
   ],
   [
@@ -305,13 +301,12 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
       String.raw`Applying cluster message with type = (?<type>\w+) and LSN = ${LSN} from '\[.*?, (?<from>\d+)\]': (?<rest>.*)`,
     ),
     (groups) => ({
-      ...{
-        kind: "record",
-        type: groups["type"] as "ACK",
-        lsn: parseLsn(groups),
-        from: parseNumber(groups["from"]),
-      },
-      ...{ advisory: parseAdvisory(groups["rest"] ?? ""), isIgnored: false },
+      kind: "record",
+      type: groups["type"] as "ACK",
+      lsn: parseLsn(groups),
+      from: parseNumber(groups["from"]),
+      advisory: parseAdvisory(groups["rest"] ?? ""),
+      isIgnored: false,
     }),
   ],
   [
@@ -319,13 +314,12 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
       String.raw`Ignoring (?:cluster state record (?:ack|event)|e_(?<gated>\w+) record) with LSN = ${LSN} from '\[.*?, (?<from>\d+)\]'(?:.*of type: (?<type>\w+))?`,
     ),
     (groups) => ({
-      ...{
-        kind: "record",
-        type: (groups["gated"] ?? groups["type"] ?? "ACK") as "ACK",
-        lsn: parseLsn(groups),
-        from: parseNumber(groups["from"]),
-      },
-      ...{ advisory: null, isIgnored: true },
+      kind: "record",
+      type: (groups["gated"] ?? groups["type"] ?? "ACK") as "ACK",
+      lsn: parseLsn(groups),
+      from: parseNumber(groups["from"]),
+      advisory: null,
+      isIgnored: true,
     }),
   ],
   [/: Rolling over from log with logId \[(?!0+\])/, () => ({ kind: "rollover" })],
@@ -383,7 +377,9 @@ const parseAdvisory = (text: string): Advisory => {
   );
   const [lsn = [0, 0], committed] = lsns;
   return {
-    ...{ type, lsn, ...(committed && { committed }) },
+    type,
+    lsn,
+    ...(committed && { committed }),
     queues: text
       .split(/\[ uri = "/)
       .slice(1)

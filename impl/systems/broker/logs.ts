@@ -56,8 +56,15 @@ const clusterStateConfig = {
   compose: {
     // The last log lines of a broker that terminates itself may be missing.
     Unseen: optionalSteps({
-      ...{ ApplyLsnResponse: 3, ApplyLsnRequest: 3, Follow: 1, ApplyRegistrationRequest: 2 },
-      ...{ ApplySnapshot: 3, ApplyUpdate: 2, ApplyAck: 2, ApplyCommit: 2, RequestTimeout: 1 },
+      ApplyLsnResponse: 3,
+      ApplyLsnRequest: 3,
+      Follow: 1,
+      ApplyRegistrationRequest: 2,
+      ApplySnapshot: 3,
+      ApplyUpdate: 2,
+      ApplyAck: 2,
+      ApplyCommit: 2,
+      RequestTimeout: 1,
     }),
   },
 };

@@ -40,14 +40,12 @@ export const toRunEvents = (
   return steps.map(({ event, node, source, also }, index) => {
     const cause = causes[index];
     return {
-      ...{
-        ...event,
-        node,
-        file: source.file,
-        line: source.line,
-        at: times[index] ?? source.at,
-        id: String(index),
-      },
+      ...event,
+      node,
+      file: source.file,
+      line: source.line,
+      at: times[index] ?? source.at,
+      id: String(index),
       ...(also && { also }),
       ...(index === 0 && { constants }),
       ...(cause !== undefined && { after: [String(cause)] }),

@@ -47,7 +47,9 @@ describe("parseLogLine", () => {
   test("parses both log formats, in any time zone", () => {
     const at = Date.UTC(2026, 11, 20, 11, 47, 29, 952);
     expect(parseLogLine(`2026-12-20T11:47:29.952500Z 12 (139) INFO MQBNET.ELECTOR e.cpp:8 ${text}`)).toEqual({
-      ...{ at: at + 0.5, pid: 12, entry },
+      at: at + 0.5,
+      pid: 12,
+      entry,
     });
     expect(parseLogLine(`20DEC2026_11:47:29.952 (139) INFO e.cpp:8 ${text}`)).toEqual({
       at,
@@ -247,7 +249,9 @@ describe("the log files of a broker", () => {
 
 test("alignClocks uses messages to align clocks that are an hour apart", () => {
   const step = (node: string, at: number, sends: string, receives?: string) => ({
-    ...{ node, at, sends: [sends] },
+    node,
+    at,
+    sends: [sends],
     ...(receives !== undefined && { receives: { key: receives } }),
   });
   const hour = 3_600_000;

@@ -88,7 +88,9 @@ const leaderPeriods = ({ name, incarnations }: Broker, last: number): readonly L
       if (from.entry.role !== "LEADER") return [];
       const next = changes[index + 1];
       return {
-        ...{ node: name, term: from.entry.term, from },
+        node: name,
+        term: from.entry.term,
+        from,
         until: next?.at ?? (incarnation.end.kind === "running" ? last : incarnation.end.at),
         endReason:
           next === undefined
@@ -114,7 +116,8 @@ const inferLeaderPeriods = (id: number, { nodes, brokers }: Cluster): readonly L
         const [existing, until] = [periods.get(term), next?.at ?? incarnation.end.at];
         const isLonger = existing === undefined || until > existing.until;
         periods.set(term, {
-          ...{ node: nodes.get(id) ?? `node ${id}`, term },
+          node: nodes.get(id) ?? `node ${id}`,
+          term,
           from: existing === undefined || from.at < existing.from.at ? from : existing.from,
           until: isLonger ? until : existing.until,
           endReason: isLonger ? next && "no broker followed it any more" : existing.endReason,

@@ -23,7 +23,9 @@ const sendsBefore = (
   // Brokers do not log the responses to a scouting request, only the outcome of the round.
   if (source.entry.kind === "becameCandidate" || source.entry.kind === "scoutingRejected")
     return [...unlogged].map((sender) => ({
-      ...{ event: { action: "MayAnswer", args: { i: sender, j: i } }, source, sends: [] },
+      event: { action: "MayAnswer", args: { i: sender, j: i } },
+      source,
+      sends: [],
     }));
   const message = messageOf(source.entry);
   if (message === undefined || typeof j !== "string" || !unlogged.has(j)) return [];
@@ -39,13 +41,14 @@ const messageOf = (entry: LogEntry): { readonly kind: string; readonly term: num
 };
 
 const MESSAGE_BY_ENTRY_KIND: { readonly [Kind in LogEntry["kind"]]?: string } = {
-  ...{
-    scoutingRequestReceived: "ScoutingRequest",
-    voteGranted: "ElectionProposal",
-    proposalIgnored: "ElectionProposal",
-  },
-  ...{ voteReceived: "ElectionResponse", cessionReceived: "LeadershipCession" },
-  ...{ state: "LeaderHeartbeat", leaderAdopted: "LeaderHeartbeat", staleHeartbeat: "LeaderHeartbeat" },
+  scoutingRequestReceived: "ScoutingRequest",
+  voteGranted: "ElectionProposal",
+  proposalIgnored: "ElectionProposal",
+  voteReceived: "ElectionResponse",
+  cessionReceived: "LeadershipCession",
+  state: "LeaderHeartbeat",
+  leaderAdopted: "LeaderHeartbeat",
+  staleHeartbeat: "LeaderHeartbeat",
 };
 
 const PREEMPTING_MESSAGES: Readonly<Record<string, string>> = {

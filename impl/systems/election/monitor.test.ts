@@ -34,7 +34,8 @@ const VIOLATION = /^\w+: S\d: /u;
 /** Returns the first violation on a random walk, or null if there is none. */
 const violationForSeed = (step: StepFunction, seed: number, steps = 150): string | null => {
   const driver = electionDriver(step);
-  let [world, random] = [driver.initial(start), createPrng(seed)];
+  let world = driver.initial(start);
+  let random = createPrng(seed);
   for (let stepCount = 0; stepCount < steps;) {
     const draw = drawInteger(random, { min: 0, max: candidateSteps.length - 1 });
     random = draw.random;

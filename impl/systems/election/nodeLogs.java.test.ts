@@ -68,7 +68,9 @@ it.skipIf(!hasTlc)(
       runs.map(({ directory }) => directory),
       {
         config: repositoryFile("conformance.config.js"),
-        ...{ project: "election", merge: true, outDir: path.join(root, "runs") },
+        project: "election",
+        merge: true,
+        outDir: path.join(root, "runs"),
       },
     );
     expect(errors).toEqual([]);

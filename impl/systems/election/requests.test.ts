@@ -12,16 +12,33 @@ writeFileSync(scenario, "nodes 3\nrun 10\n");
 
 test("parses the arguments for a simulated run and for a run of real processes", () => {
   expect(parseSimulationRequest(["--random", "--nodes", "5", "--faults", "--bridge", "a,b"], 7)).toEqual({
-    ...{ kind: "random", nodes: 5, seed: 7, steps: 60, faults: true, bridge: ["a", "b"] },
+    kind: "random",
+    nodes: 5,
+    seed: 7,
+    steps: 60,
+    faults: true,
+    bridge: ["a", "b"],
   });
   expect(parseSimulationRequest(["--scenario", scenario], 1)).toEqual({
-    ...{ kind: "scenario", file: scenario, text: "nodes 3\nrun 10\n" },
+    kind: "scenario",
+    file: scenario,
+    text: "nodes 3\nrun 10\n",
   });
   expect(parseProcessesArgs(["--duration", "900"], 2)).toEqual({
-    ...{ kind: "random", nodes: 3, seed: 2, ms: 900, steps: 20_000, faults: false, memory: "durable" },
+    kind: "random",
+    nodes: 3,
+    seed: 2,
+    ms: 900,
+    steps: 20_000,
+    faults: false,
+    memory: "durable",
   });
   expect(parseProcessesArgs(["--scenario", scenario, "--steps", "9"], 4)).toEqual({
-    ...{ kind: "scenario", file: scenario, text: "nodes 3\nrun 10\n", seed: 4, steps: 9 },
+    kind: "scenario",
+    file: scenario,
+    text: "nodes 3\nrun 10\n",
+    seed: 4,
+    steps: 9,
   });
 });
 

@@ -37,8 +37,18 @@ const parseTlcValue = (text: string): Value =>
   ) as Value;
 
 const JSON_OF: Readonly<Record<string, string>> = {
-  ...{ "<<": "[", ">>": "]", "[": "{", "]": "}", "{": '{"#set":[', "}": "]}" },
-  ...{ "(": '{"#map":[[', ":>": ",", "@@": "],[", ")": "]]}", TRUE: "true", FALSE: "false" },
+  "<<": "[",
+  ">>": "]",
+  "[": "{",
+  "]": "}",
+  "{": '{"#set":[',
+  "}": "]}",
+  "(": '{"#map":[[',
+  ":>": ",",
+  "@@": "],[",
+  ")": "]]}",
+  TRUE: "true",
+  FALSE: "false",
 };
 
 /** Removes heartbeats, which belong to the elector. The ledger has no such message. */

@@ -84,7 +84,9 @@ const toBrokerRuns = (
   return {
     ledger: { ...shared, ...ledger, file: `${name}.ndjson`, events },
     election: {
-      ...{ ...shared, ...election, file: `nodes-${name}.ndjson` },
+      ...shared,
+      ...election,
+      file: `nodes-${name}.ndjson`,
       events: transitions.flatMap((transition) => {
         const electionTransition = toElectionTransition(transition);
         return electionTransition === null ? [] : [transitionEvent(electionTransition)];

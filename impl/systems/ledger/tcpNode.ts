@@ -84,7 +84,10 @@ const openBrokerLog = ({ file: ledgerPath, nodes, self }: NodeSetup<Broker>) => 
   mkdirSync(directory, { recursive: true });
   const filePath = path.join(directory, `${brokerName({ nodes }, self)}.log`);
   return createBrokerLog({
-    ...{ nodes, self, nextPid: () => process.pid, formatTimestamp: createTimestamper() },
+    nodes,
+    self,
+    nextPid: () => process.pid,
+    formatTimestamp: createTimestamper(),
     write: (line) => appendFileSync(filePath, `${line}\n`),
   });
 };

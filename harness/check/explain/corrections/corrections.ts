@@ -7,7 +7,7 @@ import type { SegmentResult } from "../../search/segmentResult.ts";
 import { groupItems } from "../../../collections.ts";
 import { parseStep } from "../../search/stepLabels.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
-import { labelledOccurrences } from "../../search/traceModule.ts";
+import { labelledOccurrences } from "../../module/actionSteps.ts";
 import { eventKey, generateVariants, type Edit, type Move } from "./variant.ts";
 import { describeStop, type TlcFailure } from "../tlcFailure.ts";
 import { runCorrections, type Correction, type CorrectionTask } from "./correctionRun.ts";

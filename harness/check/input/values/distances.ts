@@ -117,7 +117,8 @@ const grow = (
   evaluate: (value: ValueClass) => Amounts,
   { limits, steps }: ClassArithmetic,
 ): number => {
-  let [increment, isGeometric] = [0, false];
+  let increment = 0;
+  let isGeometric = false;
   for (const [operation, recurring] of cycles) {
     const { operator, left, right, at } = operation;
     const other = recurring.includes(left) ? right : left;

@@ -177,7 +177,9 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
   test("a divergence is in doubt if rounding makes its value tie with another one", async () => {
     const doubt = async (...times: readonly number[]) =>
       orFail(mapValues(await traceOf(calls("Take.t", ...times)), specWith({ t: "offset/1000" }))).doubt?.({
-        ...{ line: 3, why: [], frontier: [] },
+        line: 3,
+        why: [],
+        frontier: [],
       });
     expect(await doubt(NOW, NOW + 5_000_001)).toMatch(/exactly 5000 units apart only after rounding/);
     expect(await doubt(NOW, NOW + 1)).toMatch(/equal only after rounding/);

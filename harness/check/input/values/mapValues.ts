@@ -56,7 +56,9 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
   for (const [valueClass, mapping] of plan.mappings) {
     const arithmetic = { ...shared, valueClass };
     const translation = translate(mapping.rule, [...(samples.get(valueClass)?.values() ?? [])], {
-      ...{ valueClass, standIns, avoidsStandIns },
+      valueClass,
+      standIns,
+      avoidsStandIns,
       isChosen: choices.some(
         ({ variable, element }) => variable !== undefined && element.root === valueClass,
       ),

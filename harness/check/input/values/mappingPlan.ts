@@ -103,7 +103,10 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     return failure({ code: "CFG064", message, repair: "Keep one entry: it applies to both places." });
   }
   return success({
-    ...{ mappings, operations, flow, classOfName: flow.named },
+    mappings,
+    operations,
+    flow,
+    classOfName: flow.named,
     originOf: (value) => origins.get(value) ?? value,
     limits: findLimits(points.length > 0 ? flow.formulas : [], spec),
     classOfArgument: (action, name) => args.get(`${action}.${name}`),

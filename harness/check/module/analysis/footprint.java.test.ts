@@ -32,7 +32,8 @@ const withLoggedState = (
   loggedFields: Partial<TraceEvent>,
   text: Pick<Step, "first" | "last">,
 ): Step => ({
-  ...{ ...step, ...text },
+  ...step,
+  ...text,
   name: `${step.name} with ${text.first ?? text.last ?? ""}`,
   event: { ...step.event, ...loggedFields },
 });

@@ -26,7 +26,8 @@ export const createLineReader = (
   const overlaps = createOverlapFinder();
   const seen = { seq: 0, skipsNumber: false, hasNodeSeq: false };
   const read = createLogReader({
-    ...{ file: log, spec: spec.model.rootModule },
+    file: log,
+    spec: spec.model.rootModule,
     fromLog: isTrace ? fromTrace : fromLog,
     counter: isTrace ? undefined : counter,
     // The run's name and constants hold for later lines too.
@@ -41,7 +42,8 @@ export const createLineReader = (
     },
   });
   /** The number of lines that the reader has counted, and the number of lines in the file before those. */
-  let [countedLines, lineOffset] = [0, 0];
+  let countedLines = 0;
+  let lineOffset = 0;
   return async ({ text, file, lineOffset: newLineOffset }) => {
     const isNewFile = newLineOffset !== lineOffset + countedLines;
     if (isNewFile) [countedLines, lineOffset] = [0, newLineOffset];

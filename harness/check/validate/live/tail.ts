@@ -110,8 +110,11 @@ const SAMPLE_BYTES = 4096;
 const createConsumedContent = () => {
   const decoder = createTextNormalizer();
   const hash = createHash("sha256");
-  let [offset, length] = [0, 0];
-  let [headSample, tailSample, pendingBytes] = [Buffer.alloc(0), Buffer.alloc(0), Buffer.alloc(0)];
+  let offset = 0;
+  let length = 0;
+  let headSample = Buffer.alloc(0);
+  let tailSample = Buffer.alloc(0);
+  let pendingBytes = Buffer.alloc(0);
   /** Adds bytes read from the file. `content` is the same data after decompression or hole removal. */
   const add = (bytes: Buffer, content: Buffer): void => {
     offset += bytes.length;

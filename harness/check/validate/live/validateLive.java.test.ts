@@ -84,7 +84,8 @@ describe.skipIf(!toolchain.ok)("live checking of growing logs", () => {
     ] as const;
     const report = await validateWhileWriting(run, () => false);
     expect(report).toMatchObject({
-      ...{ verdict: "diverges", errors: [] },
+      verdict: "diverges",
+      errors: [],
       traces: [{ matched: 2, divergence: { event: 3, line: 1, action: "Return" } }],
     });
     expect(report.traces[0]?.divergence?.file).toMatch(/2\.log$/);
@@ -171,7 +172,8 @@ describe.skipIf(!toolchain.ok)("a later part of a growing log", { tags: "nightly
   ])("%s: %s", async ([, verdict, parts, options]) => {
     const events = parts.flat().length;
     expect(await validateInParts(parts, options)).toMatchObject({
-      ...{ verdict, errors: [] },
+      verdict,
+      errors: [],
       traces: [{ events, matched: verdict === "conforms" ? events : events - 1 }],
     });
   });

@@ -140,7 +140,8 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const strict = options.strict === true;
   return {
     ...toCheckResult(blobRequest.shard.of === 1 ? report : toShardReport(report, blobRequest.shard), options),
-    ...{ traceOf, specStates },
+    traceOf,
+    specStates,
     shardResult: {
       ...blobRequest,
       input: { ...specDigests(spec), cfg: await hashFiles([spec.cfgFile]), traces: await hashFiles(files) },
@@ -303,7 +304,9 @@ const findInput = async (
         selectShardRuns(allRuns, (run) => run.files, shard),
         project,
       ),
-      ...{ traces: allRuns.map(runName), files, hasLogs },
+      traces: allRuns.map(runName),
+      files,
+      hasLogs,
       warnings: [...(merge === true ? [] : allRuns.flatMap(mixedDirectoryWarnings)), ...rotationWarnings],
     };
   }
@@ -316,7 +319,9 @@ const findInput = async (
   const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
   const runs = selectShardRuns(allRuns, filesOf, shard);
   return {
-    ...{ runs, files, hasLogs },
+    runs,
+    files,
+    hasLogs,
     // Composed events cannot be scanned ahead, because their meaning depends on the spec.
     prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
     traces: allRuns.flatMap((run) => filesOf(run).slice(-1)),

@@ -65,7 +65,9 @@ export const toGroupResult = (
     command: "check",
     verdict: overallVerdict(verdicts),
     ...rest,
-    ...{ checks, errors, warnings },
+    checks,
+    errors,
+    warnings,
   };
   const outcomes = [...verdicts, ...strictVerdicts(strict, warnings)];
   return { json, text: formatMultiSpecReport(json, verbose), exitCode: exitCode(outcomes, errors) };

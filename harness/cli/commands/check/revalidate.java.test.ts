@@ -29,7 +29,8 @@ test.skipIf(!toolchain.ok).each(["a directory", "a glob pattern"])(
       const child = spawn(process.execPath, [packageFile("dist", "cli.js"), ...args], {
         cwd: packageFile(),
       });
-      let [stderr, stdout] = ["", ""];
+      let stderr = "";
+      let stdout = "";
       child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
       child.stdout.on("data", (text: Buffer) => (stdout += text.toString()));
       const closed = new Promise((resolve) => child.on("close", resolve));

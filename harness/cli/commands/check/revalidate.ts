@@ -39,7 +39,9 @@ export const revalidateOnChange = <Json extends Report>(
     const scanLogs = createLogScanner(logs);
     const quietContext = { ...context, progress: () => undefined, signal: new AbortController().signal };
     let result: CommandResult<Json> | undefined;
-    let [lastSizes, lastFailure, waitedMs] = ["", "", 0];
+    let lastSizes = "";
+    let lastFailure = "";
+    let waitedMs = 0;
     for (;;) {
       const isStopped = signal.aborted;
       const { sizes, rotatedFiles } = await scanLogs();

@@ -183,7 +183,11 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   job.whenDecided(({ isReported, wasRepeated }) => isReported && wasRepeated && emit());
   const shardResults: ReplayShardResult[] = [];
   const graphReport = await replayBuiltGraph(builtGraph, job, {
-    ...{ mutant, negative, seed, progress, signal },
+    mutant,
+    negative,
+    seed,
+    progress,
+    signal,
     commandFor: createRerunFormatter(options),
     ...(blobRequest && {
       shard: blobRequest.shard,

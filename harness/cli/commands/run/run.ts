@@ -61,7 +61,13 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const { verdict, warnings } = summarizeRun(projectReports, errors, shardName);
   const checksReport: RunReport = {
     command: "run",
-    ...{ shard: shardName, verdict, all, seed, targets: projectReports, errors, runDir },
+    shard: shardName,
+    verdict,
+    all,
+    seed,
+    targets: projectReports,
+    errors,
+    runDir,
     durationMs: Math.round(performance.now() - startTime),
     warnings: [...warnings, ...(session.cache?.close() ?? [])],
     tlc: { version: toolchain.jar.version ?? "unknown" },

@@ -19,7 +19,11 @@ it("recordRuns joins the incarnations of each program, and reports files that ca
     writeFileSync(path.join(directory, "bad.ndjson.1"), "no trace\n");
   };
   const request = {
-    ...{ seed: 1, folder: directory, all: false, args: [], progress: () => undefined },
+    seed: 1,
+    folder: directory,
+    all: false,
+    args: [],
+    progress: () => undefined,
     signal: new AbortController().signal,
   };
   const project = { record, file: null } as unknown as Project;

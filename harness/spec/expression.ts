@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from "../collections.ts";
 import type { SourceRange } from "../tlc/messages.ts";
 
 /** A reference to an operator. `uid` is the unique ID (UID) that SANY assigns to the symbol. */
@@ -218,4 +219,8 @@ export const collectReachable = (
 
 /** Returns the UIDs of all symbols that an expression uses, directly or indirectly. */
 export const symbolsUsedBy = (expression: Expression, model: SpecModel): ReadonlySet<string> =>
-  collectReachable([expression], model).symbols;
+  symbolsByExpression(model)(expression);
+
+const symbolsByExpression = memoizeByIdentity((model: SpecModel) =>
+  memoizeByIdentity((expression: Expression) => collectReachable([expression], model).symbols),
+);

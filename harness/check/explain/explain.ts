@@ -75,7 +75,7 @@ const explainWithPool = async (
       .splice(0, group.length)
       .map((event) => ({
         event,
-        reasons: group.length > 1 ? (buildExplanation(event, spec).divergence?.why ?? []) : [],
+        reasons: group.length > 1 ? (buildExplanation(event, spec, false).divergence?.why ?? []) : [],
       }))
       .toSorted((left, right) => mismatchDistance(left.reasons) - mismatchDistance(right.reasons)),
   );
@@ -94,7 +94,10 @@ const explainWithPool = async (
       return step === undefined ? [] : [toWaitingEvent(step, { reasons }, spec)];
     });
     const waiting = isDetailed ? [...blockedEvents, ...(unmatchedResults[index]?.waitingEvents ?? [])] : [];
-    return { ...event.result, explanation: { ...buildExplanation(event, spec), waiting } };
+    return {
+      ...event.result,
+      explanation: { ...buildExplanation(event, spec, session.reasons !== "none"), waiting },
+    };
   });
   const runs = events.runs + closest.runs;
   if (session.includeLikelyCauses === false) return { explained, runs };
@@ -172,11 +175,16 @@ const withOmission = (event: Examined, what: IncompletePart["what"], reason: str
         findings: { ...event.findings, incomplete: [...event.findings.incomplete, { what, reason }] },
       };
 
-const buildExplanation = ({ result, findings, stop }: Examined, spec: LoadedSpec): Explanation => {
+/** The hints need an analysis of the values in the whole spec, so they are only added if they may be shown. */
+const buildExplanation = (
+  { result, findings, stop }: Examined,
+  spec: LoadedSpec,
+  hasHints: boolean,
+): Explanation => {
   if (findings === undefined) return { divergence: null, boundReached: false, isComplete: true };
   const divergence = explainDivergence(result, spec, findings);
   return {
-    divergence: divergence && withLimitingConstants(divergence, result, spec),
+    divergence: divergence && hasHints ? withLimitingConstants(divergence, result, spec) : divergence,
     boundReached: findings.boundReached,
     isComplete: stop === undefined && !findings.hasFailed,
   };

@@ -67,10 +67,8 @@ const PREMATURE_ENDS: readonly BehaviourEnd[] = ["constraint", "error", "deviati
 const SHORT_LENGTH = 50;
 
 /** Creates an accumulator, whose memory does not grow with the number of behaviours. */
-export const createTally = (
-  { spec, actions, labels, coverage, invariants }: NumberedModel,
-  depth: number,
-) => {
+export const createTally = (model: NumberedModel, depth: number) => {
+  const { actions, labels, invariants } = model;
   const counts: Tally["counts"] = {
     lengths: {},
     ends: {},
@@ -115,19 +113,22 @@ export const createTally = (
     labels: labels.length,
     counts,
     invariants: [...invariantStats.values()],
-    branches: coverage.actions.flatMap(({ name: action, definition, branches }) => {
-      const texts = branchLabels(branches, { definition, source: spec.source });
-      return branches.map(({ at: { module, line } }, index) => ({
-        action,
-        label: texts[index] ?? "",
-        module,
-        line,
-      }));
-    }),
+    branches: listBranches(model),
     fingerprints: smallestFingerprints(fingerprints),
   });
   return { add, result };
 };
+
+const listBranches = ({ spec, coverage }: NumberedModel): Tally["branches"] =>
+  coverage.actions.flatMap(({ name: action, definition, branches }) => {
+    const texts = branchLabels(branches, { definition, source: spec.source });
+    return branches.map(({ at: { module, line } }, index) => ({
+      action,
+      label: texts[index] ?? "",
+      module,
+      line,
+    }));
+  });
 
 /** Combines the tallies of two shards. */
 export const combineTallies = (left: Tally, right: Tally): Tally => ({

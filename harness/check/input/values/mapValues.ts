@@ -87,19 +87,19 @@ export const mapValues = (trace: Trace, spec: LoadedSpec, avoidsStandIns = false
   });
   problems.push(...checkAssumptions(trace, plan, changed, spec));
   if (problems.length > 0) return failure(...problems);
-  const hasOtherDigits = [...changed].some(({ translation }) =>
-    [...translation.replacements].some(([text, replacement]) => text !== String(replacement)),
-  );
   return success({
     trace: mapped,
     warnings: [...classes.values()].flatMap((mappedClass) => warningsOf(mappedClass, spec)),
     ...(changed.size > 0 && { changes: [...changed].map(describeChange).join(", ") }),
-    ...(hasOtherDigits && {
+    ...([...changed].some(changesDigits) && {
       restore: createRestorer(trace, mapped, standIns),
       doubt: createDoubt([...changed], trace, plan, spec),
     }),
   });
 };
+
+const changesDigits = ({ translation }: MappedClass): boolean =>
+  [...translation.replacements].some(([text, replacement]) => text !== String(replacement));
 
 const countSteps = ({ events }: Trace, spec: LoadedSpec): number => {
   const { compose, silent, maxSilent = DEFAULT_MAX_SILENT } = spec.declarations ?? NO_DECLARATIONS;

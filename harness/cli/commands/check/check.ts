@@ -117,14 +117,13 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const truncationWarnings = input.hasLogs
     ? await (await importLogFiles()).truncatedLineWarnings(buildCheckReport(validation))
     : [];
-  const warnings = [...validation.report.warnings, ...truncationWarnings];
   const validated: ValidationResult = {
     spec: validation.spec,
     traces: validation.traces,
     report: {
       ...validation.report,
       explain: formatExplainCommand(options),
-      warnings: [...warnings, ...(cache?.close() ?? [])],
+      warnings: [...validation.report.warnings, ...truncationWarnings, ...(cache?.close() ?? [])],
       errors: [...validation.report.errors, ...writeErrors],
     },
   };

@@ -33,12 +33,8 @@ interface RunOptions extends CommonOptions {
 export const run = defineCommand("run", async (options: RunOptions, context: CommandContext) => {
   const { all = false, verbose = false } = options;
   const blobRequest = await prepareBlob("run", [], options);
-  const selected = await selectProjects(options);
+  const projects = withoutSlowProjects(await selectProjects(options), options);
   const session = await openSession("run", options, context);
-  const fastProjects = selected.filter(({ slow }) => !slow);
-  // A slow system also runs if it was selected by name, or if there is no other system.
-  const projects =
-    all || options.project !== undefined || fastProjects.length === 0 ? selected : fastProjects;
   const { seed, runDir, toolchain } = session;
   const doctorChecks = await describeSetup(toolchain, context.env);
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
@@ -79,12 +75,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
       : checksReport;
   const result: CommandResult = {
     ...toRunResult(report, verbose),
-    traceOf: async (file) => {
-      const owner = results.find((project) =>
-        project.report.check?.traces.some((trace) => trace.file === file),
-      );
-      return owner?.traceOf(file) ?? null;
-    },
+    traceOf: async (file) => results.find(({ report }) => hasTrace(report, file))?.traceOf(file) ?? null,
   };
   if (blobRequest === undefined) return result;
   const unitNames = units.map(({ name }) => name);
@@ -97,6 +88,18 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     shardResult: { ...blobRequest, input, found: { kind: "run", report, units: unitNames } },
   };
 });
+
+/** A slow system also runs with `--all`, if it was selected by name, or if there is no other system. */
+const withoutSlowProjects = (
+  projects: readonly Project[],
+  { all, project }: RunOptions,
+): readonly Project[] => {
+  const fastProjects = projects.filter(({ slow }) => !slow);
+  return all === true || project !== undefined || fastProjects.length === 0 ? projects : fastProjects;
+};
+
+const hasTrace = ({ check }: ProjectReport, file: string): boolean =>
+  check?.traces.some((trace) => trace.file === file) === true;
 
 /** Adds the drift between code and spec to a report, and the changes since the base commit. */
 const withDriftAndChanges = async (

@@ -8,14 +8,13 @@ import {
   readFileSync,
   symlinkSync,
 } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, expect, test, afterEach, beforeEach } from "vitest";
+import { expect, test, afterEach, beforeEach } from "vitest";
 import { tmpdir } from "node:os";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { makeDirectory, createFile, replaceFile } from "./files.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "make-directory-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 test("makeDirectory creates missing parents, and accepts an existing directory", async () => {
   const directory = path.join(root, "a", "b", "c");

@@ -1,14 +1,13 @@
-import { chmodSync, lchownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { chmodSync, lchownSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { findAggregators } from "../languages/java/maven.ts";
 import { repositoryRoot } from "../languages/repository.ts";
 import { ignoredFileMessages, trustedFiles } from "./searchUpwards.ts";
 import { loadModule } from "./spec/loadModule.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "upwards-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const NAMES = ["settings.txt"];
 const OTHER_USER = 54321;

@@ -1,19 +1,17 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 import { EXIT_CODES } from "../harness/verdict.ts";
 
 // Tests the instructions for coding agents (docs/agents/SKILL.md) in a user's project, the `drift` command,
 // and the output of `run` in a pull request.
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "agents-"));
+const root = directoryForSuite();
 const project = path.join(root, "desk");
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const SKILL = readFileSync(packageFile("docs", "agents", "SKILL.md"), "utf8");
 

@@ -3,16 +3,16 @@ import { request } from "node:http";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { serveTrace, openDebugger } from "../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../harness/debug/browser/server.ts";
 import type { Debugger } from "../harness/debug/debugger.ts";
 import { packageFile } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 import { browserFile, updateScreenshot, startBrowser } from "./report/browser.ts";
 
 // Tests `debug` in a real browser, backed by real TLC.
 
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 const example = (name: string): string => packageFile("docs", "example", name);
 
 describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", () => {

@@ -1,9 +1,9 @@
 // @module-tag nightly
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 import { bugsBenchmark } from "./bench/bugs/benchmark.ts";
 import { downloadEtcdSpec } from "./bench/etcd.ts";
@@ -11,8 +11,7 @@ import { runBenchmark } from "./bench/runner.ts";
 
 // Go downloads the library from its module proxy.
 
-const outDir = mkdtempSync(path.join(os.tmpdir(), "conf-etcd-"));
-afterAll(() => rmSync(outDir, { recursive: true, force: true }));
+const outDir = directoryForSuite();
 
 const exampleDir = packageFile("docs", "example", "etcd");
 const TIMEOUT_MS = 900_000;

@@ -1,7 +1,7 @@
 // @module-tag nightly
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
+import { installedToolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../harness/files.ts";
 import { DIFFERENCE_ROWS } from "../impl/systems/published/differences.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./builtCommand.ts";
@@ -11,7 +11,7 @@ import { normalizeOutput, pageCommands } from "./readmeCommands.ts";
 // quotes.
 
 const page = readFileSync(packageFile("docs", "blazingmq", "findings.md"), "utf8");
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 
 /** Extracts the report for one diverging trace from the output of `check` on a directory. */
 const reportFor = (output: string, file: string): string => {

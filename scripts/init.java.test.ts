@@ -3,21 +3,19 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 
 // Tests `init` in existing projects. languages.java.test.ts tests it in a new project for each language.
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-init-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const TIMEOUT_MS = 600_000;
 const CLI = `${process.execPath} ${packageFile("dist", "cli.js")}`;

@@ -5,13 +5,13 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageVersion } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 import { copySources } from "./copySources.ts";
 
 // Runs the installation commands of README.md and docs/installation.md with each supported package manager.
 
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 /** The newest package managers do not run on Node 20. */
 const hasCurrentNode = Number.parseInt(process.versions.node) >= 24;
 /** An executable cannot be made from a Node that is built as a shared library. */

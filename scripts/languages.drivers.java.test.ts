@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import os from "node:os";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { isNightly, toolchain } from "../harness/check/fixtures/validate.ts";
 import { packageFile } from "../harness/files.ts";
 import { replay } from "../harness/cli/commands/replay/replay.ts";
@@ -32,8 +32,7 @@ const CASES = JSON.parse(
   readFileSync(packageFile("languages", "walks.json"), "utf8"),
 ) as readonly DriverCase[];
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-walks-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 afterAll(() => vi.unstubAllEnvs());
 
 const GRAPH = packageFile("languages", "Tanks.graph.json");

@@ -1,16 +1,14 @@
 // @module-tag nightly
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
 import path from "node:path";
 import { execaSync } from "execa";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 import { LANGUAGE_SETUPS, writeTestProgram } from "./languageSetups.ts";
 
 // A client is compiled with the user's settings, so it must work in old and new editions, without warnings.
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-editions-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const GRAPH = packageFile("languages", "Tanks.graph.json");
 const RUST_LINTS = "-D warnings -F unsafe_code -D rust_2018_idioms -D unreachable_pub -D missing_docs";

@@ -1,17 +1,16 @@
 // @module-tag nightly
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 import { LANGUAGE_SETUPS } from "./languageSetups.ts";
 
 // For each language, runs the example's own tests and all tla-conformance checks, and sets up a new project.
 // The tests of a language that is not installed are skipped, and the report lists them.
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-languages-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const TIMEOUT_MS = 600_000;
 

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { lstatSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
-import os from "node:os";
+import { lstatSync, mkdtempSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { isNightly } from "../harness/check/fixtures/validate.ts";
 import { joinOperations } from "../traces/histories/operations.ts";
 import { decodeTrace } from "../traces/format/decode.ts";
@@ -38,8 +38,7 @@ const CASES = JSON.parse(
   readFileSync(packageFile("languages", "recordings.json"), "utf8"),
 ) as readonly RecordingCase[];
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-recordings-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** JavaScript and Python need no compiler and are always tested. The other languages are tested nightly. */
 const TESTED_LANGUAGES = LANGUAGE_SETUPS.filter(

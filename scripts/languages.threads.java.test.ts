@@ -1,8 +1,8 @@
 // @module-tag nightly
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../harness/check/checkReport.ts";
 import { toolchain } from "../harness/check/fixtures/validate.ts";
 import { packageFile } from "../harness/files.ts";
@@ -11,8 +11,7 @@ import { buildTestProgram, LANGUAGE_SETUPS } from "./languageSetups.ts";
 
 // Uses real threads in each language to test that correct runs conform and that a missing lock is detected.
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-threads-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const fixture = (name: string): string => packageFile("harness", "replay", "parallel", "fixtures", name);
 

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import os from "node:os";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { fromPlain, toPlain } from "../harness/replay/driverFile/plainValue.ts";
 import { anyValue } from "../harness/spec/fixtures/arbitraries.ts";
 import { isNightly } from "../harness/check/fixtures/validate.ts";
@@ -13,8 +13,7 @@ import { buildTestProgram, LANGUAGE_SETUPS } from "./languageSetups.ts";
 // Round-trips random values through the client library of each language. Each value is sent as the argument
 // of a step, and must come back in the state and in the trace.
 
-const root = mkdtempSync(path.join(os.tmpdir(), "conf-values-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const textOf = (plain: unknown): string => canonicalText(fromPlain(plain, new Set(), "v"));
 

@@ -1,16 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile, packageRoot } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 
 // A smoke test of the packed package in a user's project. tutorial.java.test.ts runs all of docs/tutorial.md.
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "packed-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const run = (command: string, cwd: string): ReturnType<typeof spawnSync> =>
   spawnSync("sh", ["-c", command], { cwd, encoding: "utf8" });

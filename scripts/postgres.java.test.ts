@@ -1,9 +1,9 @@
 // @module-tag nightly
-import { chmodSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
-import os from "node:os";
+import { chmodSync, readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { execa } from "execa";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { directoryForTest } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 
 // Runs the example of docs/postgresql.md on a real server. These tests fail if PostgreSQL is not installed.
@@ -13,11 +13,10 @@ const exampleFile = (name: string): string => packageFile("docs", "example", "po
 describe.skipIf(process.platform === "win32")("the PostgreSQL example", () => {
   let directory = "";
   beforeEach(() => {
-    directory = mkdtempSync(path.join(os.tmpdir(), "postgres-example-"));
+    directory = directoryForTest();
     // Under root, the server runs as another user.
     chmodSync(directory, 0o755);
   });
-  afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   const node = (args: readonly string[], env: Readonly<Record<string, string>> = {}) =>
     execa(process.execPath, args, { cwd: directory, reject: false, env });

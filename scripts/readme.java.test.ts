@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { installedToolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageRoot } from "../harness/files.ts";
 import { normalizeOutput, pageCommands, withCaptures } from "./readmeCommands.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./builtCommand.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 
 // Runs the commands shown in the docs, and checks their exit codes and captured output. The commands run from
 // source, because a build may be older than the docs.
@@ -22,7 +22,7 @@ const PAGES = [
 const QUICK_PAGES = ["README.md"];
 const UPDATE = process.env["UPDATE_GOLDEN"] === "1";
 
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 
 const testPage = (name: string): void => {
   const file = packageFile(name);

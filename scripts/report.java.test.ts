@@ -4,15 +4,14 @@ import os from "node:os";
 import path from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageRoot } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 import { browserFile, openReport, updateScreenshot, startBrowser } from "./report/browser.ts";
 import { syntheticReport, type SyntheticResult } from "./report/syntheticReport.ts";
 
 // Opens the HTML report from disk in a real browser, as users do. SCREENSHOTS=1 regenerates the screenshots
 // in docs/.
 
-const toolchain = await findToolchain({ env: process.env });
 const directory = mkdtempSync(path.join(os.tmpdir(), "viewer-"));
 const file = (name: string): string => path.join(directory, name);
 

@@ -14,13 +14,12 @@ import {
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../harness/files.ts";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
 import { copySources } from "./copySources.ts";
 
 // Installs the packed package in a project outside this repository, and runs docs/tutorial.md line by line.
 
-const toolchain = await findToolchain({ env: process.env });
 const root = path.join(os.tmpdir(), `tutorial-${process.pid}`);
 const project = path.join(root, "lock-service");
 const PAGE = readFileSync(packageFile("docs/tutorial.md"), "utf8");

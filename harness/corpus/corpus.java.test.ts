@@ -1,14 +1,13 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import os from "node:os";
+import { readdirSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../check/fixtures/validate.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { compareGraph, compareModel, compareSteps, compareTraces } from "./fixtures/compare.ts";
 import { SPECS } from "./fixtures/recordedGraph.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "corpus-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const sessionOf = (name: string): TlcSession => {
   if (!toolchain.ok) throw new Error("no toolchain");

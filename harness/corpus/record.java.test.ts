@@ -1,16 +1,13 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import os from "node:os";
-import path from "node:path";
+import { readdirSync } from "node:fs";
 import { promisify } from "node:util";
-import { afterAll, describe, test } from "vitest";
-import { findToolchain } from "../tlc/toolchain.ts";
+import { describe, test } from "vitest";
+import { installedToolchain as toolchain } from "../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { recordSpec, serializeRecording } from "./fixtures/record.ts";
 import { recordedFile, SPECS } from "./fixtures/recordedGraph.ts";
 
-const toolchain = await findToolchain({ env: process.env });
-const directory = mkdtempSync(path.join(os.tmpdir(), "corpus-record-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const names = readdirSync(SPECS).flatMap((file) => (file.endsWith(".cfg") ? [file.slice(0, -4)] : []));
 

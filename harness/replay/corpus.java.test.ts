@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../check/fixtures/validate.ts";
 import { replayGraph } from "./replay.ts";
 import { loadSpec } from "../spec/loadSpec.ts";
@@ -13,8 +12,7 @@ import { oddDriver } from "./fixtures/corpus/odd.ts";
 import { buildGraph, type BuiltGraph } from "./graph/graph.ts";
 
 const CORPUS = path.join(import.meta.dirname, "fixtures", "corpus");
-const root = mkdtempSync(path.join(os.tmpdir(), "corpus-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 interface CorpusEntry extends BuiltGraph {
   readonly checks: ChecksReport;

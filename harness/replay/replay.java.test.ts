@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../check/fixtures/validate.ts";
 import { buildGraph, type BuiltGraph } from "./graph/graph.ts";
 import { loadSpec } from "../spec/loadSpec.ts";
@@ -11,8 +10,7 @@ import { replayGraph } from "./replay.ts";
 import type { ReplayReport } from "./replayReport.ts";
 
 const SPECS = path.join(import.meta.dirname, "graph", "fixtures", "specs");
-const root = mkdtempSync(path.join(os.tmpdir(), "replay-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const buildPoolGraph = async (): Promise<BuiltGraph> => {
   if (!toolchain.ok) throw new Error("no toolchain");

@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { loadModule } from "./loadModule.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "module-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const load = (name: string, text: string, limitMs?: number) => {
   const file = path.join(root, name);

@@ -1,11 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../tlc/fixtures/installedToolchain.ts";
 import { withScratch } from "../tlc/shutdown.ts";
-import { findToolchain } from "../tlc/toolchain.ts";
 import { loadSpec } from "./loadSpec.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const isCurrentBuild = toolchain.ok && toolchain.value.jar.support.modules.includes("TLCExt");
 
 /** Loads a file that contains the spec, a second module and the cfg. Returns its errors or warnings. */

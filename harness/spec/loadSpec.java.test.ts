@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import os from "node:os";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import {
   fixtureFile,
   loadFixtureSpec,
@@ -24,11 +24,7 @@ const shapeOf = ({ shape }: LoadedSpec): readonly string[] =>
       (ancestors.length === 0 ? "" : ` in ${ancestors.join("/")}`),
   );
 
-let directory: string;
-beforeAll(async () => {
-  directory = await mkdtemp(path.join(os.tmpdir(), "conf-spec-"));
-});
-afterAll(() => rm(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 describe.skipIf(!toolchain.ok)("unfolding Next", () => {
   test("handles a top-level IF, LET, tuples, guards next to calls, and an unnamed disjunct", async () => {

@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, truncateSync, writeFileSync } from "node:fs";
 import { appendFile, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { readModules } from "./modules.ts";
 import type { ModelSource } from "./loadModel.ts";
@@ -15,13 +15,12 @@ let root = "";
 let parseCount = 0;
 let onParse = (): void => undefined;
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "models-"));
+  root = directoryForTest();
   parseCount = 0;
   onParse = () => undefined;
   writeFileSync(tempPath("Root.tla"), "---- MODULE Root ----\nEXTENDS Naturals, Other\n====");
   writeFileSync(tempPath("Other.tla"), "---- MODULE Other ----\n====");
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const tempPath = (name: string): string => path.join(root, name);
 const definition = { uid: "7", name: "Next" } as Definition;

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../traces/fixtures/fileEncodings.ts";
 import { writeZip } from "../tlc/zip.ts";
 import { readCfg } from "./loadSpec.ts";
@@ -10,9 +10,8 @@ import { mapToUserFiles } from "./loadModel.ts";
 
 let directory = "";
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "modules-"));
+  directory = directoryForTest();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const tempPath = (...names: readonly string[]): string => path.join(directory, ...names);
 const read = async (file: string): Promise<SpecModules> => {

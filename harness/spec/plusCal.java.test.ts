@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { createTestSession, toolchain } from "../check/fixtures/validate.ts";
 import { parseCfg } from "./cfg.ts";
 import { loadSpec } from "./loadSpec.ts";
 import { readModules } from "./modules.ts";
 import { findMissingTranslations } from "./plusCal.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "pluscal-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const CFG = "SPECIFICATION Spec";
 

@@ -3,12 +3,12 @@ import os from "node:os";
 import path from "node:path";
 import { execaSync } from "execa";
 import { afterAll, describe, expect, test } from "vitest";
+import { installedToolchain } from "../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../files.ts";
-import { findToolchain } from "../tlc/toolchain.ts";
 
 // Runs the built command in projects without node_modules, because vitest has its own module resolution.
 
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 const root = mkdtempSync(path.join(os.tmpdir(), "own package-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 

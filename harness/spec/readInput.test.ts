@@ -1,16 +1,12 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import os from "node:os";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { readCfg } from "./loadSpec.ts";
 import { createSourceReader } from "./modules.ts";
 import { readInput, findCodeEncodingError } from "./readInput.ts";
 
-let directory: string;
-beforeAll(async () => {
-  directory = await mkdtemp(path.join(os.tmpdir(), "conf-input-"));
-});
-afterAll(() => rm(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const write = async (name: string, content: string | Buffer): Promise<string> => {
   const file = path.join(directory, name);

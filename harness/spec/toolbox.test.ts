@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { readModules, textOfModule } from "./modules.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "toolbox-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const ORIGINAL = "EXTENDS Added\n";
 writeFileSync(path.join(directory, "Desk.tla"), ORIGINAL);

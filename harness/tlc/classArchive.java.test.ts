@@ -1,16 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { archiveOptions, createClassArchive } from "./classArchive.ts";
 import { classPathOf, commonJavaArguments, runProgram } from "./program.ts";
-import { findToolchain } from "./toolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "archive-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const canArchive =
   toolchain.ok && toolchain.value.java.major >= 13 && toolchain.value.java.identity !== undefined;

@@ -1,17 +1,16 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { readdir, readFile, utimes, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { archiveDirectory, archiveOptions, createClassArchive, type Installation } from "./classArchive.ts";
 import { FAKE_SUPPORT_JAR, writeScript } from "./fixtures/fakes.ts";
 import { awaitBackgroundTasks } from "./shutdown.ts";
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "classes-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /**
  * Creates an installation with a fake `java` that logs each start and then runs `lines`. In those lines,

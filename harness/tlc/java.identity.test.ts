@@ -1,29 +1,20 @@
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
-import os from "node:os";
+import { appendFileSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { writeScript } from "./fixtures/fakes.ts";
 import { findJava, javaIdentity } from "./java.ts";
 
 let root = "";
 const tempPath = (name: string): string => path.join(root, name);
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "java-"));
+  root = directoryForTest();
   for (const directory of ["jdk/bin", "jdk/lib/server"]) mkdirSync(tempPath(directory), { recursive: true });
   // This file looks like a binary rather than a script, but it cannot run and print a version.
   writeFileSync(tempPath("jdk/bin/java"), Buffer.from([0x7f, 0x45, 0x4c, 0x46]), { mode: 0o755 });
   writeFileSync(tempPath("jdk/lib/server/libjvm.so"), "jvm");
   writeFileSync(tempPath("jdk/release"), 'JAVA_VERSION="17.0.1"\n');
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const identity = (env: Record<string, string> = {}) => javaIdentity(tempPath("jdk/bin/java"), env);
 

@@ -1,13 +1,12 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { openJarAt } from "./jar.ts";
 import { withScratch } from "./shutdown.ts";
 import { findSupportJar } from "./supportJar.ts";
 import { findToolchain } from "./toolchain.ts";
 import { readZip, writeZip } from "./zip.ts";
-
-const toolchain = await findToolchain({ env: process.env });
 
 /** Uses a copy of TLC in which the last letter of each name is changed. */
 const withRenamed = <T>(names: RegExp, use: (jar: string, cache: string) => Promise<T>): Promise<T> =>

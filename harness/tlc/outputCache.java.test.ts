@@ -1,7 +1,7 @@
-import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import os from "node:os";
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { openOutputCache } from "./outputCache.ts";
 import { startChild } from "./childProcess.ts";
 import { parseStatistics } from "./statistics.ts";
@@ -21,12 +21,11 @@ const toolchain = await findToolchain({ env: process.env });
 let root = "";
 const tempPath = (...names: readonly string[]): string => path.join(root, ...names);
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "outputs-"));
+  root = directoryForTest();
   mkdirSync(tempPath("spec"));
   for (const name of ["Counter.tla", "Counter.ok.cfg", "Counter.invariant.cfg", "Counter.syntax.cfg"])
     cpSync(path.join(SPECS, name), tempPath("spec", name));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Runs TLC in a new run directory, and returns the result and the number of JVMs that were started. */
 const run = async (config = "Counter.ok", overrides: Partial<TlcJob> = {}) => {

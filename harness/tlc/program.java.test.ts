@@ -2,11 +2,9 @@ import { spawnSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, it } from "vitest";
+import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { runProgram, shortRunJavaArguments } from "./program.ts";
 import { withScratch } from "./shutdown.ts";
-import { findToolchain } from "./toolchain.ts";
-
-const toolchain = await findToolchain({ env: process.env });
 
 /** Prints the identifier under which TLC would report, without reporting anything. */
 const SOURCE = `class Ask { public static void main(String[] args) {

@@ -1,16 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { isRunning, writeScript } from "./fixtures/fakes.ts";
 import { runProgram } from "./program.ts";
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "child-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 describe("runProgram", () => {
   it("passes arguments unchanged, without a shell", async () => {

@@ -3,20 +3,20 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { installedToolchain as toolchainResult } from "./fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { parseStatistics } from "./statistics.ts";
 import { isRunning } from "./fixtures/fakes.ts";
 import type { TlcJob } from "./job.ts";
 import { CODE } from "./messages.ts";
 import { classifyRun } from "./outcome.ts";
 import { runTlc } from "./run.ts";
-import { findToolchain } from "./toolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
-const toolchainResult = await findToolchain({ env: process.env });
 
 let root = "";
-const scratchParent = mkdtempSync(path.join(os.tmpdir(), "run-tmp-"));
+const scratchParent = directoryForSuite();
 const originalTmpdir = process.env["TMPDIR"];
 beforeEach(() => {
   root = mkdtempSync(path.join(os.tmpdir(), "run-"));
@@ -28,7 +28,6 @@ afterEach(() => {
   rmSync(root, { recursive: true, force: true });
   expect(readdirSync(scratchParent)).toEqual([]);
 });
-afterAll(() => rmSync(scratchParent, { recursive: true, force: true }));
 
 const job = (module: string, config: string, overrides: Partial<TlcJob> = {}): TlcJob => {
   if (!toolchainResult.ok) throw new Error("no toolchain");

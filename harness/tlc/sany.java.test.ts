@@ -1,21 +1,19 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { exitCode } from "../verdict.ts";
 import { exportXml } from "./sany.ts";
 import { doctor } from "./doctor.ts";
-import { findToolchain } from "./toolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
-const toolchain = await findToolchain({ env: process.env });
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "sany-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const request = (module: string) => {
   if (!toolchain.ok) throw new Error("no toolchain");

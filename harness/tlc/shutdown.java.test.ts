@@ -4,10 +4,9 @@ import { mkdir, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { isRunning } from "./fixtures/fakes.ts";
-import { findToolchain } from "./toolchain.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
 
 let root = "";
@@ -19,7 +18,6 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Returns the source of a program that runs `setupCode` and then starts TLC on an infinite state space. */
 const program = (setupCode: string, memoryMiB: number): string => `
-import { findToolchain } from ${JSON.stringify(path.join(import.meta.dirname, "toolchain.ts"))};
 import { runTlc } from ${JSON.stringify(path.join(import.meta.dirname, "run.ts"))};
 ${setupCode}
 const found = await findToolchain({ env: process.env });

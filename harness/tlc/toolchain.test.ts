@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { appendFile, copyFile, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { exitCode } from "../verdict.ts";
 import { type Downloads, downloadToCache, findCachedJar, type Release } from "./install/releases.ts";
 import { doctor } from "./doctor.ts";
@@ -12,9 +12,8 @@ import { findToolchain, type ToolchainRequest } from "./toolchain.ts";
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "toolchain-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const NEW_JAVA = 'openjdk version "17.0.15" 2025-04-15';
 const TLC_JAR = buildZip(["META-INF/MANIFEST.MF", "tlc2/TLC.class", "tla2sany/xml/XMLExporter.class"]);

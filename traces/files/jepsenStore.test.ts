@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { findTraces } from "./traceFile.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "store-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** Creates files. All but the logs of nodes contain an invocation, as even Jepsen's results may. */
 const createStore = (names: string): string => {

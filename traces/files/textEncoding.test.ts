@@ -1,16 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import * as fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import { createTextNormalizer, findEncodingError, normalizeText } from "./textEncoding.ts";
 import type { LocatedEvent } from "../format/trace.ts";
 import { scanTraceFile } from "./traceFile.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "saved-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 /** Returns a trace whose characters take one to four bytes in UTF-8. */
 const traceText = (events: number, padding: number): string =>

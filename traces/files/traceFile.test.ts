@@ -1,16 +1,12 @@
-import { appendFile, mkdtemp, rm, writeFile } from "node:fs/promises";
-import os from "node:os";
+import { appendFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
 import type { LocatedEvent } from "../format/trace.ts";
 import { FileChangedError, scanTraceFile, type EventCursor } from "./traceFile.ts";
 
-let directory = "";
-beforeAll(async () => {
-  directory = await mkdtemp(path.join(os.tmpdir(), "conf-trace-file-"));
-});
-afterAll(() => rm(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const eventLine = (seq: number, padding: number): string =>
   JSON.stringify({ seq, action: "Up", state: { n: seq, text: "\u00e9".repeat(padding) } });

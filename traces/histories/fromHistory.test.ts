@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { createRotationAdapter } from "../logs/readRotatedLog.ts";
 import { describeFailedSource } from "./failedOperations.ts";
 import { fromHistory } from "./fromHistory.ts";
@@ -10,8 +10,7 @@ import { mergeTraces } from "../ordering/merge.ts";
 import { readLog } from "../logs/readLog.ts";
 import { readRunLogs } from "../logs/fromRun.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "history-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const fromRegisterHistory = fromHistory(
   {

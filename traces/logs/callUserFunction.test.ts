@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { createJiti } from "jiti";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "user-function-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 /** Writes and imports a module that runs `statement` on line 2, in a function that is called from line 4. */
 const loadFunction = async (

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { integers64 } from "../fixtures/integers.ts";
 import { decodeTrace } from "../format/decode.ts";
 import type { Trace } from "../format/trace.ts";
@@ -14,9 +14,8 @@ import { readRunLogs } from "./fromRun.ts";
 import type { FromLog, FromRun } from "./logEvent.ts";
 import { readLog } from "./readLog.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "conf-fields-"));
+const directory = directoryForSuite();
 const file = path.join(directory, "app.log");
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 type Fields = Readonly<Record<"id" | "start" | "end", number>>;
 type Converter = (record: Fields) => unknown;

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import { isItfFile, isItfStart, convertItf, parseItfText, readItf, type ItfSpec } from "./fromItf.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "itf-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const SPEC: ItfSpec = {
   name: "Purse",

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import type { FromLog } from "./logEvent.ts";
 import { failure, success } from "../problem.ts";
 import { isTraceStart, readLog } from "./readLog.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "log-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const readFirstRun = async (text: string | Buffer, fromLog: FromLog) => {
   const file = path.join(directory, "service.log");

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
 import { readRunLogs } from "./fromRun.ts";
@@ -11,8 +11,7 @@ import { readRotatedLog } from "./readRotatedLog.ts";
 import { createRecordCounter } from "./recordCounts.ts";
 import { kindOf, matchesKind, messageOf } from "./recordKinds.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "counts-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const write = (name: string, text: string): string => {
   const file = path.join(directory, name);

@@ -1,12 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, rmSync } from "node:fs";
-import os from "node:os";
+import { closeSync, openSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { isOpenInProcess } from "./openFiles.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "open-files-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 // The method for macOS works on any system that has lsof.
 const hasLsof = spawnSync("lsof", ["-v"]).error === undefined;

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import * as fc from "fast-check";
-import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { directoryForTest } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
 import { at, recordTrace, RUNNER, type TraceOptions } from "./record.ts";
 
@@ -11,9 +11,8 @@ let directory = "";
 const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
 afterAll(() => warnings.mockRestore());
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "record-"));
+  directory = directoryForTest();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const tracePath = (): string => path.join(directory, "run.ndjson");
 const createRecorder = (options: Partial<TraceOptions> = {}) =>

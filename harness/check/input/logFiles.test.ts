@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
@@ -18,9 +18,8 @@ import { findRuns, readRuns } from "./mergedRuns.ts";
 
 let directory = "";
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "log-files-"));
+  directory = directoryForTest();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const writeFiles = (contentsByName: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(contentsByName).map(([name, text]) => {

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { FromLog, FromRun } from "../../../traces/logs/logEvent.ts";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
@@ -11,9 +11,8 @@ import { findRuns, pathsForRun, readRuns, runName, groupByDirectory } from "./me
 
 let directory = "";
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "runs-"));
+  directory = directoryForTest();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const writeTrace = (name: string, events: readonly object[], spec = "Net"): string => {
   const file = path.join(directory, name);

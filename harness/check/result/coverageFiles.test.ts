@@ -1,15 +1,7 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import os from "node:os";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { coverage } from "../../cli/commands/coverage.ts";
 import {
@@ -24,9 +16,8 @@ import {
 
 let directory = "";
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "coverage-files-"));
+  directory = directoryForTest();
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const spec = { module: "M", version: "0".repeat(64), modules: [] };
 const at = { module: "M", line: 3, column: 1 };

@@ -1,16 +1,12 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import os from "node:os";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
 import { createRunPrefetcher, createTracePrefetcher } from "./prefetch.ts";
 import { scanSource } from "../input/traceSource.ts";
 
-let directory = "";
-beforeAll(async () => {
-  directory = await mkdtemp(path.join(os.tmpdir(), "prefetch-"));
-});
-afterAll(() => rm(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const HEADER = '{"format":"tla-trace","version":1,"spec":"S"}';
 const writeTrace = async (name: string, lines: readonly string[]): Promise<string> => {

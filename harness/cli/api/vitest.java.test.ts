@@ -1,16 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../files.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 
 // These tests use a separate project with the built package in node_modules, because vitest treats modules
 // from packages differently from local modules.
 
-const toolchain = await findToolchain({ env: process.env });
-const projectDir = mkdtempSync(path.join(os.tmpdir(), "tests-"));
+const projectDir = directoryForSuite();
 
 const FILES = {
   "package.json": '{ "type": "module" }',
@@ -110,7 +109,6 @@ describe.skipIf(!toolchain.ok)("the vitest plugin", () => {
     writeFileSync(path.join(projectDir, "mixed.test.js"), CONCURRENT_TESTS);
     writeFileSync(path.join(projectDir, "nodes.test.js"), MULTI_NODE_TESTS);
   });
-  afterAll(() => rmSync(projectDir, { recursive: true, force: true }));
 
   const expectOneTracePerTest = (options: string): void => {
     const { status, stdout } = runVitest(...options.split(" "), "a.test", "b.test", "c.test");

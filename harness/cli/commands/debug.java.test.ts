@@ -3,10 +3,10 @@ import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../files.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 
-const hasJava = (await findToolchain({ env: process.env })).ok;
+const hasJava = installedToolchain.ok;
 
 /**
  * Reads the example session in docs/debugging.md, and splits it into the user's input and the command's

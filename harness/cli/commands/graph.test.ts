@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { graphLines } from "../../replay/emit/graphDot.ts";
 import { counterGraph } from "../../replay/fixtures/counter.ts";
 import { validateGraphPath, writeGraphFile } from "./graph.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "graph-file-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const graph = counterGraph();
 const dotText = [...graphLines(graph)].join("");

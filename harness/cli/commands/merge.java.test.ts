@@ -1,19 +1,17 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { packageFile } from "../../files.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 import { check, type CheckOptions } from "./check/check.ts";
 import { writeReports } from "../program/reporters.ts";
 import { merge } from "./merge.ts";
 import { replay } from "./replay/replay.ts";
 import type { CommandResult } from "../session/options.ts";
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "merge-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const EXAMPLE = packageFile("docs", "example");
 const env = {

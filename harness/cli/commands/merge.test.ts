@@ -1,15 +1,7 @@
-import {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from "node:fs";
-import os from "node:os";
+import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
 import { createStatsCollector } from "../../check/input/traceStats.ts";
 import { coverGraph } from "../../replay/graph/stateGraph.ts";
@@ -28,9 +20,8 @@ import type { CommandResult } from "../session/options.ts";
 import { prepareBlob } from "../session/blob.ts";
 import { toReplayResult } from "./replay/replay.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "merge-"));
+const root = directoryForSuite();
 const directory = path.join(root, "shards");
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 beforeEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const graph = counterGraph();

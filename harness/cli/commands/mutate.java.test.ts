@@ -1,17 +1,16 @@
-import { readdirSync, readFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import { fill, makeTrace, turn } from "../../check/mutate/fixtures/traces.ts";
 import { VALVE } from "../../check/mutate/fixtures/valve.ts";
 import type { MutateReport } from "../../check/mutate/mutate.ts";
 import type { ShrinkReport } from "../../check/shrink/phases.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 import { mutate } from "./mutate.ts";
 import { shrink } from "./shrink.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const INVALID_TRACES_DIR = path.resolve(import.meta.dirname, "../..", "..", "traces", "invalid");
 const electionDir = path.resolve(import.meta.dirname, "../..", "..", "spec", "election");
 const ELECTION = {
@@ -20,11 +19,7 @@ const ELECTION = {
 };
 const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
 
-let root = "";
-beforeAll(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "mutate-"));
-});
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 describe.skipIf(!toolchain.ok)("tla-conformance mutate and shrink", () => {
   test("mutate exits with 1 if the score is below --min-score, and writes the survivors as traces", async () => {

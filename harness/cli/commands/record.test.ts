@@ -1,12 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { RecordFunction } from "../config/defineConfig.ts";
 import { record, recordTraces } from "./record.ts";
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "recorded-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 const recordOutcome = async (record: string | RecordFunction, signal: AbortSignal) => {
   const request = {

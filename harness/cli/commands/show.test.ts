@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { show } from "./show.ts";
 
-const outDir = mkdtempSync(path.join(os.tmpdir(), "show-"));
-afterAll(() => rmSync(outDir, { recursive: true, force: true }));
+const outDir = directoryForSuite();
 
 // In CI, `show` does not open a browser.
 const context = { env: { CI: "true" } };

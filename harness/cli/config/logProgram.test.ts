@@ -1,14 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../files.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { readConfig } from "./readConfig.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "log-program-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** Reads a log using a config file whose `fromLog` is the external program `command`. */
 const readWithProgram = async (log: string, command: readonly string[]) => {

@@ -1,15 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it, test } from "vitest";
+import { describe, expect, it, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { decodeConfig, readConfig } from "./readConfig.ts";
 
-let directory = "";
-beforeAll(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "config-"));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const write = (name: string, text: string | Buffer): string => {
   const file = path.join(directory, name);

@@ -1,15 +1,14 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
-import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "mcp-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** Creates a user's project by copying an example and adding `extraFiles`. */
 const createProject = (name: string, extraFiles: Readonly<Record<string, string>> = {}): string => {

@@ -1,18 +1,16 @@
 // @module-tag nightly
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../files.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 
 // Tests that the built package, with a later version number, reads the files that version 0.1.0 wrote. Never
 // regenerate the files in harness/cli/fixtures/released: they represent files that users already have.
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "released-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const packageDir = path.join(root, "node_modules", "tla-conformance");
 

@@ -1,13 +1,11 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile, tryOrNull } from "../../files.ts";
 import { isRunning, writeScript } from "../../tlc/fixtures/fakes.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
-
-const toolchain = await findToolchain({ env: process.env });
 
 const specText = (assumption: string): string => `---- MODULE Register ----
 EXTENDS Naturals, TLC
@@ -55,11 +53,10 @@ let directory = "";
 const file = (...names: readonly string[]): string => path.join(directory, ...names);
 
 beforeEach(() => {
-  directory = mkdtempSync(path.join(os.tmpdir(), "conf-jvms-"));
+  directory = directoryForTest();
   mkdirSync(file("tmp"));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(file(name), text);
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Returns the arguments and options for a command whose `java` is a script that logs each JVM except `-version`. */
 const prepare = async (command: string, redirection = "") => {

@@ -1,20 +1,14 @@
 import { execFile, spawn } from "node:child_process";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, readdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../files.ts";
 
 // End-to-end tests of the built command line: the exit codes and messages for user errors.
 
-let tempDir = "";
-
-beforeAll(async () => {
-  tempDir = await mkdtemp(path.join(tmpdir(), "conformance-cli-"));
-});
-
-afterAll(() => rm(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 interface ProcessResult {
   readonly code: number;

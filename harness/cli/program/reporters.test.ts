@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Report } from "../../report/report.ts";
 import { writeReports } from "./reporters.ts";
 
 const reportText = async (...input: Parameters<typeof writeReports>): Promise<string> =>
   (await writeReports(...input)).text;
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "reporters-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 afterEach(() => vi.unstubAllEnvs());
 
 const trace = path.join(tempDir, "run.ndjson");

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import type { GraphReport } from "../../replay/graph/graph.ts";
@@ -16,9 +16,8 @@ import type { CommonOptions } from "../session/options.ts";
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "third-party-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const writeFiles = (files: Readonly<Record<string, string | Buffer>>): void => {
   for (const [name, content] of Object.entries(files)) {

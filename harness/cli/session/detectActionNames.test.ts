@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { detectActionNames } from "./detectActionNames.ts";
 import { findDriverSources } from "./driverSources.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "driver-sources-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 // Lock == Set("on"), Unlock == Set("Unlock")
 const NAMES = { inner: ["Set"], outer: ["Lock", "Unlock"], innerParameters: ["to"], values: ["Unlock"] };

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
 import { graph } from "../commands/graph.ts";
 import { replay } from "../commands/replay/replay.ts";
 import { run } from "../commands/run/run.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "action-names-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const write = (name: string, text: string): string => {
   writeFileSync(path.join(root, name), text);

@@ -1,13 +1,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { EMPTY_SPEC } from "../../check/fixtures/emptySpec.ts";
 import { expandGlobs, rereadRun, readReportText } from "./userFiles.ts";
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "shown-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 test.each(FILE_ENCODINGS)("readReportText decodes a module saved as: %s", (_encoding, encode) => {
   const file = path.join(tempDir, "Spec.tla");

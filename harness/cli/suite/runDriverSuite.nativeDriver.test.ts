@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { createLabel, indexGraph } from "../../replay/graph/stateGraph.ts";
 import { int } from "../../spec/value.ts";
@@ -11,8 +11,7 @@ import type { NativeDriver } from "../../replay/driverFile/loadDriver.ts";
 import { runDriverSuite, type SuiteRunner } from "./runDriverSuite.ts";
 import { writeSuite } from "../../replay/emit/writeSuite.ts";
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "run-suite-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 /** A counter from 0 to 2 that can be reset. */
 const graph = indexGraph({

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { counterGraph } from "../../replay/fixtures/counter.ts";
 import { runDriverSuite, type SuiteRunner } from "./runDriverSuite.ts";
 import { writeSuite } from "../../replay/emit/writeSuite.ts";
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "driver-suite-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 const head = {
   name: "counter",

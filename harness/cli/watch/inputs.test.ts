@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { isInside } from "../../files.ts";
 import { createDataFileTracker } from "./dataFiles.ts";
 import { findWatchInputs, matchesInput } from "./inputs.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "watched-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const inRoot = (file: string): string => path.join(root, file);
 for (const directory of ["app", "spec", "named"]) mkdirSync(inRoot(directory));

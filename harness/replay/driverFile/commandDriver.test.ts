@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { coverGraph, labelOf } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { runRandomWalks } from "../random/randomWalks.ts";
@@ -9,8 +9,7 @@ import { replayGraph, replayWith } from "../replay.ts";
 import { openDriver } from "./commandDriver.ts";
 import { driveAndStop } from "./loadDriver.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "command-driver-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = {
   variables: ["n", "last"],

@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { coverGraph } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { replayGraph } from "../replay.ts";
 import { DriverError } from "./driverContext.ts";
 import { driveWith, loadDriver } from "./loadDriver.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "hosted-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = {
   variables: ["n", "last"],

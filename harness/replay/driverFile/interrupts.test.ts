@@ -1,13 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { afterAll, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "interrupts-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const sourcePath = (name: string): string => JSON.stringify(path.join(import.meta.dirname, name));
 

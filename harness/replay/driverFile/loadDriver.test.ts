@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { coverGraph } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { replayGraph, replayWith } from "../replay.ts";
@@ -9,8 +9,7 @@ import type { ReplayReport } from "../replayReport.ts";
 import { DriverError } from "./driverContext.ts";
 import { loadDriver } from "./loadDriver.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "driver-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = {
   variables: ["n", "last"],

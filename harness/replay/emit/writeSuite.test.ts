@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { packageFile } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -10,8 +10,7 @@ import { int } from "../../spec/value.ts";
 import { readSuite } from "./readSuite.ts";
 import { relativeImport, runnerText, suiteSources, writeSuite } from "./writeSuite.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "suite-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 let directory = "";
 let count = 0;
 beforeEach(() => {

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { createTestSession, toolchain } from "../../check/fixtures/validate.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
 import { canonicalText, seq, string } from "../../spec/value.ts";
@@ -17,8 +16,7 @@ import { openGraphStore, type CachedGraph } from "./graphStore.ts";
 import { withGenerator } from "../simulation/generator.ts";
 import { requestedStep, atEdge, labelOf, stepOf, type GraphLabel, type StateGraph } from "./stateGraph.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "chosen-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const loadFixture = async (name = "Post") => {
   const file = path.join(import.meta.dirname, "fixtures", "specs", name);

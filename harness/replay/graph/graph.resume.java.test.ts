@@ -1,17 +1,15 @@
 // @module-tag nightly
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { openGraphStore } from "./graphStore.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
-import { findToolchain } from "../../tlc/toolchain.ts";
 import { openGraph, type GraphCacheEntry } from "./graph.ts";
 import { stepOf } from "./stateGraph.ts";
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "resume-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** The spec is a grid in which each step takes TLC about 10 ms. */
 const LAST = 20;

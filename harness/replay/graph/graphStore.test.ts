@@ -1,15 +1,14 @@
 import { execaSync } from "execa";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { canonicalText } from "../../spec/value.ts";
 import { openGraphStore, readCachedGraph, writeCachedGraph } from "./graphStore.ts";
 import { buildTable } from "./fixtures/parts.ts";
 import { graphFromTable, type TableGraph } from "./stateGraph.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "kept-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 /** Returns the full content of a graph. */
 const contentOf = (table: TableGraph) => {

@@ -2,21 +2,18 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { GraphPart } from "./graphPart.ts";
 import { WorkDirectory } from "./workDirectory.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "work-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const acquire = (directory: string): WorkDirectory => {
   const work = WorkDirectory.open(directory);

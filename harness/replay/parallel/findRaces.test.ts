@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { openDriver } from "../driverFile/commandDriver.ts";
 import { driverProblem } from "../driverFile/driverContext.ts";
@@ -12,8 +12,7 @@ import { withShortestPrefix } from "./concurrentPath.ts";
 import type { Racer } from "./race.ts";
 import { parallelReport, type ParallelReport } from "./parallelReport.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "races-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = {
   variables: ["n", "last"],

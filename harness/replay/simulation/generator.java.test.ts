@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
@@ -13,8 +13,7 @@ import { atEdge, edgesFrom, labelOf, stepOf } from "../graph/stateGraph.ts";
 import { prefixOf, requestedSteps, stateAt, statesOf, type Behaviour } from "./behaviour.ts";
 import { withGenerator, type BehaviourGenerator } from "./generator.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "generator-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const NIGHTLY = { tags: "nightly" };
 

@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -11,17 +10,16 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import os from "node:os";
 import path from "node:path";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { sha256, openStore, type StoreLimits } from "./store.ts";
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "store-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const LIMITS: StoreLimits = { maxEntries: 100, maxTotalBytes: 1e6, maxEntryBytes: 10_000, isSharded: true };
 const open = (limits: Partial<StoreLimits> = {}) =>

@@ -3,10 +3,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../fixtures/installedToolchain.ts";
 import { bundledJarPath } from "../program.ts";
-import { findToolchain } from "../toolchain.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
 
 describe.skipIf(!toolchain.ok || !hasCompiler)("the classes that start TLC's distributed mode", () => {

@@ -1,16 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as found } from "../fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { classifyRun } from "../outcome.ts";
 import { probeUnpatched } from "../probe.ts";
 import { bundledJarPath } from "../program.ts";
 import { runTlc } from "../run.ts";
-import { findToolchain, type Toolchain } from "../toolchain.ts";
+import { type Toolchain } from "../toolchain.ts";
 
-const found = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "patches-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const patched = (): Toolchain => {
   if (!found.ok) throw new Error("no toolchain");

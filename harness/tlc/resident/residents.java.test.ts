@@ -1,9 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { installedToolchain as toolchainResult } from "../fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../files.ts";
 import { isRunning } from "../fixtures/fakes.ts";
 import { MAVEN_RELEASE } from "../install/releases.ts";
@@ -11,12 +12,9 @@ import type { TlcJob } from "../job.ts";
 import { classifyRun } from "../outcome.ts";
 import { runTlc } from "../run.ts";
 import { exportXml } from "../sany.ts";
-import { findToolchain } from "../toolchain.ts";
 import { canUseResidentJvm } from "./residents.ts";
 
-const toolchainResult = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "residents-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 afterEach(() => void vi.unstubAllEnvs());
 
 const FIXTURES = path.join(import.meta.dirname, "..", "fixtures");
@@ -233,8 +231,7 @@ describe.skipIf(
     async (exitMethod) => {
       const tempDirectory = mkdtempSync(path.join(root, "tmp-"));
       const program = `
-      import { findToolchain } from ${JSON.stringify(path.join(FIXTURES, "..", "toolchain.ts"))};
-      import { runTlc } from ${JSON.stringify(path.join(FIXTURES, "..", "run.ts"))};
+            import { runTlc } from ${JSON.stringify(path.join(FIXTURES, "..", "run.ts"))};
       const { value: toolchain } = await findToolchain({ env: process.env });
       const files = { module: "Counter.tla", config: "Counter.ok.cfg", runDir: ${JSON.stringify(tempDirectory)} };
       await runTlc({ toolchain, workers: 1, memoryMiB: 512, isShortRun: true, ...files });

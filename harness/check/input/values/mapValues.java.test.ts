@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { integers64, loggedIntegers } from "../../../../traces/fixtures/integers.ts";
 import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
@@ -26,8 +26,7 @@ import { eventFitsTlc } from "./loggedAtoms.ts";
 import { mapValues, mapWithoutStandIns } from "./mapValues.ts";
 import { findTypeMismatches } from "./typeHints.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "conf-values-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 
 const orFail = <T>(result: Result<T>): T => {
   if (!result.ok) throw new Error(JSON.stringify(result.problems));

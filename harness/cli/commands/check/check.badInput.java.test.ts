@@ -4,33 +4,28 @@ import {
   chmodSync,
   cpSync,
   mkdirSync,
-  mkdtempSync,
   openSync,
   closeSync,
-  rmSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { check } from "./check.ts";
 import type { CommonOptions } from "../../session/options.ts";
 
 // Tests of unusual and malformed input. Each input is either handled, or rejected with a problem code and a
 // location.
 
-const toolchain = await findToolchain({ env: process.env });
-
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "hostile-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const runCheck = async (paths: readonly string[], options: CommonOptions) => {
   const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };

@@ -1,16 +1,7 @@
-import {
-  appendFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import os from "node:os";
+import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { fixtureFile } from "../../../check/fixtures/validate.ts";
 import { check, type CheckOptions } from "./check.ts";
@@ -27,7 +18,7 @@ const toolchain = await findToolchain({ env: process.env });
 let root = "";
 const inRoot = (...names: readonly string[]): string => path.join(root, ...names);
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "cached-"));
+  root = directoryForTest();
   for (const name of ["Lossy.tla", "Lossy.cfg"]) cpSync(fixtureFile(name), inRoot(name));
   // Make the spec extend a second module in the same directory.
   writeFileSync(inRoot("Extra.tla"), "---- MODULE Extra ----\nEXTENDS Naturals\n====\n");
@@ -37,7 +28,6 @@ beforeEach(() => {
   );
   mkdirSync(inRoot("traces"));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const HEADER = '{"format":"tla-trace","version":1,"spec":"Lossy"}';
 const send = (i: string, j: string) => ({ action: "Send", args: { i, j } });

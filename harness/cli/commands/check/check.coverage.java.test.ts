@@ -1,20 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../files.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { check, type CheckOptions } from "./check.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const EXAMPLE = packageFile("docs", "example");
 
-let root = "";
-beforeAll(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "check-coverage-"));
-});
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const runCheck = async (options: CheckOptions, trace = path.join(EXAMPLE, "good.ndjson")) => {
   const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };

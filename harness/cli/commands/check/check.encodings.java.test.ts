@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../../../traces/fixtures/fileEncodings.ts";
 import { check } from "../../api/index.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 
-const tempDir = mkdtempSync(path.join(os.tmpdir(), "saved-"));
-afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
+const tempDir = directoryForSuite();
 
 const inTempDir = (name: string): string => path.join(tempDir, name);
 const writeEncoded = (name: string, encoding: string, text: string): void => {

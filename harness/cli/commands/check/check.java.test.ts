@@ -1,32 +1,21 @@
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { spawnSync } from "node:child_process";
-import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../files.ts";
 import { toCases } from "../../../report/cases/cases.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { check } from "./check.ts";
 import type { CommonOptions } from "../../session/options.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const EXAMPLE = path.resolve(import.meta.dirname, "../../..", "..", "docs", "example");
 
 let root = "";
 beforeEach(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "check-"));
+  root = directoryForTest();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const electionDir = path.resolve(import.meta.dirname, "../../..", "..", "spec", "election");
 const ELECTION: CommonOptions = {

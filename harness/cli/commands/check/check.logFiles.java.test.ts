@@ -1,15 +1,14 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
 import { check } from "./check.ts";
 import { run as runCommand } from "../run/run.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "check-logs-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
 

@@ -1,14 +1,13 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
 import { shrink } from "../shrink.ts";
 import { check } from "./check.ts";
 
-const directory = mkdtempSync(path.join(os.tmpdir(), "progress-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = directoryForSuite();
 for (const name of ["Lock.tla", "Lock.cfg", "good.ndjson", "broken.ndjson"])
   cpSync(packageFile("docs", "example", name), path.join(directory, name));
 

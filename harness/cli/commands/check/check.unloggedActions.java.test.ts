@@ -1,22 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import os from "node:os";
+import { readFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../files.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { check, type CheckOptions } from "./check.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 // The paths are relative, as in the docs, because tests run in the package's root directory.
 const MAIL_DIR = path.join("docs", "example", "mail");
 const mailFiles = (...names: readonly string[]) => names.map((name) => path.join(MAIL_DIR, name));
 const CONFIG = path.join(MAIL_DIR, "conformance.config.json");
 
-let root = "";
-beforeAll(() => {
-  root = mkdtempSync(path.join(os.tmpdir(), "declared-"));
-});
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const runCheck = (paths: readonly string[], options: CheckOptions) => {
   const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };

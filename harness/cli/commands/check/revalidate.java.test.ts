@@ -3,12 +3,11 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { withTempDir } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { check } from "./check.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const LOGS_DIR = packageFile("docs", "example", "brokers");
 
 test.skipIf(!toolchain.ok).each(["a directory", "a glob pattern"])(

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import * as recheck from "../../../check/witness/recheck.ts";
@@ -11,8 +11,7 @@ import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { check, type CheckOptions } from "./check.ts";
 import { run } from "../run/run.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "witnesses-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const NIGHTLY = { tags: "nightly" };
 const example = (name: string): string => packageFile("docs", "example", name);

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import { run } from "../run/run.ts";
@@ -9,8 +9,7 @@ import { context } from "./fixtures/vault.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 import { replay } from "./replay.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "hidden-choices-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = `---- MODULE Cups ----
 EXTENDS Naturals

@@ -2,15 +2,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../../files.ts";
 import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { replay } from "./replay.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 
-const toolchain = await findToolchain({ env: process.env });
 const root = mkdtempSync(path.join(os.tmpdir(), "parallel-"));
 afterAll(() => {
   delete process.env["LOCK"];

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { buildGraph } from "../../../replay/graph/graph.ts";
 import { packageFile } from "../../../files.ts";
@@ -18,8 +18,7 @@ import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay, createRerunFormatter } from "./replay.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 
-const root = mkdtempSync(path.join(os.tmpdir(), "replay-driver-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const DESK = packageFile("docs", "example", "desk");
 const FILES = { spec: path.join(DESK, "Desk.tla"), cfg: path.join(DESK, "Desk.cfg") };

@@ -1,19 +1,17 @@
 // @module-tag nightly
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../files.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay } from "./replay.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 
-const toolchain = await findToolchain({ env: process.env });
-const root = mkdtempSync(path.join(os.tmpdir(), "partial-graph-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const FIXTURES = packageFile("harness", "replay", "random", "fixtures");
 const FILES = { spec: path.join(FIXTURES, "Parcels.tla"), cfg: path.join(FIXTURES, "Parcels.cfg") };

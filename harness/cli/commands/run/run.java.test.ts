@@ -1,15 +1,14 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
 import { runProgram } from "../../../tlc/program.ts";
 import type { RunReport } from "../../../report/report.ts";
 
 // A user's project, which depends on nothing in this repository except the built command.
-const root = mkdtempSync(path.join(os.tmpdir(), "user-project-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = directoryForSuite();
 
 const SPEC = `---- MODULE Lamp ----
 EXTENDS Naturals

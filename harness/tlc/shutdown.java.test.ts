@@ -18,6 +18,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Returns the source of a program that runs `setupCode` and then starts TLC on an infinite state space. */
 const program = (setupCode: string, memoryMiB: number): string => `
+import { findToolchain } from ${JSON.stringify(path.join(import.meta.dirname, "toolchain.ts"))};
 import { runTlc } from ${JSON.stringify(path.join(import.meta.dirname, "run.ts"))};
 ${setupCode}
 const found = await findToolchain({ env: process.env });

@@ -231,7 +231,8 @@ describe.skipIf(
     async (exitMethod) => {
       const tempDirectory = mkdtempSync(path.join(root, "tmp-"));
       const program = `
-            import { runTlc } from ${JSON.stringify(path.join(FIXTURES, "..", "run.ts"))};
+      import { findToolchain } from ${JSON.stringify(path.join(FIXTURES, "..", "toolchain.ts"))};
+      import { runTlc } from ${JSON.stringify(path.join(FIXTURES, "..", "run.ts"))};
       const { value: toolchain } = await findToolchain({ env: process.env });
       const files = { module: "Counter.tla", config: "Counter.ok.cfg", runDir: ${JSON.stringify(tempDirectory)} };
       await runTlc({ toolchain, workers: 1, memoryMiB: 512, isShortRun: true, ...files });

@@ -145,7 +145,8 @@ const startResidentJvm = async (requirements: JvmRequirements): Promise<Resident
     for (const handle of handles) handle.unref();
     idleTimer = setTimeout(kill, MAX_IDLE_MILLISECONDS).unref();
     idleJvms.push(resident);
-    if (idleJvms.length > os.availableParallelism()) idleJvms[0]?.kill();
+    // A module stays loaded between its requests, so more JVMs than jobs are in use at a time.
+    if (idleJvms.length > 2 * os.availableParallelism()) idleJvms[0]?.kill();
   };
   const serve = (request: string, limits: ChildLimits): Child => {
     leavePool();

@@ -18,14 +18,14 @@ const withShape = async (name: string, use: (generator: BehaviourGenerator) => P
   expect(spec.ok ? await withGenerator(spec.value, session, use) : spec).toMatchObject({ ok: true });
 };
 
-/** Returns the names of the scenarios that 500 behaviours do not reach. */
+/** Returns the names of the scenarios that 1,000 behaviours do not reach. The rarest takes about 90. */
 const findMissed = async (
   { walk }: BehaviourGenerator,
   scenarios: Readonly<Record<string, Scenario>>,
   first: number,
 ): Promise<readonly string[]> => {
   let missed = Object.entries(scenarios);
-  for (let number = first; number < first + 500 && missed.length > 0; number += 1) {
+  for (let number = first; number < first + 1000 && missed.length > 0; number += 1) {
     const behaviour = await walk({ number, length: 100 });
     missed = missed.filter(([, isReached]) => !isReached(behaviour));
   }

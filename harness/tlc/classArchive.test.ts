@@ -53,6 +53,17 @@ describe("the class archive", () => {
     expect(archiveOptions(file)).toContain(`-XX:SharedArchiveFile=${file ?? ""}`);
   });
 
+  it("is used by the command that has built it, and is not built again by the next", async () => {
+    const installation = await fakeInstallation([`printf 'all classes' >"$archive"`]);
+    const first = createClassArchive(installation);
+    const file = await first.ensureBuilt();
+    expect(file).toMatch(/\.jsa$/u);
+    expect(await first.getIfBuilt()).toBe(file);
+    expect(await createClassArchive(installation).getIfBuilt()).toBe(file);
+    await awaitBackgroundTasks();
+    expect(await countStarts()).toBe(1);
+  });
+
   it("is built in the background by the second command that finds it missing, before that command exits", async () => {
     const installation = await fakeInstallation(["sleep 0.2", `printf 'all classes' >"$archive"`]);
     const runCommand = async () => [

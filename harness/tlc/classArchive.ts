@@ -46,19 +46,28 @@ export interface Installation {
 /** Creates a handle that looks up the archive once, on first use. */
 export const createClassArchive = (installation: Installation): ClassArchive => {
   const getState = once(() => findArchive(installation));
+  let isBuildStarted = false;
+  let builtFile: string | undefined;
   const ensureBuilt = once(async () => {
+    isBuildStarted = true;
     const { file, basePath } = await getState();
     // The archive is only an optimization, so a failure to build it is ignored.
-    return basePath === undefined ? file : buildArchive(installation, basePath).catch(() => undefined);
+    if (basePath !== undefined) builtFile = await buildArchive(installation, basePath).catch(() => undefined);
+    return file ?? builtFile;
+  });
+  const requestBuild = once(async () => {
+    const { basePath, isNew } = await getState();
+    // The marker would overwrite the checksum of the archive that this command builds.
+    if (basePath === undefined || isBuildStarted) return;
+    if (isNew === true) await writeCachedJson(`${basePath}.json`, { checksum: BUILD_REQUESTED });
+    else finishBeforeExit(ensureBuilt());
   });
   return {
     ensureBuilt,
-    getIfBuilt: once(async () => {
-      const { file, basePath, isNew } = await getState();
-      if (isNew === true) await writeCachedJson(`${basePath}.json`, { checksum: BUILD_REQUESTED });
-      else if (basePath !== undefined) finishBeforeExit(ensureBuilt());
-      return file;
-    }),
+    getIfBuilt: async () => {
+      await requestBuild();
+      return (await getState()).file ?? builtFile;
+    },
   };
 };
 

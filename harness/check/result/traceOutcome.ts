@@ -48,6 +48,8 @@ export interface TraceOutcome {
   readonly violated?: readonly string[];
   /** Set if the logged start is an initial state of the spec, so that nothing is assumed. */
   readonly isStartInitial?: true;
+  /** Set in the cache if the file has no header. A config file with `fromLog` reads such a file as a log. */
+  readonly isHeaderless?: true;
   /** Whether this is a negative trace, whose header expects a divergence. */
   readonly expected: boolean;
   /** The action counts for the matched prefix. */

@@ -75,7 +75,8 @@ export const validateInputs = async (
   for (const trace of traces) {
     if (signal?.aborted === true) break;
     const outcome = isFile(trace) ? await verdicts?.find(trace) : undefined;
-    if (outcome !== undefined) recordOutcome(trace, outcome);
+    if (outcome === undefined || (outcome.isHeaderless && (await convertsLogs(loadedSpec)))) continue;
+    recordOutcome(trace, outcome);
   }
   const uncached = traces.filter((trace) => !outcomes.has(trace));
   const hits = [...outcomes.keys()].filter(isFile).length;
@@ -100,6 +101,12 @@ export const validateInputs = async (
       ...(verdicts && { cache: { hits, misses: traces.length - hits - result.unmerged.length } }),
     },
   };
+};
+
+/** Returns whether a file without a header is a log. The key of a cached verdict cannot cover a function. */
+const convertsLogs = async ({ declarations }: LoadedSpec): Promise<boolean> => {
+  const converter = (await declarations?.findFromLog?.()) ?? success(declarations?.fromLog);
+  return !converter.ok || converter.value !== undefined;
 };
 
 const interruptedProblem = (unreadCount: number, total: number): Problem => ({
@@ -137,6 +144,7 @@ const validateUncached = async (
   const orders = new Map<TraceInput, readonly OrderedEvent[]>();
   if (traces.length === 0) return { ...skipped, orders, warnings: [] };
   const { EVENT_BYTES } = await import("../input/traceSource.ts");
+  const { OMITTED_HEADER } = await import("../../../traces/format/decode.ts");
   const { validateBatches } = await import("./batches.ts");
   const sizes = traces.map((trace) =>
     isFile(trace) ? fileSize(trace) : "read" in trace ? trace.bytes : trace.events.length * EVENT_BYTES,
@@ -150,8 +158,10 @@ const validateUncached = async (
     const assumptions = outcome.isStartInitial ? [] : (source.assumptions ?? []);
     inputWarnings.push(...(source.mapping?.warnings ?? []), ...assumptions);
     // A cached verdict would not say what was assumed.
-    if (assumptions.length === 0 && isCacheable(lastSegment) && source.digest !== undefined)
-      verdicts?.save(source.digest, outcome);
+    if (assumptions.length === 0 && isCacheable(lastSegment) && source.digest !== undefined) {
+      const isHeaderless = source.header.spec === OMITTED_HEADER.spec;
+      verdicts?.save(source.digest, isHeaderless ? { ...outcome, isHeaderless } : outcome);
+    }
     const trace = inputBySource.get(source);
     if (trace !== undefined) recordOutcome(trace, outcome);
     if (trace !== undefined && source.order !== undefined) orders.set(trace, lastSegment.order);

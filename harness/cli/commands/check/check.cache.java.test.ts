@@ -1,6 +1,6 @@
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { fixtureFile } from "../../../check/fixtures/validate.ts";
@@ -113,6 +113,25 @@ describe.skipIf(!toolchain.ok)("tla-conformance check with the verdict cache", (
 });
 
 describe.skipIf(!toolchain.ok)("cache invalidation", () => {
+  it("does not reuse the verdict of a file without a header once fromLog converts it", async () => {
+    const lines = [send("a", "b"), receive("b", 1)].map((event) => `${JSON.stringify(event)}\n`);
+    writeFileSync(inRoot("traces", "bare.ndjson"), lines.join(""));
+    const verdictOf = async (options?: CheckOptions) => {
+      const { report, cache } = await runCheck(options);
+      return [report.verdict, cache?.hits];
+    };
+    expect(await verdictOf()).toEqual(["conforms", 0]);
+    expect(await verdictOf()).toEqual(["conforms", 1]);
+    const config = inRoot("conformance.config.mjs");
+    const fromLog = 'fromLog: (record) => (record.action === "Send" ? null : record)';
+    writeFileSync(config, `export default { spec: "Lossy.tla", cfg: "Lossy.cfg", ${fromLog} };`);
+    expect(await verdictOf({ config, spec: undefined, cfg: undefined })).toEqual(["diverges", 0]);
+    // With --spec, the converter comes from the config file in the current directory.
+    const cwd = vi.spyOn(process, "cwd").mockReturnValue(root);
+    onTestFinished(() => cwd.mockRestore());
+    expect(await verdictOf()).toEqual(["diverges", 0]);
+  });
+
   it("revalidates a trace when the trace, the spec, a module, the cfg or the silent actions change", async () => {
     writeTrace("one", [send("a", "b"), receive("b", 1), rest]);
     writeTrace("two", [send("b", "a"), receive("a", 1), rest]);

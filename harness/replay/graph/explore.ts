@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import { mayExposeNameOrder } from "../../check/module/analysis/nameOrder.ts";
 import type { Answer } from "../../evaluator/answer.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
@@ -9,7 +10,7 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { quote } from "../../spec/value.ts";
 import { pluralize } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
-import { withModel } from "../model/withModel.ts";
+import { withModel, type ModelSession } from "../model/withModel.ts";
 import { GraphBuilder } from "./graphBuilder.ts";
 import { encodeFoundStates, type GraphPart } from "./graphPart.ts";
 import { interruptedProblem, truncatedProblem } from "./graphProblems.ts";
@@ -26,27 +27,54 @@ export interface Exploration extends CachedGraph {
 }
 
 /**
+ * After this time, the exploration moves to a JVM with the optimizing compiler, which costs a few seconds and then
+ * is about twice as fast. An exploration that has to start again there waits three times as long.
+ */
+const SHORT_RUN_SECONDS = 10;
+
+export interface ExplorationSession extends ModelSession {
+  readonly shortRunSeconds?: number;
+}
+
+/** A new JVM may order the strings that the spec has built differently, so the graph would depend on the timing. */
+const isOrderSensitive = ({ behaviour, model }: LoadedSpec): boolean =>
+  mayExposeNameOrder([...behaviour.initConjuncts, behaviour.next], model);
+
+/**
  * Asks the evaluator for the state graph. If the work directory has an unfinished exploration, that one is
  * resumed. If that fails, the exploration starts again.
  */
 export const exploreModel = async (
   spec: LoadedSpec,
-  session: EvaluatorSession,
+  session: ExplorationSession,
   limits: GraphLimits,
-  workDirectory?: WorkDirectory,
+  claimWorkDirectory?: () => Promise<WorkDirectory | undefined>,
 ): Promise<Result<Exploration>> => {
+  const workDirectory = await claimWorkDirectory?.();
   const runDir = path.join(session.runDir, "graph");
   const isResumed = workDirectory?.isEmpty === false;
+  const keepsParts = workDirectory !== undefined && !isOrderSensitive(spec);
+  const shortSeconds = (session.shortRunSeconds ?? SHORT_RUN_SECONDS) * (keepsParts ? 1 : 3);
+  const { timeoutSeconds = Infinity } = session;
+  const mayMove = session.isLongRun !== true && 5 * shortSeconds <= timeoutSeconds;
   const result = await withModel(spec, { ...session, runDir }, async (model, evaluator) => {
     session.progress(
       `graph: ${model.disjuncts.flatMap(({ instances }) => instances).length} action instances`,
     );
     if (isResumed) session.progress("graph: resuming where TLC was stopped");
     const builder = new GraphBuilder(model);
-    const answer = await requestParts(evaluator, builder, { limits, workDirectory, session });
+    const timer = mayMove ? setTimeout(() => evaluator.cancel(), 1000 * shortSeconds) : undefined;
+    const request = { limits, workDirectory, session };
+    const answer = await requestParts(evaluator, builder, request).finally(() => clearTimeout(timer));
     return success({ builder, answer, runs: evaluator.runs });
   });
   const answer = result.ok ? result.value.answer : undefined;
+  if (mayMove && answer?.ok === false && answer.stop.cause === "timeout") {
+    await (keepsParts ? workDirectory.release() : workDirectory?.remove());
+    session.progress("graph: moving to a JVM with the optimizing compiler");
+    const longSession = { ...session, isLongRun: true, timeoutSeconds: timeoutSeconds - shortSeconds };
+    return exploreModel(spec, longSession, limits, claimWorkDirectory);
+  }
   const canResume = answer === undefined || (answer?.ok === false && answer.stop.cause !== "evaluation");
   if (!canResume) await workDirectory?.remove();
   else if ((await workDirectory?.release()) === true)

@@ -24,7 +24,7 @@ Next == Right \\/ \\E n \\in {b} : Down(n)
 ====
 `;
 
-const explore = async (signal: AbortSignal, messages: string[]) => {
+const explore = async (signal: AbortSignal, messages: string[], shortRunSeconds = 1000) => {
   if (!toolchain.ok) throw new Error("no toolchain");
   const [specFile, cfgFile] = [path.join(root, "Slow.tla"), path.join(root, "Slow.cfg")];
   writeFileSync(specFile, MODULE);
@@ -37,6 +37,7 @@ const explore = async (signal: AbortSignal, messages: string[]) => {
     timeoutSeconds: 900,
     progress: (text: string) => void messages.push(text),
     signal,
+    shortRunSeconds,
   };
   const spec = await loadSpec({ specFile, cfgFile, ...session });
   if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
@@ -64,26 +65,37 @@ const afterFirstPart = (): AbortSignal => {
 };
 
 describe.skipIf(!toolchain.ok)("an exploration that was interrupted", () => {
-  it("is resumed, and the graph is complete", { timeout: 300_000 }, async () => {
-    const messages: string[] = [];
-    const partialResult = await explore(afterFirstPart(), messages);
-    expect(partialResult.problems).toMatchObject([{ code: "INC050" }]);
-    expect(messages).toContain("graph: run the same command again to resume from here");
-    const { graph, problems } = await explore(new AbortController().signal, messages);
-    expect(messages).toContain("graph: resuming where TLC was stopped");
-    expect(messages).not.toContain("graph: TLC could not resume; restarting the exploration");
-    expect(problems).toEqual([]);
-    const side = LAST + 1;
-    expect([graph.states, graph.edges, graph.initial]).toEqual([side * side, 2 * side * LAST, [0]]);
-    // States are numbered by their values, row by row in the grid. Down sorts before Right.
-    const expected = Array.from({ length: side * side }, (_, state) => {
-      const [a, b] = [Math.floor(state / side), state % side];
-      return [...(b < LAST ? [[state, 0, state + 1]] : []), ...(a < LAST ? [[state, 1, state + side]] : [])];
-    }).flat();
-    const edges = Array.from(graph.from, (from, edge) => [from, graph.label[edge], graph.to[edge]]);
-    expect(edges).toEqual(expected);
-    for (const [edge, from] of graph.from.entries())
-      expect(stepOf(graph, edge).text).toBe(graph.label[edge] === 0 ? `Down(n = ${from % side})` : "Right");
-    expect(existsSync(path.join(root, "cache", "slow.work"))).toBe(false);
-  });
+  it(
+    "is resumed, also in a second JVM if it lasts, and the graph is complete",
+    { timeout: 300_000 },
+    async () => {
+      const messages: string[] = [];
+      const partialResult = await explore(afterFirstPart(), messages);
+      expect(partialResult.problems).toMatchObject([{ code: "INC050" }]);
+      expect(messages).toContain("graph: run the same command again to resume from here");
+      const { graph, problems } = await explore(new AbortController().signal, messages, 1.2);
+      expect(messages.filter((text) => /^graph: (resuming|moving)/.test(text))).toEqual([
+        "graph: resuming where TLC was stopped",
+        "graph: moving to a JVM with the optimizing compiler",
+        "graph: resuming where TLC was stopped",
+      ]);
+      expect(messages).not.toContain("graph: TLC could not resume; restarting the exploration");
+      expect(problems).toEqual([]);
+      const side = LAST + 1;
+      expect([graph.states, graph.edges, graph.initial]).toEqual([side * side, 2 * side * LAST, [0]]);
+      // States are numbered by their values, row by row in the grid. Down sorts before Right.
+      const expected = Array.from({ length: side * side }, (_, state) => {
+        const [a, b] = [Math.floor(state / side), state % side];
+        return [
+          ...(b < LAST ? [[state, 0, state + 1]] : []),
+          ...(a < LAST ? [[state, 1, state + side]] : []),
+        ];
+      }).flat();
+      const edges = Array.from(graph.from, (from, edge) => [from, graph.label[edge], graph.to[edge]]);
+      expect(edges).toEqual(expected);
+      for (const [edge, from] of graph.from.entries())
+        expect(stepOf(graph, edge).text).toBe(graph.label[edge] === 0 ? `Down(n = ${from % side})` : "Right");
+      expect(existsSync(path.join(root, "cache", "slow.work"))).toBe(false);
+    },
+  );
 });

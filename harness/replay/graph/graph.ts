@@ -60,7 +60,7 @@ export const openGraph = async (
   const cached = await cacheEntry?.get();
   const explored =
     cached === undefined
-      ? await exploreModel(spec, session, limits, await cacheEntry?.claimWorkDirectory())
+      ? await exploreModel(spec, session, limits, cacheEntry?.claimWorkDirectory)
       : success({ ...cached, isRepeatable: false, runs: 0 });
   if (!explored.ok) return explored;
   const { table, depth, problems, isRepeatable, runs } = explored.value;

@@ -9,6 +9,7 @@ import tlc2.value.impl.Value;
 
 /** Answers `branches`: explores the model, and reports the branches that its steps take (deadBranches.ts). */
 final class BranchCensus extends Exploration {
+  private final int branchCount;
   private final ConjunctCounter counter;
   /** The branches of all steps, and those of the steps that satisfy the constraints. */
   private final Set<Integer> enabled = new TreeSet<>(), taken = new TreeSet<>();
@@ -16,17 +17,24 @@ final class BranchCensus extends Exploration {
   private int stepCount;
 
   BranchCensus(Model model, Input in) {
-    this(model, new ConjunctCounter(model.spec, in.numbers()));
+    this(model, in.number(), new ConjunctCounter(model.spec, in.numbers()));
   }
 
-  private BranchCensus(Model model, ConjunctCounter counter) {
+  private BranchCensus(Model model, int branchCount, ConjunctCounter counter) {
     super(model, List.of("Conf_AnyAction"), counter);
+    this.branchCount = branchCount;
     this.counter = counter;
   }
 
   Object answer() {
     run();
     return Json.object("enabled", enabled, "taken", taken, "formulas", counter.counts());
+  }
+
+  /** The counts only explain branches that are never taken. */
+  @Override
+  boolean isAnswered() {
+    return taken.size() == branchCount;
   }
 
   @Override

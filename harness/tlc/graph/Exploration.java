@@ -56,6 +56,11 @@ abstract class Exploration implements SearchCounters.Source {
   /** Called after the last step of a state. `isInside` tells whether the state satisfies the constraint. */
   void onExplored(SpecState state, boolean isInside) {}
 
+  /** Returns whether the remaining states cannot change the answer. */
+  boolean isAnswered() {
+    return false;
+  }
+
   final void limit(int maxStates, int maxDepth) {
     this.maxStates = maxStates;
     this.maxDepth = maxDepth;
@@ -77,7 +82,7 @@ abstract class Exploration implements SearchCounters.Source {
       boolean hasInitialStates = deepest > 0 || queue.size() < numberByFingerprint.size();
       if (!hasInitialStates)
         for (SpecState state : spec.initialStates(IntValue.gen(1))) numberOf(state, 0);
-      while (queue.size() > 0)
+      while (queue.size() > 0 && !isAnswered())
         if (!explore(queue.remove())) return false;
       return true;
     }

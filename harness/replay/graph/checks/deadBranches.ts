@@ -2,12 +2,11 @@ import path from "node:path";
 import { failure, success } from "../../../../traces/problem.ts";
 import { toBranchLocation } from "../../../check/result/coverage.ts";
 import { encodePlan, formulasOf } from "../../../evaluator/branches.ts";
-import type { EvaluatorSession } from "../../../evaluator/pool.ts";
 import type { Formula } from "../../../spec/actionStructure.ts";
 import { branchLabels } from "../../../spec/branchLabels.ts";
 import { planCoverage, type PlannedAction } from "../../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { withModel } from "../../model/withModel.ts";
+import { withModel, type ModelSession } from "../../model/withModel.ts";
 import { problemsOfStop } from "../../model/stopProblems.ts";
 import { findBlockingConjunct } from "./blockingConjunct.ts";
 import type { BranchesReport, NamedBranch } from "./checksReport.ts";
@@ -27,15 +26,15 @@ interface Census {
 }
 
 /** Finds the branches that no step of the model takes, and the conjunct that blocks each. */
-export const checkBranches = async (spec: LoadedSpec, session: EvaluatorSession): Promise<BranchesReport> => {
+export const checkBranches = async (spec: LoadedSpec, session: ModelSession): Promise<BranchesReport> => {
   const plan = planCoverage(spec);
   const runDir = path.join(session.runDir, "branches");
-  const result = await withModel(spec, { ...session, runDir }, async (_model, evaluator) => {
-    const answer = await evaluator.request<Census>("branches", encodePlan(plan));
-    return answer.ok ? success(answer.value) : failure(...problemsOfStop(answer.stop, spec, runDir));
-  });
   const branches = plan.actions.flatMap((action) => nameBranches(action, spec));
   const total = branches.length;
+  const result = await withModel(spec, { ...session, runDir }, async (_model, evaluator) => {
+    const answer = await evaluator.request<Census>("branches", `${total} ${encodePlan(plan)}`);
+    return answer.ok ? success(answer.value) : failure(...problemsOfStop(answer.stop, spec, runDir));
+  });
   if (!result.ok) {
     const notes = [...plan.notes, ...result.problems.map(({ message }) => message)];
     return { verdict: "inconclusive", total, taken: 0, dead: [], outside: [], notes };

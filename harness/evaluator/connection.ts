@@ -78,7 +78,13 @@ export class Connection {
       if (isError(message)) this.#errors.push(message);
     };
     // The limits apply to each use of the evaluator, not to the whole run.
-    const limits = { runDir, signal: this.#killer.signal, limiter: undefined, timeoutSeconds: undefined };
+    const limits = {
+      runDir,
+      signal: this.#killer.signal,
+      limiter: undefined,
+      shortRunLimiter: undefined,
+      timeoutSeconds: undefined,
+    };
     this.ended = runGenerated({ ...run, dialogue, onMessage }, spec, { ...session, ...limits })
       .then((result) => toStop(outcomeOf(result, spec), spec))
       .finally(() => (this.#isOpen = false));

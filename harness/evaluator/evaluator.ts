@@ -158,7 +158,10 @@ export const withEvaluator = <Result>(
   session: EvaluatorSession,
   use: (evaluator: Evaluator) => Promise<Result>,
 ): Promise<Result> => {
-  const { limiter = (task) => task() } = session;
+  const limiter =
+    (module.isLongRun === true ? undefined : session.shortRunLimiter) ??
+    session.limiter ??
+    ((task) => task());
   return limiter(() =>
     withEvaluatorPool(session, async ({ evaluators }) => {
       const { entry, isNew } = await evaluators.take(module, spec, session);

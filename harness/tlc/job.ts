@@ -18,6 +18,8 @@ export interface TlcSession {
    * limit.
    */
   readonly limiter?: ConcurrencyLimiter;
+  /** Replaces `limiter` for short runs, if fewer of them may run at a time. */
+  readonly shortRunLimiter?: ConcurrencyLimiter;
   readonly signal?: AbortSignal;
   /** Prints one line of progress for long-running work. */
   readonly progress: (text: string) => void;
@@ -37,6 +39,11 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress" | "progress
   readonly workers: number;
   /** True for a run that takes only seconds, which starts faster with less JIT compilation. */
   readonly isShortRun: boolean;
+  /**
+   * For a run that is probably short: the seconds for which a resident JVM may try it. The run then starts again as a
+   * long one.
+   */
+  readonly shortAttemptSeconds?: number | undefined;
   /** Whether a state without successors is an error. */
   readonly checkDeadlock: boolean;
   /** Whether to count evaluations by action and expression. */

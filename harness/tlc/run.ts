@@ -56,13 +56,24 @@ export const runTlc = async (job: TlcJob): Promise<TlcRun> => {
     // After Ctrl-C, no further runs are started.
     if (job.signal?.aborted === true) return { ...emptyRun(job), ended: "aborted" };
     const modules = await readJobModules(job);
-    if (!canRunInResidentJvm(job, modules))
-      return withScratch((scratch) => runInJvm(job, modules, scratch, false));
-    // A resident JVM has its own directory, which it removes even if this process is killed.
-    return runInJvm(job, modules, path.join(os.tmpdir(), `tla-conformance-${randomUUID()}`), true);
+    const shortJob = shortAttemptOf(job) ?? job;
+    if (canRunInResidentJvm(shortJob, modules)) {
+      // A resident JVM has its own directory, which it removes even if this process is killed.
+      const scratch = path.join(os.tmpdir(), `tla-conformance-${randomUUID()}`);
+      const result = await runInJvm(shortJob, modules, scratch, true);
+      if (shortJob === job || result.ended !== "timeout") return result;
+    }
+    return withScratch((scratch) => runInJvm(job, modules, scratch, false));
   };
-  return job.limiter === undefined ? run() : job.limiter(run);
+  const isShort = job.isShortRun || job.shortAttemptSeconds !== undefined;
+  const limiter = (isShort ? job.shortRunLimiter : undefined) ?? job.limiter;
+  return limiter === undefined ? run() : limiter(run);
 };
+
+const shortAttemptOf = (job: TlcJob): TlcJob | undefined =>
+  job.shortAttemptSeconds !== undefined && job.shortAttemptSeconds < (job.timeoutSeconds ?? Infinity)
+    ? { ...job, isShortRun: true, timeoutSeconds: job.shortAttemptSeconds }
+    : undefined;
 
 /** The main class that runs TLC until its standard input ends. */
 const ATTACHED_TLC = "Conf_Attached";

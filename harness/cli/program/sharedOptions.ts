@@ -163,7 +163,7 @@ export const RUN_OPTIONS = [
   MEMORY,
   execution(
     "--jobs <n>",
-    "number of parallel TLC runs, or of workers in a single run (default: number of cores)",
+    "number of parallel TLC runs, or of workers in a single run (default: number of cores; run leaves one to your code)",
   ),
   execution("--no-cache", "neither read nor write the cache"),
   TLA2TOOLS,

@@ -218,6 +218,21 @@ describe.skipIf(
     expect((await runFixture("Counter.ok")).status).toBe(0);
   });
 
+  it(
+    "tries a run that is probably short, and leaves it to a new JVM if it lasts",
+    { tags: "nightly" },
+    async () => {
+      const { pid } = await runFixture("Counter.ok");
+      const attempt = (shortAttemptSeconds: number) =>
+        runFixture("Counter.ok", { isShortRun: false, shortAttemptSeconds });
+      expect(await attempt(100)).toMatchObject({ ended: "finished", status: 0, pid });
+      const restarted = await attempt(0.001);
+      expect(restarted).toMatchObject({ ended: "finished", status: 0 });
+      expect(restarted.pid).not.toBe(pid);
+      expect(restarted.command).not.toContain("-XX:TieredStopAtLevel=1");
+    },
+  );
+
   it("is replaced if it is killed while idle", async () => {
     const { pid } = await runFixture("Counter.ok");
     process.kill(pid, "SIGKILL");

@@ -5,7 +5,7 @@ import { survivingMutants, type ProjectReport, type RunReport } from "../../../r
 import { formatRunReport, projectWarnings } from "../../../report/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
-import { mapConcurrently } from "../../../tlc/job.ts";
+import { createConcurrencyLimiter, mapConcurrently } from "../../../tlc/job.ts";
 import { exitCode, overallVerdict, type Verdict } from "../../../verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
@@ -32,7 +32,9 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const startTime = performance.now();
   const blobRequest = await prepareBlob("run", [], options);
   const projects = withoutSlowProjects(await selectProjects(options), options);
-  const session = await openSession("run", options, context);
+  const session = await openSession("run", options, context).then((opened) =>
+    options.jobs === undefined ? withFewerShortRuns(opened) : opened,
+  );
   const { seed, runDir, toolchain } = session;
   const doctorChecks = await describeSetup(toolchain, context.env);
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
@@ -84,6 +86,13 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     shardResult: { ...blobRequest, input, found: { kind: "run", report, units: unitNames } },
   };
 });
+
+/** Replays and recorders keep one core busy, and each further JVM has to compile TLC again. */
+const withFewerShortRuns = (session: Session): Session => {
+  const { jobs, limiter = (task) => task() } = session;
+  const limitShortRuns = createConcurrencyLimiter(jobs - 1);
+  return { ...session, shortRunLimiter: (task) => limitShortRuns(() => limiter(task)) };
+};
 
 /** A slow system also runs with `--all`, if it was selected by name, or if there is no other system. */
 const withoutSlowProjects = (

@@ -2,19 +2,25 @@ import type { EdgeCover, StateGraph } from "./graph/stateGraph.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { labelOfFinding } from "./failureGroups.ts";
 import { NegativeTester } from "./negativeTests.ts";
-import { runTestPaths } from "./runTestPaths.ts";
+import { runTestPathsTask } from "./runTestPaths.ts";
 import { createSample } from "./sample.ts";
 import type { Finding } from "./testPath.ts";
 
+export interface DifferenceSearch {
+  /** Whether to also test disabled steps, which takes many times as long. */
+  readonly negativeTests?: boolean;
+  /** The number of steps after which the replay gives up. */
+  readonly maxSteps?: number;
+}
+
 /**
- * Replays a graph until the implementation differs from the spec, and returns the step, or null if there is
- * no difference. `step` is null for a difference in an initial state. `includeNegative` also tests disabled
- * steps, which takes many times as long.
+ * Replays a graph until the implementation differs from the spec, and returns the step, or null if it finds
+ * no difference. `step` is null for a difference in an initial state.
  */
 export const firstDifference = <World>(
   { graph, cover }: { readonly graph: StateGraph; readonly cover: EdgeCover },
   driver: ReplayDriver<World>,
-  includeNegative: boolean,
+  { negativeTests = false, maxSteps = Infinity }: DifferenceSearch = {},
 ): { readonly step: string | null } | null => {
   const engine = { graph, driver };
   let first: Finding | undefined;
@@ -22,14 +28,15 @@ export const firstDifference = <World>(
     first = finding;
     throw new Error("the replay stops at the first difference");
   };
-  const sample = includeNegative ? createSample(graph, undefined, 1) : { rate: 0, includes: () => false };
+  const sample = negativeTests ? createSample(graph, undefined, 1) : { rate: 0, includes: () => false };
   const negativeTester = new NegativeTester(engine, sample, onFinding);
   try {
-    runTestPaths(engine, cover, {
+    const task = runTestPathsTask(engine, cover, {
       onVisit: (point) => negativeTester.testState(point),
       onFinding,
       predictDisabled: () => negativeTester.predict(),
     });
+    for (let steps = 0; steps < maxSteps && task.next().done !== true;) steps += 1;
     return null;
   } catch (error) {
     if (first === undefined) throw error;

@@ -2,7 +2,7 @@ import { type EdgeCover, atEdge, edgesFrom } from "./graph/stateGraph.ts";
 import type { Deviation, SystemRequest } from "./driver.ts";
 import { disabledRequests, edgeStep } from "./predictRequests.ts";
 import type { ReplayEngine, ReplayPoint } from "./checkStep.ts";
-import { runToCompletion, type PausableTask } from "./pausableTask.ts";
+import type { PausableTask } from "./pausableTask.ts";
 import { runPath, startPath, type CheckedStep, type RunOptions } from "./runPath.ts";
 import { alongEdges, incrementCount, pathOfTrail, type Finding } from "./testPath.ts";
 
@@ -60,15 +60,8 @@ interface CoverRun<World> extends ReplayEngine<World> {
 /**
  * Runs every test path and compares the states after each step. After a difference, the spec's state is
  * loaded if the driver supports that; otherwise the path ends, and its remaining edges are retried at the
- * end. Worlds are immutable, so a common prefix of two paths runs only once.
+ * end. Worlds are immutable, so a common prefix of two paths runs only once. It yields after each step.
  */
-export const runTestPaths = <World>(
-  engine: ReplayEngine<World>,
-  cover: Pick<EdgeCover, "tests">,
-  observer: ReplayObserver<World>,
-): CoverResult => runToCompletion(runTestPathsTask(engine, cover, observer));
-
-/** Runs the test paths like `runTestPaths`, but yields after each step. */
 export function* runTestPathsTask<World>(
   engine: ReplayEngine<World>,
   { tests }: Pick<EdgeCover, "tests">,

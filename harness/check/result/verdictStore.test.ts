@@ -119,6 +119,27 @@ describe("cached verdicts", () => {
     expect(await (await openVerdicts()).find(file)).toBeUndefined();
   });
 
+  it("ignore the process id of the recorder, and nothing else", async () => {
+    const file = path.join(root, "a.ndjson");
+    const text = (producer: string, constant = "x", event = "y") =>
+      `{"constants":{"driver":"${constant}"},"producer":{"name":"n","driver":"${producer}"}}\n{"driver":"${event}"}\n`;
+    const isFoundAfter = async (saved: string, wanted: string) => {
+      const verdicts = await openVerdicts(saved);
+      writeFileSync(file, saved);
+      await verdicts.find(file);
+      verdicts.save(sha256(saved), OUTCOME);
+      writeFileSync(file, wanted);
+      return (await (await openVerdicts(saved)).find(file)) !== undefined;
+    };
+    expect(await isFoundAfter(text("process 1"), text("process 23.4"))).toBe(true);
+    expect(await isFoundAfter(text("process 1"), text("process 1", "z"))).toBe(false);
+    expect(await isFoundAfter(text("process 1", "process 1"), text("process 1", "process 2"))).toBe(false);
+    expect(await isFoundAfter(text("a", "x", "process 1"), text("a", "x", "process 2"))).toBe(false);
+    const long = (id: number, end: string) => text(`process ${id}`, "x", " ".repeat(2 ** 20) + end);
+    expect(await isFoundAfter(long(1, "a"), long(22, "a"))).toBe(true);
+    expect(await isFoundAfter(long(1, "a"), long(1, "b"))).toBe(false);
+  });
+
   it("are ignored and deleted if the entry is corrupt, truncated or belongs to another key", async () => {
     const trace = path.join(root, "a.ndjson");
     writeFileSync(trace, "trace");

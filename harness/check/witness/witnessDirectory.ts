@@ -10,14 +10,15 @@ import { toItf, type TlaValue } from "../../spec/value.ts";
 import { quoteCommand, errorToString } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { TlcSession } from "../../tlc/job.ts";
+import { findImpureNames } from "../../tlc/outputCache.ts";
 import { noStatisticsOption } from "../../tlc/program.ts";
 import { buildIntegerJar } from "../../tlc/supportJar.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import type { WitnessReport } from "../checkReport.ts";
 import type { Witness } from "../search/witness.ts";
+import { recheckUnlessCached, type WitnessInputs } from "./cachedRecheck.ts";
 import { toWitnessEntries, type WitnessEntry, type Fields } from "./entries.ts";
 import { largeIntegerUse } from "./largeIntegers.ts";
-import { recheckWitness } from "./recheck.ts";
 import {
   MAX_DATA_CHARACTERS,
   WITNESS_MARK,
@@ -41,6 +42,8 @@ export interface WrittenWitness {
   readonly report: WitnessReport;
   /** The JVM arguments that run plain TLC on the witness. Absent if no module was written. */
   readonly javaArguments?: readonly string[];
+  /** Set if the result of that run may be cached. */
+  readonly inputs?: WitnessInputs | undefined;
   /** Whether a rejection by TLC proves that the witness is wrong. */
   readonly isReproducible?: boolean;
   /** Whether an intermediate result may leave 32 bits, so that `addIntegerJarIfNeeded` has to run TLC. */
@@ -145,6 +148,13 @@ const writeFiles = async (
   const written = {
     report: { itf, module, data, cfg, command, notCovered, mappedValues },
     javaArguments,
+    inputs: readsOnlyModules(target)
+      ? {
+          generatedFiles: [module, data, cfg],
+          directories: [directory, ...libraryDirectories(target)],
+          modules: spec.model.modules,
+        }
+      : undefined,
     isReproducible,
   };
   if (!toolchain.jar.support.hasLargeIntegers) return written;
@@ -176,6 +186,7 @@ const addIntegerJar = async (
     ...written,
     report: { ...written.report, command, integerJar },
     javaArguments,
+    inputs: written.inputs && { ...written.inputs, hasIntegerJar: true },
     mayOverflow: false,
   };
 };
@@ -195,12 +206,13 @@ export const addIntegerJarIfNeeded = async (
   } = plain;
   if (plain.mayOverflow !== true || javaArguments === undefined || module === undefined) return plain;
   try {
-    const { result, output, isFinished } = await recheckWitness(javaArguments, session);
+    const { result, output, isFinished } = await recheckUnlessCached({ ...plain, javaArguments }, session);
     if (result === "accepted") return plain;
     const exact = await addIntegerJar(plain, module, target);
     if (!isFinished || output.includes("Overflow when computing")) return exact;
     // Some of TLC's operators wrap around instead of reporting an overflow.
-    if ((await recheckWitness(exact.javaArguments ?? [], session)).result === "accepted") return exact;
+    const exactCheck = { ...exact, javaArguments: exact.javaArguments ?? [] };
+    if ((await recheckUnlessCached(exactCheck, session)).result === "accepted") return exact;
     await rm(path.join(path.dirname(module), INTEGER_JAR));
     return plain;
   } catch (error) {
@@ -225,26 +237,36 @@ export const removeWitness = async (run: string, target: WitnessTarget): Promise
   await rmdir(directory).catch(() => undefined);
 };
 
+/** Returns whether TLC's result depends on nothing but the modules and the cfg. */
+const readsOnlyModules = ({ spec: { modules }, toolchain }: WitnessTarget): boolean => {
+  const texts = [...modules.byName.values()].map(({ bytes }) => bytes.toString("latin1"));
+  const names = [...modules.byName.keys()].map((name) => `${name}.tla`);
+  return modules.classPath.length === 0 && findImpureNames({ names, texts }, toolchain.jar).length === 0;
+};
+
+/** Returns the directories in which plain TLC finds the user's modules. */
+const libraryDirectories = ({ spec, project }: WitnessTarget): readonly string[] => {
+  const usedDirectories = spec.model.modules.flatMap((name) => {
+    const file = spec.modules.byName.get(name)?.file;
+    return file === undefined || file.includes(".jar!/") ? [] : path.dirname(file);
+  });
+  const libraries = project.libraries.filter((library) => !library.endsWith(".jar"));
+  return [...new Set([...moduleDirectories(spec.specFile), ...libraries, ...usedDirectories].map(shortPath))];
+};
+
 /**
  * Returns the JVM arguments for plain TLC. TLC reads the user's original spec files, not copies, and loads
  * none of the tool's classes, except for those in `firstJars`.
  */
 const plainTlcArguments = (
   module: string,
-  { spec, project, toolchain }: WitnessTarget,
+  target: WitnessTarget,
   firstJars: readonly string[] = [],
 ): readonly string[] => {
-  const usedDirectories = spec.model.modules.flatMap((name) => {
-    const file = spec.modules.byName.get(name)?.file;
-    return file === undefined || file.includes(".jar!/") ? [] : path.dirname(file);
-  });
-  const libraries = project.libraries.filter((library) => !library.endsWith(".jar"));
-  const directories = new Set(
-    [...moduleDirectories(spec.specFile), ...libraries, ...usedDirectories].map(shortPath),
-  );
+  const { spec, toolchain } = target;
   return [
     ...["-XX:+UseParallelGC", "-Xss32m", "-Dfile.encoding=UTF-8", noStatisticsOption()],
-    `-DTLA-Library=${[...directories].join(path.delimiter)}`,
+    `-DTLA-Library=${libraryDirectories(target).join(path.delimiter)}`,
     ...[
       "-cp",
       [...firstJars, toolchain.jar.path, ...spec.modules.classPath].map(shortPath).join(path.delimiter),

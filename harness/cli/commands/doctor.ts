@@ -10,7 +10,8 @@ import { defineCommand, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { archiveDirectory } from "../../tlc/classArchive.ts";
 import { installTlc } from "../../tlc/install/installTlc.ts";
-import { projectDirectory, storeDirectories } from "../session/session.ts";
+import { storeDirectories } from "../session/resultCache.ts";
+import { projectDirectory } from "../session/session.ts";
 import { ENTRY_FILE_NAME } from "../../tlc/cache/store.ts";
 
 interface DoctorOptions extends CommonOptions {

@@ -16,9 +16,8 @@ import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements, isAcknowledged, warningLines } from "../../warnings.ts";
 import type { Project } from "../config/project.ts";
 import { changesSince, type Changes } from "../drift/git.ts";
-import { findLinks, type Link } from "../drift/links.ts";
-import { findMentions, findRecorderWrappers, type Mention } from "../drift/mentions.ts";
-import { CLIENT_FILE, listProjectFiles, readSource } from "../drift/sourceFiles.ts";
+import { scanSources, type FileLink, type FileMention } from "../drift/scanSources.ts";
+import { CLIENT_FILE, listProjectFiles } from "../drift/sourceFiles.ts";
 import { selectProjects, openSpec } from "../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { openSession, type Session } from "../session/session.ts";
@@ -83,7 +82,10 @@ export const findDrift = async (
   const { links, mentions } = scanSources(directory, files, {
     actionNames,
     drivers: projects.map(driverPath),
+    isGenerated: isGeneratedTypes,
+    cache: session.cache?.sourceScan(directory),
   });
+  session.cache?.close();
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
   const actions = actionNames.map((name) => {
@@ -123,8 +125,6 @@ interface DriftSpec {
   readonly actions: readonly string[];
 }
 
-type FileLink = Link & { readonly file: string };
-
 /**
  * Returns the action names of a spec. Anonymous disjuncts of Next are excluded, because code cannot refer to
  * them.
@@ -138,9 +138,6 @@ const listActionNames = (spec: LoadedSpec): readonly string[] => {
   });
   return [...new Set(names)];
 };
-
-const displayPath = (directory: string, file: string): string =>
-  path.relative(process.cwd(), path.join(directory, file));
 
 /** Matches the files that are not implementation code: tests, data, documentation and specs. */
 const NON_SOURCE_FILES =
@@ -168,54 +165,8 @@ const findSourceFiles = async (directory: string): Promise<readonly string[]> =>
   });
 };
 
-type FileMention = Mention & { readonly file: string };
-
-/** Scans source files for explicit links to actions, and for other mentions of action names. */
-const scanSources = (
-  directory: string,
-  files: readonly string[],
-  {
-    actionNames,
-    drivers,
-  }: { readonly actionNames: readonly string[]; readonly drivers: readonly (string | null)[] },
-): { readonly links: readonly FileLink[]; readonly mentions: readonly FileMention[] } => {
-  const recorderWrappers = new Set<string>();
-  const links = files.flatMap((file) => {
-    const text = readSource(path.join(directory, file));
-    for (const name of findRecorderWrappers(file, text)) recorderWrappers.add(name);
-    return findLinks(text).map((link) => ({ ...link, file: displayPath(directory, file) }));
-  });
-  const mentions = files.flatMap((file) => {
-    const text = readSource(path.join(directory, file));
-    // Skip generated types and drivers, which mention every action regardless of what the implementation
-    // does.
-    if (
-      isGeneratedTypes(text) ||
-      DRIVER_CALL.test(text) ||
-      drivers.includes(realPath(path.join(directory, file)))
-    )
-      return [];
-    const fileMentions = findMentions(file, text, {
-      actions: actionNames,
-      recorderWrappers: [...recorderWrappers],
-    });
-    return fileMentions.map((mention) => ({ ...mention, file: displayPath(directory, file) }));
-  });
-  const isLink = ({ action, ...mention }: FileMention): boolean =>
-    links.some(
-      ({ file, line, actions }) => file === mention.file && line === mention.line && actions.includes(action),
-    );
-  const recordedLinks = mentions
-    .filter((mention) => mention.usage === "recorded" && !isLink(mention))
-    .map(({ action, file, line, functionRange }) => ({ file, line, functionRange, actions: [action] }));
-  return { links: [...links, ...recordedLinks], mentions };
-};
-
 const driverPath = ({ driver }: Project): string | null =>
   typeof driver === "string" ? realPath(driver) : null;
-
-/** Matches a driver in a language other than JavaScript. */
-const DRIVER_CALL = /\btla(?:\.|::)[dD]river?\b|\bTla\.drive\b/;
 
 /** Warns about actions that have neither a link nor a declaration with the same name. */
 const unlinkedActionWarnings = (

@@ -178,7 +178,7 @@ const classifyLiteral = (
 ): Mention["usage"] => {
   const end = index + value.length + 2;
   // The literal is concatenated, formatted or written to a stream.
-  if (/(?:<<|\+)\s*$/.test(code.slice(0, index)) || /^\s*(?:\+|<<|%)/.test(code.slice(end, end + 20)))
+  if (/(?:<<|\+)\s*$/.test(textBefore(code, index)) || /^\s*(?:\+|<<|%)/.test(code.slice(end, end + 20)))
     return "text";
   const callee = findEnclosingCallee(code, index);
   if (callee === null) return "declared";
@@ -197,10 +197,12 @@ const findEnclosingCallee = (code: string, index: number): string | null => {
     if (")]}".includes(character)) depth += 1;
     else if (!"([{".includes(character)) continue;
     else if (depth > 0) depth -= 1;
-    else return character === "(" ? (/([\p{L}\p{N}_]*)\s*!?$/u.exec(code.slice(0, offset))?.[1] ?? "") : null;
+    else return character === "(" ? (CALLEE.exec(textBefore(code, offset))?.[1] ?? "") : null;
   }
   return null;
 };
+
+const CALLEE = /(?<![\p{L}\p{N}_])([\p{L}\p{N}_]+)\s*!?$/u;
 
 interface IdentifierContext {
   readonly index: number;
@@ -224,7 +226,7 @@ const isDeclared = (
   code: string,
   { index, word, isExact, isScript, constantRanges }: IdentifierContext,
 ): boolean => {
-  const precedingText = code.slice(Math.max(0, index - CONTEXT_LENGTH), index);
+  const precedingText = textBefore(code, index);
   const before = precedingText.slice(precedingText.lastIndexOf("\n") + 1);
   const after = code.slice(index + word.length, index + word.length + CONTEXT_LENGTH);
   return (
@@ -243,6 +245,10 @@ const isDeclared = (
 };
 
 const CONTEXT_LENGTH = 400;
+
+/** A pattern that ends with `$` is tried at every position, so it must not get the whole file. */
+const textBefore = (code: string, index: number): string =>
+  code.slice(Math.max(0, index - CONTEXT_LENGTH), index);
 
 /** Matches a declaration keyword, such as `def `, `func (l *Lock) `, `class ` or `#define `. */
 const DECLARATION_KEYWORD =

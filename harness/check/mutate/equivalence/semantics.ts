@@ -58,9 +58,10 @@ export const computeSemantics = async (
         `${from} ${limit} ${encodeEvents(segment.events, itemAt(tables.kinds, index), spec)}`,
     );
     const parts: (EncodedSemantics | null)[] = [];
-    await evaluator.request("transitions", `${events} ${encodeList(encodedTasks)}`, {
+    const answer = await evaluator.request("transitions", `${events} ${encodeList(encodedTasks)}`, {
       onPart: (part) => parts.push(part as EncodedSemantics | null),
     });
+    if (!answer.ok && answer.stop.cause !== "evaluation") session.toolchain.onLimitedAnswer?.();
     for (const [index, part] of parts.entries())
       if (part !== null) semanticsByTrace.set(itemAt(tasks, index).trace, readSemantics(part));
     return { semanticsByTrace, runs: evaluator.runs };

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
@@ -94,14 +94,33 @@ describe.skipIf(!toolchain.ok)("check --witness", () => {
 });
 
 describe.skipIf(!toolchain.ok)("the `run` command with a sample of witnesses", NIGHTLY, () => {
-  const runWithSample = () =>
+  const runWithSample = ({ cache = false, files = LOCK, trace = example("good.ndjson") } = {}) =>
     run(
-      {
-        outDir,
-        config: writeConfig({ ...LOCK, models: {}, traces: [example("good.ndjson")], witnesses: 2 }),
-      },
+      { outDir, cache, config: writeConfig({ ...files, models: {}, traces: [trace], witnesses: 2 }) },
       context,
     );
+
+  test("asks plain TLC again only if the witness or a file that TLC reads has changed", async () => {
+    const files = { ...LOCK, spec: path.join(root, "changing", "Lock.tla") };
+    const first = copyExample("good.ndjson", "changing");
+    // The unique comment keeps earlier test runs out of the cache.
+    const text = `${readFileSync(LOCK.spec, "utf8")}\\* ${root}\n`;
+    writeFileSync(files.spec, text);
+    const spy = vi.spyOn(recheck, "recheckWitness");
+    onTestFinished(() => spy.mockRestore());
+    const isRechecked = async (trace: string): Promise<boolean> => {
+      spy.mockClear();
+      expect((await runWithSample({ cache: true, files, trace })).text).toContain("accepted 1 of 1");
+      return spy.mock.calls.length > 0;
+    };
+    expect(await isRechecked(first)).toBe(true);
+    const moved = copyExample("good.ndjson", "another place");
+    expect(await isRechecked(moved)).toBe(false);
+    writeFileSync(moved, readFileSync(moved, "utf8").replace(/.*\n$/, ""));
+    expect(await isRechecked(moved)).toBe(true);
+    writeFileSync(files.spec, `${text} `);
+    expect(await isRechecked(first)).toBe(true);
+  });
 
   test("reports that plain TLC accepts the witnesses", async () => {
     const { text, exitCode } = await runWithSample();

@@ -1,6 +1,7 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { inflateRawSync } from "node:zlib";
+import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
@@ -223,6 +224,28 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     expect(await killerOf({ "driver.mjs": blind, ...unrecorded })).toBe(null);
     expect(await killerOf(unrecorded)).toBe("replay");
   });
+
+  it(
+    "mutates a prefix of a long trace, and gives a mutant the whole graph if traces miss it",
+    { tags: "nightly" },
+    async () => {
+      const directory = project("long", {
+        "Lamp.tla": SPEC.replace("presses < 3", "presses < 1500").replace("<= 3", "<= 1500"),
+        "driver.mjs": DRIVER.replace("presses < 3", "presses < 1500"),
+        "lamp.mjs": LAMP.replace('mutant === "stuck"', 'mutant === "stuck" && presses === 1400'),
+        "conformance.config.ts": CONFIG.replace(" MORE", "").replace("seq <= 3", "seq <= 1000"),
+      });
+      const { verdict, targets, runDir } = report(await conformance(directory, "--json", "--no-cache"));
+      expect([verdict, targets[0]?.selfTest.mutants?.[0]?.caughtBy]).toEqual(["conforms", "replay"]);
+      const mutations = path.join(directory, runDir, "Lamp", "check", "mistakes");
+      expect(readdirSync(mutations)).toEqual(["prefixes"]);
+      const verdicts = globSync("**/originals/**/verdicts.ndjson", { cwd: mutations, absolute: true });
+      expect(verdicts.map((file) => readFileSync(file, "utf8"))).toEqual([
+        expect.stringContaining('"events":200,'),
+      ]);
+      expect(targets[0]?.selfTest.mistakes?.there).toBeGreaterThan(0);
+    },
+  );
 
   it("kills mutants that crash during a step, reports those that never start, and continues", async () => {
     const program = `

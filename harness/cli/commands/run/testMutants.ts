@@ -7,7 +7,7 @@ import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
-import { firstDifference } from "../../../replay/firstDifference.ts";
+import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
@@ -19,7 +19,7 @@ import { isAborted, runExclusively, type RunSettings } from "./projectSession.ts
 import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
 import type { ModelGraph } from "./replayModels.ts";
-import { VERDICTS_ONLY } from "./validateProject.ts";
+import { withCachedVerdicts } from "./validateProject.ts";
 
 interface MutantResults extends Pick<SelfTestReport, "mutants" | "untried"> {
   readonly problems: readonly Problem[];
@@ -52,11 +52,31 @@ interface MutantProgress extends MutantInput {
 
 /** The techniques that can kill a mutant, fastest first. */
 const TECHNIQUES: readonly ((project: Project, progress: MutantProgress) => Promise<void>)[] = [
-  (project, progress) => killByReplay(project, { ...progress, graphs: progress.graphs.slice(0, 1) }),
+  (project, progress) => {
+    const maxSteps = firstReplaySteps(project, progress);
+    return killByReplay(project, { ...progress, graphs: progress.graphs.slice(0, 1) }, { maxSteps });
+  },
   (project, progress) => killByTraces(project, progress),
-  (project, progress) => killByReplay(project, { ...progress, graphs: progress.graphs.slice(1) }),
+  (project, progress) => {
+    const graphs = progress.graphs.slice(firstReplaySteps(project, progress) === Infinity ? 1 : 0);
+    return killByReplay(project, { ...progress, graphs });
+  },
   (project, progress) => killByReplay(project, progress, { negativeTests: true }),
 ];
+
+/** A replay of this many steps usually takes less time than recording and validating traces. */
+const CHEAP_REPLAY_STEPS = 500;
+
+/**
+ * Returns how many steps of the first graph a mutant gets before its traces are tried. A mutant that survives a tenth
+ * of the steps usually survives them all.
+ */
+const firstReplaySteps = ({ record }: Project, { graphs }: MutantInput): number => {
+  const steps = graphs[0]?.builtGraph.cover.steps ?? 0;
+  return record === null || steps <= 2 * CHEAP_REPLAY_STEPS
+    ? Infinity
+    : Math.max(CHEAP_REPLAY_STEPS, steps / 10);
+};
 
 /**
  * Tries to kill each of a system's mutants. A technique takes longest when it finds nothing, so each mutant is
@@ -106,7 +126,7 @@ const CRASH_CODES: ReadonlySet<string> = new Set(["DRV003", "DRV006", "DRV007", 
 const killByReplay = async (
   { driver }: Project,
   { graphs, session, survivors, killed, startupErrors, problems }: MutantProgress,
-  { negativeTests = false } = {},
+  search: DifferenceSearch = {},
 ): Promise<void> => {
   if (driver === null) return;
   for (const { name, spec, builtGraph } of graphs) {
@@ -130,9 +150,7 @@ const killByReplay = async (
     session.progress(`replaying ${name} against ${pluralize(mutants.length, "mutant")}`);
     for (const mutant of mutants) {
       if (await isInterrupted(session.signal)) return;
-      const result = await drive(mutant, (activeDriver) =>
-        firstDifference(builtGraph, activeDriver, negativeTests),
-      );
+      const result = await drive(mutant, (activeDriver) => firstDifference(builtGraph, activeDriver, search));
       if (!result.ok) {
         if (!result.problems.every(({ code }) => CRASH_CODES.has(code)))
           return void problems.push(...attributeTo(mutant, result.problems));
@@ -143,7 +161,10 @@ const killByReplay = async (
       }
       if (result.value === null) continue;
       const location = `${name}: ${result.value.step ?? "the initial state"}`;
-      killed.set(mutant, { caughtBy: negativeTests ? "forbidden step" : "replay", where: location });
+      killed.set(mutant, {
+        caughtBy: search.negativeTests === true ? "forbidden step" : "replay",
+        where: location,
+      });
     }
   }
 };
@@ -183,7 +204,7 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
   }
   if (mutantByRun.size === 0) return;
   const { runs } = await groupIntoRuns(files, spec.declarations);
-  const { traces } = await validateTraces(runs, spec, { ...session, ...VERDICTS_ONLY });
+  const { traces } = await validateTraces(runs, spec, withCachedVerdicts(session, spec));
   for (const { file, outcome } of traces) {
     const { verdict, divergence } = outcome.report;
     const mutant = mutantByRun.get(file);

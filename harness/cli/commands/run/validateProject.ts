@@ -5,8 +5,6 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { matchesRunName } from "../../../check/input/mergedRuns.ts";
-import { OPERATORS } from "../../../check/mutate/mutant.ts";
-import { mutate, type Tally } from "../../../check/mutate/mutate.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
   buildCheckReport,
@@ -17,11 +15,10 @@ import { listRotatedFiles } from "../../../check/validate/stream/liveLogs.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/checkText.ts";
-import { validateTraces } from "../../../check/validate/validateTraces.ts";
+import { validateTraces, type RunSession } from "../../../check/validate/validateTraces.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
-import type { TlcSession } from "../../../tlc/job.ts";
 import { overallVerdict } from "../../../verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
@@ -29,6 +26,7 @@ import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
+import { mutateSample } from "./mutateSample.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
@@ -66,6 +64,16 @@ export const NOT_VALIDATED: ProjectValidation = {
 /** Skips explanations, for traces that are expected to diverge. Only the diverging event matters there. */
 export const VERDICTS_ONLY = { reasons: "none", includeLikelyCauses: false } as const;
 
+/** Recorded traces have new paths, but often the same content as in an earlier run. */
+export const withCachedVerdicts = (
+  session: Session,
+  spec: LoadedSpec,
+  { coverage = false } = {},
+): RunSession => {
+  const options = { ...VERDICTS_ONLY, coverage };
+  return { ...session, ...options, verdicts: session.cache?.verdicts(spec, options) };
+};
+
 /**
  * Validates a system's stored and freshly recorded traces. Negative traces are validated together with the
  * others, so that they share TLC runs, and are reported separately.
@@ -83,12 +91,8 @@ export const validateProject = async (
   if (files.length === 0) return { ...NOT_VALIDATED, ...remarks, spec, problems };
   const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
-  const quickResult = await validateTraces(runs, spec, {
-    ...session,
-    ...VERDICTS_ONLY,
-    coverage: true,
-    showProgress: true,
-  });
+  const quickSession = withCachedVerdicts(session, spec, { coverage: true });
+  const quickResult = await validateTraces(runs, spec, { ...quickSession, showProgress: true });
   const { explained, reordered } = await explainDivergences(
     quickResult,
     runs,
@@ -228,34 +232,4 @@ const explainDivergences = async (
     return { ...trace, outcome: { ...trace.outcome, report: outcome.report, causeKey: outcome.causeKey } };
   });
   return { explained: { ...result, traces }, reordered };
-};
-
-// A small sample is enough to show whether validation detects any mutation at all.
-const SAMPLED_TRACES = 3;
-const MUTATIONS_PER_OPERATOR = 1;
-
-/** Mutates a few conforming traces and counts the detected mutations. Returns null if no trace conforms. */
-const mutateSample = async (
-  traces: readonly TraceReport[],
-  read: (run: string) => Promise<string | Trace>,
-  spec: LoadedSpec,
-  session: TlcSession,
-): Promise<Tally | null> => {
-  if (isAborted(session)) return null;
-  const conforming = traces
-    .filter(({ verdict }) => verdict === "conforms")
-    .toSorted((left, right) => left.events - right.events);
-  // Take traces of medium length: short ones exercise little of the spec, and long ones are slow.
-  const middle = Math.floor(conforming.length / 2);
-  const originals = await Promise.all(
-    conforming.slice(middle, middle + SAMPLED_TRACES).map(({ file }) => read(file)),
-  );
-  if (originals.length === 0) return null;
-  const report = await mutate(originals, spec, {
-    session,
-    operators: OPERATORS,
-    limit: MUTATIONS_PER_OPERATOR,
-    seed: 1,
-  });
-  return report.total;
 };

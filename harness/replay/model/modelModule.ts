@@ -48,9 +48,7 @@ export const createModelModule = (
       ];
     }),
   ];
-  // Unlike the search, a model also evaluates the constraints, which often use TLCGet("level").
-  const predicates = [...spec.cfg.invariants, ...constraints, ...actionConstraints];
-  const isPure = !isImpure({ ...spec, cfg: { ...spec.cfg, invariants: predicates } });
+  const isPure = isPureModel(spec);
   return {
     name: "Conf_Model",
     names: createModelValueNames(),
@@ -72,4 +70,13 @@ const dependsOnSearch = (name: string, { model }: LoadedSpec): boolean => {
   const body = globalDefinition(name, model)?.body;
   const calls = body === undefined ? [] : findImpureCalls([body], model);
   return calls.some(({ dependsOn }) => dependsOn === "how TLC searches");
+};
+
+/** Unlike the search, a model also evaluates the constraints, which often use TLCGet("level"). */
+export const isPureModel = (spec: LoadedSpec): boolean => {
+  const { invariants, constraints, actionConstraints } = spec.cfg;
+  return !isImpure({
+    ...spec,
+    cfg: { ...spec.cfg, invariants: [...invariants, ...constraints, ...actionConstraints] },
+  });
 };

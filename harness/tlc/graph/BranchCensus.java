@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import tlc2.value.impl.Value;
 
-/** Answers `branches`: explores the model, and reports the branches that its steps take (deadBranches.ts). */
+/**
+ * Answers `branches`: reports the branches that the steps of the model take (deadBranches.ts). If the request has a
+ * sample of states, only their steps are examined.
+ */
 final class BranchCensus extends Exploration {
   private final int branchCount;
   private final ConjunctCounter counter;
@@ -15,6 +18,7 @@ final class BranchCensus extends Exploration {
   private final Set<Integer> enabled = new TreeSet<>(), taken = new TreeSet<>();
   /** The number of steps so far from the state that is being explored. */
   private int stepCount;
+  private int statesLeft = Integer.MAX_VALUE;
 
   BranchCensus(Model model, Input in) {
     this(model, in.number(), new ConjunctCounter(model.spec, in.numbers()));
@@ -26,7 +30,14 @@ final class BranchCensus extends Exploration {
     this.counter = counter;
   }
 
-  Object answer() {
+  Object answer(Input in) {
+    int sampleSize = in.number();
+    if (sampleSize > 0) statesLeft = sampleSize;
+    for (int i = 0; i < sampleSize; i++) {
+      Value[] values = new Value[spec.variableCount()];
+      for (int variable = 0; variable < values.length; variable++) values[variable] = in.value();
+      restore(spec.stateOf(values, 1), 1, 0);
+    }
     run();
     return Json.object("enabled", enabled, "taken", taken, "formulas", counter.counts());
   }
@@ -34,7 +45,7 @@ final class BranchCensus extends Exploration {
   /** The counts only explain branches that are never taken. */
   @Override
   boolean isAnswered() {
-    return taken.size() == branchCount;
+    return taken.size() == branchCount || statesLeft == 0;
   }
 
   @Override
@@ -48,5 +59,6 @@ final class BranchCensus extends Exploration {
   @Override
   void onExplored(SpecState state, boolean isInside) {
     stepCount = 0;
+    statesLeft--;
   }
 }

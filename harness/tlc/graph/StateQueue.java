@@ -33,6 +33,8 @@ import tlc2.value.impl.Value;
  */
 final class StateQueue implements AutoCloseable {
   private static final int STATES_PER_FILE = 4096;
+  /** Writing and reading a state costs a fifth of exploring it, so a large heap holds more of them. */
+  private static final long MAX_HEAD = Runtime.getRuntime().maxMemory() / (128 * 1024);
 
   static final class Node {
     final SpecState state;
@@ -60,7 +62,10 @@ final class StateQueue implements AutoCloseable {
 
   void add(SpecState state, int depth) {
     tail.add(new Node(state, depth));
-    if (tail.size() == STATES_PER_FILE) writeTail();
+    if (tail.size() < STATES_PER_FILE) return;
+    if (files.isEmpty() && head.size() + tail.size() <= MAX_HEAD) head.addAll(tail);
+    else writeTail();
+    tail.clear();
   }
 
   Node remove() {
@@ -84,7 +89,6 @@ final class StateQueue implements AutoCloseable {
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }
-    tail.clear();
   }
 
   private void readHead() {

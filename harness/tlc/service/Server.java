@@ -82,7 +82,7 @@ public final class Server {
       case "explore":
         return new GraphWriter(model, request).answer(request.in);
       case "branches":
-        return new BranchCensus(model, request.in).answer();
+        return new BranchCensus(model, request.in).answer(request.in);
       case "walk":
       case "follow":
         return new BehaviourWriter(model.space(), request.in).answer(request);

@@ -49,12 +49,8 @@ export const checkGraph = async (
     return { ...stateChecks, branches: { ...BRANCHES_SKIPPED, verdict: "inconclusive", notes } };
   }
   session.progress("graph: checking branch coverage");
-  const isLongRun = graph.edges >= LONG_RUN_EDGES;
-  return { ...stateChecks, branches: await checkBranches(spec, { ...session, isLongRun }) };
+  return { ...stateChecks, branches: await checkBranches(graph, spec, session) };
 };
-
-/** From this size on, the JVM's optimizing compiler pays off if a dead branch makes TLC explore the whole model again. */
-const LONG_RUN_EDGES = 1_000_000;
 
 /** The report when branches are not requested. */
 const BRANCHES_SKIPPED: BranchesReport = {

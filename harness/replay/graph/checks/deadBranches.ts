@@ -2,12 +2,15 @@ import path from "node:path";
 import { failure, success } from "../../../../traces/problem.ts";
 import { toBranchLocation } from "../../../check/result/coverage.ts";
 import { encodePlan, formulasOf } from "../../../evaluator/branches.ts";
+import { encodeList, encodeSpecValue } from "../../../evaluator/values.ts";
 import type { Formula } from "../../../spec/actionStructure.ts";
 import { branchLabels } from "../../../spec/branchLabels.ts";
 import { planCoverage, type PlannedAction } from "../../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { isPureModel } from "../../model/modelModule.ts";
 import { withModel, type ModelSession } from "../../model/withModel.ts";
 import { problemsOfStop } from "../../model/stopProblems.ts";
+import { atEdge, type StateGraph } from "../stateGraph.ts";
 import { findBlockingConjunct } from "./blockingConjunct.ts";
 import type { BranchesReport, NamedBranch } from "./checksReport.ts";
 
@@ -26,15 +29,29 @@ interface Census {
 }
 
 /** Finds the branches that no step of the model takes, and the conjunct that blocks each. */
-export const checkBranches = async (spec: LoadedSpec, session: ModelSession): Promise<BranchesReport> => {
+export const checkBranches = async (
+  graph: StateGraph,
+  spec: LoadedSpec,
+  session: ModelSession,
+): Promise<BranchesReport> => {
   const plan = planCoverage(spec);
-  const runDir = path.join(session.runDir, "branches");
   const branches = plan.actions.flatMap((action) => nameBranches(action, spec));
   const total = branches.length;
-  const result = await withModel(spec, { ...session, runDir }, async (_model, evaluator) => {
-    const answer = await evaluator.request<Census>("branches", `${total} ${encodePlan(plan)}`);
-    return answer.ok ? success(answer.value) : failure(...problemsOfStop(answer.stop, spec, runDir));
-  });
+  const examine = (states: readonly string[], isLongRun = false) => {
+    const runDir = path.join(session.runDir, states.length === 0 ? "branches" : "branches-of-sample");
+    return withModel(spec, { ...session, runDir, isLongRun }, async (_model, evaluator) => {
+      const answer = await evaluator.request<Census>(
+        "branches",
+        `${total} ${encodePlan(plan)} ${encodeList(states)}`,
+      );
+      return answer.ok ? success(answer.value) : failure(...problemsOfStop(answer.stop, spec, runDir));
+    });
+  };
+  // A branch that a sample of the graph takes is taken. Only the whole model can show that one is not.
+  const sample = sampleStates(graph, spec);
+  const sampled = sample.length === 0 ? undefined : await examine(sample);
+  const isSettled = sampled?.ok === true && sampled.value.taken.length === total;
+  const result = isSettled ? sampled : await examine([], graph.edges >= LONG_RUN_EDGES);
   if (!result.ok) {
     const notes = [...plan.notes, ...result.problems.map(({ message }) => message)];
     return { verdict: "inconclusive", total, taken: 0, dead: [], outside: [], notes };
@@ -56,6 +73,32 @@ export const checkBranches = async (spec: LoadedSpec, session: ModelSession): Pr
     enabled.has(number) && !taken.has(number) ? [named] : [],
   );
   return { verdict: "known", total, taken: taken.size, dead, outside, notes: plan.notes };
+};
+
+/** A smaller graph is explored again in about the time that a sample takes. */
+const MIN_SAMPLED_STATES = 5000;
+const SAMPLED_EDGES = 1000;
+
+/** From this size on, the JVM's optimizing compiler pays off. */
+const LONG_RUN_EDGES = 1_000_000;
+
+/** Encodes the sources of some edges of each action, evenly spaced. The steps of an impure spec depend on the path. */
+const sampleStates = (graph: StateGraph, spec: LoadedSpec): readonly string[] => {
+  if (graph.states < MIN_SAMPLED_STATES || !isPureModel(spec)) return [];
+  const sourcesByAction = new Map<string, number[]>(graph.labels.map(({ action }) => [action, []]));
+  const sourcesByLabel = graph.labels.map(({ action }) => sourcesByAction.get(action));
+  graph.from.forEach((source, edge) => sourcesByLabel[atEdge(graph.label, edge)]?.push(source));
+  const states = [...sourcesByAction.values()].flatMap((sources) => {
+    const stride = Math.ceil((sources.length * sourcesByAction.size) / SAMPLED_EDGES);
+    return sources.filter((_, index) => index % stride === 0);
+  });
+  return Array.from(new Set(states), (state) => {
+    const values = graph.stateOf(state);
+    return spec.model.variables
+      .flatMap(({ name }) => values.get(name) ?? [])
+      .map(encodeSpecValue)
+      .join(" ");
+  });
 };
 
 /** Reports give counts as powers of two. */

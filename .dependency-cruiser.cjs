@@ -106,11 +106,11 @@ module.exports = {
     {
       name: "child-processes-are-restricted",
       comment:
-        "Only these modules start processes: Java, drivers and their builds, record commands, --watch, Git, lsof, and the build, test and benchmark scripts.",
+        "Only these modules start processes: Java, drivers and their builds, record commands, --watch, Git, lsof, the gateways of clusters, and the build, test and benchmark scripts.",
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/check/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|copySources\\.ts|ownJar\\.ts|kafkaBroker\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/check/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|copySources\\.ts|ownJar\\.ts|kafkaBroker\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },
@@ -121,7 +121,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/(killGroup|resident/residents|fixtures/fakes)\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|traces/recorder/openFiles\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
+          "^(harness/tlc/(killGroup|resident/residents|fixtures/fakes)\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/gateway\\.ts|traces/recorder/openFiles\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
       },
       to: { path: "^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

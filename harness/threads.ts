@@ -4,10 +4,22 @@ import { packageFile } from "./files.ts";
 /** The modules that run in worker threads. Each is an entry point in scripts/build.js. */
 export type HostName = "driverHost" | "commandHost" | "logHost" | "proxyHost" | "quintHost";
 
+/** In this repository's tests, these modules are also TypeScript. */
+const IS_SOURCE = import.meta.filename.endsWith(".ts");
+
+const importSource = (name: string, from: string): string => {
+  const url = JSON.stringify(from);
+  return `require("node:module").createRequire(${url})("jiti").createJiti(${url}).import("./${name}.ts")`;
+};
+
 /** Runs a module in a worker thread. `from` is the URL of a module in the same source directory. */
 export const startHost = (name: HostName, from: string, options: WorkerOptions): Worker => {
-  const isSource = import.meta.filename.endsWith(".ts");
-  // In this repository's tests, the worker module is also TypeScript.
-  const source = `require("jiti").createJiti(${JSON.stringify(from)}).import("./${name}.ts")`;
-  return new Worker(isSource ? source : packageFile("dist", `${name}.js`), { ...options, eval: isSource });
+  const script = IS_SOURCE ? importSource(name, from) : packageFile("dist", `${name}.js`);
+  return new Worker(script, { ...options, eval: IS_SOURCE });
 };
+
+/** Returns the command that runs a module in a process. scripts/executable.js must know the module. */
+export const hostCommand = (name: "gatewayHost", from: string): readonly string[] =>
+  IS_SOURCE
+    ? [process.execPath, "--eval", importSource(name, from)]
+    : [process.execPath, packageFile("dist", `${name}.js`)];

@@ -21,6 +21,7 @@ const PACKAGE = {
   cli: "harness/cli.ts",
   commandHost: "harness/replay/driverFile/commandHost.ts",
   driverHost: "harness/replay/driverFile/driverHost.ts",
+  gatewayHost: "harness/cluster/gatewayHost.ts",
   index: "harness/cli/api/index.ts",
   logHost: "harness/cli/config/logHost.ts",
   proxyHost: "harness/cluster/proxyHost.ts",

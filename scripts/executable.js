@@ -66,6 +66,11 @@ if (process.argv[2] === process.argv[1]) process.argv.splice(2, 1);
 createRequire(path.join(folder, "start.cjs"))("./start.cjs");
 `;
 
+/** A cluster starts the gateways of its private network with this executable in place of Node. */
+const START_SCRIPT = `const gateway = require("node:path").join(__dirname, "dist", "gatewayHost.js");
+void import(process.argv[2] === gateway ? "./dist/gatewayHost.js" : "./dist/cli.js");
+`;
+
 /**
  * Reads Node's license, since the executable is a copy of Node. The file is next to the binary, one level up,
  * or in the system's documentation directory.
@@ -96,7 +101,7 @@ const packageFiles = () => {
   return new Map([
     ...names.toSorted().map((name) => /** @type {const} */ ([name, readFileSync(path.join(ROOT, name))])),
     ["dist/licence-of-node.txt", readNodeLicense()],
-    ["start.cjs", Buffer.from('void import("./dist/cli.js");\n')],
+    ["start.cjs", Buffer.from(START_SCRIPT)],
   ]);
 };
 

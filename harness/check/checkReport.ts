@@ -339,6 +339,8 @@ export interface Anomaly {
 /** An operation of an anomaly. It refers to the others by their `event`. */
 export interface AnomalyOperation extends EventLocation, Pick<Divergence, "also"> {
   readonly node?: string;
+  /** The node of a `cluster()` to which this client was assigned. */
+  readonly server?: string;
   readonly before?: Readonly<Record<string, LoggedValue>>;
   readonly state?: Readonly<Record<string, LoggedValue>>;
   /** Whether the operation is part of the conflict: without it, the other conflicting operations have a valid order. */

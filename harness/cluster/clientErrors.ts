@@ -1,4 +1,6 @@
+import path from "node:path";
 import { isObject } from "../../traces/format/jsonValue.ts";
+import { packageFile } from "../files.ts";
 
 /**
  * What an exception of a client says about its cause:
@@ -48,10 +50,13 @@ const kindOf = (error: unknown): ErrorKind => {
   return GARBLED.test(text) ? "garbled" : "mistake";
 };
 
-/** Returns the innermost place in the user's code at which an error was thrown. */
-export const placeOf = (error: unknown): string | undefined => {
+/** Returns the innermost place in the user's code at which an error was thrown, as ` at FILE:LINE`, or else nothing. */
+export const describePlace = (error: unknown): string => {
   const stack = isError(error) && typeof error.stack === "string" ? error.stack : "";
-  return [...stack.matchAll(/^\s+at (?:.*\(|async )?(?:file:\/\/)?(\/[^?\n]+?)(?:\?.*?)?:(\d+):\d+\)?$/gmu)]
+  const place = [
+    ...stack.matchAll(/^\s+at (?:.*\(|async )?(?:file:\/\/)?(\/[^?\n]+?)(?:\?.*?)?:(\d+):\d+\)?$/gmu),
+  ]
     .map(([, file = "", line = ""]) => `${file}:${line}`)
-    .find((place) => !place.includes("/node_modules/"));
+    .find((frame) => !frame.includes("/node_modules/") && !frame.startsWith(packageFile("dist/")));
+  return place === undefined ? "" : ` at ${path.relative(".", place)}`;
 };

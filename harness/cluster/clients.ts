@@ -37,6 +37,11 @@ export class Clients {
     });
   }
 
+  /** The name of the node to which each client is assigned. */
+  get nodes(): ReadonlyMap<string, string> {
+    return new Map(this.#clients.map(({ name, node }) => [name, node.name]));
+  }
+
   start(): void {
     const { settings, fail } = this.#context;
     for (const client of this.#clients) {
@@ -89,19 +94,21 @@ export class Clients {
       this.#draws.set(client, draws);
       return createRandomFraction(seed)(this.#clients.indexOf(client) + 1, draws);
     };
+    let beganAt = performance.now();
     const emit = (event: string): void =>
       settings.clientEvents.includes(event)
-        ? timeline.emit(event, client.node.name)
+        ? timeline.emit(event, client.node.name, beganAt)
         : fail(optionError(`the emitted event ${event} is not in clientEvents`));
     const { [hook]: perform } = settings;
     const pending = new Set<TraceCall>();
     // The servers need some time to recover from a fault.
     const since = performance.now() - settings.timeout;
+    const ms = hook === "finish" ? settings.finishTimeout : settings.timeout;
     try {
-      const result = await callWithin(settings.timeout, this.#context.signal, (signal) =>
+      const result = await callWithin(ms, this.#context.signal, (signal) =>
         perform?.({
           ...client,
-          trace: this.#traceFor(client, signal, pending),
+          trace: this.#traceFor(client, signal, pending, () => (beganAt = performance.now())),
           id: (this.#calls += 1),
           random,
           emit,
@@ -118,10 +125,16 @@ export class Clients {
   }
 
   /** After a timeout the outcome is unknown, whatever an error handler of the user may conclude. */
-  #traceFor({ name }: Client, signal: AbortSignal, pending: Set<TraceCall>): OperationContext["trace"] {
+  #traceFor(
+    { name }: Client,
+    signal: AbortSignal,
+    pending: Set<TraceCall>,
+    onBegin: () => void,
+  ): OperationContext["trace"] {
     const { ledger } = this;
     return {
       begin: (invokedAction, invokedArgs, details) => {
+        onBegin();
         const call = this.#trace.begin(invokedAction, invokedArgs, { node: details?.node ?? name });
         const known: Readonly<Record<string, unknown>> = { ...invokedArgs };
         const complete = (outcome: "responded" | "refused"): boolean => {

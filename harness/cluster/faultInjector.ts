@@ -4,7 +4,7 @@ import { HEALTHY } from "./flow.ts";
 import type { ClusterNode } from "./options.ts";
 import { AWAIT_MS, leaderRoles, type Action, type Step } from "./schedule.ts";
 import type { RunContext, Servers } from "./servers.ts";
-import { callWithin, describeError, poll } from "./timeline.ts";
+import { callWithin, describeErrorWithPlace, poll } from "./timeline.ts";
 
 type Targets = ReadonlyMap<string, ClusterNode>;
 
@@ -41,10 +41,14 @@ export class FaultInjector {
     );
     timeline.forgetEvents();
     if (action.kind !== "healAll") timeline.beginFault();
+    const startedAt = performance.now();
     if ("node" in action && action.kind !== "isolate" && action.kind !== "delay")
       await this.#changeNode(action, targets);
     else await this.#changeLinks(action, targets);
     if (action.kind === "healAll") timeline.endFaults();
+    // A step of the user may have its effect long before it returns.
+    else if (action.kind !== "heal" && action.kind !== "resume")
+      timeline.ignoreOperationsBefore(action.kind === "custom" ? startedAt : performance.now());
   }
 
   close(): void {
@@ -83,14 +87,15 @@ export class FaultInjector {
     const programs = this.#servers.programsOf(node);
     if (action.kind === "custom") {
       const call = (): unknown => settings.steps[action.verb]?.(node, this.#servers.nodes, action.args);
-      await callWithin(settings.timeout, signal, call).catch((error: unknown) =>
-        timeline.doubts.push(`the step ${action.verb} failed: ${describeError(error)}`),
+      await callWithin(settings.stepTimeout, signal, call).catch((error: unknown) =>
+        timeline.doubts.push(`the step ${action.verb} failed: ${describeErrorWithPlace(error)}`),
       );
       return;
     }
     clearTimeout(this.#resumeTimers.get(node));
     if (action.kind === "resume") this.#resume(node);
-    if (action.kind === "crash" || action.kind === "restart") await programs.kill();
+    if (action.kind === "crash" || action.kind === "restart") await this.#servers.kill(node);
+    if (action.kind === "stop") await this.#servers.stop(node);
     if (action.kind === "restart") await this.#servers.start(node);
     if (action.kind !== "pause") return;
     programs.signal("SIGSTOP");

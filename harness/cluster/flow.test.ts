@@ -17,7 +17,8 @@ const socketPair = async (): Promise<readonly [Socket, Socket]> => {
 test("a cut blocks the sender, and healing delivers every byte in order, and then the end", async () => {
   const [[sender, source], [sink, receiver]] = await Promise.all([socketPair(), socketPair()]);
   let link = { ...HEALTHY, isCut: true };
-  const flow = new Flow(source, sink, () => link);
+  const flow = new Flow(source, () => link);
+  flow.attach(sink);
   const chunks = Array.from({ length: 64 }, (_, index) => Buffer.alloc(64 * 1024, index));
   for (const chunk of chunks) sender.write(chunk);
   sender.end();
@@ -32,8 +33,20 @@ test("a cut blocks the sender, and healing delivers every byte in order, and the
 
 test("a delay postpones the bytes", async () => {
   const [[sender, source], [sink, receiver]] = await Promise.all([socketPair(), socketPair()]);
-  new Flow(source, sink, () => ({ isCut: false, delay: { min: 60, max: 60 } })).flush();
+  new Flow(source, () => ({ isCut: false, delay: { min: 60, max: 60 } })).attach(sink);
   sender.write("x");
   expect(await Promise.race([once(receiver, "data"), sleep(30, "late")])).toBe("late");
   await expect.poll(() => receiver.bytesRead).toBe(1);
+});
+
+test("the end of a delay releases the bytes that it holds", async () => {
+  const [[sender, source], [sink, receiver]] = await Promise.all([socketPair(), socketPair()]);
+  let link = { isCut: false, delay: { min: 3_600_000, max: 3_600_000 } };
+  const flow = new Flow(source, () => link);
+  flow.attach(sink);
+  sender.write("x");
+  await once(source, "data");
+  link = HEALTHY;
+  flow.flush();
+  expect(String(await once(receiver, "data"))).toBe("x");
 });

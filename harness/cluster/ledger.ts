@@ -1,7 +1,6 @@
-import path from "node:path";
 import { inspect } from "node:util";
 import { pluralize, truncateText } from "../text.ts";
-import { classifyError, placeOf } from "./clientErrors.ts";
+import { classifyError, describePlace } from "./clientErrors.ts";
 import type { History, Tally } from "./history.ts";
 import { describeError } from "./timeline.ts";
 
@@ -128,9 +127,5 @@ export class Ledger {
 
 const describeMistake = (error: unknown): string => {
   const text = error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);
-  const place = placeOf(error);
-  return (
-    truncateText(text.replaceAll(/\s+/gu, " ").trim(), MAX_ERROR_LENGTH) +
-    (place === undefined ? "" : ` at ${path.relative(".", place)}`)
-  );
+  return truncateText(text.replaceAll(/\s+/gu, " ").trim(), MAX_ERROR_LENGTH) + describePlace(error);
 };

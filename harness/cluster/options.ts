@@ -6,11 +6,11 @@ export type Command = readonly (string | number)[];
 
 export interface ClusterNode<Port extends string = string> {
   readonly name: string;
-  /** The working directory of the node's programs. It survives a restart, and is deleted after the run. */
+  /** The working directory of the node's programs. It survives a restart. */
   readonly dir: string;
   /** The ports on 127.0.0.1 on which the node must listen. Clients connect to these. */
   readonly listen: Readonly<Record<Port, number>>;
-  /** The ports of the node's proxies, to which other nodes must connect. */
+  /** The ports to which other nodes must connect: those of the node's proxies, or `listen` in a private network. */
   readonly advertise: Readonly<Record<Port, number>>;
 }
 
@@ -32,7 +32,7 @@ export interface OperationContext<
   readonly id: number;
   /** Returns a number from 0 up to 1, which depends only on the seed and the client. */
   readonly random: () => number;
-  /** Reports one of the `clientEvents` for the client's node. */
+  /** Reports one of the `clientEvents` for the client's node. It is ignored if its operation began before the latest fault. */
   readonly emit: (event: string) => void;
   /** Aborted after `timeout`. */
   readonly signal: AbortSignal;
@@ -56,6 +56,11 @@ export interface ClusterOptions<Port extends string = string, Spec extends SpecT
   readonly nodes: readonly string[];
   /** The names of the TCP ports that each node needs. */
   readonly ports: readonly Port[];
+  /**
+   * With `private`, each node has a network of its own, and the nodes use each other's `listen` ports. With `proxies`,
+   * they must use the `advertise` ports. Default: proxies, unless these cannot tell which node dialed.
+   */
+  readonly network?: "private" | "proxies";
   /** Prepares a node's directory once. It may return commands, which are run to completion. */
   readonly setup?: OfNode<Port, readonly Command[] | Promise<readonly Command[]>> | OfNode<Port, void>;
   /** Returns the command of a node's server, or several commands, at each start. They must stay in the foreground. */
@@ -85,8 +90,16 @@ export interface ClusterOptions<Port extends string = string, Spec extends SpecT
   readonly client?: (client: Client<Port>) => Command;
   /** Reads the final state after all faults are healed. It is repeated while it throws or returns false or null. */
   readonly finish?: (client: OperationContext<Port, Spec>) => unknown;
+  /** Closes the connections of the clients at the end of each run, before the servers are killed. */
+  readonly close?: (nodes: readonly ClusterNode<Port>[]) => unknown;
+  /** Whether each run keeps the directories of its nodes. By default, only the first run that fails or is inconclusive does. */
+  readonly keepData?: boolean;
   /** The time limit for a call of `operation`, `ready` or another function, in milliseconds. Default: 5,000. */
   readonly timeout?: number;
+  /** The time limit for `stop` and for each of `steps`, in milliseconds. Default: `timeout`. */
+  readonly stepTimeout?: number;
+  /** The time limit for a call of `finish`, in milliseconds. Default: `timeout`. */
+  readonly finishTimeout?: number;
   /** The time limit for setting up and starting the cluster, and for `finish`, in milliseconds. Default: 60,000. */
   readonly readyTimeout?: number;
   /** The pause between the operations of a client, in milliseconds. Default: 50. */

@@ -7,28 +7,52 @@ import { tryOrNull } from "../files.ts";
 export interface ProcessSet {
   /** The process groups that were started for it. */
   readonly groups: readonly number[];
-  /** The file that its processes inherit as descriptor 3, which also marks those that leave their group. */
+  /** The file that its processes inherit as descriptor 3 and as a variable, which marks those that leave their group. */
   readonly marker: string;
+  /** The process that holds its private network. All others in that network belong to the node, except for this one's group. */
+  readonly gateway?: number | undefined;
 }
+
+export const MARKER_VARIABLE = "CONFORMANCE_MARKER";
+
+/** Returns the name of the network namespace of a process. */
+export const networkOf = (pid: number): string | null => tryOrNull(() => readlinkSync(`/proc/${pid}/ns/net`));
+
+const START_TIME = 19;
+
+/** Returns the fields that follow the program's name, which is in parentheses and may contain any character. */
+const readStatus = (pid: string): readonly string[] => {
+  const stat = tryOrNull(() => readFileSync(`/proc/${pid}/stat`, "utf8"));
+  return stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
+};
 
 /** Returns the live processes of each set, including their descendants. */
 export const listProcesses = (sets: readonly ProcessSet[]): readonly (readonly number[])[] => {
+  const ownStart = Number(readStatus("self")[START_TIME]);
   const processes = (tryOrNull(() => readdirSync("/proc")) ?? []).flatMap((name) => {
-    const stat = /^\d+$/u.test(name) ? tryOrNull(() => readFileSync(`/proc/${name}/stat`, "utf8")) : null;
-    // The program's name is in parentheses, and may contain any character.
-    const [state, parent, group] = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
-    if (state === undefined || state === "Z") return [];
+    const status = /^\d+$/u.test(name) ? readStatus(name) : [];
+    const [state, parent, group] = status;
+    if (state === undefined || state === "Z" || Number(status[START_TIME]) < ownStart) return [];
     return {
       pid: Number(name),
       parent: Number(parent),
       group: Number(group),
       marker: tryOrNull(() => readlinkSync(`/proc/${name}/fd/3`)),
+      environment: tryOrNull(() => readFileSync(`/proc/${name}/environ`)),
     };
   });
-  return sets.map(({ groups, marker }) => {
+  return sets.map(({ groups, marker, gateway }) => {
+    const network = gateway === undefined ? null : networkOf(gateway);
+    const isPrivate = network !== null && network !== networkOf(process.pid);
     const pids = new Set(
       processes
-        .filter((entry) => entry.marker === marker || groups.includes(entry.group))
+        .filter(
+          (entry) =>
+            entry.marker === marker ||
+            groups.includes(entry.group) ||
+            entry.environment?.includes(`${MARKER_VARIABLE}=${marker}\0`) === true ||
+            (isPrivate && entry.group !== gateway && networkOf(entry.pid) === network),
+        )
         .map(({ pid }) => pid),
     );
     // The set grows during iteration.

@@ -6,14 +6,28 @@ import { errorCode, tryOrNull, type Environment } from "../files.ts";
 import { readLines, runAtExit, spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
 import { quoteCommand, truncateText } from "../text.ts";
 import { killGroup } from "../tlc/killGroup.ts";
+import type { Namespace } from "./gateway.ts";
 import type { ClusterOptions, Command } from "./options.ts";
-import { listProcesses, type ProcessSet } from "./procfs.ts";
+import { toPrintable } from "./printable.ts";
+import { listProcesses, MARKER_VARIABLE, type ProcessSet } from "./procfs.ts";
 import { ClusterError, optionError } from "./settings.ts";
 
+/** Defines a function that kills a process and its descendants. A stopped process cannot start further ones. */
+const KILL_TREE = `kill_tree() {
+  kill -STOP "$1" || return
+  for child in $(cat /proc/"$1"/task/*/children); do kill_tree "$child"; done
+  kill -KILL "$1"
+}`;
+
 /** Kills the processes that have a marker in the directory `$0`, and deletes it. Dying processes may still write there. */
-const CLEAN_UP = `for attempt in 1 2 3 4 5; do
+const CLEAN_UP = `${KILL_TREE}
+for attempt in 1 2 3 4 5; do
   for process in /proc/[0-9]*; do
-    case $(readlink "$process/fd/3") in "$0"/*.marker*) kill -KILL "\${process#/proc/}";; esac
+    case $(readlink "$process/fd/3") in "$0"/*.marker*) kill_tree "\${process#/proc/}";; esac
+  done
+  for file in $(grep -lF "${MARKER_VARIABLE}=$0/" /proc/[0-9]*/environ); do
+    process=\${file%/environ}
+    kill_tree "\${process#/proc/}"
   done
   sleep 0.2
   rm -rf "$0" && break
@@ -41,6 +55,7 @@ export interface ProgramOptions {
   readonly log: string;
   readonly environment: () => Environment;
   readonly user?: ClusterOptions["user"];
+  readonly namespace?: Namespace | undefined;
   readonly onLine: (line: string) => void;
   /** Called when the run cannot go on. */
   readonly onError: (error: unknown) => void;
@@ -50,6 +65,7 @@ const LAST_LINES = 10;
 const MAX_LOG_BYTES = 1024 * 1024 * 1024;
 /** The time for which the output of a program that has exited is awaited. A child may keep it open. */
 const OUTPUT_MS = 200;
+const STOP_INTERVAL_MS = 50;
 /** The ways in which a program obeys SIGTERM. Shells and the JVM exit with 143. */
 const STOPPED: readonly unknown[] = [0, 143, "SIGTERM"];
 
@@ -73,7 +89,8 @@ export class Programs {
   }
 
   get processes(): ProcessSet {
-    return { marker: this.#marker, groups: [...this.#running].flatMap(({ child }) => child.pid ?? []) };
+    const groups = [...this.#running].flatMap(({ child }) => child.pid ?? []);
+    return { marker: this.#marker, groups, gateway: this.#options.namespace?.pid };
   }
 
   /** Returns the end of the output, for an error message. */
@@ -86,17 +103,17 @@ export class Programs {
 
   /** Starts a program. Unless it is stopped, `onExit` receives its exit code and a description. */
   start(command: Command, index: number, onExit: (code: number | null, text: string) => void): void {
-    const { directory, configDir, environment, user, log, onError } = this.#options;
+    const { directory, configDir, environment, user, namespace, log, onError } = this.#options;
     const words = toWords(command).map((word, position) =>
       position === 0 && word.includes("/") ? path.resolve(configDir, word) : word,
     );
     const marker = openSync(this.#marker, "a");
     const guarded = spawnGuarded({
-      command: words,
+      ...(namespace ? { command: [...enterCommand(namespace, user), ...words] } : { command: words, user }),
       directory,
-      environment: environment(),
-      user,
+      environment: { ...environment(), [MARKER_VARIABLE]: this.#marker },
       descriptor: marker,
+      atExit: `${KILL_TREE}; kill -0 "-$0" && kill_tree "$0"`,
     });
     closeSync(marker);
     const { child } = guarded;
@@ -128,6 +145,7 @@ export class Programs {
     const running = [...this.#running];
     for (const { child } of running) child.stdin.end();
     this.signal("SIGTERM");
+    this.signal("SIGCONT");
     await Promise.all(
       running.map(async ({ child, ended }) => {
         await ended;
@@ -138,6 +156,9 @@ export class Programs {
           );
       }),
     );
+    // A launcher may exit before the program that it has started.
+    while (generation === this.#generation && listProcesses([this.processes]).flat().length > 0)
+      await sleep(STOP_INTERVAL_MS);
   }
 
   /** Kills all processes, and waits until they are gone. */
@@ -155,7 +176,7 @@ export class Programs {
 
   #addLine(file: string, line: string): void {
     const { name, onLine, onError } = this.#options;
-    if (this.#lastLines.push(truncateText(line, 400)) > LAST_LINES) this.#lastLines.shift();
+    if (this.#lastLines.push(toPrintable(truncateText(line, 400))) > LAST_LINES) this.#lastLines.shift();
     try {
       if ((this.#logBytes += line.length + 1) > MAX_LOG_BYTES)
         throw new ClusterError(
@@ -177,6 +198,16 @@ export class Programs {
     );
   }
 }
+
+/** Returns the words that run a program in a node's network. `nsenter` replaces itself with the program. */
+const enterCommand = ({ nsenter, pid }: Namespace, user: ClusterOptions["user"]): readonly string[] => [
+  nsenter,
+  `--target=${pid}`,
+  "--user",
+  "--net",
+  ...(user ? [`--setuid=${user.uid}`, `--setgid=${user.gid}`] : ["--preserve-credentials"]),
+  "--",
+];
 
 const toWords = (command: Command): readonly string[] => {
   const isWord = (word: unknown): boolean => typeof word === "string" || Number.isFinite(word);

@@ -1,10 +1,13 @@
 import path from "node:path";
+import { isObject } from "../../traces/format/jsonValue.ts";
 import { errorToString } from "../text.ts";
+import { describePlace } from "./clientErrors.ts";
 import { renameSpec } from "./history.ts";
 import type { ClusterOptions } from "./options.ts";
 import { planRuns, type PlannedRun, type PlanRequest } from "./plan.ts";
+import { toPrintable } from "./printable.ts";
 import { runCluster, type ClusterRun, type RunRequest } from "./runCluster.ts";
-import { hasHistory, toSettings, type Settings } from "./settings.ts";
+import { ClusterError, hasHistory, toSettings, type Settings } from "./settings.ts";
 
 interface Request extends PlanRequest, Pick<RunRequest, "mutant" | "signal"> {
   readonly folder: string;
@@ -19,6 +22,8 @@ export class ClusterRecordings {
   readonly #settings: Settings;
   /** The runs that only one of the systems has asked for so far. */
   readonly #unshared = new Map<string, { readonly view: View; readonly run: ClusterRun }>();
+  /** The data of a server can be large, so it is kept for only one failure. */
+  #hasFailed = false;
 
   constructor(options: ClusterOptions) {
     this.#settings = toSettings(options);
@@ -28,14 +33,14 @@ export class ClusterRecordings {
     request: Request,
     view: View,
   ): Promise<Readonly<Record<"tracePaths" | "inconclusive" | "notes", readonly string[]>>> {
-    const planned = await planRuns(this.#settings, request);
+    const planned = await planRuns(this.#settings, request).catch(rethrow);
     const runs: ClusterRun[] = [];
     const errors: string[] = [];
     for (const next of planned)
       try {
         const announce = (): void =>
           request.progress(`running the cluster: ${next.name} (${runs.length + 1} of ${planned.length})`);
-        runs.push(await this.#obtain(next, request, view, announce));
+        runs.push(await this.#obtain(next, request, view, announce).catch(rethrow));
       } catch (error) {
         // The earlier runs are still validated.
         if (runs.length === 0) throw error;
@@ -77,8 +82,21 @@ export class ClusterRecordings {
       configDir,
       mutant,
       signal,
+      keepsFailedData: !this.#hasFailed,
     });
+    this.#hasFailed ||= run.doubts.length > 0;
     this.#unshared.set(key, { view, run });
     return run;
   }
 }
+
+/** Makes an error printable, and adds its place if a function of the user has thrown it. */
+const rethrow = (error: unknown): never => {
+  const repair = isObject(error) ? error["repair"] : undefined;
+  throw new ClusterError(
+    toPrintable(errorToString(error) + (error instanceof ClusterError ? "" : describePlace(error))),
+    typeof repair === "string"
+      ? repair
+      : "Correct the config file. docs/reference/clusters.md describes its functions.",
+  );
+};

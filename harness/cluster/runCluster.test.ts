@@ -1,6 +1,8 @@
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -29,6 +31,7 @@ const run = (source: ScheduleSource<"main">, ...options: readonly Options[]) =>
       directory,
       spec: "Register",
       seed: 1,
+      keepsFailedData: true,
       signal,
     });
     const trace = history === undefined ? undefined : await readTrace(history);
@@ -39,12 +42,13 @@ const run = (source: ScheduleSource<"main">, ...options: readonly Options[]) =>
       trace: trace?.ok === true ? trace.value : undefined,
       log: read("logs/a.log"),
       schedule: read("schedule.scenario"),
+      data: spawnSync("tar", ["-tzf", path.join(directory, "data.tar.gz")], { encoding: "utf8" }).stdout,
     };
   });
 
 describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }, () => {
   test("each fault has its effect, and healing undoes it", async () => {
-    const { doubts, log, schedule } = await run(
+    const { doubts, log, schedule, data } = await run(
       async (step, [a, b]) => {
         const becomes = (value: number) =>
           expect.poll(() => request(b, "read"), { timeout: 20_000 }).toBe(value);
@@ -63,20 +67,28 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
         await expect(request(b, "read", AbortSignal.timeout(100))).rejects.toThrow("aborted");
         await step("resume b; disconnect a b; await replicated; crash leader");
         await expect(request(a, "read")).rejects.toThrow("ECONNREFUSED");
+        await expect(once(connect(a?.advertise.main ?? 0, "127.0.0.1"), "connect")).rejects.toThrow(
+          "ECONNREFUSED",
+        );
         await step("heal; await elected");
         await becomes(0);
       },
       { operation: undefined },
     );
-    expect({ doubts, log }).toEqual({ doubts: [], log: "became primary\nbecame primary\n" });
+    expect({ doubts, log, data }).toEqual({ doubts: [], data: "", log: "became primary\nbecame primary\n" });
     expect(schedule).toMatch(/^cut follower1>leader$[^]*^await elected$/mu);
   });
 
   test("a missed event ends the schedule, and the history has the faults and ends with a gap", async () => {
-    const { doubts, trace } = await run("await written; isolate leader; await elected within 50; crash a");
+    const { doubts, trace, data } = await run(
+      "await written; isolate leader; await elected within 50; crash a",
+    );
     expect(doubts).toEqual(["the event elected did not occur within 50 ms"]);
     expect(trace?.gap?.reason).toBe(doubts[0]);
+    expect(data).toBe("node-a/\nnode-b/\n");
+    expect(trace?.header.producer?.details).toEqual({ "node of c1": "a", "node of c2": "b" });
     expect(trace?.header.timeline?.map(({ text }) => text)).toEqual([
+      "clients: c1 on a, c2 on b",
       "written at a",
       "isolate leader (leader = a)",
       "heal (end of the run)",
@@ -104,9 +116,13 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
   });
 
   test("a node that never becomes ready is reported with its last lines", async () => {
-    const command = () => ["sh", "-c", "echo still loading; sleep 100"];
+    const command = () => [
+      "sh",
+      "-c",
+      String.raw`printf '\033]0;title\007still \033[31mloading\b\n'; sleep 100`,
+    ];
     await expect(run("", { command, readyTimeout: 300 })).rejects.toThrow(
-      /not ready within 300 ms[^]*node b:\s+still loading/u,
+      /not ready within 300 ms[^]*node b:\s+still loading\uFFFD$/u,
     );
   });
 
@@ -117,6 +133,59 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
   });
 
   describe("further cases", { tags: "nightly" }, () => {
+    test("an operation that began before a fault does not satisfy await", async () => {
+      const operation: ClusterOptions["operation"] = async ({ trace, id, emit }) => {
+        const write = trace.begin("Write", { v: id });
+        if (id === 1) emit("read");
+        await sleep(500);
+        write.end();
+        if (id === 1) emit("written");
+      };
+      const schedule = (fault: string) => `await read; ${fault}; await written within 2000`;
+      expect((await run(schedule("run 1"), { nodes: ["a"], operation })).doubts).toEqual([]);
+      expect((await run(schedule("pause a"), { nodes: ["a"], operation })).doubts).toEqual([
+        "the event written did not occur within 2000 ms",
+      ]);
+    });
+
+    test("stop waits for a server behind a launcher, even a paused one, but not forever", async () => {
+      const stop = (handler: string, stepTimeout: number) => {
+        const server = `trap '${handler}' TERM; echo became primary; while :; do sleep 0.05; done 2>/dev/null`;
+        const command = () => ["sh", "-c", 'sh -c "$0"; exit', server];
+        return run("pause a; stop a", { nodes: ["a"], command, stepTimeout }, { operation: undefined });
+      };
+      expect(await stop("sleep 0.5; echo flushed; exit", 30_000)).toMatchObject({
+        doubts: [],
+        log: expect.stringContaining("flushed") as string,
+      });
+      expect((await stop("", 300)).doubts).toEqual([expect.stringContaining("did not exit within 300 ms")]);
+    });
+
+    test("steps and finish have their own time limits, and close finds the servers alive", async () => {
+      const answers: number[] = [];
+      const { doubts } = await run(
+        "slow a",
+        {
+          nodes: ["a"],
+          timeout: 1000,
+          stepTimeout: 30_000,
+          finishTimeout: 30_000,
+          steps: { slow: () => sleep(1200) },
+          finish: ({ trace }) => sleep(1200).then(() => trace.begin("Write", { v: 1 }).end()),
+          close: async ([a]) => answers.push(await request(a, "read")),
+        },
+        { operation: undefined },
+      );
+      expect({ doubts, answers }).toEqual({ doubts: [], answers: [0] });
+    });
+
+    test("a mistake in a step is shown with its place, and without control characters", async () => {
+      const steps = { wrong: () => Promise.reject(new TypeError("\u001B[2Jno\u009B")) };
+      expect((await run("wrong a", { nodes: ["a"], steps }, { operation: undefined })).doubts).toEqual([
+        expect.stringMatching(/^the step wrong failed: no\uFFFD at \S+runCluster.test.ts:\d+$/u),
+      ]);
+    });
+
     test("a port in use is reported with the server's error", async () => {
       const server = createServer();
       const port = await listenOnFreePort(server);

@@ -1,21 +1,25 @@
 import { setMaxListeners } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { encodeTrace } from "../../traces/format/encode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../traces/format/itf.ts";
 import type { Result } from "../../traces/problem.ts";
-import { formatSeconds, problemLines } from "../text.ts";
+import { errorCode } from "../files.ts";
+import { formatSeconds, pluralize, problemLines } from "../text.ts";
+import { classifyError, describePlace } from "./clientErrors.ts";
 import { Clients } from "./clients.ts";
 import { FaultInjector, HEAL } from "./faultInjector.ts";
 import { readHistory } from "./history.ts";
 import { Network } from "./network.ts";
 import type { ScheduleSource } from "./options.ts";
+import { toPrintable } from "./printable.ts";
 import { createWorkDirectory } from "./programs.ts";
 import { formatSchedule, parseSchedule, SCHEDULE_FILE, type Schedule, type Step } from "./schedule.ts";
-import { Servers, type RunContext } from "./servers.ts";
+import { DATA_FILE, Servers, type RunContext } from "./servers.ts";
 import { ClusterError, hasHistory, type Settings } from "./settings.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
-import { callWithin, Timeline } from "./timeline.ts";
+import { callWithin, describeError, describeErrorWithPlace, Timeline } from "./timeline.ts";
+import { claimUncaught } from "./uncaught.ts";
 
 export interface RunRequest {
   /** The steps, or a function that chooses them while the cluster runs. */
@@ -27,6 +31,8 @@ export interface RunRequest {
   readonly seed: number;
   readonly configDir?: string | undefined;
   readonly mutant?: string | undefined;
+  /** Whether the directories of the nodes are kept if the run fails or is inconclusive, unless `keepData` says otherwise. */
+  readonly keepsFailedData?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -43,6 +49,16 @@ export interface ClusterRun {
 /** A longer stall of the proxies is reported, because it delays all traffic. */
 const NOTABLE_LAG_MS = 250;
 const NOTABLE_STALL_MS = 1000;
+/** A node that crashes may leave a connection or two without an owner. More show that the servers close them at once. */
+const MAX_GUESSES = 2;
+const GUESS_INTERVAL_MS = 50;
+
+const PRIVATE = 'set network: "private"';
+const RESTARTED = "the run was restarted in a private network, because the proxies could not tell who dialed";
+const KEEP_PROXIES = 'if a node needs a service outside the cluster, set network: "proxies"';
+
+/** Ends a run in which the proxies apply faults to the wrong links. */
+class UnknownDialers extends Error {}
 
 /** Starts a cluster, runs its clients and a schedule, and leaves no process behind. */
 export const runCluster = async (settings: Settings, request: RunRequest): Promise<ClusterRun> => {
@@ -51,6 +67,31 @@ export const runCluster = async (settings: Settings, request: RunRequest): Promi
       "cluster() does not work on Windows, which cannot pause a process",
       "Run the test in WSL 2 or in a Linux container.",
     );
+  try {
+    return await runOnce(settings, request);
+  } catch (error) {
+    if (!(error instanceof UnknownDialers)) throw error;
+  }
+  const restart = (network: Settings["network"]): Promise<ClusterRun> => {
+    const outputs = Array.from({ length: settings.clients }, (_, index) => `c${index + 1}.output.log`);
+    for (const name of ["logs", DATA_FILE, ...outputs])
+      rmSync(path.join(request.directory, name), { recursive: true, force: true });
+    return runOnce({ ...settings, network }, request);
+  };
+  // A private network always knows the dialer. But the system may forbid it, or a node may need an outside service.
+  try {
+    const run = await restart("private");
+    const doubts = run.doubts.length === 0 ? [] : [...run.doubts, `${RESTARTED}; ${KEEP_PROXIES}`];
+    return { ...run, doubts, summary: `${run.summary}; ${RESTARTED}` };
+  } catch (error) {
+    if (request.signal.aborted) throw error;
+    const run = await restart("proxies");
+    const [reason = ""] = toPrintable(describeError(error)).split("\n");
+    return { ...run, summary: `${run.summary}; an attempt in a private network failed: ${reason}` };
+  }
+};
+
+const runOnce = async (settings: Settings, request: RunRequest): Promise<ClusterRun> => {
   const directory = path.resolve(request.directory);
   mkdirSync(directory, { recursive: true });
   const ending = new AbortController();
@@ -64,16 +105,19 @@ export const runCluster = async (settings: Settings, request: RunRequest): Promi
     workDirectory: work.directory,
     configDir: path.resolve(request.configDir ?? "."),
     environment: { CONFORMANCE_SEED: String(request.seed), CONFORMANCE_MUTANT: request.mutant ?? "" },
-    network: new Network(),
+    network: new Network(settings.network === "private"),
     timeline: new Timeline(settings.events),
     signal,
     fail: (error) => ending.abort(error),
   };
+  const run = new Run(context, request);
+  const release = claimUncaught((error, origin) => run.onUncaught(error, origin === "unhandledRejection"));
   try {
-    return await new Run(context, request).execute();
+    return await run.execute();
   } finally {
     await context.network.close();
     work.remove();
+    release(run.ports);
   }
 };
 
@@ -95,6 +139,7 @@ class Run {
   /** The steps that a function has chosen so far. */
   readonly #chosen: Step[] = [];
   #clients: Clients | undefined;
+  #uncaughtErrors = 0;
 
   constructor(context: RunContext, request: RunRequest) {
     this.#context = context;
@@ -103,29 +148,91 @@ class Run {
     this.#injector = new FaultInjector(context, this.#servers);
   }
 
+  get ports(): readonly number[] {
+    return this.#servers.nodes.flatMap(({ listen }) => Object.values(listen));
+  }
+
   async execute(): Promise<ClusterRun> {
-    const { settings, signal, fail } = this.#context;
-    let lagMs = 0;
+    const { settings, signal } = this.#context;
+    const { keepsFailedData = false } = this.#request;
+    let run: ClusterRun;
+    try {
+      run = await this.#writeHistory(await this.#perform());
+    } catch (error) {
+      const isAbandoned = this.#request.signal.aborted || signal.reason instanceof UnknownDialers;
+      if ((settings.keepData ?? keepsFailedData) && !isAbandoned) await this.#servers.keepData();
+      throw error;
+    }
+    if (!(settings.keepData ?? (keepsFailedData && run.doubts.length > 0))) return run;
+    return { ...run, summary: `${run.summary}, ${await this.#servers.keepData()}` };
+  }
+
+  /**
+   * A broken connection is what faults are for: the operation that used it will time out. But a failed request that
+   * nobody awaited may have been recorded as a success.
+   */
+  onUncaught(error: Error, isRejection: boolean): void {
+    const { signal, timeline, fail } = this.#context;
+    const { kind, culprit } = classifyError(error);
+    const isBroken = kind === "lost" || (kind === "other" && errorCode(error) === "ECONNREFUSED");
+    const text = `uncaught exception during a run: ${describeError(error)}${describePlace(culprit)}`;
+    // At the end of a run, the servers are killed.
+    if (signal.aborted ? isBroken || kind === "other" : isBroken && !isRejection) this.#uncaughtErrors += 1;
+    else if (signal.aborted) timeline.doubts.push(text);
+    else
+      fail(
+        new ClusterError(
+          text,
+          'Await each promise of a client, and give each connection a listener for "error".',
+        ),
+      );
+  }
+
+  /** Returns what the summary says about the network. */
+  async #perform(): Promise<readonly string[]> {
+    const { settings, timeline, signal, fail } = this.#context;
+    const watcher = setInterval(() => void this.#checkGuesses().catch(fail), GUESS_INTERVAL_MS);
     try {
       await this.#servers.open();
       if (hasHistory(settings))
         this.#clients = new Clients(this.#context, this.#servers.nodes, this.#request.spec);
+      const assignments = [...(this.#clients?.nodes ?? [])].map(([name, node]) => `${name} on ${node}`);
+      if (assignments.length > 0) timeline.note(`clients: ${assignments.join(", ")}`);
       this.#clients?.start();
       await this.#runSchedule();
       await this.#injector.execute(HEAL);
       await this.#clients?.finish();
-      lagMs = await this.#checkNetwork();
+      const facts = await this.#checkNetwork();
       signal.throwIfAborted();
+      return facts;
     } catch (error) {
       // The first failure aborts whatever else is waiting.
       throw signal.aborted ? (signal.reason as Error) : error;
     } finally {
+      clearInterval(watcher);
       fail(new Error("the run has ended"));
       this.#injector.close();
-      await Promise.all([this.#clients?.close(), this.#servers.close()]);
+      await this.#closeClients().finally(() => this.#servers.close());
       this.#writeSchedule();
     }
-    return this.#writeHistory(lagMs);
+  }
+
+  async #closeClients(): Promise<void> {
+    const { settings, timeline } = this.#context;
+    await this.#clients?.close();
+    const close = (): unknown => settings.close?.(this.#servers.nodes);
+    // The signal of the run is already aborted.
+    await callWithin(settings.timeout, new AbortController().signal, close).catch((error: unknown) =>
+      timeline.doubts.push(`close failed: ${describeErrorWithPlace(error)}`),
+    );
+  }
+
+  /** Abandons the run, unless it already has something to report. */
+  async #checkGuesses(): Promise<void> {
+    const { settings, network, timeline } = this.#context;
+    if (settings.network !== undefined || (await network.call("countGuesses")) <= MAX_GUESSES) return;
+    if (timeline.doubts.length + (this.#clients?.ledger.findMistakes().length ?? 0) === 0)
+      throw new UnknownDialers();
   }
 
   async #runSchedule(): Promise<void> {
@@ -150,18 +257,28 @@ class Run {
     await callWithin(MAX_TIMER_MILLISECONDS, signal, () => schedule(step, this.#servers.nodes));
   }
 
-  async #checkNetwork(): Promise<number> {
+  async #checkNetwork(): Promise<readonly string[]> {
     const { settings, network, timeline } = this.#context;
-    if (!settings.hasLinkFaults) return 0;
-    const { proxied, bypass, lagMs } = await network.call("report");
-    const advice = 'give the nodes each other\'s advertise ports, or set faults: ["pause", "crash"]';
+    const isPrivate = settings.network === "private";
+    const facts = isPrivate ? ["private network"] : [];
+    if (!settings.hasLinkFaults) return facts;
+    const { forwarded, bypass, lagMs } = await network.call("report");
+    const [addresses, route] = isPrivate
+      ? ["listen ports", "the private network"]
+      : [`advertise ports, or ${PRIVATE}`, "the proxies"];
+    const advice = `give the nodes each other's ${addresses}, or set faults: ["pause", "crash"]`;
     if (bypass !== undefined)
       timeline.doubts.push(
-        `node ${bypass.from} bypassed the proxy of the port ${bypass.port} of node ${bypass.to}; ${advice}`,
+        `node ${bypass.from} bypassed the proxy of the port ${bypass.port} of node ${bypass.to}; ${PRIVATE}, which works with any address that a server announces`,
       );
-    else if (proxied === 0)
-      timeline.doubts.push(`no traffic between the nodes went through the proxies; ${advice}`);
-    return lagMs;
+    else if (forwarded === 0)
+      timeline.doubts.push(`no traffic between the nodes went through ${route}; ${advice}`);
+    if (!isPrivate) facts.push("proxies");
+    if (lagMs > NOTABLE_LAG_MS) facts.push(`${route} stalled for up to ${Math.round(lagMs)} ms`);
+    const guesses = await network.call("countGuesses");
+    const guessed = `${pluralize(guesses, "short connection")} may have had the fault of another link (${PRIVATE})`;
+    if (guesses > 0) (timeline.doubts.length > 0 ? timeline.doubts : facts).push(guessed);
+    return facts;
   }
 
   #writeSchedule(): void {
@@ -174,12 +291,12 @@ class Run {
   }
 
   /** A doubt becomes a gap at the end of the history, so that a later `check` of the file cannot pass either. */
-  async #writeHistory(lagMs: number): Promise<ClusterRun> {
+  async #writeHistory(networkFacts: readonly string[]): Promise<ClusterRun> {
     const { settings, directory, timeline } = this.#context;
     const { doubts } = timeline;
     const recorded = this.#clients && (await readHistory(this.#clients.directory));
-    const facts = [formatSeconds(performance.now() - this.#started)];
-    if (lagMs > NOTABLE_LAG_MS) facts.push(`the proxies stalled for up to ${Math.round(lagMs)} ms`);
+    const facts = [formatSeconds(performance.now() - this.#started), ...networkFacts];
+    if (this.#uncaughtErrors > 0) facts.push(pluralize(this.#uncaughtErrors, "uncaught connection error"));
     if (recorded !== undefined && this.#clients !== undefined) {
       const { ledger } = this.#clients;
       facts.unshift(...ledger.describeCounts(recorded));
@@ -189,18 +306,22 @@ class Run {
       doubts.unshift(...ledger.findMistakes());
       doubts.push(...ledger.findOmissions(recorded, settings.minOperations, timeline.hadFaultSince(0)));
     }
-    const run = { directory, logs: path.join(directory, "logs"), doubts, summary: facts.join(", ") };
+    const logs = path.join(directory, "logs");
+    const run = { directory, logs, doubts: doubts.map(toPrintable), summary: facts.join(", ") };
     if (recorded === undefined || recorded.events.length === 0) return { ...run, history: undefined };
+    const details = Object.fromEntries(
+      [...(this.#clients?.nodes ?? [])].map(([client, node]) => [`node of ${client}`, node]),
+    );
     const header = {
       format: TRACE_FORMAT,
       version: TRACE_VERSION,
       spec: this.#request.spec,
       ...(recorded.constants && { constants: recorded.constants }),
-      producer: { name: "tla-conformance/record", seed: this.#request.seed },
+      producer: { name: "tla-conformance/record", seed: this.#request.seed, details },
       timeline: timeline.entries,
     } as const;
     const events = recorded.events.map((event) => ({ line: event.seq + 1, event }));
-    const [reason] = doubts[0]?.split("\n") ?? [];
+    const [reason] = run.doubts[0]?.split("\n") ?? [];
     const history = path.join(directory, "history.ndjson");
     writeFileSync(
       history,

@@ -23,7 +23,10 @@ import type { RandomFault } from "./options.ts";
 import type { Settings } from "./settings.ts";
 
 export type Action =
-  | Extract<Fault, { kind: "pause" | "resume" | "cut" | "heal" | "disconnect" | "crash" | "restart" }>
+  | Extract<
+      Fault,
+      { kind: "pause" | "resume" | "cut" | "heal" | "disconnect" | "crash" | "stop" | "restart" }
+    >
   | { readonly kind: "isolate"; readonly node: string }
   /** Without `link` and `node`, the delay applies to all links. */
   | { readonly kind: "delay"; readonly range: Range; readonly link?: Link; readonly node?: string }
@@ -109,7 +112,7 @@ const createVerbs = (settings: Settings): ReadonlyMap<string, CommandVerb<Action
   const heal = realVerb(shared.heal);
   const crash = realVerb(shared.crash);
   return new Map<string, CommandVerb<Action>>([
-    ...(["cut", "disconnect", "pause", "resume", "restart"] as const).map(
+    ...(["cut", "disconnect", "pause", "resume", "stop", "restart"] as const).map(
       (name) => [name, realVerb(shared[name])] as const,
     ),
     [

@@ -1,11 +1,12 @@
-import { once } from "node:events";
 import { chmodSync, chownSync, mkdirSync, readdirSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { createServer } from "node:net";
 import path from "node:path";
 import type { Environment } from "../files.ts";
+import { spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
+import type { Namespace } from "./gateway.ts";
 import type { Network } from "./network.ts";
 import type { ClusterNode, Command } from "./options.ts";
-import { HOST, listenOnFreePort } from "./ports.ts";
+import { listenOnFreePort } from "./ports.ts";
 import { Programs } from "./programs.ts";
 import { ClusterError, type Settings } from "./settings.ts";
 import { callWithin, poll, type Timeline } from "./timeline.ts";
@@ -25,6 +26,8 @@ export interface RunContext {
   /** Aborts the run. */
   readonly fail: (error: unknown) => void;
 }
+
+export const DATA_FILE = "data.tar.gz";
 
 const READY_INTERVAL_MS = 100;
 
@@ -68,6 +71,7 @@ export class Servers {
 
   async start(node: ClusterNode): Promise<void> {
     const { settings, network, signal } = this.#context;
+    await network.call("setUp", node.name, true);
     signal.throwIfAborted();
     const programs = this.programsOf(node);
     const result = settings.command(node, this.nodes);
@@ -79,10 +83,42 @@ export class Servers {
     await network.call("setProcesses", node.name, programs.processes);
   }
 
+  async kill(node: ClusterNode): Promise<void> {
+    await Promise.all([this.#context.network.call("setUp", node.name, false), this.programsOf(node).kill()]);
+  }
+
+  /** Lets a node shut down in its own way. */
+  async stop(node: ClusterNode): Promise<void> {
+    const { settings, timeline, signal } = this.#context;
+    const stop = (): Promise<void> => this.programsOf(node).stop((text) => void timeline.doubts.push(text));
+    await callWithin(settings.stepTimeout, signal, stop).catch(() =>
+      timeline.doubts.push(
+        `node ${node.name} did not exit within ${settings.stepTimeout} ms of SIGTERM; raise stepTimeout`,
+      ),
+    );
+    await this.kill(node);
+  }
+
   async close(): Promise<void> {
     // A node that outlives the others would log how it misses them.
     for (const programs of this.#programs.values()) programs.signal("SIGSTOP");
     await Promise.all([...this.#programs.values()].map((programs) => programs.kill()));
+  }
+
+  /** Archives the directories of the nodes, because `check` would take their loose files for logs. Returns a note. */
+  async keepData(): Promise<string> {
+    const { directory, workDirectory } = this.#context;
+    const archive = path.join(directory, DATA_FILE);
+    const names = this.nodes.map(({ dir }) => path.basename(dir));
+    if (names.length === 0) return "no node had a directory";
+    const { child, kill } = spawnGuarded({
+      command: ["tar", "-czf", archive, ...names],
+      directory: workDirectory,
+    });
+    child.on("error", () => undefined).stderr.resume();
+    const status = await new Promise((resolve) => void child.on("close", resolve));
+    kill();
+    return status === 0 ? `data in ${DATA_FILE}` : "tar could not archive the data";
   }
 
   async #allocate(): Promise<void> {
@@ -90,28 +126,28 @@ export class Servers {
     // The ports stay occupied until all are chosen.
     const reserved: ReturnType<typeof createServer>[] = [];
     try {
-      for (const name of settings.nodes) {
+      const allocate = async (name: string): Promise<readonly [ClusterNode, Namespace | undefined]> => {
         const listen: Record<string, number> = {};
         for (const port of settings.ports) {
           const server = createServer();
           reserved.push(server);
           listen[port] = await listenOnFreePort(server);
         }
-        const dir = path.join(workDirectory, `node-${name}`);
-        this.#addNode({ name, dir, listen, advertise: await network.call("open", name, listen) });
-      }
+        const { advertise, namespace } = await network.call("addNode", name, listen);
+        return [{ name, dir: path.join(workDirectory, `node-${name}`), listen, advertise }, namespace];
+      };
+      for (const added of await Promise.all(settings.nodes.map(allocate))) this.#addNode(...added);
     } finally {
       await Promise.all(reserved.map((server) => new Promise((resolve) => void server.close(resolve))));
     }
-    const [proxyPort = 0] = Object.values(this.nodes[0]?.advertise ?? {});
-    if (settings.hasLinkFaults && !(await network.call("watch", proxyPort)))
+    if (settings.hasLinkFaults && !(await network.call("watch")))
       throw new ClusterError(
         "cutting and delaying links needs Linux's /proc/net/tcp, which this system does not provide",
         'Run the test on Linux, for example in a container, or set faults: ["pause", "crash"].',
       );
   }
 
-  #addNode(node: ClusterNode): void {
+  #addNode(node: ClusterNode, namespace: Namespace | undefined): void {
     const { settings, directory, workDirectory, configDir, environment, timeline, fail } = this.#context;
     const { name, dir } = node;
     const logs = path.join(directory, "logs");
@@ -138,6 +174,7 @@ export class Servers {
         log: path.join(logs, name),
         environment: () => ({ ...environment, CONFORMANCE_FOLDER: logs, ...extra() }),
         user: this.#user,
+        namespace,
         onLine,
         onError: fail,
       }),
@@ -175,10 +212,10 @@ export class Servers {
     const { ready } = this.#context.settings;
     if (typeof ready === "function") return ready(this.nodes);
     if (ready !== undefined) return this.#announced.size === this.nodes.length;
-    for (const port of this.nodes.flatMap(({ listen }) => Object.values(listen))) {
-      const socket = connect(port, HOST);
-      await once(socket, "connect").finally(() => socket.destroy());
-    }
+    for (const { name, listen } of this.nodes)
+      for (const [port, number] of Object.entries(listen))
+        if (!(await this.#context.network.call("isListening", name, number)))
+          throw new ClusterError(`node ${name} refused a connection to its port ${port} (${number})`, "");
     return true;
   }
 

@@ -18,6 +18,8 @@ type Defaulted =
   | "roles"
   | "clients"
   | "timeout"
+  | "stepTimeout"
+  | "finishTimeout"
   | "readyTimeout"
   | "pace"
   | "minOperations"
@@ -28,7 +30,7 @@ type Defaulted =
 
 export type Settings = ClusterOptions &
   Required<Pick<ClusterOptions, Defaulted>> & {
-    /** Whether links can be cut, so that all traffic between nodes must go through the proxies. */
+    /** Whether links can be cut, so that all traffic between nodes must be forwarded. */
     readonly hasLinkFaults: boolean;
   };
 
@@ -70,6 +72,7 @@ const named = (what: string, accepts: (value: unknown) => boolean): Rule => [
 const RULES: Readonly<Record<keyof ClusterOptions, Rule>> = {
   nodes: names(1),
   ports: names(0),
+  network: ['"private" or "proxies"', (value) => value === "private" || value === "proxies"],
   setup: FUNCTION,
   command: FUNCTION,
   env: FUNCTION,
@@ -82,7 +85,11 @@ const RULES: Readonly<Record<keyof ClusterOptions, Rule>> = {
   operation: FUNCTION,
   client: FUNCTION,
   finish: FUNCTION,
+  close: FUNCTION,
+  keepData: ["true or false", (value) => typeof value === "boolean"],
   timeout: integer(1, MAX_MS),
+  stepTimeout: integer(1, MAX_MS),
+  finishTimeout: integer(1, MAX_MS),
   readyTimeout: integer(1, MAX_MS),
   pace: integer(0, MAX_MS),
   minOperations: integer(1, 2_000_000),
@@ -119,12 +126,15 @@ export const toSettings = (input: ClusterOptions): Settings => {
   if (options.operation && options.client) throw optionError("operation and client cannot be combined");
   const hasLinks = options.nodes.length > 1 && options.ports.length > 0;
   const faults = (options.faults ?? FAULTS).filter((fault) => hasLinks || !LINK_FAULTS.includes(fault));
+  const { timeout = 5000 } = options;
   return {
     events: {},
     clientEvents: [],
     roles: {},
     clients: options.nodes.length,
-    timeout: 5000,
+    timeout,
+    stepTimeout: timeout,
+    finishTimeout: timeout,
     readyTimeout: 60_000,
     pace: 50,
     minOperations: 10,

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorToString } from "../text.ts";
+import { classifyError, describePlace } from "./clientErrors.ts";
 import type { Settings } from "./settings.ts";
 
 const MAX_ENTRIES = 2000;
@@ -17,7 +18,9 @@ export class Timeline {
   /** The node of the latest occurrence of each event. */
   readonly #latest = new Map<string, string>();
   /** The events that the next `await` can match, in order. */
-  #unconsumed: { readonly event: string; readonly node: string }[] = [];
+  #unconsumed: { readonly event: string; readonly node: string; readonly beganAt: number }[] = [];
+  /** The value of `performance.now()` at which the latest fault took effect. */
+  #faultAt = -Infinity;
   /** The value of `performance.now()` at which the latest fault was healed, or Infinity until then. */
   #faultsEnd = -Infinity;
 
@@ -34,9 +37,11 @@ export class Timeline {
       if (line.search(pattern) >= 0) this.emit(event, node);
   }
 
-  emit(event: string, node: string): void {
+  /** `beganAt` is the value of `performance.now()` at the start of the operation that the event reports. */
+  emit(event: string, node: string, beganAt: number = Infinity): void {
+    if (beganAt < this.#faultAt) return;
     this.#latest.set(event, node);
-    this.#unconsumed.push({ event, node });
+    this.#unconsumed.push({ event, node, beganAt });
   }
 
   nodeOf(event: string): string | undefined {
@@ -46,6 +51,12 @@ export class Timeline {
   /** After a fault, only later events count. */
   forgetEvents(): void {
     this.#unconsumed = [];
+  }
+
+  /** An operation that began before a fault may have succeeded before it, too. */
+  ignoreOperationsBefore(time: number): void {
+    this.#faultAt = time;
+    this.#unconsumed = this.#unconsumed.filter(({ beganAt }) => beganAt >= time);
   }
 
   /** From now on a fault counts as active, until all faults are healed. */
@@ -115,7 +126,7 @@ export const poll = async <T>(
       if (value !== false && value !== null)
         return { ok: true, value: value as Exclude<Awaited<T>, false | null> };
     } catch (error) {
-      if (errors.size < MAX_ERRORS) errors.add(describeError(error));
+      if (errors.size < MAX_ERRORS) errors.add(describeErrorWithPlace(error));
     }
     signal.throwIfAborted();
     const reason = errors.size === 0 ? "" : `; the errors were: ${[...errors].join("; then ")}`;
@@ -128,3 +139,9 @@ export const poll = async <T>(
 export const describeError = (error: unknown): string =>
   errorToString(error).trim() +
   (error instanceof Error && error.cause !== undefined ? ` (${errorToString(error.cause)})` : "");
+
+/** Adds the place in the user's code, if the error is a mistake. */
+export const describeErrorWithPlace = (error: unknown): string => {
+  const { kind, culprit } = classifyError(error);
+  return describeError(error) + (kind === "mistake" ? describePlace(culprit) : "");
+};

@@ -21,9 +21,10 @@ export const formatAnomaly = (
     anomaly.operations
       .filter((operation) => operation.conflicts === conflicts)
       .flatMap((operation) => {
-        const { file = traceFile, line, node } = operation;
+        const { file = traceFile, line, node, server } = operation;
+        const place = server === undefined ? "" : ` on node ${server}`;
         return flattenLines(
-          `    ${file}:${line}: ${formatOperation(operation, anomaly)}${node === undefined ? "" : ` by ${node}`}`,
+          `    ${file}:${line}: ${formatOperation(operation, anomaly)}${node === undefined ? "" : ` by ${node}${place}`}`,
           [
             ...describeOperation(operation, anomaly, formatReason),
             ...describeContents(operation, anomaly, keptValues),

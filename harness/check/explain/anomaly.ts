@@ -182,12 +182,14 @@ const withAnomaly = (
     const obstacle = found.obstacles.find((candidate) => candidate.event === index);
     const why = obstacle && reasons.get(obstacle);
     const { action = null, args = {}, before, state, node } = checkedEvent;
+    const server = node === undefined ? undefined : trace.header.producer?.details?.[`node of ${node}`];
     return [
       {
         line,
         file,
         also,
         node,
+        server: server?.toString(),
         event: numberOf(index),
         action: part?.event ?? action,
         args,

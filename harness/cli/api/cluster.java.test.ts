@@ -3,6 +3,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { hasNamespaces } from "../../cluster/fixtures/namespaces.ts";
 import { packageFile, tryOrNull } from "../../files.ts";
 import type { RunReport } from "../../report/report.ts";
 
@@ -63,6 +64,7 @@ describe.skipIf(!toolchain.ok || !hasProc)("cluster()", { timeout: 180_000 }, ()
       );
       expect(JSON.parse(result.stdout)).toMatchObject({ verdict: "diverges", errors: [] });
       expect(verdictsOf(result)).toEqual([["diverges"], [expect.any(String), "diverges"]]);
+      expect(result.stdout).toMatch(/"node": ?"c2",\s*"server": ?"b"/u);
       const files = readdirSync(path.join(directory, "runs"), { recursive: true, encoding: "utf8" });
       expect(
         files.filter((file) => file.endsWith("schedule.scenario") && !file.startsWith("latest")),
@@ -96,6 +98,17 @@ describe.skipIf(!toolchain.ok || !hasProc)("cluster()", { timeout: 180_000 }, ()
     }),
   );
 
+  test("drift accepts the actions of the config file's other project", { tags: "nightly" }, () =>
+    withTempDir(async (directory) => {
+      writeFileSync(
+        path.join(directory, "server.js"),
+        "// tla: Promote\nlead();\n// tla: Demote\nfollow();\n",
+      );
+      const { stdout } = await start(directory, "", "drift", "--project", "clients");
+      expect(stdout.match(/has no action \w+/gu)).toEqual(["has no action Demote"]);
+    }),
+  );
+
   test("a counterexample becomes a schedule", { tags: "nightly" }, () =>
     withTempDir(async (directory) => {
       const steps = [{ action: "Lose", args: { n: '"b"' } }, { action: "Other" }];
@@ -122,33 +135,74 @@ describe.skipIf(!toolchain.ok || !hasProc)("cluster()", { timeout: 180_000 }, ()
   );
 });
 
+describe.skipIf(!hasProc)("an exception in the config file", { timeout: 120_000, tags: "nightly" }, () => {
+  const connect = 'process.getBuiltinModule("net").connect(a.listen.main, "127.0.0.1")';
+
+  test.for([
+    ["command: ({ port }) => [port.main]", 65, /reading 'main'\) at conformance.config.ts:3\b/u],
+    [
+      'schedules: { a: (step) => { setTimeout(() => missing); return step("run 60000"); } }',
+      65,
+      /uncaught.*missing.*config.ts:3\b/u,
+    ],
+    [
+      `schedules: { a: async (step, [a]) => { await step("await written; crash a"); ${connect}; await step("run 200"); } }`,
+      0,
+      /1 uncaught connection error/u,
+    ],
+    [
+      'schedules: { a: async (step, [a]) => { await step("crash a"); fetch("http://127.0.0.1:" + a.listen.main); await step("run 60000"); } }',
+      65,
+      /uncaught exception during a run: fetch failed/u,
+    ],
+  ] as const)("is no bug of the tool: %s", ([options, code, text]) =>
+    withTempDir(async (directory) => {
+      const { exitCode, stdout, stderr } = await start(directory, options, "record", "--project", "clients");
+      expect(stdout + stderr).toMatch(text);
+      expect(exitCode).toBe(code);
+    }),
+  );
+});
+
 describe.skipIf(!hasProc)("nothing is left behind", { timeout: 120_000 }, () => {
-  // Each node also has a process that leaves its group and its parent, like a daemon.
-  const daemon =
-    'command: (...args) => [registerCluster.command(...args), ["sh", "-c", "(setsid sleep 300 &); exec sleep 300"]]';
+  // Each node also has two processes that leave its group and close its marker. One leaves its parent, like a daemon,
+  // and the other drops its environment. In a private network, one does both.
+  const daemons = (network: string) => {
+    const bare = "env -i setsid sleep 300 3>&- &";
+    const script = `(${network === "private" ? bare : "setsid sleep 300 3>&- &"}); ${bare} exec sleep 300`;
+    return `network: "${network}", command: (...args) => [registerCluster.command(...args), ["sh", "-c", "${script}"]]`;
+  };
   const pause = 'await step("pause a"); console.log("paused");';
   const processesIn = (directory: string) =>
     readdirSync("/proc").filter((pid) =>
       tryOrNull(() => readlinkSync(`/proc/${pid}/cwd`))?.startsWith(path.join(directory, "tmp")),
     );
+  /** Gateways and watchdogs run elsewhere, but have the tool's environment. */
+  const helpersOf = (directory: string) =>
+    readdirSync("/proc").filter((pid) =>
+      tryOrNull(() => readFileSync(`/proc/${pid}/environ`))?.includes(
+        `TMPDIR=${path.join(directory, "tmp")}\0`,
+      ),
+    );
 
-  const endBy = (ending: NodeJS.Signals | "crash") =>
+  const endBy = (ending: NodeJS.Signals | "crash", network = "proxies") =>
     withTempDir(async (directory) => {
       const crash = 'process.on("SIGUSR2", () => { throw new Error("a bug in the config file"); });';
       const command = start(
         directory,
-        `${daemon}, schedules: { long: async (step) => { ${crash} ${pause} await step("run 100000"); } }`,
+        `${daemons(network)}, schedules: { long: async (step) => { ${crash} ${pause} await step("run 100000"); } }`,
         "record",
       );
       let output = "";
       for (const stream of [command.stdout, command.stderr])
         stream.on("data", (text: Buffer) => (output += text.toString()));
       await expect.poll(() => output, { timeout: 60_000 }).toContain("paused");
-      await expect.poll(() => processesIn(directory), { timeout: 20_000 }).toHaveLength(6);
+      await expect.poll(() => processesIn(directory), { timeout: 20_000 }).toHaveLength(8);
       process.kill(command.pid ?? NaN, ending === "crash" ? "SIGUSR2" : ending);
       expect((await command).exitCode).not.toBe(0);
       const remains = () => [
         ...processesIn(directory),
+        ...helpersOf(directory),
         ...readdirSync(path.join(directory, "tmp")).filter((name) => name.startsWith("tla-cluster")),
       ];
       await expect.poll(remains, { timeout: 20_000 }).toEqual([]);
@@ -158,4 +212,8 @@ describe.skipIf(!hasProc)("nothing is left behind", { timeout: 120_000 }, () => 
   test.for(["SIGINT", "SIGTERM", "crash"] as const)("after %s", { tags: "nightly" }, (ending) =>
     endBy(ending),
   );
+  describe.skipIf(!hasNamespaces)("of a private network", () => {
+    test("after SIGKILL", () => endBy("SIGKILL", "private"));
+    test("after SIGINT", { tags: "nightly" }, () => endBy("SIGINT", "private"));
+  });
 });

@@ -3,7 +3,7 @@ import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { authorNameOf } from "../../check/input/authoredNames.ts";
 import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
-import { defineCommand, commandError, orFail } from "../session/command.ts";
+import { catchProblems, defineCommand, commandError, orFail } from "../session/command.ts";
 import { isGeneratedTypes } from "./types.ts";
 import { realPath } from "../../files.ts";
 import { formatDriftSummary, formatLocation } from "../../report/driftText.ts";
@@ -86,6 +86,9 @@ export const findDrift = async (
   });
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
+  const known = [...actionNames, ...composedEvents];
+  if (links.some((link) => unknownActionWarnings(link, known).length > 0))
+    known.push(...(await listOtherActionNames(projects, session)));
   const actions = actionNames.map((name) => {
     const linkLocations = links.filter((link) => link.actions.includes(name)).map(toLocation);
     const declarationLocations = mentions
@@ -107,12 +110,28 @@ export const findDrift = async (
     warnings: applyAcknowledgements(
       [
         ...distinctProblems(specs.flatMap((spec) => unlinkedActionWarnings(spec, links, mentions))),
-        ...links.flatMap((link) => unknownActionWarnings(link, [...actionNames, ...composedEvents])),
+        ...links.flatMap((link) => unknownActionWarnings(link, known)),
         ...(changeWarnings ?? []),
       ],
       projects.flatMap(({ acknowledge }) => acknowledge),
     ),
   };
+};
+
+/** Returns the events of the config file's other projects, which may share the source files. */
+const listOtherActionNames = async (
+  selected: readonly Project[],
+  session: Session,
+): Promise<readonly string[]> => {
+  const config = selected[0]?.file ?? null;
+  const names: string[] = [];
+  const all = config === null ? null : await catchProblems(() => selectProjects({ config }));
+  for (const project of all?.ok === true ? all.value : []) {
+    if (selected.some(({ name }) => name === project.name)) continue;
+    const spec = await openSpec(project, session);
+    if (spec.ok) names.push(...listActionNames(spec.value), ...project.declarations.compose.keys());
+  }
+  return names;
 };
 
 const toLocation = ({ file, line }: CodeLocation): CodeLocation => ({ file, line });

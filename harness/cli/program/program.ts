@@ -15,6 +15,7 @@ import {
   type CommonOptions,
 } from "../session/options.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
+import { isClaimed } from "../../cluster/uncaught.ts";
 import { packageFile, packageVersion } from "../../files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
@@ -31,7 +32,7 @@ export const runCommandLine = async (): Promise<void> => {
       process.exitCode = reportAbnormalEnd(PREMATURE_EXIT, activeOptions);
   });
   process.on("uncaughtException", (error) => {
-    process.exit(reportAbnormalEnd(uncaughtError(error), activeOptions ?? {}));
+    if (!isClaimed(error)) process.exit(reportAbnormalEnd(uncaughtError(error), activeOptions ?? {}));
   });
   handleOutputErrors();
   const program = new Command("tla-conformance")

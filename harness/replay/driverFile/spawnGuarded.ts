@@ -12,10 +12,13 @@ export interface SpawnOptions {
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   /** An open file that the program inherits as descriptor 3. */
   readonly descriptor?: number;
+  /** A shell script that runs before the group is killed at this process's exit, with the program's id as `$0`. */
+  readonly atExit?: string;
 }
 
 /** Spawns a user's program in its own process group, which is killed when this process exits. */
-export const spawnGuarded = ({ command, directory, environment, user, descriptor }: SpawnOptions) => {
+export const spawnGuarded = (options: SpawnOptions) => {
+  const { command, directory, environment, user, descriptor, atExit = "" } = options;
   const [file = "", ...args] = command;
   const hasProcessGroups = process.platform !== "win32";
   // Unlike Node, cross-spawn starts Windows batch files such as npx.cmd, mvn.cmd and gradlew.bat.
@@ -28,7 +31,9 @@ export const spawnGuarded = ({ command, directory, environment, user, descriptor
     windowsHide: true,
   }) as ChildProcessWithoutNullStreams;
   const watchdog =
-    hasProcessGroups && child.pid !== undefined ? runAtExit('kill -KILL "-$0"', String(child.pid)) : null;
+    hasProcessGroups && child.pid !== undefined
+      ? runAtExit(`${atExit}\nkill -KILL "-$0"`, String(child.pid))
+      : null;
   const kill = (): void => {
     // On Windows, the id of a process that has exited may already belong to an unrelated process.
     if (hasProcessGroups || child.exitCode === null) killGroup(child.pid, "SIGKILL");

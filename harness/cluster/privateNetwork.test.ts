@@ -1,0 +1,226 @@
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
+import { linksAmong } from "../../traces/scenario/faults.ts";
+import { packageFile } from "../files.ts";
+import { hasNamespaces } from "./fixtures/namespaces.ts";
+import type { ClusterNode, ClusterOptions } from "./options.ts";
+import { runCluster } from "./runCluster.ts";
+import { toSettings } from "./settings.ts";
+
+const SOURCE = readFileSync(packageFile("harness", "cluster", "fixtures", "mesh.ts"), "utf8");
+const NODES = ["a", "b", "c"];
+const LINKS = linksAmong(NODES).map(({ from, to }) => `${from}>${to}`);
+const PATIENCE = { timeout: 30_000 };
+
+const mesh: ClusterOptions<"main"> = {
+  nodes: NODES,
+  ports: ["main"],
+  network: "private",
+  command: (node, nodes) => [
+    process.execPath,
+    "--input-type=module",
+    "--eval",
+    SOURCE,
+    node.name,
+    node.listen.main,
+    ...nodes.filter((peer) => peer !== node).map(({ name, advertise }) => `${name}=${advertise.main}`),
+  ],
+};
+
+interface Live {
+  readonly step: (text: string) => Promise<void>;
+  readonly nodes: readonly ClusterNode[];
+  readonly log: (node: string) => string;
+  /** Asserts that messages sent from now on arrive over all links but these, for both kinds of connection. */
+  readonly expectCut: (links: readonly string[]) => Promise<void>;
+}
+
+const run = async (schedule: (live: Live) => Promise<void>, options: Partial<ClusterOptions> = {}) => {
+  const directory = directoryForTest();
+  const log = (node: string): string => readFileSync(path.join(directory, "logs", `${node}.log`), "utf8");
+  const heardSince = (time: number): readonly string[] => {
+    const messages = NODES.flatMap((node) => [...log(node).matchAll(/^(\w) heard (\w+) (\w) (\d+)$/gmu)]);
+    const recent = messages.filter((match) => Number(match[4]) > time);
+    return [...new Set(recent.map(([, to, kind, from]) => `${from}>${to} ${kind}`))].sort();
+  };
+  const expectCut = async (links: readonly string[]): Promise<void> => {
+    const open = LINKS.filter((link) => !links.includes(link));
+    const expected = open.flatMap((link) => [`${link} long`, `${link} short`]);
+    const start = Date.now();
+    // The second round gives the messages of the first one time to cross a cut.
+    for (const _ of [1, 2]) {
+      const time = Date.now();
+      await expect.poll(() => heardSince(time), PATIENCE).toEqual(expected);
+    }
+    expect(heardSince(start)).toEqual(expected);
+  };
+  const result = await runCluster(toSettings({ ...mesh, ...options }), {
+    schedule: (step, nodes) => schedule({ step, nodes, log, expectCut }),
+    directory,
+    spec: "Register",
+    seed: 1,
+    signal: new AbortController().signal,
+  });
+  return { ...result, log };
+};
+
+const dial = (node: ClusterNode | undefined) =>
+  connect({ port: node?.listen["main"] ?? 0, host: "127.0.0.1", allowHalfOpen: true });
+
+const AROUND_A = ["a>b", "a>c", "b>a", "c>a"];
+
+describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () => {
+  test("each fault affects exactly its links, with long and with short connections", async () => {
+    const { doubts, summary } = await run(async ({ step, log, expectCut }) => {
+      for (const [fault, links] of Object.entries({
+        "cut a>b": ["a>b"],
+        "cut b c": ["b>c", "c>b"],
+        "cut a b | c": ["a>c", "b>c", "c>a", "c>b"],
+        "isolate a; heal a b": ["a>c", "c>a"],
+        "isolate a": AROUND_A,
+        "delay c>a 3600000": ["c>a"],
+        "delay a 3600000": AROUND_A,
+        "pause a": AROUND_A,
+      })) {
+        await step(fault);
+        await expectCut(links);
+        await step("heal");
+      }
+      await expectCut([]);
+      const lengths = NODES.map((node) => log(node).length);
+      await step("disconnect a b");
+      await expectCut([]);
+      const reconnects = NODES.flatMap(
+        (node, index) =>
+          log(node)
+            .slice(lengths[index])
+            .match(/. redials ./gu) ?? [],
+      );
+      expect(reconnects).toEqual(["a redials b", "b redials a"]);
+    });
+    expect(doubts).toEqual([]);
+    expect(summary).toContain("private network");
+  });
+
+  test("a node that is down refuses peers and clients, until it is restarted", async () => {
+    const { doubts } = await run(async ({ step, nodes: [a], log, expectCut }) => {
+      for (const fault of ["crash a", "stop a"]) {
+        await step(fault);
+        const { length } = log("b");
+        await expect(once(dial(a), "connect")).rejects.toThrow("ECONNREFUSED");
+        await expect.poll(() => log("b").slice(length), PATIENCE).toContain("reach a: connect ECONNREFUSED");
+        await step("restart a");
+        await expectCut([]);
+      }
+    });
+    expect(doubts).toEqual([]);
+  });
+
+  test("a paused node blocks a sender, which then receives every byte after closing its own side", async () => {
+    await run(
+      async ({ step, nodes: [a] }) => {
+        const bytes = Buffer.alloc(64 * 1024 * 1024, "echo 1234567");
+        await step("pause a");
+        const socket = dial(a).end(bytes);
+        await sleep(300);
+        expect(socket.writableFinished).toBe(false);
+        await step("resume a");
+        expect(Buffer.concat((await socket.toArray()) as Buffer[]).equals(bytes)).toBe(true);
+      },
+      { nodes: ["a"] },
+    );
+  });
+
+  test("setup and the server run in the node's network as its user, and a crash ends a daemon", async () => {
+    const identify = 'echo "$(id -u) $(readlink /proc/self/ns/net)"';
+    const daemon = "(env -i setsid sh -c 'echo $$ >pid; exec sleep 300' 3>&- >/dev/null 2>&1 &)";
+    const { log } = await run(
+      async ({ step, nodes: [a] }) => {
+        const pid = readFileSync(path.join(a?.dir ?? "", "pid"), "utf8").trim();
+        const isAlive = (): boolean => existsSync(`/proc/${pid}/cwd`);
+        expect(isAlive()).toBe(true);
+        await step("crash a");
+        expect(isAlive()).toBe(false);
+      },
+      {
+        nodes: ["a", "b"],
+        ports: [],
+        user: { uid: 65_534, gid: 65_534 },
+        setup: () => [["sh", "-c", identify]],
+        command: () => [
+          "sh",
+          "-c",
+          `${identify}; ${daemon}; until [ -s pid ]; do sleep 0.02; done; echo up; sleep 300`,
+        ],
+        ready: /up/u,
+      },
+    );
+    const [[setup, server] = [], [other] = []] = ["a", "b"].map((node) => log(node).split("\n"));
+    expect(setup).toMatch(new RegExp(`^${process.getuid?.() === 0 ? 65_534 : process.getuid?.()} net:`, "u"));
+    expect(server).toBe(setup);
+    expect(other).not.toBe(setup);
+  });
+
+  describe("further cases", { tags: "nightly" }, () => {
+    test("a client program reaches its node, even an isolated one", async () => {
+      const program = `setInterval(() => net.connect(process.argv[1], "127.0.0.1").end("echo\\n").pipe(process.stdout), 50)`;
+      const { doubts } = await run(({ step }) => step("isolate a; await echoed; await echoed"), {
+        clients: 1,
+        client: ({ node }) => [process.execPath, "--eval", program, node.listen["main"] ?? 0],
+        events: { echoed: /^echo$/u },
+      });
+      expect(doubts).toEqual([expect.stringContaining("only 0 operations")]);
+    });
+
+    test("a cluster whose ports stay closed is not ready", async () => {
+      const options = { command: () => ["sleep", 300], readyTimeout: 300 };
+      await expect(run(() => Promise.resolve(), options)).rejects.toThrow("node a refused a connection");
+    });
+
+    test("a namespace without privileges, as on Ubuntu, is reported", async () => {
+      const directory = directoryForTest();
+      writeFileSync(path.join(directory, "ip"), "#!/bin/sh\necho not permitted >&2; exit 2", { mode: 0o755 });
+      vi.stubEnv("PATH", `${directory}:${process.env["PATH"]}`);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      await expect(run(() => Promise.resolve())).rejects.toThrow("a private network: not permitted");
+    });
+
+    test("it replaces the proxies if they cannot tell who dialed, unless they were chosen", async () => {
+      const restarted = await run(
+        async ({ step, expectCut }) => {
+          await step("isolate a; run 1000");
+          await expectCut(AROUND_A);
+        },
+        { network: undefined },
+      );
+      expect(restarted.summary).toMatch(/private network.*restarted/u);
+      const chosen = await run(({ step }) => step("isolate a; run 1000"), { network: "proxies" });
+      expect(chosen.summary).toMatch(/proxies.*short connections may have had the fault of another link/u);
+    });
+  });
+});
+
+test.skipIf(process.platform !== "linux").for([
+  [
+    "unshare: unshare failed: Operation not permitted",
+    /apparmor_restrict[^]*seccomp=unconfined[^]*"proxies"/u,
+  ],
+  [undefined, /util-linux.*iproute2.*"proxies"/u],
+] as const)("a system without namespaces gets advice: %s", async ([complaint, repair]) => {
+  const directory = directoryForTest();
+  if (complaint !== undefined)
+    writeFileSync(path.join(directory, "unshare"), `#!/bin/sh\necho '${complaint}' >&2; exit 1`, {
+      mode: 0o755,
+    });
+  vi.stubEnv("PATH", directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(run(() => Promise.resolve())).rejects.toMatchObject({
+    message: `cannot give the nodes a private network: ${complaint ?? "unshare is missing"}`,
+    repair: expect.stringMatching(repair) as string,
+  });
+});

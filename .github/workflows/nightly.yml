@@ -30,7 +30,7 @@ jobs:
           python-version: "3.13"
       - run: pip install pytest mypy ruff
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
-      - run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server
+      - run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
       - run: .ci/run
         env:
           CONFORMANCE_FULL: 1

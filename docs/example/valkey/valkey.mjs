@@ -26,7 +26,7 @@ export const send = async (port, commands, signal) => {
 /** Returns the primary according to the Sentinel of a node. */
 export const primaryOf = async (node, nodes, signal) => {
   const [, port] = await send(node.listen.sentinel, ["SENTINEL GET-MASTER-ADDR-BY-NAME main"], signal);
-  return nodes.find(({ advertise }) => advertise.data === Number(port));
+  return nodes.find(({ listen }) => listen.data === Number(port));
 };
 
 /** Returns the primary if all Sentinels name it and both replicas follow it, and otherwise null. */
@@ -41,25 +41,24 @@ const knowsAllSentinels = async ({ listen }) =>
   (await send(listen.sentinel, ["INFO sentinel"])).some((line) => line.endsWith("sentinels=3"));
 
 export const valkey = {
+  network: "private",
   nodes: ["a", "b", "c"],
   ports: ["data", "sentinel"],
   // Both programs rewrite their config files, and so remember a failover when they restart.
-  setup({ name, dir, listen, advertise }, [first, ...replicas]) {
+  setup({ name, dir, listen }, [first, ...replicas]) {
     const write = (file, lines) => writeFileSync(`${dir}/${file}`, ["bind 127.0.0.1", ...lines].join("\n"));
     write("data.conf", [
       `port ${listen.data}`,
-      `replica-announce-port ${advertise.data}`,
       "appendonly yes",
       "repl-diskless-sync-delay 0",
-      name === first.name ? "" : `replicaof 127.0.0.1 ${first.advertise.data}`,
+      name === first.name ? "" : `replicaof 127.0.0.1 ${first.listen.data}`,
     ]);
     write("sentinel.conf", [
       `port ${listen.sentinel}`,
-      `sentinel announce-port ${advertise.sentinel}`,
-      `sentinel monitor main 127.0.0.1 ${first.advertise.data} 2`,
+      `sentinel monitor main 127.0.0.1 ${first.listen.data} 2`,
       "sentinel down-after-milliseconds main 1500",
       "sentinel failover-timeout main 3000",
-      ...replicas.map((replica) => `sentinel known-replica main 127.0.0.1 ${replica.advertise.data}`),
+      ...replicas.map((replica) => `sentinel known-replica main 127.0.0.1 ${replica.listen.data}`),
     ]);
   },
   command: () => [

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
+import { networkInterfaces } from "node:os";
 import { errorToString } from "../text.ts";
 import { hostCommand } from "../threads.ts";
 import type { GatewayRequest } from "./gatewayHost.ts";
@@ -16,13 +17,14 @@ export interface Namespace {
 
 /**
  * Runs in the new namespaces, with the runner's network as `$0`, which it must never take for its own. It waits for its
- * user ids, and runs the gateway. When the gateway ends, as it does with the runner, it kills all that use the network.
+ * user ids and addresses, and runs the gateway. When the gateway ends, as it does with the runner, it kills all that use the network.
  */
 const SCRIPT = `own=$(readlink /proc/self/ns/net) && [ "$own" != "$0" ] || exit
 PATH=$PATH:/usr/sbin:/sbin
 command -v ip >/dev/null || { echo "ip is missing" >&2; exit; }
 command -v nsenter || { echo "nsenter is missing" >&2; exit; }
-read -r line && ip link set lo up || exit
+read -r addresses && ip link set lo up || exit
+for address in $addresses; do ip address add "$address" dev lo 2>/dev/null; done
 "$@"
 for attempt in $(seq 500); do
   found=
@@ -85,7 +87,7 @@ export class Gateway {
     } catch (error) {
       throw unavailable(errorToString(error));
     }
-    stdin?.end("\n");
+    stdin?.end(`${machineAddresses().join(" ")}\n`);
     await started;
     return { pid, nsenter: String(line).trim() };
   }
@@ -114,6 +116,12 @@ export class Gateway {
     return new Promise((resolve) => void this.#pending.set(id, resolve));
   }
 }
+
+/** A server may announce the machine's name or address. Inside a namespace, these addresses lead nowhere else. */
+export const machineAddresses = (): readonly string[] =>
+  Object.values(networkInterfaces())
+    .flatMap((entries) => entries ?? [])
+    .flatMap(({ address, internal, scopeid = 0 }) => (internal || scopeid !== 0 ? [] : address));
 
 /** Every id means the same inside the namespace, so an ordinary user is not root there, and root can become any user. */
 const mapIds = (pid: number): void => {

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
+import { networkInterfaces } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -8,6 +9,7 @@ import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { linksAmong } from "../../traces/scenario/faults.ts";
 import { packageFile } from "../files.ts";
 import { hasNamespaces } from "./fixtures/namespaces.ts";
+import { machineAddresses } from "./gateway.ts";
 import type { ClusterNode, ClusterOptions } from "./options.ts";
 import { runCluster } from "./runCluster.ts";
 import { toSettings } from "./settings.ts";
@@ -175,6 +177,36 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
         events: { echoed: /^echo$/u },
       });
       expect(doubts).toEqual([expect.stringContaining("only 0 operations")]);
+    });
+
+    test("a node may announce any address of the machine", async () => {
+      const loopback = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
+      const local = loopback.some(({ address }) => address === "::1") ? "::1" : "127.0.0.1";
+      const announced: Record<string, string> = {
+        a: "127.0.1.1",
+        b: local,
+        c: machineAddresses()[0] ?? local,
+      };
+      const bound: Record<string, string> = { a: "0.0.0.0", b: local, c: "0.0.0.0" };
+      const command: ClusterOptions["command"] = (node, nodes) => [
+        ...[
+          process.execPath,
+          "--input-type=module",
+          "--eval",
+          SOURCE,
+          node.name,
+          `${node.listen["main"]}=${bound[node.name]}`,
+        ],
+        ...nodes
+          .filter((peer) => peer !== node)
+          .map(({ name, listen }) => `${name}=${listen["main"]}=${announced[name]}`),
+      ];
+      const schedule = async ({ step, expectCut }: Live): Promise<void> => {
+        await expectCut([]);
+        await step("isolate a");
+        await expectCut(AROUND_A);
+      };
+      expect((await run(schedule, { command })).doubts).toEqual([]);
     });
 
     test("a cluster whose ports stay closed is not ready", async () => {

@@ -87,7 +87,21 @@ test.each([
   expect(JSON.parse(escapeCiCommands(JSON.stringify(text)))).toBe(text);
 });
 
+test.each([
+  "\u001b[2J",
+  "\u001b]0;title\u0007",
+  "a\rb",
+  "\b",
+  "\u009b2J",
+  "\u007f",
+  "\u0085::error::",
+  "\u202e",
+])("%j is escaped for terminals", (text) => {
+  expect(escapeCiCommands(text)).toMatch(/^[ -~]+$/);
+  expect(JSON.parse(escapeCiCommands(JSON.stringify(text)))).toBe(text);
+});
+
 test("other colons and number signs are not escaped", () => {
-  const text = "std::vector\n  label:: x # y\n## Heading [1]";
+  const text = "std::vector\r\n\tlabel:: x # y\n## Heading [1]";
   expect(escapeCiCommands(text)).toBe(text);
 });

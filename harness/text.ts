@@ -30,17 +30,24 @@ export const problemLines = (label: string, problem: Problem): readonly string[]
   return repair === undefined ? [head] : [head, `    try: ${repair}`];
 };
 
+/** Matches a control character other than a tab or a line break, and the marks that reorder a line. */
+const CONTROL = /(?![\t\n]|\r\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+
+/** Shows control characters as JSON escapes, so that a terminal does not obey those in a log or a file name. */
+export const escapeControls = (text: string): string =>
+  text.replaceAll(CONTROL, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
 /**
- * Keeps text from being read as a command by a CI service. A file name or a message may contain a line break, and
+ * Keeps text from being read as a command by a terminal or a CI service. A file name or a message may contain a line break, and
  * GitHub obeys a line that starts with `::`. Several services also obey `##[`, `##vso[` and the like anywhere in
  * a line. The escapes are those of JSON, so a JSON document keeps its meaning.
  */
-export const escapeCiCommands = (text: string): string =>
-  text.includes("::") || text.includes("##")
-    ? text
-        .replaceAll(/^((?:[^\S\r\n]|\u0085)*):(?=:)/gm, "$1\\u003a")
-        .replaceAll(/(?<=#)#(?=\w{0,20}\[)/g, "\\u0023")
+export const escapeCiCommands = (rawText: string): string => {
+  const text = escapeControls(rawText);
+  return text.includes("::") || text.includes("##")
+    ? text.replaceAll(/^([^\S\r\n]*):(?=:)/gm, "$1\\u003a").replaceAll(/(?<=#)#(?=\w{0,20}\[)/g, "\\u0023")
     : text;
+};
 
 /** Formats rows as aligned columns. The first row is the header, and numbers are right-aligned. */
 export const formatTable = (rows: readonly (readonly (string | number)[])[]): readonly string[] => {

@@ -4,6 +4,7 @@ import { evaluateDefinition } from "../evaluator/evaluate.ts";
 import { withEvaluator } from "../evaluator/evaluator.ts";
 import type { EvaluatorModule } from "../evaluator/module.ts";
 import { constantDefinitions } from "../spec/writeModule.ts";
+import { sortValueText } from "../numericOrder.ts";
 import type { LoadedSpec } from "../spec/loadSpec.ts";
 import { suggestName } from "../text.ts";
 import { createModelValueNames, RESERVED_PREFIX, stringLiteral } from "../spec/moduleText.ts";
@@ -69,7 +70,7 @@ const createExpressionModule = (
  */
 const normalizeValue = (text: string): string => {
   const value = tryParseTlaValue(text);
-  return value === null ? text : canonicalText(value);
+  return value === null ? text : sortValueText(canonicalText(value));
 };
 
 /**

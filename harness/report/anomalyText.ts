@@ -1,7 +1,8 @@
 import type { LoggedValue } from "../../traces/format/itf.ts";
 import type { Anomaly, AnomalyOperation, Divergence, DivergenceReason } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
-import { formatLoggedValue, partTexts } from "../spec/valueDisplay.ts";
+import { showLoggedValue } from "../check/explain/differenceText.ts";
+import { partTexts } from "../spec/valueDisplay.ts";
 import { joinNames, truncateText } from "../text.ts";
 import { flattenLines, joinWithAnd } from "./lines.ts";
 
@@ -83,7 +84,7 @@ export const formatOperation = (
   const modelValues = new Set(anomaly.modelValues);
   const formatState = (verb: string, values: Readonly<Record<string, LoggedValue>> = {}): readonly string[] =>
     Object.entries(values).map(([name, value]) => {
-      const text = formatLoggedValue(value, modelValues);
+      const text = showLoggedValue(value, modelValues);
       return `${verb} ${name} = ${truncateText(text)}`;
     });
   const call =

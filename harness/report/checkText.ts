@@ -1,4 +1,4 @@
-import { formatLoggedValue } from "../spec/valueDisplay.ts";
+import { showLoggedValue } from "../check/explain/differenceText.ts";
 import type {
   CauseReport,
   CheckReport,
@@ -35,6 +35,7 @@ import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatPending } from "./obligationText.ts";
 import { formatRecordCounts } from "./recordsText.ts";
 import { formatWitnesses } from "./witnessText.ts";
+import { sortNumerically } from "../numericOrder.ts";
 import { displaying } from "./display.ts";
 
 /**
@@ -271,12 +272,12 @@ const formatSummary = (report: CheckReport): readonly string[] => {
     `${pluralize(traces.length, "trace")}: ${count("conforms")} conform, ${count("diverges")} diverge${causeText}, ` +
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${pluralize(sum("events"), "event")} matched ` +
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
-    formatListLine("events matched by", actionCounts.sort()),
+    formatListLine("events matched by", sortNumerically(actionCounts)),
     formatRecordCounts(traces),
     formatListLine("must reach", report.mustReach?.map(describeRequirement) ?? []),
     report.silentSteps !== undefined &&
       `silent: ${pluralize(report.silentSteps, "step")} in addition to ${pluralize(sum("matched"), "matched event")}` +
-        (silentCounts.length === 0 ? "" : `: ${silentCounts.sort().join(", ")}`),
+        (silentCounts.length === 0 ? "" : `: ${sortNumerically(silentCounts).join(", ")}`),
     // An event that only repeats the state matches, but proves nothing.
     sum("stuttering") > 0 &&
       `stuttering: ${pluralize(sum("stuttering"), "matched event")} without an action may have left the state unchanged`,
@@ -328,7 +329,7 @@ const formatSilentSteps = ({ silent }: TraceReport): readonly string[] => {
 
 const formatSilentStep = ({ action, args, before, line, file }: SilentReport["taken"][number]): string => {
   const values = Object.entries(args).map(
-    ([name, value]) => `${name} = ${formatLoggedValue(value, new Set())}`,
+    ([name, value]) => `${name} = ${showLoggedValue(value, new Set())}`,
   );
   const location = file === undefined ? `line ${line}` : `${file}:${line}`;
   return `${action}${values.length === 0 ? "" : `(${values.join(", ")})`} before event ${before} (${location})`;

@@ -1,15 +1,27 @@
 import type { LoggedValue } from "../../traces/format/itf.ts";
-import { formatDifferences } from "../check/explain/differenceText.ts";
+import { formatDifferences, showLoggedValue } from "../check/explain/differenceText.ts";
 import { toDifference } from "../check/module/valueDifference.ts";
 import { hasNotations, notationOf, type Place, type Printer } from "../notation.ts";
 import type { LeafDifference } from "../spec/value.ts";
-import { displayedValue, formatLoggedValue } from "../spec/valueDisplay.ts";
+import { displayedValue } from "../spec/valueDisplay.ts";
+import {
+  BINDING_KEYS,
+  ELEMENT_KEYS,
+  FAILURE_KEYS,
+  hasLoggedValues,
+  isFields,
+  isVerbatim,
+  LEAF_KEYS,
+  SENTENCE_KEYS,
+  VERBATIM_KEYS,
+  type Field,
+  type Fields,
+} from "./reportFields.ts";
+import { unsortedOf, withSortedValues } from "./sortedValues.ts";
 import { mergeVariants } from "./variantDifferences.ts";
 
-// Results have names and values in TLA+ syntax, because later stages and stored files parse them again. For a
-// translated spec, each output format works on a copy in the author's notation.
-
-type Fields = Readonly<Record<string, unknown>>;
+// Results have names and values in TLA+ syntax, because later stages and stored files parse them again. Each output
+// format works on a copy that is in numeric order and, for a translated spec, in the author's notation.
 
 /** Links the objects of a copy to their originals. The link survives spreading, so formatters can call each other. */
 const DISPLAYED = Symbol("displayed");
@@ -18,7 +30,7 @@ export const isDisplayed = (part: object): boolean => DISPLAYED in part;
 
 /** Returns the object of which a part of a report is the displayed copy, or else the part itself. */
 export const originalOf = <Part extends object>(part: Part): Part =>
-  DISPLAYED in part ? (part[DISPLAYED] as Part) : part;
+  unsortedOf(DISPLAYED in part ? (part[DISPLAYED] as Part) : part);
 
 export interface DisplayOptions {
   /** The spec of the parts that do not name theirs. */
@@ -27,16 +39,19 @@ export interface DisplayOptions {
   readonly keepsLoggedValues?: boolean;
 }
 
-/** Returns a report, or a part of one, in the notation of its spec. The parts about TLA+ specs are unchanged. */
+/** Returns a report, or a part of one, in the notation of its spec. */
 export const toDisplayed = <Part>(part: Part, { specFile, keepsLoggedValues }: DisplayOptions = {}): Part => {
-  if (!hasNotations()) return part;
+  const sorted = withSortedValues(part, isDisplayed);
+  if (!hasNotations()) return sorted;
   const printer = specFile === undefined ? undefined : notationOf(specFile)?.printer;
-  return rewriteWhole(part, printer, keepsLoggedValues);
+  return rewriteWhole(sorted, printer, keepsLoggedValues);
 };
 
 /** Like `toDisplayed`, for the browser viewer, in which no spec is loaded. */
-export const displayWith = <Part>(part: Part, printer: Printer | undefined): Part =>
-  printer === undefined ? part : rewriteWhole(part, printer);
+export const displayWith = <Part>(part: Part, printer: Printer | undefined): Part => {
+  const sorted = withSortedValues(part, isDisplayed);
+  return printer === undefined ? sorted : rewriteWhole(sorted, printer);
+};
 
 const rewriteWhole = <Part>(part: Part, printer: Printer | undefined, keepsLoggedValues = false): Part =>
   rewrite(part, "", { printer, keepsLoggedValues, known: new Map(), sentences: new Map() }) as Part;
@@ -59,34 +74,6 @@ interface Context {
 }
 
 type PrinterContext = Context & { readonly printer: Printer };
-
-const keys = (text: string): ReadonlySet<string> => new Set(text.split(" "));
-
-/** The keys of sentences, names and steps, or of lists of them. */
-const SENTENCE_KEYS = keys(
-  "summary message reason text typeHint excuse expectation change where notes label path shortest examples " +
-    "expected performed done action name violated violates operator variable property neverTaken neverPossible " +
-    "neverSampled fromState compared uncompared incompleteReason means",
-);
-
-/** The keys of the values at the `path` of a difference, and of the elements of those values. */
-const LEAF_KEYS = keys("expected logged others model implementation before after");
-const ELEMENT_KEYS = keys("missing extra moved surplus added removed");
-
-/** The keys of tables from names or expressions to values. */
-const BINDING_KEYS = keys("args values state before frontier variables");
-
-/** The keys of the lists whose items do not quote each other. */
-const FAILURE_KEYS = keys("traces failures warnings errors models steps");
-
-/** The keys of what the user's code or files have supplied. */
-const VERBATIM_KEYS = keys("story records recording witness deviations exempt drift spec");
-
-/** The kinds of failures whose `reason` is the output of the implementation. */
-const OUTPUT_KINDS = keys("failed promise deviation refused");
-
-const isFields = (part: unknown): part is Fields =>
-  typeof part === "object" && part !== null && !Array.isArray(part);
 
 const rewrite = (part: unknown, key: string, context: Context): unknown => {
   if (Array.isArray(part))
@@ -131,12 +118,6 @@ const addMergedLeaves = (leaves: readonly unknown[], context: PrinterContext): v
   if (merged !== leaves) context.known.set(format(leaves), context.printer.sentence(format(merged)));
 };
 
-interface Field {
-  readonly owner: Fields;
-  readonly ownerKey: string;
-  readonly key: string;
-}
-
 const rewriteField = (field: Field, context: PrinterContext): unknown => {
   const { owner, key } = field;
   const { printer } = context;
@@ -162,13 +143,6 @@ const rewriteField = (field: Field, context: PrinterContext): unknown => {
     return sentence;
   });
 };
-
-/** Recognizes the source text of a branch, the implementation's output, and the argument of `--path`. */
-const isVerbatim = ({ owner, key }: Field): boolean =>
-  (key === "text" && "at" in owner) ||
-  (key === "label" && "module" in owner) ||
-  (key === "reason" && OUTPUT_KINDS.has(String(owner["kind"])) && owner["acted"] === undefined) ||
-  (key === "path" && typeof owner[key] === "string");
 
 const mapTexts = (part: unknown, map: (text: string) => string): unknown => {
   if (typeof part === "string") return map(part);
@@ -226,7 +200,7 @@ const rewriteBindings = (part: unknown, field: Field, context: PrinterContext): 
     const place = { path: root, root, action };
     const logged = isLogged && "seq" in owner ? printer.fromTrace(value, place) : value;
     const printed = printer.value(
-      isLogged ? formatLoggedValue(logged as LoggedValue, new Set()) : String(value),
+      isLogged ? showLoggedValue(logged as LoggedValue, new Set()) : String(value),
       place,
     );
     // A variant without a payload is an operator in TLA+, but a literal for the author.
@@ -235,9 +209,3 @@ const rewriteBindings = (part: unknown, field: Field, context: PrinterContext): 
   });
   return Object.fromEntries(entries);
 };
-
-/** Returns whether the values of a table are JSON as in a trace, instead of texts. */
-const hasLoggedValues = ({ owner, ownerKey, key }: Field): boolean =>
-  key === "args"
-    ? !("conjunct" in owner || "goal" in owner || ownerKey === "counterexample")
-    : key !== "values" && "conflicts" in owner;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Divergence, LikelyCause } from "../check/checkReport.ts";
+import { limitReasons } from "../check/explain/reasonGroups.ts";
 import { formatBlockedEvents, formatDivergence, type DetailOptions } from "./divergenceText.ts";
 
 const DIVERGENCE: Divergence = {
@@ -47,6 +48,55 @@ describe("formatDivergence", () => {
       "    Take(id = 1)",
       "  1 state of the spec matches the trace before this event",
     ]);
+  });
+
+  describe("shows a condition that is false in several states once", () => {
+    const at = { module: "M", line: 1, column: 2 };
+    const condition = (values: Readonly<Record<string, string>>) => ({ at, conjunct: "P", values, args: {} });
+    const guard = (values: Readonly<Record<string, string>>) =>
+      ({ kind: "guard", action: "Take", ...condition(values) }) as const;
+    const reasons = (why: Divergence["why"], verbose = false) =>
+      lines({ why }, { verbose })
+        .filter((line) => /^ {4}/.test(line) && !/Take\(|queue =/.test(line))
+        .map((line) => line.slice(4));
+
+    test("with the alternatives of one value", () => {
+      const other = { ...guard({}), conjunct: "Q" };
+      expect(
+        reasons([guard({ x: "10", v: "3" }), other, guard({ x: "-1", v: "3" }), guard({ x: "9", v: "3" })]),
+      ).toEqual([
+        "this condition is false: P, where x = -1 or 9 or 10 and v = 3 (M.tla:1:2)",
+        "this condition is false: Q (M.tla:1:2)",
+      ]);
+    });
+
+    test("with a line for each combination of several values", () => {
+      expect(reasons([guard({ x: "10", y: "1", v: "3" }), guard({ x: "9", y: "2", v: "3" })])).toEqual([
+        "this condition is false: P, where v = 3 (M.tla:1:2)",
+        "  where x = 9 and y = 2",
+        "  where x = 10 and y = 1",
+      ]);
+    });
+
+    test("in a property, and for the domain of an argument", () => {
+      const violation = (x: string) =>
+        ({ kind: "law", name: "Safe", broken: { of: "step", ...condition({ x }) } }) as const;
+      const domain = (S: string) =>
+        ({ kind: "disabled", action: "Take", message: `2 is not in S = ${S}`, at, values: { S } }) as const;
+      expect(reasons([violation("1"), violation("2"), domain("{1}"), domain("{3}")])).toEqual([
+        "the step would violate Safe: this condition is false: P, where x = 1 or 2 (M.tla:1:2)",
+        "2 is not in S = {1} (M.tla:1:2)",
+        "  or where S = {3}",
+      ]);
+    });
+
+    test("and counts the values that it omits", () => {
+      const many = (length: number) =>
+        limitReasons(Array.from({ length }, (_, x) => guard({ x: String(x) })));
+      expect(reasons(many(12))[0]).toContain(" or 9 or 2 more (");
+      expect(reasons(many(12), true)[0]).toContain(" or 10 or 11 (");
+      expect(reasons(many(500))[0]).toContain(" or 9 or at least 90 more (");
+    });
   });
 
   test("says where an operation was invoked, and which other lines make up an event", () => {

@@ -11,9 +11,10 @@ import { formatAnomaly, isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../collections.ts";
 import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../text.ts";
-import { flattenLines, joinWithAnd, type Lines, formatSpecLocation } from "./lines.ts";
+import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocation } from "./lines.ts";
 import { formatElements } from "../check/explain/differenceText.ts";
-import { formatFalseCondition } from "./conditionText.ts";
+import { groupReasons } from "../check/explain/reasonGroups.ts";
+import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts";
 import { formatEncodingHints } from "./encodingHints.ts";
 
 export { formatFalseCondition, type FalseCondition } from "./conditionText.ts";
@@ -27,8 +28,6 @@ export interface DetailOptions {
   /** The command that prints the verbose report, or null if there is none. */
   readonly command?: string | null;
 }
-
-const MAX_SIMILAR_REASONS = 3;
 
 /** Formats where and why a trace diverges. */
 export const formatDivergence = (
@@ -68,16 +67,9 @@ export const formatDivergence = (
       typeof detail.command === "string" && `  some details are omitted; to see all, run: ${detail.command}`,
     );
   const listsActions = event !== 0 && !initial && !before;
-  // The orders of a history can end in many states, in all of which the same condition is false.
-  const isRepetitive =
-    !detail.verbose && divergence.anomaly !== undefined && divergence.why.length > MAX_SIMILAR_REASONS;
   return flattenLines(
     heading,
-    formatReasons(
-      isRepetitive ? { ...divergence, why: firstPerCondition(divergence.why) } : divergence,
-      detail,
-      traceFile,
-    ),
+    formatReasons(divergence, detail, traceFile),
     listsActions && formatEnabledActions(divergence),
     formatIncompleteParts(incomplete),
     formatFrontierSize(listsActions ? divergence : { ...divergence, enabled: [] }),
@@ -129,18 +121,12 @@ export const formatBlockedEvents = (file: string, blockedEvents: readonly Blocke
     return after === undefined
       ? [
           `${prefix} ${event.assertion ? "does not hold" : "is not allowed by the spec"}`,
-          ...firstPerCondition(reasons).map((reason) => `      ${formatReason(reason, event)}`),
+          ...formatReasonGroups(reasons, event, false).map((line) => `      ${line}`),
         ]
       : [`${prefix} must wait for ${after.file ?? file}:${after.line}, which happens before it`];
   });
   return lines.length > 0 && ["  the next events of the other processes are blocked too:", ...lines];
 };
-
-/** Keeps one instance of each false condition, which is enough to show that an event is blocked. */
-const firstPerCondition = (reasons: readonly DivergenceReason[]): readonly DivergenceReason[] =>
-  groupItems(reasons, (reason) => JSON.stringify(reason.kind === "guard" ? reason.at : reason)).map(
-    ([first]) => first,
-  );
 
 /** Formats the reasons why an event does not match, and the possible causes. */
 export const formatReasons = (
@@ -149,7 +135,7 @@ export const formatReasons = (
   traceFile?: string,
 ): readonly string[] => [
   ...formatSilentBound(divergence),
-  ...divergence.why.map((reason) => `    ${formatReason(reason, divergence)}`),
+  ...formatReasonGroups(divergence.why, divergence, detail.verbose).map((line) => `    ${line}`),
   ...(divergence.typeHint === undefined
     ? formatEncodingHints(divergence.why, "traceHint")
     : [`    try: ${divergence.typeHint}`]),
@@ -206,13 +192,49 @@ export const formatReason = (reason: DivergenceReason, step?: Step): string => {
     case "law":
       return reason.broken === undefined
         ? `the step would violate ${reason.name}`
-        : `the step would violate ${reason.name}: ${reason.broken.of === "state" ? "in the next state, " : ""}${formatFalseCondition(reason.broken)}`;
+        : formatViolation(reason) + formatFalseCondition(reason.broken);
     case "disabled":
       return reason.message + (reason.at === undefined ? "" : ` (${formatSpecLocation(reason.at)})`);
     case "evaluation":
       return `TLC could not evaluate the step: ${reason.message.split("\n")[0] ?? ""}`;
   }
 };
+
+const formatViolation = ({ name, broken }: Extract<DivergenceReason, { kind: "law" }>): string =>
+  `the step would violate ${name}: ${broken?.of === "state" ? "in the next state, " : ""}`;
+
+/** The maximum number of states or instances whose values are shown for a condition without `verbose`. */
+const MAX_ALTERNATIVES = 10;
+
+/** Formats each false condition once, with its values in all states that match the preceding events. */
+const formatReasonGroups = (
+  reasons: readonly DivergenceReason[],
+  step: Step,
+  verbose: boolean,
+): readonly string[] =>
+  groupReasons(reasons).flatMap(([first, ...others]) => {
+    const limit = verbose ? Infinity : MAX_ALTERNATIVES;
+    if (first.kind === "guard")
+      return formatFalseConditions(
+        [first, ...others.filter((other) => other.kind === "guard")],
+        formatWholeStep(step),
+        limit,
+      );
+    if (first.kind === "law" && first.broken !== undefined) {
+      const conditions = others.flatMap((other) => (other.kind === "law" && other.broken) || []);
+      const [line = "", ...rest] = formatFalseConditions([first.broken, ...conditions], "", limit);
+      return [formatViolation(first) + line, ...rest];
+    }
+    const domains = others.filter((other) => other.kind === "disabled");
+    const lines = [...new Set(domains.map(({ values = {} }) => formatBindings(values).join(" and ")))].filter(
+      (text) => text !== "",
+    );
+    return flattenLines(
+      formatReason(first, step),
+      lines.slice(0, limit - 1).map((text) => `  or where ${text}`),
+      lines.length >= limit && `  and ${lines.length - limit + 1} more`,
+    );
+  });
 
 const formatDifference = ({
   path,

@@ -1,5 +1,13 @@
+import type { LoggedValue } from "../../../traces/format/itf.ts";
+import { inNumericOrder, sortLeaves, sortValueText } from "../../numericOrder.ts";
+import type { ModelValues } from "../../spec/value.ts";
+import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { truncateAroundDifference, truncateText } from "../../text.ts";
 import type { Difference, ElementDifference } from "../checkReport.ts";
+
+/** Formats a logged value for the reader, in numeric order. */
+export const showLoggedValue = (logged: LoggedValue, modelValues: ModelValues): string =>
+  sortValueText(formatLoggedValue(logged, modelValues));
 
 /** The length of text after which further elements are only counted. */
 const MAX_LIST_LENGTH = 100;
@@ -17,11 +25,17 @@ const joinElements = (texts: readonly string[]): string => {
 
 /** Formats the predicate of a sentence about the logged value, such as `is missing 3, 7 and has extra 9`. */
 export const formatElements = ({ missing, extra, moved = [], firstIndex }: ElementDifference): string => {
-  const format = (texts: readonly string[]): string => joinElements(texts.map((text) => truncateText(text)));
+  const format = (texts: readonly string[]): string => {
+    const elements = texts.map(sortValueText);
+    // Only a sequence has an index, and an order of its own.
+    return joinElements(
+      (firstIndex === undefined ? inNumericOrder(elements) : elements).map((text) => truncateText(text)),
+    );
+  };
   // One missing and one extra element are probably two versions of the same element.
   const [missingText, extraText] =
     missing.length === 1 && extra.length === 1
-      ? truncateAroundDifference(missing.join(), extra.join())
+      ? truncateAroundDifference(sortValueText(missing.join()), sortValueText(extra.join()))
       : [format(missing), format(extra)];
   const clauses = [
     ...(missing.length > 0 ? [`is missing ${missingText}`] : []),
@@ -38,12 +52,12 @@ const MAX_DIFFERENCES = 3;
 
 /** Formats differences as one sentence, such as `n = 2 instead of 1, s is missing 3`. */
 export const formatDifferences = (differences: readonly Difference[]): string => {
-  const texts = differences
+  const texts = sortLeaves(differences)
     .slice(0, MAX_DIFFERENCES)
     .map((difference) =>
       "missing" in difference
         ? `${difference.path} ${formatElements(difference)}`
-        : `${difference.path} = ${truncateAroundDifference(difference.logged, difference.expected).join(" instead of ")}`,
+        : `${difference.path} = ${truncateAroundDifference(sortValueText(difference.logged), sortValueText(difference.expected)).join(" instead of ")}`,
     );
   const omittedCount = differences.length - texts.length;
   return texts.join(", ") + (omittedCount > 0 ? ` and ${omittedCount} more` : "");

@@ -1,4 +1,5 @@
 import { groupItems } from "../../collections.ts";
+import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
 import { splitActionNames, occurrencesOf } from "../../spec/actionContext.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { canonicalText } from "../../spec/value.ts";
@@ -30,6 +31,7 @@ import {
   type Successor,
 } from "./evidence.ts";
 import { explainPredicates } from "./predicateReasons.ts";
+import { limitReasons } from "./reasonGroups.ts";
 import { operatorParameters } from "../../spec/loggableOperators.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
@@ -80,8 +82,7 @@ export const createUnexplainedDivergence = (result: SegmentResult): Divergence =
   };
 };
 
-/** The maximum number of reasons and of frontier states reported per divergence. */
-const MAX_REASONS = 20;
+/** The maximum number of frontier states reported per divergence. */
 const MAX_FRONTIER = 8;
 
 /**
@@ -140,7 +141,7 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
     args,
     frontier: evidence.frontier.slice(0, MAX_FRONTIER).map((state) => toNamedState(state, evidence)),
     frontierStates: evidence.frontier.length,
-    why: reasons.slice(0, MAX_REASONS),
+    why: limitReasons(reasons),
     enabled,
     ...(forbidden.length > 0 && { forbidden }),
     ...(incomplete.length > 0 && { incomplete }),
@@ -196,7 +197,7 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
   );
   const disabledReasons = candidates.length === 0 ? explainNoSuccessor(evidence) : [];
   if (nearest === undefined) return disabledReasons;
-  const stateReasons = nearest.differences.map((leaf): DivergenceReason => ({
+  const stateReasons = sortLeaves(nearest.differences).map((leaf): DivergenceReason => ({
     kind: "state",
     ...leaf,
     ...findAlternativeValues(leaf, allCandidates),
@@ -235,7 +236,7 @@ const findAlternativeValues = ({ path, expected }: ValueDifference, candidates: 
       ? [leaf.expected]
       : [];
   });
-  const alternatives = [...new Set(values)].filter((value) => value !== expected).toSorted();
+  const alternatives = sortNumerically([...new Set(values)].filter((value) => value !== expected));
   return alternatives.length === 0 || !values.includes(expected) ? {} : { others: alternatives };
 };
 
@@ -329,7 +330,7 @@ const summarize = (
   switch (first.kind) {
     case "state":
       if (first.elements) return `after ${step}, the trace's ${formatDifferences([first.elements])}`;
-      return `${step} leads to ${first.path} = ${[first.expected, ...(first.others ?? [])].join(" or ")}, the trace has ${first.logged}`;
+      return `${step} leads to ${first.path} = ${[first.expected, ...(first.others ?? [])].map(sortValueText).join(" or ")}, the trace has ${sortValueText(first.logged)}`;
     case "guard":
       if (Object.hasOwn(where, first.action) && first.action !== step)
         return `${step} does not satisfy ${first.action}: ${first.conjunct} is false`;
@@ -365,7 +366,7 @@ const explainInitialState = (
   const [nearest] = diffFrontier(evidence).toSorted(compareByDistance);
   const isCloser = reasons[0]?.kind !== "state" || (nearest?.length ?? 0) <= reasons.length;
   if (nearest === undefined || !(isCloser || logsInitialState(evidence))) return null;
-  return nearest.map((leaf) => ({ kind: "state", ...leaf }));
+  return sortLeaves(nearest).map((leaf) => ({ kind: "state", ...leaf }));
 };
 
 const summarizeInitialState = ([first]: readonly DivergenceReason[], state: string): string => {
@@ -373,7 +374,7 @@ const summarizeInitialState = ([first]: readonly DivergenceReason[], state: stri
   if (first?.kind === "state" && first.elements)
     return `in ${state}, the trace's ${formatDifferences([first.elements])}`;
   return first?.kind === "state"
-    ? `${state} has ${first.path} = ${first.expected}, the trace has ${first.logged}`
+    ? `${state} has ${first.path} = ${sortValueText(first.expected)}, the trace has ${sortValueText(first.logged)}`
     : `${state} does not match the spec`;
 };
 
@@ -381,7 +382,7 @@ const summarizeInitialState = ([first]: readonly DivergenceReason[], state: stri
 const MAX_STEPS = 1_000;
 
 /**
- * Returns the distinct steps that are enabled before the event, in the order TLC found them. `isTruncated` is set
+ * Returns the distinct steps that are enabled before the event. `isTruncated` is set
  * if a list was truncated.
  */
 export const listEnabledSteps = (evidence: DivergenceEvidence) => {
@@ -408,13 +409,18 @@ export const listEnabledSteps = (evidence: DivergenceEvidence) => {
   };
 };
 
-/** Keeps the first steps of each action, so that an action with many instances does not hide the others. */
+/** Sorts the steps of each action and keeps the first, so that an action with many instances does not hide the others. */
 const truncateSteps = <Step extends EnabledAction>(steps: readonly Step[]): readonly Step[] => {
-  const ranked = groupItems(steps, ({ action }) => action)
+  const actions = groupItems(steps, ({ action }) => action).map((instances) =>
+    inNumericOrder(instances, ({ args }) =>
+      JSON.stringify(args).replaceAll(/\{"#bigint":"(-?\d+)"\}/g, "$1"),
+    ),
+  );
+  const ranked = actions
     .flatMap((instances) => instances.map((step, rank) => ({ step, rank })))
     .toSorted((left, right) => left.rank - right.rank);
   const kept = new Set(ranked.slice(0, MAX_STEPS).map(({ step }) => step));
-  return steps.filter((step) => kept.has(step));
+  return actions.flat().filter((step) => kept.has(step));
 };
 
 /**

@@ -1,7 +1,8 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
 import { groupItems } from "../../collections.ts";
+import { inNumericOrder, sortNumerically } from "../../numericOrder.ts";
 import { fromItf, type TlaValue } from "../../spec/value.ts";
-import { formatLoggedValue } from "../../spec/valueDisplay.ts";
+import { showLoggedValue } from "./differenceText.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
 import { truncateText, needsTruncation } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
@@ -51,7 +52,7 @@ const deduplicate = (reasons: readonly DivergenceReason[]): readonly DivergenceR
  * `name = value`.
  */
 export const listOtherInstances = ({ otherInstances }: DivergenceEvidence): readonly string[] =>
-  otherInstances.map((args) => formatFields(args, "="));
+  inNumericOrder(otherInstances.map((args) => formatFields(args, "=")));
 
 const formatFields = (fields: Readonly<Record<string, string>>, separator: string): string =>
   Object.entries(fields)
@@ -121,7 +122,7 @@ const explainDomain = (
       ? `${variable} ranges over ${setText}${whereClause}`
       : closestMatch !== null
         ? `no element of ${truncateText(conjunct)} matches ${variable}: ${closestMatch}`
-        : `${truncateText(formatLoggedValue(missingValue, shape.modelValues))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
+        : `${truncateText(showLoggedValue(missingValue, shape.modelValues))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
   const truncatedValues = Object.entries(values).map(
     ([text, fullText]) => [text, truncateText(fullText, MAX_SET_LENGTH)] as const,
   );
@@ -135,13 +136,9 @@ const findNearestIfLarge = (value: TlaValue, set: string) =>
 
 /** TLC's order of the elements of a set depends on the other traces that it has seen. */
 const sortByText = (parts: readonly FalsePart[]): readonly FalsePart[] =>
-  parts
-    .map((part) => ({ part, key: JSON.stringify([part.condition.values, part.condition.args]) }))
-    .toSorted(
-      ({ part: { condition: left }, key }, { part: { condition: right }, key: otherKey }) =>
-        left.at.line - right.at.line || left.at.column - right.at.column || (key < otherKey ? -1 : 1),
-    )
-    .map(({ part }) => part);
+  sortNumerically(parts, ({ condition: { at, values, args } }) =>
+    JSON.stringify([at.line, at.column, values, args]),
+  );
 
 /** For a false conjunct such as `m \in mails`, returns the element of the set that is closest to `m`. */
 const describeNearestElement = ({ conjunct, values, args }: FalsePart["condition"]) => {

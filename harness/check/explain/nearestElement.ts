@@ -1,3 +1,4 @@
+import { sortValueText } from "../../numericOrder.ts";
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { canonicalText, type TlaValue } from "../../spec/value.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
@@ -32,7 +33,9 @@ export const findNearestElement = (value: TlaValue, setText: string) => {
   const [best] = candidates.toSorted(
     (left, right) => left.differenceCount - right.differenceCount || right.rarity - left.rarity,
   );
-  return best === undefined ? null : { text: canonicalText(best.element), elements: elements.length };
+  return best === undefined
+    ? null
+    : { text: sortValueText(canonicalText(best.element)), elements: elements.length };
 };
 
 /**
@@ -79,5 +82,5 @@ export const describeClosestMatch = (
   const texts = best.differences.map(
     (leaf) => `${leaf.path} is ${truncateText(leaf.expected)} (the trace has ${truncateText(leaf.logged)})`,
   );
-  return `the closest is ${truncateText(canonicalText(best.element))}, where ${joinNames(texts, MAX_DIFFERENCES)}`;
+  return `the closest is ${truncateText(sortValueText(canonicalText(best.element)))}, where ${joinNames(texts, MAX_DIFFERENCES)}`;
 };

@@ -1,6 +1,6 @@
-import { canonicalText, fromItf } from "../../spec/value.ts";
 import { truncateText } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
+import { showLoggedValue } from "./differenceText.ts";
 import { explainGuards } from "./guardReasons.ts";
 import type { DivergenceEvidence, FalseFormula } from "./evidence.ts";
 
@@ -21,7 +21,7 @@ export const explainPredicates = (
       const conjuncts = explainGuards([failures.flatMap(({ parts }) => parts)], name);
       const operands = Object.entries(args).map(
         ([parameter, value]) =>
-          `${parameter} = ${truncateText(canonicalText(fromItf(value, evidence.spec.modelValues)))}`,
+          `${parameter} = ${truncateText(showLoggedValue(value, evidence.spec.modelValues))}`,
       );
       const { action = "" } = evidence.traceEvent.event;
       const message = `${action} is enabled, but does not satisfy ${name}${operands.length === 0 ? "" : `(${operands.join(", ")})`}`;

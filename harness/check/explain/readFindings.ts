@@ -1,6 +1,7 @@
 import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
+import { sortValueText } from "../../numericOrder.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { decodeText } from "../../spec/moduleText.ts";
 import {
@@ -240,7 +241,10 @@ const readDomain = (
 
 /** TLC prints the empty sequence of a given state as `<< >>`, because it is a function without keys. */
 const readText = (text: string): string =>
-  decodeText(text).replaceAll(/("(?:[^"\\]|\\.)*")|<< >>/gu, (_, literal?: string) => literal ?? "<<>>");
+  sortValueText(decodeText(text)).replaceAll(
+    /("(?:[^"\\]|\\.)*")|<< >>/gu,
+    (_, literal?: string) => literal ?? "<<>>",
+  );
 
 const decodeTexts = (texts: Texts): Texts =>
   Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, readText(text)]));

@@ -1,3 +1,4 @@
+import { sortValueText } from "../../numericOrder.ts";
 import { partTexts } from "../../spec/valueDisplay.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { RunEvent } from "../search/runEvents.ts";
@@ -14,10 +15,12 @@ export const findValueSources = (
   writers: ReadonlyMap<number, RunEvent | undefined>,
   modelValues: ReadonlySet<string>,
 ): ReadonlyMap<number, readonly string[]> => {
-  const writersByValue = new Map(differingValues(reason).map((text) => [text, new Set<number>()]));
+  const writersByValue = new Map(
+    differingValues(reason).map((text) => [sortValueText(text), new Set<number>()]),
+  );
   for (const [index, writer] of writers) {
     const args = writer?.steps.flatMap(({ event }) => Object.values(event.args ?? {})) ?? [];
-    for (const text of partTexts(args, modelValues)) writersByValue.get(text)?.add(index);
+    for (const text of partTexts(args, modelValues)) writersByValue.get(sortValueText(text))?.add(index);
   }
   const sources = new Map<number, readonly string[]>();
   for (const [text, indexes] of writersByValue)

@@ -6,6 +6,7 @@ import { DEFAULT_TIMEOUT, START_TIMEOUT_MS, startThread } from "../../replay/dri
 import { onShutdown } from "../../tlc/shutdown.ts";
 import type { ParserMessage } from "./logHost.ts";
 import { parseExactJson, stringifyExactJson, toBigIntOrNumber } from "../../../traces/format/exactJson.ts";
+import { escapeCiCommands } from "../../text.ts";
 
 /**
  * Implements `fromLog` with an external parser in any language. The parser receives each record as one line
@@ -103,7 +104,7 @@ const createResponseWaiter = (
         if (hasWarned || lastYieldTime - startTime < SLOW_MS) continue;
         hasWarned = true;
         const text = `waiting for ${name} to respond to ${file}:${line}. Does it flush its output after each line?`;
-        process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${text}\n`);
+        process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${escapeCiCommands(text)}\n`);
       }
     } finally {
       release();

@@ -19,7 +19,7 @@ import { packageFile, packageVersion } from "../../files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
-import { escapeCiCommands, problemLines, suggestName, errorToString } from "../../text.ts";
+import { escapeCiCommands, escapeControls, problemLines, suggestName, errorToString } from "../../text.ts";
 import type { Problem } from "../../../traces/problem.ts";
 
 /**
@@ -257,7 +257,7 @@ export const createProgress = (output: Output) => {
   const isTerminal = output.isTTY === true;
   const startTime = performance.now();
   const show = (text: string): void => {
-    const line = `[${((performance.now() - startTime) / 1000).toFixed(1).padStart(5)} s] ${text}`;
+    const line = `[${((performance.now() - startTime) / 1000).toFixed(1).padStart(5)} s] ${escapeControls(text)}`;
     if (!isTerminal) output.write(`${escapeCiCommands(line.trimEnd())}\n`);
     else output.write(ERASE_LINE + (text.endsWith("\n") ? line : line.slice(0, (output.columns || 80) - 1)));
   };

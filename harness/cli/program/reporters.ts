@@ -4,7 +4,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { findConfig } from "../config/project.ts";
 import { makeDirectory, replaceFile } from "../../files.ts";
 import type { Reporter } from "../../report/reporter.ts";
-import { escapeCiCommands, problemLines } from "../../text.ts";
+import { escapeCiCommands, escapeControls, problemLines } from "../../text.ts";
 import { blobReporters, mergeHintLines } from "../session/blob.ts";
 import { errorReason, type CommandResult, type CommonOptions } from "../session/options.ts";
 import type { createReportFormatter } from "../session/reportFormats.ts";
@@ -83,7 +83,7 @@ const plainText = (result: CommandResult): string =>
 
 /** The github format consists of commands, and escapes its own text. A page has CSS such as `::before`. */
 const escapeForStdout = (format: Reporter["name"], text: string): string =>
-  format === "github" || format === "html" ? text : escapeCiCommands(text);
+  format === "github" || format === "html" ? escapeControls(text) : escapeCiCommands(text);
 
 /**
  * Writes a report file. Returns a problem instead of throwing, so that the remaining reports are still

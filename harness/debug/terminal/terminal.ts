@@ -7,7 +7,14 @@ import { formatActionCall } from "../../check/explain/corrections/correctionText
 import { formatReasons } from "../../report/divergenceText.ts";
 import { toItf } from "../../spec/value.ts";
 import { tryParseTlaValue } from "../../spec/valueParser.ts";
-import { pluralize, truncateText, truncateAroundDifference, suggestName, formatTable } from "../../text.ts";
+import {
+  escapeControls,
+  pluralize,
+  truncateText,
+  truncateAroundDifference,
+  suggestName,
+  formatTable,
+} from "../../text.ts";
 import type {
   StateChange,
   DebuggedTrace,
@@ -39,7 +46,8 @@ export const runTerminal = async (
   traceDebugger: Debugger,
   { input, output, isInteractive, signal }: Terminal,
 ): Promise<void> => {
-  const print = (lines: readonly string[]): void => void output.write(`${lines.join("\n")}\n`);
+  const print = (lines: readonly string[]): void =>
+    void output.write(`${escapeControls(lines.join("\n"))}\n`);
   const start = await goToStart(traceDebugger.openedTrace, traceDebugger);
   // Clear any progress output that is still on this line.
   if (isInteractive) output.write("\r\u001B[2K");

@@ -1,7 +1,7 @@
 import { createContext, type ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
 import type { PageModules, PageRun } from "../../report/html/pageData.ts";
-import { CopyButton, Text } from "./value.tsx";
+import { CopyButton, LongList, Text } from "./value.tsx";
 import { usePart } from "./data.ts";
 import type { DifferenceReason } from "../../replay/replayReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
@@ -15,10 +15,11 @@ import {
   formatEventPart,
   type FalseCondition,
 } from "../../report/divergenceText.ts";
+import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
+import { sortNumerically } from "../../numericOrder.ts";
 import { truncateText } from "../../text.ts";
-import { formatDifferences } from "../../check/explain/differenceText.ts";
+import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
 import type { LeafDifference } from "../../spec/value.ts";
-import { formatLoggedValue } from "../../spec/valueDisplay.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { moduleFileName } from "../../notation.ts";
@@ -130,8 +131,8 @@ const DivergenceDetails = ({
       headings={["Trace", "Closest step of the spec"]}
       rows={compareWithClosestStep(divergence)}
     />
-    {divergence.why.map((reason, index) => (
-      <Reason key={index} reason={reason} />
+    {groupReasons(divergence.why).map((reasons, index) => (
+      <Reason key={index} reasons={reasons} />
     ))}
     <LikelyCauses divergence={divergence} />
     <EnabledActions divergence={divergence} />
@@ -147,14 +148,22 @@ const formatHeadline = ({ event, initial, before, why: reasons }: Divergence): s
   return `Event ${event}: ${isPropertyViolation ? "this step violates a property" : "the spec does not allow this step"}`;
 };
 
-const Reason = ({ reason }: { readonly reason: DivergenceReason }) => {
+const Reason = ({ reasons }: { readonly reasons: ReasonGroup }) => {
+  const [reason] = reasons;
+  const conditions = reasons.map((other) =>
+    other.kind === "law"
+      ? { ...other.broken }
+      : other.kind === "guard" || other.kind === "disabled"
+        ? other
+        : {},
+  );
   switch (reason.kind) {
     case "guard":
-      return <Condition heading="This condition is false" {...reason} />;
+      return <Condition heading="This condition is false" conditions={conditions} />;
     case "law":
-      return <Condition heading={`The step would violate ${reason.name}`} {...reason.broken} />;
+      return <Condition heading={`The step would violate ${reason.name}`} conditions={conditions} />;
     case "disabled":
-      return <Condition heading={reason.message} at={reason.at} values={reason.values} />;
+      return <Condition heading={reason.message} conditions={conditions} />;
     case "evaluation":
       return <p>TLC could not evaluate the step: {reason.message}</p>;
     case "state":
@@ -163,15 +172,49 @@ const Reason = ({ reason }: { readonly reason: DivergenceReason }) => {
   }
 };
 
-/** Shows the false condition that rules out a step, as far as it is known. */
-const Condition = ({ heading, ...condition }: Partial<FalseCondition> & { readonly heading: string }) => (
-  <>
-    <h3>{heading}</h3>
-    {condition.at && <Excerpt at={condition.at} text={condition.conjunct ?? ""} />}
-    {condition.comparison && <p>{formatDifferences(condition.comparison.differences)}</p>}
-    <ValueList values={{ ...condition.args, ...condition.values }} />
-  </>
-);
+interface ConditionProps {
+  readonly heading: string;
+  /** The same condition in each state or instance. */
+  readonly conditions: readonly Partial<FalseCondition>[];
+}
+
+/** Shows the false condition that rules out a step, as far as it is known. The values that differ are listed last. */
+const Condition = ({ heading, conditions }: ConditionProps) => {
+  const tables = conditions.map(({ args, values }) => ({ ...args, ...values }));
+  const select = (table: Readonly<Record<string, string>> = {}, isCommon = true) =>
+    Object.fromEntries(
+      Object.entries(table).filter(
+        ([name, value]) => tables.every((other) => other[name] === value) === isCommon,
+      ),
+    );
+  const variants = conditions.map(({ comparison }, index) => ({
+    comparison,
+    values: select(tables[index], false),
+  }));
+  const [{ at, conjunct = "", comparison: first } = {}] = conditions;
+  return (
+    <>
+      <h3>{heading}</h3>
+      {at && <Excerpt at={at} text={conjunct} />}
+      {first && conditions.length === 1 && <p>{formatDifferences(first.differences)}</p>}
+      <ValueList values={select(tables[0])} />
+      {conditions.length > 1 && (
+        <LongList
+          class="alternatives"
+          items={sortNumerically(variants, ({ values }) => JSON.stringify(values))}
+          initialCount={10}
+        >
+          {({ comparison, values }, index) => (
+            <li key={index}>
+              <ValueList values={values} />
+              {comparison && <small>{formatDifferences(comparison.differences)}</small>}
+            </li>
+          )}
+        </LongList>
+      )}
+    </>
+  );
+};
 
 export const ValueList = ({ values }: { readonly values: Readonly<Record<string, string>> }) => (
   <dl class="values">
@@ -412,7 +455,7 @@ const compareSteps = (
 ): readonly LeafDifference[] => {
   const modelValueSet = new Set(modelValues);
   const formatValue = (value: ItfValue | undefined): string =>
-    value === undefined ? "" : formatLoggedValue(value, modelValueSet);
+    value === undefined ? "" : showLoggedValue(value, modelValueSet);
   const names = new Set([...Object.keys(loggedStep.args), ...Object.keys(specStep.args)]);
   return [
     { path: "action", logged: loggedStep.action, expected: specStep.action },

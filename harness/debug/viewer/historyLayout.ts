@@ -3,6 +3,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { compare, isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
 import type { Anomaly } from "../../check/checkReport.ts";
+import { sortNumerically } from "../../numericOrder.ts";
 
 /** An operation, drawn as a bar from its invocation to its response. */
 export interface OperationBar {
@@ -203,8 +204,7 @@ const collectEndpoints = (spans: readonly Interval[]): readonly Endpoint[] =>
  * possible.
  */
 const assignRows = (spans: readonly Span[]) => {
-  const clients = [...groupBy(spans, createClientNamer(spans))];
-  clients.sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }));
+  const clients = sortNumerically([...groupBy(spans, createClientNamer(spans))], ([name]) => name);
   const rowLabels: string[] = [];
   const rowBySpan = new Map<Span, number>();
   for (const [client, clientSpans] of clients) {

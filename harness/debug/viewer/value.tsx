@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { childrenByPath, canonicalText, type LeafDifference, type TlaValue } from "../../spec/value.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Printer } from "../../notation.ts";
+import { sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
 import { displayWith } from "../../report/display.ts";
 
 /** The maximum length of a value shown on one line. Longer values are shown as a list of their parts. */
@@ -15,9 +16,10 @@ const INITIAL_PARTS = 50;
 /** Shows a TLA+ value. A long value is shown as a nested list. */
 const Value = ({ value }: { readonly value: TlaValue }) => {
   const parts = listParts(value);
-  if (parts.length === 0 || isShort(value)) return <Text text={canonicalText(value)} />;
+  if (parts.length === 0 || isShort(value)) return <Text text={showValue(value)} />;
+  const sorted = sortNumerically(parts, ([name, part]) => name || showValue(part));
   return (
-    <LongList class="parts" items={parts} initialCount={INITIAL_PARTS}>
+    <LongList class="parts" items={sorted} initialCount={INITIAL_PARTS}>
       {([name, part], index) => (
         <li key={index}>
           {name === "" ? null : <span class="key">{name} </span>}
@@ -28,6 +30,8 @@ const Value = ({ value }: { readonly value: TlaValue }) => {
   );
 };
 
+const showValue = (value: TlaValue): string => sortValueText(canonicalText(value));
+
 interface VariableValueProps {
   readonly name: string;
   readonly value: TlaValue;
@@ -36,7 +40,7 @@ interface VariableValueProps {
 
 /** Shows the value of a variable, in the notation of the spec. */
 export const VariableValue = ({ name, value, printer }: VariableValueProps) =>
-  printer ? <Text text={printer.value(canonicalText(value), { path: name })} /> : <Value value={value} />;
+  printer ? <Text text={printer.value(showValue(value), { path: name })} /> : <Value value={value} />;
 
 interface LongListProps<Item> {
   readonly class: string;
@@ -106,7 +110,7 @@ interface ChangeTableProps {
 export const ChangeTable = ({ changes, printer }: ChangeTableProps) => (
   <table class="changes">
     <tbody>
-      {changes.map(({ value, ...leaf }) => (
+      {sortLeaves(changes).map(({ value, ...leaf }) => (
         <tr key={leaf.path}>
           <th scope="row">{printer?.path(leaf) ?? leaf.path}</th>
           <td>

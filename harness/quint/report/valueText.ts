@@ -1,3 +1,4 @@
+import { inNumericOrder } from "../../numericOrder.ts";
 import type { QuintType } from "../translation.ts";
 import type { Entry, ValueTree } from "./valueTree.ts";
 
@@ -18,9 +19,12 @@ export const printValue = (tree: ValueTree, expected: Types, specTypes: Types): 
     defaultType(tree);
   const enclose = (open: string, texts: readonly string[], close: string): string =>
     open + texts.join(", ") + (tree.isOpen ? "" : close);
+  // A truncated item, or the dots that stand for further ones, must stay at the end.
+  const sorted = (texts: readonly string[]): readonly string[] =>
+    tree.isOpen || texts.at(-1) === "..." ? texts : inNumericOrder(texts);
   if (tree.kind === "set") {
-    const texts = sortNumbers(tree.items).map((item) => printValue(item, elementTypes([type]), specTypes));
-    return enclose("Set(", texts, ")");
+    const texts = tree.items.map((item) => printValue(item, elementTypes([type]), specTypes));
+    return enclose("Set(", sorted(texts), ")");
   }
   const entries = sortEntries(entriesOf(tree), type);
   const printImage = ([key, image]: Entry): string =>
@@ -31,7 +35,7 @@ export const printValue = (tree: ValueTree, expected: Types, specTypes: Types): 
   if (type.kind === "map")
     return enclose(
       "Map(",
-      printEntries((key) => `${printValue(key, [type.key], specTypes)} -> `),
+      sorted(printEntries((key) => `${printValue(key, [type.key], specTypes)} -> `)),
       ")",
     );
   if (type.kind === "record")
@@ -202,7 +206,3 @@ const stringOf = (tree: ValueTree): string | undefined =>
 
 export const numberOf = (tree: ValueTree): bigint | undefined =>
   tree.kind === "atom" && /^-?\d+$/.test(tree.text) ? BigInt(tree.text) : undefined;
-
-/** The canonical order of a set is that of its elements' texts, in which 10 precedes 2. */
-const sortNumbers = (items: readonly ValueTree[]): readonly ValueTree[] =>
-  items.toSorted((left, right) => Number((numberOf(left) ?? 0n) - (numberOf(right) ?? 0n)));

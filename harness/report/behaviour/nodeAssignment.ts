@@ -1,3 +1,4 @@
+import { sortNumerically } from "../../numericOrder.ts";
 import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
@@ -29,8 +30,11 @@ const indexNodes = (nodes: readonly (string | null)[], declaredNodes: readonly s
   const usedNodes = new Set(nodes.flatMap((node) => node ?? []));
   const usedDeclaredNodes = declaredNodes.filter((node) => usedNodes.has(node));
   const orderedNodes = [
-    ...usedDeclaredNodes,
-    ...[...usedNodes].filter((node) => !usedDeclaredNodes.includes(node)).sort(compareNatural),
+    // The header of merged logs has its nodes in the order of their texts.
+    ...(usedDeclaredNodes.join() === usedDeclaredNodes.toSorted().join()
+      ? sortNumerically(usedDeclaredNodes)
+      : usedDeclaredNodes),
+    ...sortNumerically([...usedNodes].filter((node) => !usedDeclaredNodes.includes(node))),
   ];
   const indexes = new Map(orderedNodes.map((node, index) => [node, index]));
   return {
@@ -38,10 +42,6 @@ const indexNodes = (nodes: readonly (string | null)[], declaredNodes: readonly s
     nodeIndexes: nodes.map((node) => (node === null ? -1 : (indexes.get(node) ?? -1))),
   };
 };
-
-/** Compares names in natural order, so that `n2` comes before `n10`. */
-const compareNatural = (left: string, right: string): number =>
-  left.localeCompare(right, "en", { numeric: true });
 
 /** The maximum number of inferred nodes. More would be unreadable, and are probably not nodes. */
 const MAX_NODES = 16;

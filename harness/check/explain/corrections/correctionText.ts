@@ -1,7 +1,7 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
 import { pathSegment, fromItf } from "../../../spec/value.ts";
-import { formatLoggedValue } from "../../../spec/valueDisplay.ts";
+import { showLoggedValue } from "../differenceText.ts";
 import { truncateText } from "../../../text.ts";
 import type { EnabledAction } from "../../checkReport.ts";
 import type { Move } from "./variant.ts";
@@ -31,7 +31,7 @@ const formatArgument = (
     ? value["#at"].flatMap(([key, part]) =>
         formatArgument(path + pathSegment(fromItf(key, modelValues)), part, modelValues),
       )
-    : [`${path} = ${formatLoggedValue(value, modelValues)}`];
+    : [`${path} = ${showLoggedValue(value, modelValues)}`];
 
 /** Formats where an event is, for a reader who already knows the file of the event `subject`. */
 const formatPlace = ({ file, line }: LocatedEvent, subject: LocatedEvent): string =>

@@ -60,7 +60,8 @@ export const openJarAt = async (jarPath: string, source: Jar["source"]): Promise
   }
 };
 
-const findCompanions = async (jar: string): Promise<readonly JarFile[]> => {
+/** Returns the jars that the manifest of a jar adds to the class path. */
+export const findCompanions = async (jar: string): Promise<readonly JarFile[]> => {
   // A manifest wraps long lines, and starts each continuation with a space.
   const manifest = (await readJarEntry(jar, "META-INF/MANIFEST.MF"))?.toString().replaceAll(/\r?\n /g, "");
   const companions: JarFile[] = [];

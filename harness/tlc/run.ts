@@ -4,6 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { archiveOptions } from "./classArchive.ts";
+import { patchLibraries } from "./integers/libraryPatches.ts";
 import { checkInputFile, tlcProgram, type TlcJob } from "./job.ts";
 import {
   findImpureNames,
@@ -80,7 +81,7 @@ const runInJvm = async (
   const options = [
     ...archiveOptions(archive),
     `-Dtlaconformance.scratch=${scratch}`,
-    ...tlcJavaArguments(job, scratch),
+    ...tlcJavaArguments({ ...job, classPath: await patchLibraries(job, scratch) }, scratch),
   ];
   const command = [java.path, ...options, ...program];
   const cwd = path.resolve(job.workingDirectory ?? path.dirname(job.module));

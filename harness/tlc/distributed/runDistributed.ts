@@ -1,3 +1,4 @@
+import { patchLibraries } from "../integers/libraryPatches.ts";
 import { jarFiles } from "../jar.ts";
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -38,6 +39,7 @@ export const runDistributed = (
 ): Promise<DistributedRun> =>
   withScratch(async (scratch) => {
     const server = { address, port: await findFreePort(address) };
+    const classPath = await patchLibraries(job, scratch);
     const [serverAbort, workersAbort] = [new AbortController(), new AbortController()];
     const showStatus = createStatusReporter(progress);
     let isSearchDone = false;
@@ -49,14 +51,14 @@ export const runDistributed = (
       if (!isSearchDone && address === LOOPBACK) serverAbort.abort();
     };
     const startWorkers = (): void => {
-      workersDone = runWorkers({ ...job, server }, { scratch, signal: workersAbort.signal });
+      workersDone = runWorkers({ ...job, server, classPath }, { scratch, signal: workersAbort.signal });
       workersDone.then(onWorkersLost, onWorkersLost);
       if (address !== LOOPBACK)
         progress(
           joinInstructions(server, [
             job.toolchain.jar.support.path,
             ...jarFiles(job.toolchain.jar).map((file) => file.path),
-            ...(job.classPath ?? []),
+            ...classPath,
           ]),
         );
     };

@@ -37,14 +37,17 @@ export const INTEGER_PATCHES: readonly Patch[] = [
   intercept("tlc2/tool/impl/ModelConfig", "parseValue(", "isLongNumeral", "parse"),
 ];
 
+/** For the class of the module Json. It reads with Gson, or with Jackson in CommunityModules from before 2021. */
+export const jsonPatch = (className: string): Patch => ({
+  className,
+  methods: ["com/google/gson/JsonElement", "com/fasterxml/jackson/databind/JsonNode"].map(
+    (type) => `getValue(L${type};)${VALUE}`,
+  ),
+  filter: { className: `${VALUES}Conf_BigJson`, name: "parse", replaces: "call", guard: "isLarge" },
+});
+
 /** For the module Json of TLC 1.8 and that of the CommunityModules. A build need not have either. */
-export const JSON_PATCHES: readonly Patch[] = ["tlc2/module/Json", "tlc2/overrides/Json"].map(
-  (className) => ({
-    className,
-    methods: [`getValue(Lcom/google/gson/JsonElement;)${VALUE}`],
-    filter: { className: `${VALUES}Conf_BigJson`, name: "parse", replaces: "call", guard: "isLarge" },
-  }),
-);
+export const JSON_PATCHES: readonly Patch[] = ["tlc2/module/Json", "tlc2/overrides/Json"].map(jsonPatch);
 
 /** The jar entry that tells Conf_BigInt.java that the patches are applied. */
 export const INTEGERS_ENTRY = "integers.txt";

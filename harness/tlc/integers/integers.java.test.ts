@@ -1,5 +1,7 @@
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { doctor } from "../doctor.ts";
@@ -17,7 +19,11 @@ const installed = (): Toolchain => {
   return found.value;
 };
 
-const check = async (body: string, cfg = "", { toolchain = installed(), workers = 1 } = {}) => {
+const check = async (
+  body: string,
+  cfg = "",
+  { toolchain = installed(), workers = 1, classPath = [] as readonly string[] } = {},
+) => {
   const runDir = mkdtempSync(path.join(root, "run-"));
   const [module, config] = [path.join(runDir, "Large.tla"), path.join(runDir, "Large.cfg")];
   writeFileSync(
@@ -26,7 +32,7 @@ const check = async (body: string, cfg = "", { toolchain = installed(), workers 
   );
   writeFileSync(config, cfg);
   const limits = { workers, memoryMiB: 512, isShortRun: true, checkDeadlock: false };
-  const run = await runTlc({ toolchain, runDir, module, config, ...limits });
+  const run = await runTlc({ toolchain, runDir, module, config, classPath, ...limits });
   return { outcome: classifyRun(run), output: readFileSync(run.outFile, "utf8") };
 };
 
@@ -54,6 +60,20 @@ Init == balance \\in [Owners -> {Unit * n : n \\in -20 .. 20}] /\\ near = Unit .
 Next == \\E o \\in Owners : balance[o] < 21 * Unit /\\ balance' = [balance EXCEPT ![o] = @ + Unit] /\\ near' = {Unit + 1, Unit}
 Whole == \\A o \\in Owners : balance[o] % Unit = 0 /\\ Unit \\in near
 Symmetry == Permutations(Owners)`;
+
+/** Overrides `Read` in the module Large with a class Json that truncates like the one in the CommunityModules. */
+const JSON_LIBRARY = {
+  "JsonNode.java": `package com.fasterxml.jackson.databind;
+    public class JsonNode { public long value; public String toString() { return "" + value; } }`,
+  "LongNode.java": "package com.fasterxml.jackson.databind; public class LongNode extends JsonNode {}",
+  "Json.java": `package fork; import com.fasterxml.jackson.databind.*; import tlc2.value.impl.*;
+    public class Json {
+      public static Value read(String text) { JsonNode node = new LongNode(); node.value = Long.parseLong(text); return getValue(node); }
+      private static Value getValue(JsonNode node) { return IntValue.gen((int) node.value); }
+    }`,
+  "Large.java": `package tlc2.module; import tlc2.value.impl.*;
+    public class Large { public static Value Read(StringValue text) { return fork.Json.read(text.val.toString()); } }`,
+};
 
 describe.skipIf(!found.ok)("integers outside 32 bits", () => {
   it("agree with BigInt, and obey the laws of sets, functions, ranges and bags", () =>
@@ -95,6 +115,23 @@ describe.skipIf(!found.ok)("integers outside 32 bits", () => {
     writeFileSync(file, '[4294967297, -1e20, 7, "4294967297"]');
     const formula = `JsonDeserialize(${JSON.stringify(file)}) = <<2^32 + 1, -(10^20), 7, "4294967297">>`;
     await expectTrue([`LET J == INSTANCE Json IN J!${formula}`]);
+  });
+
+  it("are read by the module Json of a library", { tags: "nightly" }, async ({ skip }) => {
+    if (spawnSync("javac", ["-version"]).status !== 0) skip("there is no Java compiler");
+    const library = mkdtempSync(path.join(root, "library-"));
+    for (const [name, text] of Object.entries(JSON_LIBRARY)) writeFileSync(path.join(library, name), text);
+    const options = ["--release", "11", "-cp", installed().jar.path, "-d", "."];
+    execFileSync("javac", [...options, ...Object.keys(JSON_LIBRARY)], { cwd: library });
+    const jar = path.join(root, "library.jar");
+    const names = globSync("**/*.class", { cwd: library });
+    writeFileSync(
+      jar,
+      writeZip(new Map(names.map((name) => [name, readFileSync(path.join(library, name))]))),
+    );
+    const body = 'Read(text) == 0\nASSUME Read("4294967297") = 2^32 + 1 /\\ Read("-7") = -7';
+    for (const entry of [library, jar])
+      expect((await check(body, "", { classPath: [entry] })).outcome).toEqual({ kind: "finished" });
   });
 
   it.each([

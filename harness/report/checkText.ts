@@ -301,7 +301,12 @@ const formatInconclusiveReason = ({
   fault: evaluationError,
 }: TraceReport): readonly string[] => {
   if (reason === undefined) return [];
-  if (evaluationError === undefined) return [`  ${reason}`];
+  if (evaluationError === undefined)
+    return flattenLines(
+      `  ${reason}`,
+      reason.includes("a late event lost at") &&
+        "    try: If the events come from a converter that never sets late, add lateEvents: false to the config file.",
+    );
   return flattenLines(
     `  ${evaluationError.file ?? file}:${evaluationError.line}: event ${evaluationError.event}, ${formatEventStep(evaluationError)}, could not be evaluated`,
     `    ${reason}`,

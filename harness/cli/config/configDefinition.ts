@@ -252,6 +252,10 @@ const LOG_KEYS = {
     }),
     "The log records that may give no event: their kinds as reports name them, with `*` for any text, or a function. Any other skipped record is an error. Default: any record may be skipped.",
   ),
+  lateEvents: optional(
+    Schema.Boolean,
+    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/logs.md#gaps). Default: false only if the converter's source rules it out.",
+  ),
   fromRun: optional(
     functionOf("RunFunction<Spec>"),
     "For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run, and returns the run's events, and optionally its `constants` and a timeline for readers who do not know the spec (docs/reference/logs.md).",

@@ -188,6 +188,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    */
   readonly maySkip?: readonly string[] | SkipFunction;
   /**
+   * Whether the converter may set `late`, which makes a divergence before a gap inconclusive
+   * (docs/reference/logs.md#gaps). Default: false only if the converter's source rules it out.
+   */
+  readonly lateEvents?: boolean;
+  /**
    * For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run,
    * and returns the run's events, and optionally its `constants` and a timeline for readers who do not know the
    * spec (docs/reference/logs.md).

@@ -68,6 +68,8 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
     );
   if (systems.some(({ maySkip, fromLog }) => maySkip !== undefined && !fromLog))
     return invalid(file, "maySkip needs fromLog, because no line of a trace file is skipped");
+  if (systems.some(({ lateEvents, fromLog }) => lateEvents !== undefined && !fromLog))
+    return invalid(file, "lateEvents needs fromLog; in a trace file, write late in every line");
   const [first = {}] = systems;
   return success({
     projects: systems.flatMap((system) =>
@@ -202,6 +204,7 @@ const sharedSettings = (
     merge,
     fromLog,
     maySkip,
+    lateEvents,
     mustReach,
     fromRun,
     values,
@@ -230,7 +233,7 @@ const sharedSettings = (
       constantsOf: constants && withExactNumbers(constants),
       start: start && "logged",
       startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
-      fromLog: fromLog && toConverter(file, { fromLog, fromRun, maySkip }),
+      fromLog: fromLog && toConverter(file, { fromLog, fromRun, maySkip, lateEvents }),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       complete,
@@ -240,14 +243,20 @@ const sharedSettings = (
   };
 };
 
-const toConverter = (file: string, { fromLog, fromRun, maySkip }: PartialSystem): LogConverter => {
+const toConverter = (
+  file: string,
+  { fromLog, fromRun, maySkip, lateEvents }: PartialSystem,
+): LogConverter => {
   const program =
     typeof fromLog === "object" ? { ...fromLog, directory: path.dirname(path.resolve(file)) } : undefined;
   // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
   const converter = program ? registerLogProgram(program) : withExactNumbers(fromLog as FromLog);
-  let setsLate: boolean | undefined;
+  let setsLate = lateEvents;
+  const functions = [fromLog, fromRun].filter((callback) => typeof callback === "function");
   const mayBeLate = (): boolean =>
-    (setsLate ??= configMaySetLate(file, [fromLog, fromRun]) || (!!program && programMaySetLate(program)));
+    (setsLate ??=
+      (functions.length > 0 && configMaySetLate(file, functions)) ||
+      (!!program && programMaySetLate(program)));
   return Object.assign(converter, { maySkip: maySkip as LogConverter["maySkip"], mayBeLate });
 };
 

@@ -1,5 +1,6 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
+import { inNumericOrder } from "../../../numericOrder.ts";
 import { pathSegment, fromItf } from "../../../spec/value.ts";
 import { showLoggedValue } from "../differenceText.ts";
 import { truncateText } from "../../../text.ts";
@@ -63,6 +64,8 @@ export const formatAlternatives = (
   steps: readonly EnabledAction[],
   modelValues: ReadonlySet<string>,
 ): string => {
-  const texts = steps.slice(0, MAX_LISTED).map((step) => truncateText(formatActionCall(step, modelValues)));
+  const texts = inNumericOrder(steps.map((step) => formatActionCall(step, modelValues)))
+    .slice(0, MAX_LISTED)
+    .map((text) => truncateText(text));
   return texts.join(" or ") + (steps.length > MAX_LISTED ? ` or ${steps.length - MAX_LISTED} more` : "");
 };

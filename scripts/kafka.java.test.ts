@@ -58,8 +58,24 @@ class Checker {
   }
 
   /** Sends SIGTERM only to the first process, as Kubernetes does. */
-  async stop() {
+  stop() {
     this.child.kill("SIGTERM");
+    return this.result();
+  }
+
+  /** Ends all processes without a report, as when a machine fails. */
+  async kill(): Promise<void> {
+    this.killGroup();
+    await this.child;
+  }
+
+  /** Waits until the script ends by itself. */
+  async exit() {
+    const { exitCode, stderr } = await this.child;
+    return { exitCode, stderr };
+  }
+
+  async result() {
     const { stdout, exitCode } = await this.child;
     const { traces } = JSON.parse(stdout) as Report;
     return {
@@ -99,7 +115,7 @@ const checkTopic = async (env: Environment, offsets: readonly string[], input: s
     env["BROKERS"] ?? "",
     "--topic",
     "orders",
-    "--property",
+    "--reader-property",
     "parse.key=true",
   ];
   await execa("kafka-console-producer.sh", options, { env, input });
@@ -155,5 +171,54 @@ test.skipIf(!installedToolchain.ok || process.platform === "win32")(
     const after = await checkTopic(env, offsets, rest, 3 * 8);
     expect(verdictsOf(after)).toEqual([...all(NEW, "conforms"), ...all(UNFINISHED, "inconclusive")]);
     expect(after.map(({ exitCode }) => exitCode)).toEqual([2, 2]);
+
+    // A killed checker has committed nothing, so the same offset gives all messages again.
+    const passing = before.findIndex(({ exitCode }) => exitCode === 0);
+    const total = (before[passing]?.records ?? 0) + (after[passing]?.records ?? 0);
+    const project = createProject();
+    const partitionEnv = { ...env, PARTITION: String(passing), OFFSET: "0" };
+    const readAll = async (): Promise<Checker> => {
+      const checker = new Checker(project, partitionEnv);
+      await vi.waitFor(() => expect(checker.matched).toBe(total), WAIT);
+      return checker;
+    };
+    await (await readAll()).kill();
+    expect(await (await readAll()).stop()).toMatchObject({ exitCode: 0, records: total });
+
+    // The consumer fails instead of skipping a deleted message.
+    const deletion = path.join(project, "deletion.json");
+    writeFileSync(
+      deletion,
+      JSON.stringify({ version: 1, partitions: [{ topic: "orders", partition: passing, offset: 1 }] }),
+    );
+    await execa("kafka-delete-records.sh", [...topic.slice(0, 2), "--offset-json-file", deletion], { env });
+    const failed = await new Checker(project, partitionEnv).exit();
+    expect(failed.stderr).toContain("Processed a total of 0 messages");
+    expect(failed.exitCode).not.toBe(0);
+  },
+);
+
+test.skipIf(!installedToolchain.ok || process.platform === "win32").for([
+  { end: "exit 0", events: ["Create", "Pay"], verdict: "conforms", exitCode: 2 },
+  { end: "exit 1", events: ["Create", "Pay"], verdict: "conforms", exitCode: 2 },
+  { end: "kill -9 $$", events: ["Create", "Ship"], verdict: "diverges", exitCode: 1 },
+] as const)(
+  "a consumer that ends with $end does not lead to a pass",
+  async ({ end, events, verdict, exitCode }) => {
+    if (!installedToolchain.ok) return;
+    const project = createProject();
+    writeFileSync(path.join(project, "records"), recordsOf(["A1"], ...events));
+    writeFileSync(path.join(project, "kafka-console-consumer.sh"), `#!/bin/sh\ncut -f 2 records\n${end}\n`, {
+      mode: 0o755,
+    });
+    const env = {
+      PATH: `${project}${path.delimiter}${process.env["PATH"] ?? ""}`,
+      TLA2TOOLS_JAR: installedToolchain.value.jar.path,
+    };
+    expect(await new Checker(project, env).result()).toEqual({
+      exitCode,
+      verdicts: [["A1", verdict]],
+      records: 2,
+    });
   },
 );

@@ -6,7 +6,7 @@ import { cacheDirectory } from "../harness/files.ts";
 
 // A single Kafka broker on the loopback interface, for the test of docs/large-logs.md.
 
-const VERSION = "4.1.2";
+const VERSION = "4.4.0";
 const MIN_JAVA_VERSION = 17;
 
 const POM = `<project>
@@ -45,6 +45,7 @@ const SCRIPTS = {
   "kafka-storage.sh": "kafka.tools.StorageTool",
   "kafka-server-start.sh": "kafka.Kafka",
   "kafka-topics.sh": "org.apache.kafka.tools.TopicCommand",
+  "kafka-delete-records.sh": "org.apache.kafka.tools.DeleteRecordsCommand",
   "kafka-console-producer.sh": "org.apache.kafka.tools.ConsoleProducer",
   "kafka-console-consumer.sh": "org.apache.kafka.tools.consumer.ConsoleConsumer",
 };

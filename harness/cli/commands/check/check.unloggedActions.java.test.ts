@@ -44,8 +44,7 @@ describe.skipIf(!toolchain.ok)("the example in docs/unlogged-actions.md", () => 
         "diverges     docs/example/mail/office.ndjson + docs/example/mail/wrong.ndjson: 4 of 5 events matched",
         "  docs/example/mail/wrong.ndjson:3: event 5, step 1 of 2 of Take, Deliver(id = 1) is not allowed by the spec",
         "  with at most 2 silent steps before each event",
-        "    this condition is false: id \\in bag, where id = 1 and bag = {2} (Mail.tla:17:6)",
-        "    this condition is false: id \\in bag, where id = 1 and bag = {} (Mail.tla:17:6)",
+        "    this condition is false: id \\in bag, where id = 1 and bag = {2} or {} (Mail.tla:17:6)",
       ]),
     );
     expect(diverging.exitCode).toBe(1);

@@ -38,9 +38,9 @@ export const escapeControls = (text: string): string =>
   text.replaceAll(CONTROL, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /**
- * Keeps text from being read as a command by a terminal or a CI service. A file name or a message may contain a line break, and
- * GitHub obeys a line that starts with `::`. Several services also obey `##[`, `##vso[` and the like anywhere in
- * a line. The escapes are those of JSON, so a JSON document keeps its meaning.
+ * Keeps text from being read as a command by a terminal or a CI service. A file name or a message may contain a line
+ * break, and GitHub obeys a line that starts with `::`. Several services also obey `##[`, `##vso[` and the like
+ * anywhere in a line. The escapes are those of JSON, so a JSON document keeps its meaning.
  */
 export const escapeCiCommands = (rawText: string): string => {
   const text = escapeControls(rawText);

@@ -1,5 +1,6 @@
 import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
 import type { RecordCounts, TimelineEntry } from "../../traces/logs/logEvent.ts";
+import type { SplitReason } from "../../traces/logs/splitReason.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/deadline.ts";
 import type { Verdict } from "../verdict.ts";
@@ -21,6 +22,8 @@ export interface CheckReport {
   readonly actions: Readonly<Record<string, ActionCount>>;
   /** The total number of silent steps in all traces. Present only if silent actions are declared. */
   readonly silentSteps?: number;
+  /** Present only if some runs come from logs. */
+  readonly streaming?: StreamingReport;
   /** Present only if coverage was requested. */
   readonly coverage?: CoverageReport;
   /** Present only if the config file sets `mustReach`. */
@@ -45,6 +48,39 @@ export interface CheckReport {
 
 /** The number of traces, in total and by verdict, and the sums of their `events` and `matched`. */
 export type RunCounts = Readonly<Record<"traces" | Verdict | "events" | "matched", number>>;
+
+/** The number of runs that were validated while their logs were read, and of those that were searched as a whole. */
+export interface StreamingReport {
+  readonly streamed: number;
+  readonly held: number;
+  /** The most frequent reason comes first. A run counts only for the first reason that was found. */
+  readonly reasons: readonly HeldRuns[];
+}
+
+export type HoldReason =
+  | SplitReason
+  | "severalLogs"
+  | "unordered"
+  | "setup"
+  | "values"
+  | "search"
+  | "manyConstants"
+  | "impure"
+  | "undecided"
+  | "fromRun"
+  | "smallLog";
+
+/** The runs that were held for the same reason. */
+export interface HeldRuns {
+  readonly reason: HoldReason;
+  readonly count: number;
+  /** The `file` of one of the traces. Absent for small logs. */
+  readonly example?: string;
+  /** Why such a run is held. */
+  readonly message: string;
+  /** What would avoid it, if anything does. */
+  readonly repair?: string;
+}
 
 /** Traces that diverge, or are inconclusive, for the same reason. */
 export interface CauseReport {

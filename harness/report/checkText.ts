@@ -32,6 +32,7 @@ import {
   formatListLine,
 } from "./lines.ts";
 import { isExplainedByAnomaly } from "./anomalyText.ts";
+import { formatHeldRuns } from "./heldRunsText.ts";
 import { formatPending } from "./obligationText.ts";
 import { formatRecordCounts } from "./recordsText.ts";
 import { formatWitnesses } from "./witnessText.ts";
@@ -273,6 +274,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
     formatListLine("events matched by", actionCounts.sort()),
     formatRecordCounts(traces),
+    formatHeldRuns(report),
     formatListLine("must reach", report.mustReach?.map(describeRequirement) ?? []),
     report.silentSteps !== undefined &&
       `silent: ${pluralize(report.silentSteps, "step")} in addition to ${pluralize(sum("matched"), "matched event")}` +

@@ -1,6 +1,6 @@
 import { sumRecordCounts } from "../../traces/logs/recordCounts.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { CheckReport, RequirementReport } from "../check/checkReport.ts";
+import type { HeldRuns, CheckReport, RequirementReport } from "../check/checkReport.ts";
 import type { Tally } from "../check/mutate/mutate.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import { formatSeconds, formatTable, pluralize } from "../text.ts";
@@ -11,6 +11,7 @@ import { formatDriftSummary } from "./driftText.ts";
 import { describeMissingChecks, formatModelReport } from "./modelText.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
 import { overallVerdict } from "../verdict.ts";
+import { costlyHeldRuns, describeHeld } from "./heldRunsText.ts";
 import { describeRecordCounts } from "./recordsText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
@@ -125,6 +126,7 @@ const projectSection = (project: ProjectReport): Section => {
     check !== null && validationRow(check),
     mustReach !== undefined && requirementsRow(mustReach),
     ...recordsRows(check?.traces ?? []),
+    ...(check === null ? [] : costlyHeldRuns(check).map(heldRow)),
     hasNoTraces && ["trace validation", "skipped", "the config file sets neither traces nor record"],
     ...replays.map(replayRow),
     regressions.length > 0 && regressionRow(regressions),
@@ -203,6 +205,12 @@ const recordsRows = (traces: CheckReport["traces"]): readonly Row[] => {
     ],
   ];
 };
+
+const heldRow = (held: HeldRuns): Row => [
+  "held runs",
+  `${held.count} held`,
+  `${describeHeld(held)}. ${held.repair ?? ""}`.trim(),
+];
 
 const regressionRow = (regressions: readonly PathFileReport[]): Row => {
   const verdicts = regressions.map(({ verdict }) => verdict);

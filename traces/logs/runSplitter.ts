@@ -15,6 +15,7 @@ import type { ReaderContext } from "./logReader.ts";
 import { describeLossBefore, isNumericId } from "./logRuns.ts";
 import { RunAssigner, type AssignedRun, type AssignerOptions, type LogFacts } from "./runAssigner.ts";
 import { compareKeys } from "./sortEntries.ts";
+import type { SplitReason } from "./splitReason.ts";
 import { toTraceEvent, toTraceHeader } from "./toTraceEvent.ts";
 
 // A run is *sequential* if `buildTraces` and `mergeTraces` keep its steps in the order of their lines, as one process,
@@ -49,7 +50,7 @@ export interface SplitListener {
   /** A gap has ended the steps of a sequential run. The run may still be held later. */
   readonly gap: (run: SplitRun) => void;
   /** The run has turned out not to be sequential. Its earlier steps and its gap no longer count. */
-  readonly hold: (run: SplitRun) => void;
+  readonly hold: (run: SplitRun, reason: SplitReason) => void;
 }
 
 export interface SplitOptions extends AssignerOptions {
@@ -163,39 +164,42 @@ export class RunSplitter {
   }
 
   #advance(entry: LogEntry, run: RunState): void {
-    if (run.isHeld || this.#accept(entry, run)) return;
+    const reason = run.isHeld ? undefined : this.#accept(entry, run);
+    if (reason === undefined) return;
     run.isHeld = true;
-    this.#listener.hold(run);
+    this.#listener.hold(run, reason);
   }
 
-  /** Passes on the step or gap of an entry. Returns false if the run must be held. */
-  #accept({ event = NO_EVENT, gapReason, location }: LogEntry, run: RunState): boolean {
+  /** Passes on the step or gap of an entry, or returns why the run must be held. */
+  #accept({ event = NO_EVENT, gapReason, location }: LogEntry, run: RunState): SplitReason | undefined {
     if (mayReorder(event) || (event.step ?? event.sent ?? event.late ?? location.file) !== undefined)
-      return false;
+      return reasonOfFields(event);
     const isTraceLine = gapReason !== undefined || isStep(event);
-    if (!acceptOrder(event, isTraceLine, run) || !acceptId(event, run)) return false;
-    if (event.constants !== undefined && !this.#acceptConstants(event.constants, run)) return false;
-    if (gapReason === undefined) return !isTraceLine || this.#acceptStep(event, location.line, run);
-    if (this.#options.mayBeLate?.() === true) return false;
-    if (run.gap !== undefined) return true;
+    if (!acceptOrder(event, isTraceLine, run)) return "order";
+    if (!acceptId(event, run)) return "needs";
+    if (event.constants !== undefined && !this.#acceptConstants(event.constants, run)) return "lateConstants";
+    if (gapReason === undefined) return isTraceLine ? this.#acceptStep(event, location.line, run) : undefined;
+    if (this.#options.mayBeLate?.() === true) return "late";
+    if (run.gap !== undefined) return undefined;
     const gap = { line: location.line, reason: gapReason.slice(0, MAX_REASON_LENGTH), skipped: 0 };
     run.gap = run.name === undefined ? gap : { file: this.#options.file, ...gap };
     this.#listener.gap(run);
-    return true;
+    return undefined;
   }
 
-  #acceptStep(step: LogEvent, line: number, run: RunState): boolean {
+  #acceptStep(step: LogEvent, line: number, run: RunState): SplitReason | undefined {
     const { file, skew } = this.#options;
     const event = toTraceEvent(step, run.steps + 1);
-    if (event === undefined || (run.steps > 0 && isInitialEvent(event))) return false;
+    if (event === undefined) return "invalid";
+    if (run.steps > 0 && isInitialEvent(event)) return "restart";
     if (event.node !== undefined) run.firstNode ??= detached(event.node);
-    if (isTimedApart(event, run.firstNode, skew)) return false;
-    if (run.gap !== undefined) return skipAfterGap(event, run.gap, run);
+    if (isTimedApart(event, run.firstNode, skew)) return "skew";
+    if (run.gap !== undefined) return skipAfterGap(event, run.gap, run) ? undefined : "restart";
     run.steps += 1;
     const located: LocatedEvent = run.name === undefined ? { line, event } : { file, line, event };
     const missingPredecessor = run.lossBefore && describeLossBefore(run.lossBefore, file);
     this.#listener.step(run, missingPredecessor === undefined ? located : { ...located, missingPredecessor });
-    return true;
+    return undefined;
   }
 
   #acceptConstants(constants: NonNullable<LogEvent["constants"]>, run: RunState): boolean {
@@ -217,6 +221,12 @@ export class RunSplitter {
 }
 
 const NO_EVENT: LogEvent = {};
+
+const reasonOfFields = ({ began, ended, step, late }: LogEvent): SplitReason => {
+  if ((began ?? ended) !== undefined) return "operations";
+  if (step !== undefined) return "step";
+  return late === undefined ? "causality" : "late";
+};
 
 const acceptOrder = (event: LogEvent, isTraceLine: boolean, run: RunState): boolean => {
   const key = event.order === undefined ? undefined : sortKeyOf(event);

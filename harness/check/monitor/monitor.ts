@@ -4,7 +4,7 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
-import type { PendingObligation } from "../checkReport.ts";
+import type { HoldReason, PendingObligation } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import type { LocatedCycle } from "../module/silentSteps.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
@@ -104,6 +104,12 @@ export class Monitor {
   async end(runs: readonly MonitoredRun[], isComplete: boolean): Promise<void> {
     for (const [group, members] of groupBy(runs.map(stateOf), (run) => run.group))
       await this.#groups[group]?.end(members, isComplete);
+  }
+
+  /** Returns why the monitor has left a run to the search without rejecting it. */
+  whyUnsure(monitored: MonitoredRun): HoldReason {
+    if (isImpure(this.#parts.spec)) return "impure";
+    return stateOf(monitored).group < 0 ? "manyConstants" : "undecided";
   }
 
   /** Returns the counts for one behaviour of each run that matches its first `matched` events. */

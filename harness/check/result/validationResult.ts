@@ -4,9 +4,10 @@ import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
-import type { CheckReport, TraceReport } from "../checkReport.ts";
+import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/loggableOperators.ts";
 import type { CoveragePlan } from "../../spec/coveragePlan.ts";
+import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { literalsOf } from "./causeKey.ts";
 import { countRuns, listCauses } from "./causes.ts";
@@ -34,7 +35,16 @@ export interface ValidationResult {
   /** The fields of the report that are not derived from the traces. */
   readonly report: Pick<
     CheckReport,
-    "durationMs" | "warnings" | "errors" | "tlc" | "spec" | "explain" | "runDir" | "cache" | "mustReach"
+    | "durationMs"
+    | "warnings"
+    | "errors"
+    | "tlc"
+    | "spec"
+    | "explain"
+    | "runDir"
+    | "cache"
+    | "mustReach"
+    | "streaming"
   >;
 }
 
@@ -71,6 +81,8 @@ export interface SpecSummary extends SpecShape {
   readonly times?: TimeSettings;
   /** The strings and field names in the spec. Absent in results that older versions stored. */
   readonly literals?: readonly string[];
+  /** Set if logs are read through `fromRun`, and so never streamed. */
+  readonly usesFromRun?: true;
   /** The empty coverage report, if coverage was requested. */
   readonly coverage?: CoverageReport;
   /** The warnings that the config file acknowledges. */
@@ -83,6 +95,7 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
   isSilent: planSilentSteps(spec) !== undefined,
   times: timeSettingsOf(spec.declarations),
   literals: [...literalsOf(spec.model)],
+  ...(spec.declarations?.fromRun && { usesFromRun: true }),
   shape: {
     occurrences: spec.shape.occurrences.map((occurrence) => ({
       name: occurrence.name,
@@ -134,6 +147,7 @@ export const buildCheckReport = (
     circles.length === 0 ? [] : { file, cycles: circles },
   );
   const traceReports = traces.map(toTraceReport);
+  const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");
   return {
     command: "check",
     verdict:
@@ -149,6 +163,7 @@ export const buildCheckReport = (
     ...silent,
     ...(coverage && { coverage }),
     ...report,
+    ...(streaming && { streaming }),
     errors: [...report.errors, ...unmet, ...acceptedNegatives],
     warnings: applyAcknowledgements(
       [
@@ -162,6 +177,21 @@ export const buildCheckReport = (
       spec.acknowledge,
     ),
   };
+};
+
+/** Adds the runs of the logs that did not pass through a stream. */
+const withRunsReadWhole = (
+  streaming: StreamingReport | undefined,
+  traces: readonly ValidatedTrace[],
+  reason: HoldReason,
+): StreamingReport | undefined => {
+  const fromLogs = traces
+    .filter(({ outcome }) => outcome.facts.records !== undefined)
+    .map(({ file }) => file);
+  const { streamed = 0, held = 0, reasons = [] } = streaming ?? {};
+  const count = fromLogs.length - streamed - held;
+  if (count <= 0) return streaming;
+  return sumStreaming([{ streamed, reasons: [...reasons, describeHeldRuns(reason, count, fromLogs)] }]);
 };
 
 /** The spec of a history describes a sequential object by its actions alone, so it needs no invariant (CFG042). */
@@ -229,6 +259,7 @@ export const combineResults = (
   const totals = partialResults.flatMap((result) => result.totals ?? []);
   const reports = partialResults.map(({ report }) => report);
   const caches = reports.flatMap(({ cache }) => cache ?? []);
+  const streaming = sumStreaming(reports.flatMap((report) => report.streaming ?? []));
   const mustReach = combineRequirements(
     reports.flatMap((report) => report.mustReach ?? []),
     (name) => traces.findIndex(({ file }) => file === name),
@@ -246,6 +277,7 @@ export const combineResults = (
       ),
       tlc: { ...first.report.tlc, runs: sum(reports.map(({ tlc }) => tlc.runs)) },
       ...(mustReach.length > 0 && { mustReach }),
+      ...(streaming && { streaming }),
       ...(caches.length > 0 && {
         cache: { hits: sum(caches.map(({ hits }) => hits)), misses: sum(caches.map(({ misses }) => misses)) },
       }),

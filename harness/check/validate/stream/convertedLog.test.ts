@@ -122,6 +122,32 @@ test("a streamed log has the same runs as one that is read whole", async () => {
   expect(Math.min(seen.sequential, seen.held)).toBeGreaterThan(20);
 });
 
+test.for<readonly [reason: string, fields: object]>([
+  ["late", { late: 1 }],
+  ["order", { order: 0 }],
+  ["step", { step: 1 }],
+  ["operations", { began: 1, ended: 2 }],
+  ["causality", { sent: ["m"] }],
+  ["needs", { needs: "missing" }],
+  ["lateConstants", { constants: { N: 1 } }],
+  ["restart", { action: "Init" }],
+  ["invalid", { action: "" }],
+])("a run is held with the reason %s", async ([reason, fields]) => {
+  const reasons: string[] = [];
+  const ignore = (): void => undefined;
+  const hold: RunListener["hold"] = (_, why) => void reasons.push(why);
+  const conversion = { spec, fromLog: (record: unknown) => record as object, isLive: false };
+  const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap: ignore, hold });
+  const records = [
+    { action: "A", order: 1 },
+    { action: "A", order: 2, ...fields },
+  ];
+  const text = records.map((record) => `${JSON.stringify(record)}\n`).join("");
+  await log.push({ log: "a.log", file: "a.log", lineOffset: 0, text });
+  expect(await log.end()).toEqual([]);
+  expect(reasons).toEqual([reason]);
+});
+
 test.for<readonly [reads: string, convert: FromLog, isDoubtful: boolean]>([
   ["isLast", (_, { isLast }) => ({ action: isLast ? "Crash" : "A" }), true],
   ["only the line", (_, { line: number }) => ({ action: "A", id: number }), false],

@@ -1,5 +1,5 @@
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
-import type { HoldReason } from "../../input/heldRuns.ts";
+import type { HoldReason } from "../../checkReport.ts";
 import type { MonitoredRun } from "../../monitor/monitor.ts";
 import type { RunFilter } from "../../../shard.ts";
 import { NO_RECORD, type Journal, type Payload, type Position } from "./journal.ts";
@@ -108,10 +108,10 @@ export class RunTable {
         const part = openPart(split);
         if (part !== null) onGap(part);
       },
-      hold: (split) => {
+      hold: (split, reason) => {
         const run = openPart(split)?.run;
         if (run === undefined) return;
-        run.hold ??= "unordered";
+        run.hold ??= reason;
         onChange(run);
       },
     };

@@ -178,8 +178,13 @@ const followWithPendingOperations = (runs: number, streamLimits: StreamLimits): 
 describe.skipIf(!toolchain.ok)("runs that share a rejection", { timeout: 240_000 }, () => {
   const variations = ["late", "lateOpen", "sorted", "withoutOpen", "lost", "needs", "stalled"] as const;
 
-  test("have the verdicts and lines of the exhaustive search", () =>
-    compareWithExhaustiveSearch({ seed: 1, variations }));
+  test("have the verdicts and lines of the exhaustive search, and the others are reported as held", async () => {
+    const report = await validateBothWays({ seed: 1, variations });
+    expect(countShared(report)).toBeGreaterThan(RUNS / 20);
+    const { streamed = 0, held = 0, reasons = [] } = report.streaming ?? {};
+    expect(streamed + held).toBe(RUNS);
+    expect(reasons.map(({ reason }) => reason).sort()).toEqual(["late", "needs", "order", "undecided"]);
+  });
 
   test(
     "are searched if their first event may be a step from an omitted initial state",

@@ -3,6 +3,7 @@ import type { RecordCounts } from "../../../../traces/logs/logEvent.ts";
 import type { LineMap } from "../../../../traces/logs/lineMap.ts";
 import type { SplitRun } from "../../../../traces/logs/runSplitter.ts";
 import type { Problem, Result } from "../../../../traces/problem.ts";
+import type { HoldReason } from "../../checkReport.ts";
 import type { Payload } from "./journal.ts";
 import type { LogText } from "./logSource.ts";
 import type { RecordSummary } from "./windowOrder.ts";
@@ -20,7 +21,7 @@ export interface RunListener {
   /** A gap has ended the steps of a sequential run. */
   readonly gap: (run: LogRun) => void;
   /** The run is not sequential, so it can only be validated as a whole. */
-  readonly hold: (run: LogRun) => void;
+  readonly hold: (run: LogRun, reason: HoldReason) => void;
 }
 
 /** The new events of a run in one log, or why they cannot be built without the earlier ones. */

@@ -1,9 +1,13 @@
 import { groupRotatedFiles } from "../../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
+import { groupBy } from "../../../../traces/groupBy.ts";
 import { sumRecordCounts } from "../../../../traces/logs/recordCounts.ts";
 import { distinctProblems, success, type Problem } from "../../../../traces/problem.ts";
+import { itemAt } from "../../../evaluator/values.ts";
 import type { CoveragePlan } from "../../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { HoldReason, StreamingReport } from "../../checkReport.ts";
+import { describeHeldRuns, sumStreaming } from "../../input/heldRuns.ts";
 import { runName } from "../../input/mergedRuns.ts";
 import { planSilentSteps } from "../../module/silentSteps.ts";
 import type { MonitorTotals } from "../../monitor/monitor.ts";
@@ -48,6 +52,8 @@ const UNDECIDED = { ...BY_WITNESS, decidedBy: null } as const;
 export class StreamResults {
   errors: readonly Problem[] = [];
   warnings: readonly Problem[] = [];
+  /** Whether the logs were so small that all runs went to the search. */
+  isSmall = false;
   readonly #sources: Sources;
   readonly #spec: LoadedSpec;
   readonly #coverage: CoveragePlan | undefined;
@@ -154,13 +160,32 @@ export class StreamResults {
     const spec = summarizeSpec(this.#spec, this.#coverage);
     if (singleName === undefined) this.#keepShownRuns(runs, traces, spec.literals);
     const errors = [...problems, ...this.errors];
+    const streaming = this.#countHeld(runs, traces);
     return {
       spec,
       traces: traces.concat(this.#emptyHistories),
       totals: this.#folder.totals(inputName),
       reordered: this.#reordered,
-      report: createReportMetadata({ warnings: this.warnings, errors }, this.#spec, session),
+      report: {
+        ...createReportMetadata({ warnings: this.warnings, errors }, this.#spec, session),
+        ...(streaming && { streaming }),
+      },
     };
+  }
+
+  /** A run that the monitor has rejected counts as streamed, although a search explains it. */
+  #countHeld(runs: readonly StreamRun[], traces: readonly ValidatedTrace[]): StreamingReport | undefined {
+    const { monitor } = this.#sources.monitored;
+    const reasonOf = ({ hold, monitored }: StreamRun): HoldReason | undefined => {
+      if (hold !== undefined || this.isSmall) return hold ?? "smallLog";
+      return monitored?.stop === "unsure" ? monitor.whyUnsure(monitored) : undefined;
+    };
+    const groups = groupBy([...runs.keys()], (index) => reasonOf(itemAt(runs, index)));
+    const reasons = [...groups].flatMap(([reason, indexes]) => {
+      const names = indexes.map((index) => itemAt(traces, index).file);
+      return reason === undefined ? [] : describeHeldRuns(reason, names.length, names);
+    });
+    return sumStreaming([{ streamed: groups.get(undefined)?.length ?? 0, reasons }]);
   }
 
   /** Keeps the events of the runs that reports show, which could otherwise only be had by reading the log again. */

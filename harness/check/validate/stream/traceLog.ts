@@ -212,7 +212,7 @@ export class TraceLog implements SplitLog {
       run.isIrregular ||
       mayReorder(located.event) ||
       isTimedApart(located.event, run.firstNode, this.#spec.declarations?.skew);
-    if (located === undefined || run.isHeld) this.#listener.hold(run);
+    if (located === undefined || run.isHeld) this.#listener.hold(run, "unordered");
     else this.#listener.step(run, located);
   }
 }

@@ -7,9 +7,11 @@ import { withEvaluatorPool } from "../../../evaluator/pool.ts";
 import { NO_DECLARATIONS } from "../../../spec/actionContext.ts";
 import { planCoverage } from "../../../spec/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { isImpure } from "../../../spec/variablesRead.ts";
+import type { HoldReason } from "../../checkReport.ts";
 import type { MergedRun } from "../../input/mergedRuns.ts";
 import { collectRecordsFor } from "../../input/runSetup.ts";
-import { heldRunProblem, type HoldReason } from "../../input/heldRuns.ts";
+import { heldRunProblem } from "../../input/heldRuns.ts";
 import { Monitor } from "../../monitor/monitor.ts";
 import { createCostMeter } from "../../result/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "../validateInputs.ts";
@@ -219,6 +221,7 @@ class StreamCheck {
     const isComplete = spec.declarations?.complete === true;
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
     const isSmall = context.table.records <= this.#smallRecords() && context.table.journal.start === 0;
+    results.isSmall = isSmall;
     const accepted = isSmall ? [] : await monitored.end(openRuns, isComplete);
     results.addMonitored(accepted);
     if (results.errors.length > 0 || this.#problems.length > 0) return;
@@ -295,9 +298,8 @@ class StreamCheck {
     const { onWitness, search } = this.#session;
     if (this.#records !== undefined) return "setup";
     if (onWitness !== undefined || search === "exhaustive") return "search";
-    return this.#spec.declarations?.values === undefined || Monitor.supports(this.#spec)
-      ? undefined
-      : "values";
+    if (this.#spec.declarations?.values === undefined || Monitor.supports(this.#spec)) return undefined;
+    return isImpure(this.#spec) ? "impure" : "values";
   }
 
   #announceGap({ log, split: { gap } }: RunPart): void {

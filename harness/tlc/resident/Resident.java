@@ -100,11 +100,17 @@ public final class Resident {
   private static List<String> read(InputStream in) throws IOException {
     List<String> words = new ArrayList<>();
     ByteArrayOutputStream word = new ByteArrayOutputStream();
-    for (int next; (next = in.read()) >= 0; ) {
-      if (next != 0) {
-        word.write(next);
-        continue;
-      }
+    byte[] block = new byte[8192];
+    for (int count; ; ) {
+      // The bytes after the end of the word are given back.
+      in.mark(block.length);
+      if ((count = in.read(block)) < 0) break;
+      int length = 0;
+      while (length < count && block[length] != 0) length++;
+      word.write(block, 0, length);
+      if (length == count) continue;
+      in.reset();
+      in.skip(length + 1);
       if (word.size() == 0) return words;
       words.add(word.toString(StandardCharsets.UTF_8));
       word.reset();

@@ -57,8 +57,10 @@ final class PersistentSets {
       else {
         int[] last = lastConflicts(head);
         for (int process = 0; process < size; process++)
-          if (last[process] >= (process < positions.length ? positions[process] : 0))
+          if (!set[process] && last[process] >= (process < positions.length ? positions[process] : 0)) {
+            if (tried[process]) return null;
             include(process, set, heads, positions);
+          }
       }
     }
     return set;

@@ -254,14 +254,20 @@ final class Search {
   /** Tries the next move of a node. The node goes back into the queue first, so that its children come before it. */
   private void move(Node node) {
     stalled++;
-    if (node.moves == null && node.stage == EVENTS) node.moves = firstMoves(node);
+    // The guide is usually right, so the other moves of a node are only listed when they are needed.
+    boolean takesGuide =
+        node.stage == EVENTS && node.cursor == 0 && isGuided(node) && !node.isInsideEvent() && !run.everyOrder;
+    if (node.moves == null && node.stage == EVENTS && !takesGuide) node.moves = firstMoves(node);
     int stage = node.stage;
     int debt = node.debt + (penalty(node) == LAST_RESORT ? NEEDLESS_SILENT : penalty(node));
     List<Node> children = new ArrayList<>();
-    if (stage == ANY_SILENT && node.ruleCounts != null) takeByRules(node, children);
+    if (takesGuide) {
+      node.cursor = 1;
+      take(node, guide.get(node.guided), children);
+    } else if (stage == ANY_SILENT && node.ruleCounts != null) takeByRules(node, children);
     else if (stage == RELEVANT_SILENT || stage == ANY_SILENT) takeSilent(node, stage == RELEVANT_SILENT, children);
     else if (node.cursor < node.moves.length) take(node, node.moves[node.cursor++], children);
-    if (node.moves == null || node.cursor == node.moves.length) nextStage(node);
+    if (!takesGuide && (node.moves == null || node.cursor == node.moves.length)) nextStage(node);
     if (node.stage != CLOSED) enqueue(node);
     for (Node child : children) child.debt = debt;
     visitAll(children);

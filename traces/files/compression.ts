@@ -99,17 +99,19 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
     if (!isPlain) held.push(Buffer.from(chunk));
   }
   if (isPlain || size === 0) return;
-  if (format === ZSTD) await loadZstd();
-  const text = decompress(Buffer.concat(held));
+  const text = await decompress(Buffer.concat(held));
   for (let offset = 0; offset < text.length; offset += CHUNK_BYTES)
     yield text.subarray(offset, offset + CHUNK_BYTES);
 }
 
-/**
- * Returns the content of a whole file, which may be plain. It reads zstd only after `decompressChunks` has read zstd,
- * because loading the decoder is asynchronous. Throws `CompressionError`.
- */
-export const decompress = (bytes: Buffer): Buffer => {
+/** Returns the content of a whole file, which may be plain. Throws `CompressionError`. */
+export const decompress = async (bytes: Buffer): Promise<Buffer> => {
+  if (formatOf(bytes) === ZSTD) await loadZstd();
+  return decompressAgain(bytes);
+};
+
+/** Like `decompress`, for a file that this process has read before. Loading the zstd decoder is asynchronous. */
+export const decompressAgain = (bytes: Buffer): Buffer => {
   const format = formatOf(bytes);
   if (format === undefined) return bytes;
   requireSupported(format);

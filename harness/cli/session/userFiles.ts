@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { decompress } from "../../../traces/files/compression.ts";
+import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { tryOrNull, createFile, fileSize, makeDirectory, replaceFile } from "../../files.ts";
@@ -79,7 +79,7 @@ export const readReportFile: ReadFile = (file) =>
   tryOrNull(() => {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > MAX_REPORT_FILE_BYTES) return null;
-    return normalizeText(decompress(readFileSync(file)));
+    return normalizeText(decompressAgain(readFileSync(file)));
   });
 
 export const readReportText = (file: string): string | null => readReportFile(file)?.toString() ?? null;

@@ -93,7 +93,7 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     consumed.add(
       bytes,
       isReadWhole && bytes.length > 0
-        ? decompress(bytes)
+        ? await decompress(bytes)
         : bytes.subarray(holeLength < 0 ? bytes.length : holeLength),
     );
     const hasMore = offset + bytes.length < limit;

@@ -6,8 +6,8 @@ export const createNumbering = <T = string>(keyOf: (item: T) => string = String)
   const items: T[] = [];
   const number = (item: T): number => {
     const key = keyOf(item);
-    const id = numbers.get(key) ?? items.push(item);
-    numbers.set(key, id);
+    let id = numbers.get(key);
+    if (id === undefined) numbers.set(key, (id = items.push(item)));
     return id;
   };
   return { number, items: items as readonly T[] };

@@ -214,8 +214,10 @@ export const createLineSplitter = (maxLineBytes: number) => {
       const lines: RawLine[] = [];
       let start = 0;
       for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
-        append(chunk.subarray(start, end));
-        lines.push(take(true));
+        const bytes = chunk.subarray(start, end);
+        const isWhole = length === 0 && end - start <= maxLineBytes;
+        if (!isWhole) append(bytes);
+        lines.push(isWhole ? { number: ++number, bytes, terminated: true, tooLong: false } : take(true));
         start = end + 1;
       }
       // Copy the partial line, because the reader may reuse the chunk's buffer.
@@ -251,7 +253,5 @@ const SPACE = 0x20;
 
 /** Returns whether a line contains only whitespace. */
 export const isBlank = (line: Buffer): boolean => {
-  // Avoid destructuring, which would allocate an iterator for each line.
-  const first = line.at(0) ?? SPACE;
-  return first <= SPACE && line.toString("latin1").trim() === "";
+  return (line[0] ?? SPACE) <= SPACE && line.toString("latin1").trim() === "";
 };

@@ -325,10 +325,11 @@ type JsonLine = { readonly ok: true; readonly value: unknown } | ({ readonly ok:
 const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   if (line.tooLong)
     return invalidLine("TRC014", `expected a line of at most ${MAX_LINE_BYTES} bytes, found a longer line`);
-  const encodingError = findEncodingError(line.bytes);
+  const text = line.bytes.toString();
+  // Decoding replaces an invalid byte by this character.
+  const encodingError = text.includes("\ufffd") ? findEncodingError(line.bytes) : undefined;
   if (encodingError !== undefined)
     return line.terminated ? invalidLine("TRC013", encodingError.message) : truncatedLine(line);
-  const text = line.bytes.toString("utf8");
   if (text.includes("\0")) return invalidLine("TRC013", "expected text, found NUL bytes");
   let value: unknown;
   try {

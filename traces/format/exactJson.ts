@@ -14,7 +14,7 @@ export type NumeralReader = (numeral: string) => unknown;
  */
 export const parseExactJson = (text: string, readNumeral: NumeralReader = toBigIntOrNumber): unknown => {
   const value: unknown = parse(text);
-  if (!LONG.test(text)) return value;
+  if (!hasLongNumeral(text)) return value;
   const token = /"|-?\d[\d.eE+-]*/g;
   let quoted = "";
   let copiedTo = 0;
@@ -53,9 +53,13 @@ export const toBigIntOrNumber = (numeral: string): bigint | number => {
 
 /** Returns the numerals in any text, also inside strings, that are long enough to be at risk of rounding. */
 export const longNumerals = (text: string): readonly string[] =>
-  LONG.test(text) ? (text.match(NUMERAL) ?? []).filter((numeral) => LONG.test(numeral)) : [];
+  hasLongNumeral(text) ? (text.match(NUMERAL) ?? []).filter(hasLongNumeral) : [];
 
-const LONG = /\d[\d.]{15}|\d[eE]-[3-9]\d\d(?![\w-])/;
+const hasLongNumeral = (text: string): boolean => MANY_DIGITS.test(text) || TINY_EXPONENT.test(text);
+
+/** V8 searches ten times as fast for this pattern if it has neither a quantifier nor an alternative. */
+const MANY_DIGITS = new RegExp(String.raw`\d${String.raw`[\d.]`.repeat(15)}`);
+const TINY_EXPONENT = /\d[eE]-[3-9]\d\d(?![\w-])/;
 /** The lookahead keeps parts of a UUID, such as `4e-412f`, from being read as an exponent. */
 export const NUMERAL: RegExp = /(?:(?<!\w)-)?\d+(?:\.\d+)?(?:[eE][+-]?\d{1,3}(?![\w-]))?/g;
 

@@ -92,5 +92,5 @@ export interface StepFields {
  * Returns whether an event constrains the spec: it either names an action, or logs a variable and has no
  * arguments.
  */
-export const constrainsSpec = ({ action, args, state = {}, before = {} }: StepFields): boolean =>
-  action !== undefined || (args === undefined && Object.keys(state).length + Object.keys(before).length > 0);
+export const constrainsSpec = ({ action, args, state, before }: StepFields): boolean =>
+  action !== undefined || (args === undefined && Object.keys({ ...state, ...before }).length > 0);

@@ -59,11 +59,11 @@ export const outlineJson = (text: string): JsonOutline => {
   return { depth: maxDepth, keys, mayBeRounded };
 };
 
-/** Counts the keys of all objects in a parsed value. It is recursive, so the caller must have limited the depth. */
-export const countKeys = (value: unknown): number => {
-  if (typeof value !== "object" || value === null) return 0;
-  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
-  let count = parts === value ? 0 : parts.length;
-  for (const part of parts) if (typeof part === "object") count += countKeys(part);
+/** Counts the keys of all objects in a parsed value, down to a depth. It is recursive. */
+export const countKeys = (value: unknown, depth = Infinity): number => {
+  if (typeof value !== "object" || value === null || depth === 0) return 0;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countKeys(item, depth - 1);
+  else for (const name in value) count += 1 + countKeys(value[name as keyof object], depth - 1);
   return count;
 };

@@ -122,10 +122,10 @@ const pathSegment = (key: string | number, index: number): string => {
 };
 
 export const validateItems = (items: readonly unknown[], validate: Validator): readonly Violation[] => {
-  const violations: Violation[] = [];
+  let violations: Violation[] | undefined;
   for (let index = 0; index < items.length; index++)
-    for (const nested of withParentKey(index, validate(items[index]))) violations.push(nested);
-  return violations;
+    violations = addUnder(index, validate(items[index]), violations);
+  return violations ?? VALID;
 };
 
 export const validateFields = (
@@ -133,9 +133,20 @@ export const validateFields = (
   keys: readonly string[],
   validate: Validator,
 ): readonly Violation[] => {
-  const violations: Violation[] = [];
-  for (const key of keys)
-    for (const nested of withParentKey(key, validate(value[key]))) violations.push(nested);
+  let violations: Violation[] | undefined;
+  for (const key of keys) violations = addUnder(key, validate(value[key]), violations);
+  return violations ?? VALID;
+};
+
+/** Allocates nothing while all values are valid. */
+const addUnder = (
+  key: string | number,
+  found: readonly Violation[],
+  known: Violation[] | undefined,
+): Violation[] | undefined => {
+  if (found.length === 0) return known;
+  const violations = known ?? [];
+  for (const nested of withParentKey(key, found)) violations.push(nested);
   return violations;
 };
 
@@ -237,14 +248,14 @@ const recordValidator =
   (value) => {
     if (!isObject(value)) return violation("object", value);
     const keys = Object.keys(value);
-    const tags = allowTags ? [] : keys.filter(isTag);
-    if (tags.length === 0) return validateFields(value, keys, validate);
+    if (allowTags || !keys.some(isTag)) return validateFields(value, keys, validate);
+    const tags = keys.filter(isTag);
     const names = keys.filter((key) => !isTag(key));
     return [...validateFields(value, tags, unknownField), ...validateFields(value, names, validate)];
   };
 
 /** Keys that start with `#` are tags of the ITF encoding. */
-export const isTag = (key: string): boolean => key.startsWith("#");
+export const isTag = (key: string): boolean => key[0] === "#";
 
 /** A condition on a value that already has the right type. */
 interface Constraint {

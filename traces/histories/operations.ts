@@ -16,29 +16,34 @@ export type ParametersOf = (action: string) => readonly string[];
 export const joinOperations = (input: Trace, parametersOf?: ParametersOf): Trace => {
   const trace = isFromRecorder(input) ? { ...input, events: input.events.map(moveStateToBefore) } : input;
   const pendingById = new Map<string, number>();
-  const invocationByResponse = new Map<number, number>();
-  for (const [index, { event }] of trace.events.entries()) {
+  /** For each response and each completed invocation, the index of the other. */
+  const partners = new Int32Array(trace.events.length).fill(NO_PARTNER);
+  trace.events.forEach(({ event }, index) => {
     const { id, ended } = event;
-    if (id === undefined) continue;
+    if (id === undefined) return;
     const invocationIndex = ended === undefined ? undefined : pendingById.get(id);
-    if (invocationIndex !== undefined) invocationByResponse.set(index, invocationIndex);
+    if (invocationIndex !== undefined) {
+      partners[index] = invocationIndex;
+      partners[invocationIndex] = index;
+    }
     if (isIndeterminate(event)) pendingById.set(id, index);
     else pendingById.delete(id);
-  }
-  if (pendingById.size + invocationByResponse.size === 0) return trace;
-  const completedInvocations = new Set(invocationByResponse.values());
+  });
+  if (pendingById.size === 0 && partners.every((partner) => partner === NO_PARTNER)) return trace;
   const timedEvents = isFromRecorder(trace) ? withInferredTimes(trace.events) : trace.events;
   const events: LocatedEvent[] = [];
-  for (const [index, located] of timedEvents.entries()) {
-    const invocationIndex = invocationByResponse.get(index);
-    const invocation = invocationIndex === undefined ? undefined : timedEvents[invocationIndex];
-    if (invocation === undefined && !completedInvocations.has(index)) events.push(located);
-    if (invocation === undefined || !hasEffect(located.event)) continue;
+  timedEvents.forEach((located, index) => {
+    const partner = partners[index] ?? NO_PARTNER;
+    if (partner === NO_PARTNER) return void events.push(located);
+    const invocation = partner < index ? timedEvents[partner] : undefined;
+    if (invocation === undefined || !hasEffect(located.event)) return;
     const event = combineWithResponse(invocation.event, located.event, parametersOf);
     events.push(copyWith(located, { also: [invocation.line], isResponse: true, event }));
-  }
+  });
   return { ...trace, events };
 };
+
+const NO_PARTNER = -1;
 
 /** Returns the line of the invocation, if an event is at the response of an operation. */
 export const invocationLineOf = (located: LocatedEvent): number | undefined =>

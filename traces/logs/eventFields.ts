@@ -97,7 +97,7 @@ const RULES: Readonly<Record<keyof ReturnedEvent, FieldRule>> = {
   needs: ID,
   lost: [(lost) => lost === true || !lost, "true or false"],
   order: [
-    (order) => [order].flat().every(isNumber),
+    (order) => (Array.isArray(order) ? order.every(isNumber) : isNumber(order)),
     "a number, a bigint, or an array of them, for example BigInt(span.endTimeUnixNano)",
   ],
   before: VALUES,
@@ -139,9 +139,14 @@ const findFieldError = (event: ReturnedEvent): FieldError | undefined => {
 };
 
 /** Returns whether an event has fields in its arguments or state, and all of them are undefined. */
-export const hasOnlyUndefinedValues = ({ args = {}, state = {}, before = {} }: ReturnedEvent): boolean => {
-  const values = [args, state, before].flatMap((fields) => Object.values(fields));
-  return values.length > 0 && values.every((value) => value === undefined);
+export const hasOnlyUndefinedValues = ({ args, state, before }: ReturnedEvent): boolean => {
+  let hasName = false;
+  for (const fields of [args, state, before])
+    for (const name in fields) {
+      if (fields[name] !== undefined) return false;
+      hasName = true;
+    }
+  return hasName;
 };
 
 /** Finds a number of the record that the event contains in its rounded form, as after `Number(id)`. */
@@ -235,8 +240,8 @@ const recoverTime = (
 
 /** Replaces the rounded integers in a sort key with the record's own. */
 const withExactOrder = (event: LogEvent, text: string): LogEvent => {
-  const integers =
-    event.order === undefined ? [] : longNumerals(text).filter((numeral) => /^-?\d+$/.test(numeral));
+  if (event.order === undefined || text === "") return event;
+  const integers = longNumerals(text).filter((numeral) => /^-?\d+$/.test(numeral));
   if (integers.length === 0) return event;
   const order = [event.order ?? []].flat().map((part) => {
     const [numeral, ...others] = new Set(integers.filter((candidate) => Number(candidate) === part));

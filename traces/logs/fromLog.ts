@@ -1,3 +1,4 @@
+import { countKeys } from "../format/jsonOutline.ts";
 import { endOfValue, isObject, scanJson } from "../format/jsonValue.ts";
 import { takeEntryNotes, type EntryNote } from "../histories/entryNotes.ts";
 import type { FromLog, ReturnedEvent, LogPlace } from "./logEvent.ts";
@@ -155,15 +156,6 @@ export const guardDuplicateKeys = (value: unknown, text: string): unknown => {
 };
 
 const MAX_COUNTED_DEPTH = 100;
-
-/** Counts the keys of all objects in a parsed value, down to a depth. */
-const countKeys = (value: unknown, depth: number): number => {
-  if (typeof value !== "object" || value === null || depth === 0) return 0;
-  let count = 0;
-  if (Array.isArray(value)) for (const item of value) count += countKeys(item, depth - 1);
-  else for (const name in value) count += 1 + countKeys(value[name as keyof object], depth - 1);
-  return count;
-};
 
 /** Counts the colons after a quote or whitespace, which include those of all keys in a JSON text. */
 const countKeysAtMost = (text: string): number => {

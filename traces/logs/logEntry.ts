@@ -51,8 +51,12 @@ export const isRelevant = (
   return (forms.has("textLine") && !forms.has("jsonRecord")) === (relevantIf === "plainText");
 };
 
-/** Copies a string that is kept for long. In V8, a substring keeps the whole chunk that it was cut from in memory. */
-export const detached = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
+/**
+ * Copies a string that is kept for long. In V8, a substring keeps the whole chunk that it was cut from in memory, and
+ * is slow to compare. `join` returns a plain string.
+ */
+export const detached = (text: string): string =>
+  text.length < 13 ? text : [text[0], text.slice(1)].join("");
 
 type Located = Pick<LogEntry, "location">;
 

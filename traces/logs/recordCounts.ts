@@ -16,6 +16,9 @@ const MAX_REPORTED_KINDS = 10;
 /** The number of kinds that are counted at a time. Beyond it, the rarer half is forgotten. */
 const MAX_TRACKED_KINDS = 1000;
 
+/** Among many runs, each lookup waits for the memory. In a short loop, the processor overlaps these waits. */
+const MAPPED_BATCH = 200;
+
 /** The location of a record, and the run of the latest event that named one. */
 export interface RecordPlace extends LogLine {
   readonly run?: string | undefined;
@@ -26,7 +29,7 @@ type Outcome = "mapped" | "skipped" | "invalid";
 
 type Tally = Record<Outcome | "read", number> & {
   /** Absent until a record is skipped, because a log may have millions of runs. */
-  kinds: Map<string, SkippedKind> | undefined;
+  kinds: Map<string, Omit<SkippedKind, "count"> & { count: number }> | undefined;
 };
 
 type MaySkip = NonNullable<LogConverter["maySkip"]>;
@@ -40,7 +43,9 @@ export type Skipped = Omit<Unit, "events">;
  */
 export class RecordCounter {
   readonly #maySkip: MaySkip | undefined;
-  readonly #tallies = new Map<string | undefined, Tally>();
+  readonly #countedTallies = new Map<string | undefined, Tally>();
+  /** The runs of the mapped records that are not in the tallies yet. */
+  readonly #mappedRuns: (string | undefined)[] = [];
   #problems = createRepeatCounter();
 
   constructor({ maySkip }: Pick<LogConverter, "maySkip"> = {}) {
@@ -49,6 +54,11 @@ export class RecordCounter {
 
   open(place: RecordPlace): void {
     this.#tallyOf(place).read += 1;
+  }
+
+  /** Opens a record and settles it as mapped. */
+  addMapped({ run }: RecordPlace): void {
+    if (this.#mappedRuns.push(run) === MAPPED_BATCH) this.#countMapped();
   }
 
   settle(outcome: Exclude<Outcome, "skipped">, place: RecordPlace): void {
@@ -71,8 +81,8 @@ export class RecordCounter {
 
   /** Returns whether a run has a record that is not skipped. */
   hasBegun(run: string): boolean {
-    const { read = 0, skipped = 0 } = this.#tallies.get(run) ?? {};
-    return read > skipped;
+    const tally = this.#tallies.get(run);
+    return tally !== undefined && tally.read > tally.skipped;
   }
 
   /** Throws unless every record has exactly one outcome. */
@@ -110,26 +120,40 @@ export class RecordCounter {
     });
   }
 
+  /** The tallies, with all records that have been counted so far. */
+  get #tallies(): Map<string | undefined, Tally> {
+    if (this.#mappedRuns.length > 0) this.#countMapped();
+    return this.#countedTallies;
+  }
+
+  #countMapped(): void {
+    for (const run of this.#mappedRuns.splice(0)) {
+      const tally = tallyIn(this.#countedTallies, run);
+      tally.read += 1;
+      tally.mapped += 1;
+    }
+  }
+
   #tallyOf({ run }: RecordPlace): Tally {
-    const known = this.#tallies.get(run);
-    if (known !== undefined) return known;
-    const tally: Tally = { read: 0, mapped: 0, skipped: 0, invalid: 0, kinds: undefined };
-    this.#tallies.set(run === undefined ? run : detached(run), tally);
-    return tally;
+    return tallyIn(this.#tallies, run);
   }
 
   #skip(skipped: Skipped, message: string, place: RecordPlace, source?: string): boolean {
     const [tally, kind, { file, line }] = [this.#tallyOf(place), kindOf(message), place];
     tally.kinds ??= new Map();
-    const previous = tally.kinds.get(kind) ?? {
-      kind: detached(kind),
-      count: 0,
-      file,
-      line,
-      ...(source !== undefined && { source: detached(source) }),
-    };
+    let counted = tally.kinds.get(kind);
+    if (counted === undefined) {
+      counted = {
+        kind: detached(kind),
+        count: 0,
+        file,
+        line,
+        ...(source !== undefined && { source: detached(source) }),
+      };
+      tally.kinds.set(counted.kind, counted);
+    }
     tally.skipped += 1;
-    tally.kinds.set(previous.kind, { ...previous, count: previous.count + 1 });
+    counted.count += 1;
     if (tally.kinds.size > MAX_TRACKED_KINDS) {
       const kept = mostFrequent([...tally.kinds.values()], MAX_TRACKED_KINDS / 2);
       tally.kinds = new Map(kept.map((known) => [known.kind, known]));
@@ -140,6 +164,14 @@ export class RecordCounter {
     return problem === undefined;
   }
 }
+
+const tallyIn = (tallies: Map<string | undefined, Tally>, run: string | undefined): Tally => {
+  const known = tallies.get(run);
+  if (known !== undefined) return known;
+  const tally: Tally = { read: 0, mapped: 0, skipped: 0, invalid: 0, kinds: undefined };
+  tallies.set(run === undefined ? run : detached(run), tally);
+  return tally;
+};
 
 interface SkippedWithKind extends Skipped {
   readonly message: string;
@@ -183,7 +215,7 @@ const toCounts = ({ mapped, skipped, invalid, kinds }: Tally): RecordCounts => (
 /** Adds up the counts of several logs. Returns undefined if there are none. */
 export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): RecordCounts | undefined => {
   const parts = all.filter((part) => part !== undefined);
-  if (parts.length === 0) return undefined;
+  if (parts.length === 0 || (parts.length === 1 && parts[0]?.skippedKinds.length === 0)) return parts[0];
   const sum = (key: Outcome | "read"): number => parts.reduce((total, part) => total + (part[key] ?? 0), 0);
   const groups = groupBy(
     parts.flatMap(({ skippedKinds }) => skippedKinds),

@@ -50,8 +50,12 @@ export class RecordLedger {
   /** Counts a record. Returns false if it is skipped at once, and `maySkip` does not allow that. */
   add(unit: Unit, line: LogLine): boolean {
     const { events } = unit;
-    const named = events.findLast(namesRun);
     const place = this.placeOf(line, events);
+    if (this.#hasRunWithoutStart && events.length > 0 && events.every(isWholeStep)) {
+      this.counter.addMapped(place);
+      return true;
+    }
+    const named = events.findLast(namesRun);
     const startsRun = named !== undefined && !this.counter.hasBegun(place.run ?? "");
     this.counter.open(place);
     this.#hasRunWithoutStart ||= startsRun && isPartOfStep(named);
@@ -144,6 +148,8 @@ export class RecordLedger {
 }
 
 const namesRun = ({ run }: ReturnedEvent): boolean => run !== undefined;
+
+const isWholeStep = ({ action, step }: ReturnedEvent): boolean => action !== undefined && step === undefined;
 
 const stepKey = ({ step }: ReturnedEvent, { run }: RecordPlace): string =>
   JSON.stringify([run, String(step)]);

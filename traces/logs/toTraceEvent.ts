@@ -33,8 +33,8 @@ export const toTraceHeader = (spec: string, constants?: Fields): TraceHeader | u
 };
 
 const convertDirectly = (step: LogEvent, seq: number): object | undefined => {
-  const { node, action, args, state, before, at, id } = step;
-  if ((step.where ?? step.silent) !== undefined) return undefined;
+  const { node, action, args, state, before, where, at, id } = step;
+  if (step.silent !== undefined) return undefined;
   const event: { -readonly [Field in keyof TraceEvent]: unknown } = { seq };
   if (node !== undefined && !isShortText((event.node = toName(node)))) return undefined;
   if (action !== undefined && !isShortText((event.action = action))) return undefined;
@@ -43,11 +43,12 @@ const convertDirectly = (step: LogEvent, seq: number): object | undefined => {
   if (at !== undefined && !isJsonNumber((event.at = at))) return undefined;
   if (id !== undefined && !isShortText((event.id = String(id)))) return undefined;
   if (before !== undefined && (event.before = toJsonFields(before)) === undefined) return undefined;
+  if (where !== undefined && jsonSize((event.where = where), MAX_DEPTH) > MAX_SIZE) return undefined;
   return event;
 };
 
 /** The size limit of each field of an event. With every character escaped, all fields still fit in a line of a trace. */
-const MAX_SIZE = 200_000;
+const MAX_SIZE = 150_000;
 /** Less than the limit of a trace. */
 const MAX_DEPTH = 50;
 

@@ -238,17 +238,14 @@ export const initialNames = ({ behaviour: { initConjuncts } }: LoadedSpec): read
   ...initConjuncts.flatMap((conjunct) => (conjunct.kind === "apply" ? conjunct.operator.name : [])),
 ];
 
-const hasValidNames = (
-  { action, args = {}, state = {}, before = {} }: TraceEvent,
-  validNames: KnownNames,
-): boolean => {
+const hasValidNames = ({ action, args, state, before }: TraceEvent, validNames: KnownNames): boolean => {
   const { variables } = validNames;
-  for (const name of Object.keys(state)) if (!variables.has(name)) return false;
-  for (const name of Object.keys(before)) if (!variables.has(name)) return false;
+  for (const name in state) if (!variables.has(name)) return false;
+  for (const name in before) if (!variables.has(name)) return false;
   if (action === undefined) return true;
   const parameters = argumentsOf(action, validNames);
   if (parameters === undefined) return false;
-  for (const name of Object.keys(args)) if (!parameters.has(name)) return false;
+  for (const name in args) if (!parameters.has(name)) return false;
   return true;
 };
 

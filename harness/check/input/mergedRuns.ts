@@ -18,6 +18,7 @@ import { readRunLogs, type RunTraces } from "../../../traces/logs/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../shard.ts";
 import { readFileStart } from "../../files.ts";
+import { memoize } from "../../collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
 import { loggableArgumentsOf } from "../../spec/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
@@ -279,7 +280,10 @@ const readLogFiles = async (
 export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
   const declarations = spec.declarations ?? NO_DECLARATIONS;
   return {
-    parametersOf: (action) => composedArguments(action, declarations) ?? loggableArgumentsOf(action, spec),
+    parametersOf: memoize(
+      (action: string) => composedArguments(action, declarations) ?? loggableArgumentsOf(action, spec),
+      String,
+    ),
     setsInitialState: (event) => setsInitialState({ event }, spec),
   };
 };

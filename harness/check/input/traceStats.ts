@@ -66,81 +66,133 @@ export const EMPTY_STATS: EventStats = {
  * are included in the content hash.
  */
 export const createStatsCollector = (constants: TraceHeader["constants"] = {}) => {
-  const { append, digest } = createBufferedHash(JSON.stringify(constants));
-  const counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0, operations: 0 };
-  const actions = new Map<string, number>();
-  const args = new Map<string, ValueTracker>();
-  const variables = new Map<string, ValueTracker>();
-  const predicates = new Map<string, ValueSummary>();
-  const results = new Map<string, number>();
+  const tally = new StepTally(constants);
   const timeCollector = createTimeCollector();
-  const add = (event: TraceEvent, isAssertion: boolean): void => {
-    const loggedArgs = Object.entries(event.args ?? {});
-    const state = [...Object.entries(event.before ?? {}), ...Object.entries(event.state ?? {})];
-    const where = Object.keys(event.where ?? {});
-    let hashInput = `\n${JSON.stringify(event.action ?? null)}`;
-    counts.events += 1;
-    counts.withoutAction += event.action === undefined ? 1 : 0;
-    counts.withoutArgs += loggedArgs.length === 0 ? 1 : 0;
-    counts.withoutState += state.length + where.length === 0 ? 1 : 0;
-    const names =
-      event.action === undefined || event.action === STATE_CHECK ? [] : splitActionNames(event.action);
-    for (const name of names) actions.set(name, (actions.get(name) ?? 0) + 1);
-    const track = (trackers: Map<string, ValueTracker>, name: string, value: LoggedValue): void => {
-      const json = JSON.stringify(value);
-      hashInput += `\n ${JSON.stringify(name)}:${json}`;
-      if (!trackers.has(name)) trackers.set(name, createValueTracker());
-      trackers.get(name)?.track(value, json, isAssertion);
-    };
-    for (const [name, value] of loggedArgs)
-      for (const action of names) track(args, `${action}.${name}`, value);
-    for (const [name, value] of state) track(variables, name, value);
-    countResults(results, names, event);
-    // A predicate checks the variables that it reads, whose values may vary even if its arguments do not.
-    for (const name of where) predicates.set(name, mergeSummaries(predicates.get(name), VARYING));
-    if (where.length > 0) hashInput += JSON.stringify(event.where);
-    append(hashInput);
-  };
+  let operations = 0;
   /** Adds a logged event, which may expand to several steps. */
   const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
     const { event: logged } = located;
     timeCollector.add(located, logged);
     const steps = stepsAsLogged(located, declarations);
-    const counted = withoutRepetitions(steps);
+    const counted = steps.length === 1 ? steps : withoutRepetitions(steps);
     // The check of a pre-state may be merged with the step that follows it.
-    const [first] = steps;
-    const before = first === counted[0] ? undefined : first?.checkedEvent?.before;
-    for (const [index, step] of counted.entries()) {
-      const event = before !== undefined && index === 0 ? { ...step.event, before } : step.event;
-      add(event, isStateAssertion(step) && !isOperation(logged));
-      counts.operations += isOperation(logged) ? 1 : 0;
+    const first = steps[0];
+    let before = first === counted[0] ? undefined : first?.checkedEvent?.before;
+    for (const step of counted) {
+      const event = before === undefined ? step.event : { ...step.event, before };
+      tally.add(event, isStateAssertion(step) && !isOperation(logged));
+      operations += isOperation(logged) ? 1 : 0;
+      before = undefined;
     }
   };
-  const stats = (): TraceStats => ({
-    traces: 1,
-    ...timeCollector.fields(),
-    results: Object.fromEntries(results),
-    ...counts,
-    actions: Object.fromEntries(actions),
-    args: summarize(args),
-    variables: { ...summarize(variables), ...Object.fromEntries(predicates) },
-    content: digest().slice(0, CONTENT_HASH_LENGTH),
-  });
-  return { add: (event: TraceEvent) => add(event, false), addLoggedEvent: addLogged, stats };
+  return {
+    add: (event: TraceEvent) => tally.add(event, false),
+    addLoggedEvent: addLogged,
+    /** Saves the time for the content hash, if the events are not those of a single trace. */
+    dropContent: () => void (tally.hash = undefined),
+    stats: (): TraceStats => ({ traces: 1, ...timeCollector.fields(), ...tally.fields(), operations }),
+  };
 };
 
-/** Counts the variables whose values or changes an event logs. A size or an excluded value does not count. */
-const countResults = (
-  counts: Map<string, number>,
-  actions: readonly string[],
-  { state = {} }: TraceEvent,
-): void => {
-  for (const [name, value] of Object.entries(state)) {
-    if (typeof value === "object" && ("#size" in value || "#noneOf" in value)) continue;
-    for (const key of actions.map((action) => `${action}.${name}`))
-      counts.set(key, (counts.get(key) ?? 0) + 1);
+/** Counts what steps log. Each name is looked up only once, because a log may have millions of steps. */
+class StepTally {
+  hash: ReturnType<typeof createBufferedHash> | undefined;
+  readonly #counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0 };
+  readonly #actions = new Registry<string, Counter>(() => ({ count: 0 }));
+  readonly #results = new Registry<string, Counter>(() => ({ count: 0 }));
+  readonly #args = new Registry((name: string) => new ValueTracker(name));
+  readonly #variables = new Registry((name: string) => new ValueTracker(name));
+  readonly #predicates = new Map<string, ValueSummary>();
+  readonly #byLoggedAction = new Registry((action: string | undefined) => {
+    const names = action === undefined || action === STATE_CHECK ? [] : splitActionNames(action);
+    return {
+      hashInput: `\n${JSON.stringify(action ?? null)}`,
+      counters: names.map((name) => this.#actions.of(name)),
+      args: new Registry((argument: string) => names.map((name) => this.#args.of(`${name}.${argument}`))),
+      results: new Registry((variable: string) =>
+        names.map((name) => this.#results.of(`${name}.${variable}`)),
+      ),
+    };
+  });
+
+  constructor(constants: TraceHeader["constants"]) {
+    this.hash = createBufferedHash(JSON.stringify(constants));
   }
-};
+
+  add({ action, args, before, state, where }: TraceEvent, isAssertion: boolean): void {
+    const own = this.#byLoggedAction.of(action);
+    let hasArgs = false;
+    let hasState = false;
+    this.hash?.append(own.hashInput);
+    for (const counter of own.counters) counter.count += 1;
+    for (const name in args) {
+      hasArgs = true;
+      for (const tracker of own.args.of(name)) this.#track(tracker, args[name], isAssertion);
+    }
+    for (const name in before) {
+      hasState = true;
+      this.#track(this.#variables.of(name), before[name], isAssertion);
+    }
+    for (const name in state) {
+      hasState = true;
+      this.#track(this.#variables.of(name), state[name], isAssertion);
+      if (isResult(state[name])) for (const counter of own.results.of(name)) counter.count += 1;
+    }
+    // A predicate checks the variables that it reads, whose values may vary even if its arguments do not.
+    const predicates = where === undefined ? [] : Object.keys(where);
+    for (const name of predicates)
+      this.#predicates.set(name, mergeSummaries(this.#predicates.get(name), VARYING));
+    if (predicates.length > 0) this.hash?.append(JSON.stringify(where));
+    this.#counts.events += 1;
+    if (action === undefined) this.#counts.withoutAction += 1;
+    if (!hasArgs) this.#counts.withoutArgs += 1;
+    if (!hasState && predicates.length === 0) this.#counts.withoutState += 1;
+  }
+
+  fields(): Omit<TraceStats, "traces"> {
+    return {
+      results: toCounts(this.#results),
+      ...this.#counts,
+      actions: toCounts(this.#actions),
+      args: summarize(this.#args),
+      variables: { ...summarize(this.#variables), ...Object.fromEntries(this.#predicates) },
+      content: this.hash?.digest().slice(0, CONTENT_HASH_LENGTH) ?? "",
+    };
+  }
+
+  #track(tracker: ValueTracker, value: LoggedValue | undefined, isAssertion: boolean): void {
+    const json = this.hash && JSON.stringify(value);
+    this.hash?.append(`${tracker.hashInput}${json}`);
+    tracker.track(value as LoggedValue, json, isAssertion);
+  }
+}
+
+/** A map that creates the value of a key on its first use. */
+class Registry<Key, Value> extends Map<Key, Value> {
+  readonly #create: (key: Key) => Value;
+
+  constructor(create: (key: Key) => Value) {
+    super();
+    this.#create = create;
+  }
+
+  of(key: Key): Value {
+    let value = this.get(key);
+    if (value === undefined) this.set(key, (value = this.#create(key)));
+    return value;
+  }
+}
+
+interface Counter {
+  count: number;
+}
+
+const toCounts = (counters: ReadonlyMap<string, Counter>): Readonly<Record<string, number>> =>
+  Object.fromEntries([...counters].map(([key, { count }]) => [key, count]));
+
+/** A value or a change counts as a result, but a size or an excluded value does not. */
+const isResult = (value: LoggedValue | undefined): boolean =>
+  typeof value !== "object" || !("#size" in value || "#noneOf" in value);
 
 /** Creates a buffered hasher, because each call to `update` costs more than hashing one event. */
 const createBufferedHash = (prefix: string) => {
@@ -253,45 +305,51 @@ const mergeSummaries = (
   return varies ? { ...EMPTY_SUMMARY, events, varies } : { events, varies, whole: onlyValue, points };
 };
 
-type ValueTracker = ReturnType<typeof createValueTracker>;
+/** Tracks the values of one variable or argument. It does almost no work for a repeated value, or once values vary. */
+class ValueTracker {
+  /** What precedes each value in the content hash. */
+  readonly hashInput: string;
+  #events = 0;
+  #varies = false;
+  #onlyValue: string | null = null;
+  readonly #points = new Map<string, string>();
+  readonly #seenTexts = new Set<string>();
 
-/**
- * Creates a tracker for the values of one variable or argument. It does almost no work for a repeated value,
- * or once values vary.
- */
-const createValueTracker = () => {
-  let events = 0;
-  let varies = false;
-  let onlyValue: string | null = null;
-  const points = new Map<string, string>();
-  const seenTexts = new Set<string>();
-  const trackValue = (value: ItfValue): void => {
+  constructor(name: string) {
+    this.hashInput = `\n ${JSON.stringify(name)}:`;
+  }
+
+  track(value: LoggedValue, knownJson: string | undefined, isAssertion: boolean): void {
+    this.#events += isAssertion ? 0 : 1;
+    if (this.#varies) return;
+    const json = knownJson ?? JSON.stringify(value);
+    if (this.#seenTexts.has(json)) return;
+    if (this.#seenTexts.size < MAX_SEEN_TEXTS) this.#seenTexts.add(json);
+    if (CHANGE.test(json)) this.#varies = true;
+    else if (isPartialFunction(value)) for (const [key, image] of value["#at"]) this.#trackPoint(key, image);
+    else this.#trackValue(value);
+  }
+
+  summary(): ValueSummary {
+    const [events, varies] = [this.#events, this.#varies];
+    return varies
+      ? { ...EMPTY_SUMMARY, events, varies }
+      : { events, varies, whole: this.#onlyValue, points: Object.fromEntries(this.#points) };
+  }
+
+  #trackValue(value: ItfValue): void {
     const text = shortText(value);
-    varies = onlyValue !== null && onlyValue !== text;
-    onlyValue = text;
-  };
-  const trackPoint = (key: ItfValue, value: ItfValue): void => {
+    this.#varies = this.#onlyValue !== null && this.#onlyValue !== text;
+    this.#onlyValue = text;
+  }
+
+  #trackPoint(key: ItfValue, value: ItfValue): void {
     const [keyText, text] = [canonicalText(key), shortText(value)];
-    varies ||= (points.get(keyText) ?? text) !== text;
-    points.set(keyText, text);
-    varies ||= points.size > MAX_POINTS;
-  };
-  return {
-    /** Records a value. `json` is the value's JSON text. */
-    track: (value: LoggedValue, json: string, isAssertion: boolean): void => {
-      events += isAssertion ? 0 : 1;
-      if (varies || seenTexts.has(json)) return;
-      if (seenTexts.size < MAX_SEEN_TEXTS) seenTexts.add(json);
-      if (CHANGE.test(json)) varies = true;
-      else if (isPartialFunction(value)) for (const [key, image] of value["#at"]) trackPoint(key, image);
-      else trackValue(value);
-    },
-    summary: (): ValueSummary =>
-      varies
-        ? { ...EMPTY_SUMMARY, events, varies }
-        : { events, varies, whole: onlyValue, points: Object.fromEntries(points) },
-  };
-};
+    this.#varies ||= (this.#points.get(keyText) ?? text) !== text;
+    this.#points.set(keyText, text);
+    this.#varies ||= this.#points.size > MAX_POINTS;
+  }
+}
 
 /**
  * Matches a logged change. A nonempty change counts as varying, even if the same entry is appended each time.

@@ -1,6 +1,7 @@
 import type { TlaValue } from "../../spec/value.ts";
 import { slotsIn } from "./slots.ts";
 import type { FactList } from "./stepCounts.ts";
+import { ValueTrie } from "./valueTrie.ts";
 
 /** An instance of an obligation that is due no earlier than `ms` after the event in a slot, or after the run's first time. */
 export interface Timer {
@@ -54,6 +55,11 @@ export interface Refusal {
 
 export type Outcome = Transition | Refusal;
 
+interface Asked {
+  readonly slot: number;
+  readonly content: object;
+}
+
 /** The estimated size of an entry in bytes, without its text. */
 const ENTRY_BYTES = 300;
 
@@ -62,6 +68,9 @@ export class AnswerCache {
   readonly #maxBytes: number;
   #stateSets = new Map<string, StateSet>();
   #outcomes = new Map<string, Outcome>();
+  /** The answers that have been used again, until it has a quarter of the size of the cache. */
+  #index = new ValueTrie<Outcome>();
+  #indexBytes = 0;
   #bytes = 0;
   #lastNumber = 0;
 
@@ -76,6 +85,21 @@ export class AnswerCache {
   set(key: string, outcome: Outcome): void {
     this.#reserve(key.length + (outcome.stop === undefined ? 50 * outcome.paths.length : 0));
     this.#outcomes.set(key, outcome);
+  }
+
+  /** Returns an answer that `index` has been given, which is much faster than building its key. */
+  recall(group: number, states: StateSet, { slot, content }: Asked): Outcome | undefined {
+    return this.#index.find(group)?.find(states.number)?.find(slot)?.find(content)?.item;
+  }
+
+  index(group: number, states: StateSet, { slot, content }: Asked, outcome: Outcome): void {
+    if (4 * this.#indexBytes > this.#maxBytes) return;
+    const grow = (bytes: number): void => void (this.#indexBytes += bytes);
+    const node = [group, states.number, slot, content].reduce<ValueTrie<Outcome> | undefined>(
+      (parent, key) => parent?.find(key, grow),
+      this.#index,
+    );
+    if (node !== undefined) node.item = outcome;
   }
 
   /** Returns the one object for these states, for as long as the cache has them. */
@@ -93,6 +117,8 @@ export class AnswerCache {
     if (this.#bytes > this.#maxBytes) {
       this.#stateSets = new Map();
       this.#outcomes = new Map();
+      this.#index = new ValueTrie();
+      this.#indexBytes = 0;
       this.#bytes = 0;
     }
     this.#bytes += characters + ENTRY_BYTES;

@@ -2,6 +2,7 @@ import { DECIMAL, type ItfRecord, type ItfValue } from "../../../traces/format/i
 import { hasDuplicateKey, isList } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { detached } from "../../../traces/logs/logEntry.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import type { LoadedSpec } from "../../spec/loadSpec.ts";
 import { obligationsOf } from "../../spec/obligations.ts";
@@ -218,8 +219,7 @@ export class IdRenamer {
   #slotOf(id: number | string): number {
     const slot = this.#slots.indexOf(id);
     if (slot >= 0) return slot;
-    // A string that was cut from a log would keep all of that text in memory.
-    return allocateSlot(this.#slots, typeof id === "string" ? ` ${id}`.slice(1) : id);
+    return allocateSlot(this.#slots, typeof id === "string" ? detached(id) : id);
   }
 
   /** Repeats the analysis with the names of an event, because a definition or a predicate may inspect ids. */

@@ -83,7 +83,7 @@ const UNSURE: Refusal = { stop: "unsure" };
 export class RunGroup {
   readonly #parts: MonitorParts;
   readonly #header: TraceHeader;
-  readonly #keyPrefix: string;
+  readonly #number: number;
   readonly #renamer: IdRenamer;
   readonly #hasObligations: boolean;
   /** Whether a deadline is in milliseconds. */
@@ -101,7 +101,7 @@ export class RunGroup {
     const { obligations } = obligationsOf(spec);
     this.#parts = parts;
     this.#header = header;
-    this.#keyPrefix = `${number} `;
+    this.#number = number;
     this.#renamer = new IdRenamer(spec, header);
     this.#hasObligations = obligations.length > 0;
     this.#isTimed = shortestDeadline(spec) < Infinity;
@@ -128,7 +128,7 @@ export class RunGroup {
   takeKnown(run: RunState, located: LocatedEvent): boolean {
     if (!this.#hasStarted || !this.#isCached) return false;
     const renamed = this.#rename(run, located, NO_EVENTS);
-    const outcome = renamed && this.#lookUp(run, eventText(renamed));
+    const outcome = renamed && this.#lookUpKnown(run, renamed);
     if (outcome === undefined || outcome.stop !== undefined) {
       freeSlots(run.slots, run.states.slots);
       return false;
@@ -145,7 +145,7 @@ export class RunGroup {
     for (const run of runs) {
       if (run.matched === 0 || !this.#isCurrent(run)) run.stop ??= "unsure";
       if (run.stop !== undefined || !this.#hasObligations) continue;
-      const key = `${this.#keyPrefix}${run.states.number} end ${isComplete}`;
+      const key = `${this.#number} ${run.states.number} end ${isComplete}`;
       const cursor = { run, events: [], position: 0, limit: 0 };
       const question = { states: run.states, events: [], isEnd: true, isComplete, cursors: [cursor] };
       const known = this.#parts.cache.get(key);
@@ -242,6 +242,16 @@ export class RunGroup {
     run.firstTime ??= run.lastTime;
   }
 
+  /** Like `#lookUp`, but builds no key for an answer that it has found before. */
+  #lookUpKnown(run: RunState, renamed: RenamedEvent): Outcome | undefined {
+    const { cache } = this.#parts;
+    const known = cache.recall(this.#number, run.states, renamed);
+    if (known !== undefined) return known;
+    const outcome = this.#lookUp(run, eventText(renamed));
+    if (outcome !== undefined) cache.index(this.#number, run.states, renamed, outcome);
+    return outcome;
+  }
+
   #lookUp(run: RunState, text: string): Outcome | undefined {
     const { cache } = this.#parts;
     const outcome = cache.get(this.#keyOf(run, text));
@@ -254,7 +264,7 @@ export class RunGroup {
   }
 
   #keyOf(run: RunState, text: string): string {
-    return `${this.#keyPrefix}${run.states.number} ${text}`;
+    return `${this.#number} ${run.states.number} ${text}`;
   }
 
   /** Returns undefined for an event that only the search can handle. `earlier` precede it in the same question. */

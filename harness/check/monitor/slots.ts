@@ -29,7 +29,13 @@ export const MAX_SLOTS = 240_000;
 /** Placeholders are odd, so that -n, which a request writes as `Conf_Below(n - 1)`, has digits of its own. */
 export const numberPlaceholder = (slot: number): number => FIRST_PLACEHOLDER + 2 * slot + 1;
 
-export const stringPlaceholder = (slot: number): string => `Conf_id${numberPlaceholder(slot)}`;
+const stringPlaceholders: string[] = [];
+
+export const stringPlaceholder = (slot: number): string =>
+  stringPlaceholders[slot] ?? `Conf_id${numberPlaceholder(slot)}`;
+
+// Nearly all events use the first slots, and a new string would have to be hashed for each lookup.
+for (let slot = 0; slot < 64; slot++) stringPlaceholders.push(stringPlaceholder(slot));
 
 export const slotOf = (digits: number): number => Math.floor((digits - FIRST_PLACEHOLDER) / 2);
 

@@ -34,8 +34,9 @@ export const computeSearchHints = (
   if (isTotal) return { orderings: [], firstUses: [] };
   if (!events.some(({ steps }) => isOperation(steps[0].event)))
     return { orderings: logOrderings(events), firstUses: [] };
-  const firstUses = findFirstUses(events, isReadOnly);
-  return { orderings: historyOrderings(events, firstUses), firstUses };
+  const previous = events.map(latestPredecessor);
+  const firstUses = findFirstUses(events, previous, isReadOnly);
+  return { orderings: historyOrderings(events, previous, firstUses), firstUses };
 };
 
 const NO_HORIZON = 2 ** 31 - 1;
@@ -48,13 +49,12 @@ const buildOrdering = (
   horizon: (index: number) => number = () => NO_HORIZON,
 ): Ordering => {
   const keys: number[] = [];
-  for (const [index, event] of events.entries())
-    keys.push(key(index, event), urgentKey(index, event), horizon(index));
+  events.forEach((event, index) => keys.push(key(index, event), urgentKey(index, event), horizon(index)));
   return keys;
 };
 
-const latestPredecessor = (event: RunEvent | undefined): number =>
-  Math.max(-1, ...(event?.predecessors ?? []));
+const latestPredecessor = ({ predecessors }: RunEvent): number =>
+  predecessors.reduce((latest, other) => Math.max(latest, other), -1);
 
 const logOrderings = (events: readonly RunEvent[]): readonly Ordering[] => {
   const lengths: number[] = [];
@@ -81,16 +81,19 @@ type Key = (index: number) => number;
 class HistoryKeys {
   readonly maxTime: number;
   readonly #events: readonly RunEvent[];
+  /** The latest predecessor of each event. */
+  readonly #previous: readonly number[];
   readonly #firstUses: readonly number[];
 
-  constructor(events: readonly RunEvent[], firstUses: readonly number[]) {
+  constructor(events: readonly RunEvent[], previous: readonly number[], firstUses: readonly number[]) {
     this.maxTime = 2 * events.length;
     this.#events = events;
+    this.#previous = previous;
     this.#firstUses = firstUses;
   }
 
   readonly response: Key = (index) => 2 * index;
-  readonly invocation: Key = (index) => 2 * latestPredecessor(this.#events[index]) + 1;
+  readonly invocation: Key = (index) => 2 * (this.#previous[index] ?? -1) + 1;
   readonly last: Key = () => this.maxTime;
   /** Comes before all times and their negations. */
   readonly first: Key = (index) => this.response(index) - 2 * this.maxTime - 1;
@@ -113,7 +116,7 @@ class HistoryKeys {
   beforeLaterUses(): Key {
     const earliest = this.#events.map(() => this.maxTime);
     for (const [index, firstUse] of this.#firstUses.entries()) {
-      const previous = latestPredecessor(this.#events[index]);
+      const previous = this.#previous[index] ?? -1;
       if (firstUse >= 0 && previous >= 0)
         earliest[previous] = Math.min(earliest[previous] ?? Infinity, this.response(firstUse));
     }
@@ -123,8 +126,12 @@ class HistoryKeys {
   }
 }
 
-const historyOrderings = (events: readonly RunEvent[], firstUses: readonly number[]): readonly Ordering[] => {
-  const keys = new HistoryKeys(events, firstUses);
+const historyOrderings = (
+  events: readonly RunEvent[],
+  previous: readonly number[],
+  firstUses: readonly number[],
+): readonly Ordering[] => {
+  const keys = new HistoryKeys(events, previous, firstUses);
   const { response, invocation, first, firstOrFallback, last, maxTime } = keys;
   const lifo = (time: Key, ifNoValue: Key): Key =>
     keys.byFirstUse(
@@ -150,7 +157,7 @@ const historyOrderings = (events: readonly RunEvent[], firstUses: readonly numbe
       lifo(invocation, first),
       lifo(response, firstOrFallback),
       keys.byFirstUse(
-        (firstUse) => latestPredecessor(events[firstUse]),
+        (firstUse) => previous[firstUse] ?? -1,
         last,
         () => -1,
       ),
@@ -176,9 +183,9 @@ const MAX_VALUE_FREQUENCY = 1 / 20;
 
 const findFirstUses = (
   events: readonly RunEvent[],
+  invocationTimes: readonly number[],
   isReadOnly: (index: number) => boolean,
 ): readonly number[] => {
-  const invocationTimes = events.map(latestPredecessor);
   const actionOf = (index: number): string | undefined => events[index]?.steps[0].event.action;
   const values = groupEventsByValue(events).flatMap((users) => {
     const writers = users.filter((index) => !isReadOnly(index));
@@ -216,7 +223,7 @@ const groupEventsByValue = (events: readonly RunEvent[]): readonly (readonly num
   const users = new Map<unknown, number[]>();
   const collect = (value: unknown, index: number): void => {
     if (typeof value === "object" && value !== null) {
-      for (const part of Object.values(value)) collect(part, index);
+      for (const name in value) collect(value[name as keyof object], index);
       return;
     }
     const indexes = users.get(value);

@@ -127,7 +127,8 @@ const serializeRuns = (
       footprints?.[index]?.every(({ mode }) => mode === "read") ?? false;
     const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
     const serializeTiming = createTimingSerializer(segment, spec);
-    const serializeEvent = ({ steps, process, predecessors, ...event }: RunEvent, index: number): string => {
+    const serializeEvent = (event: RunEvent, index: number): string => {
+      const { steps, process, predecessors } = event;
       const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))} ${encodeList(rules[index]?.flat() ?? [])}`;
       const eventFlags = encodeFlags(
         event.isIndeterminate,

@@ -1,3 +1,4 @@
+import { copyWith } from "../../../traces/copyWith.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
@@ -128,10 +129,11 @@ const reorderTrace = ({ file, header, gap, events }: Trace, order: readonly Orde
   file,
   header,
   gap,
-  events: order.flatMap(({ index, ...effect }, position) => {
+  events: order.flatMap(({ index, tookEffect }, position) => {
     const located = events[index];
     if (located === undefined) return [];
-    const { late: _, ...event } = located.event;
-    return [{ ...located, ...effect, event: { ...event, seq: position + 1 } }];
+    const event = copyWith(located.event, { seq: position + 1 });
+    if (event.late !== undefined) Reflect.deleteProperty(event, "late");
+    return copyWith(located, tookEffect === undefined ? { event } : { tookEffect, event });
   }),
 });

@@ -1,5 +1,5 @@
 import type { LocatedEvent, Trace } from "../../../../traces/format/trace.ts";
-import { decodeEntry, encodeEntry } from "../../../../traces/logs/entryText.ts";
+import { decodeEntry, encodeEntry } from "../../../../traces/logs/entryBytes.ts";
 import type { LineMap } from "../../../../traces/logs/lineMap.ts";
 import type { LogBatch, LogEntry } from "../../../../traces/logs/logEntry.ts";
 import type { LogConverter, RecordCounts } from "../../../../traces/logs/logEvent.ts";
@@ -207,7 +207,7 @@ const BATCH_ENTRIES = 1000;
 const SLICE_BYTES = 16 * 1024;
 
 const toEntry = (record: Payload): LogEntry =>
-  typeof record === "string" ? decodeEntry(record) : (record as LogEntry);
+  record instanceof Uint8Array ? decodeEntry(record) : (record as LogEntry);
 
 const forwardTo = ({ record, step, gap, hold }: RunListener): SplitListener => ({
   entry: (entry, run) => record(encodeEntry(entry) ?? entry, run),

@@ -14,7 +14,16 @@ const fill = (journal: Journal, payloads: readonly Payload[]): readonly number[]
 
 test("returns each chain in order, from memory and from disk", () =>
   withTempDir((directory) => {
-    const payloads = ["", "é€😀", { kept: 1n }, "x".repeat(2_000_000), "short", "y".repeat(600), "last"];
+    const payloads = [
+      "",
+      "é€😀",
+      { kept: 1n },
+      "x".repeat(2_000_000),
+      "short",
+      Buffer.from([0, 255]),
+      "y".repeat(600),
+      "last",
+    ];
     const journal = new Journal(directory, { bufferBytes: 64 });
     for (const [chain, last] of fill(journal, payloads).entries()) {
       const expected = payloads.filter((_, index) => index % 2 === chain);

@@ -8,8 +8,8 @@ export type Position = number;
 /** The predecessor of the first record in a chain. */
 export const NO_RECORD: Position = -1;
 
-/** A text, or an object that has no text form and therefore stays in memory. */
-export type Payload = string | object;
+/** A text, bytes, or an object that has neither form and therefore stays in memory. */
+export type Payload = string | Uint8Array | object;
 
 export interface JournalRecord {
   readonly position: Position;
@@ -24,11 +24,11 @@ export interface JournalLimits {
   readonly bufferBytes?: number | undefined;
 }
 
-/** A record starts with the length of its text, its chain, and the position of its predecessor in the chain. */
-const HEADER_BYTES = 16;
+/** A record starts with the length of its payload, its chain, the position of its predecessor in the chain, and whether it is a text. */
+const HEADER_BYTES = 17;
 
-/** An object counts towards `maxBytes` like a text of this length. */
-const OBJECT_PADDING = " ".repeat(256);
+/** An object counts towards `maxBytes` like these bytes. */
+const OBJECT_PADDING = new Uint8Array(256);
 
 const BUFFER_BYTES = 4 * 1024 * 1024;
 
@@ -40,6 +40,8 @@ interface JournalFile {
   readonly descriptor: number;
   readonly start: Position;
 }
+
+const viewOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
 /**
  * An append-only store for the entries of logs, so that a log is read and converted only once. The records of one
@@ -54,6 +56,7 @@ export class Journal {
   readonly #files: JournalFile[] = [];
   readonly #objects = new Map<Position, object>();
   #buffer: Buffer;
+  #view: DataView;
   #bufferStart: Position = 0;
   #bufferLength = 0;
   #start: Position = 0;
@@ -62,6 +65,7 @@ export class Journal {
     this.#directory = directory;
     this.#maxBytes = maxBytes;
     this.#buffer = Buffer.allocUnsafe(bufferBytes);
+    this.#view = viewOf(this.#buffer);
   }
 
   /** The position of the oldest record that has not been dropped. */
@@ -75,17 +79,21 @@ export class Journal {
   }
 
   append(chain: number, previous: Position, payload: Payload): Position {
-    const text = typeof payload === "string" ? payload : OBJECT_PADDING;
-    const maxLength = HEADER_BYTES + 3 * text.length;
+    const isText = typeof payload === "string";
+    const content = isText || payload instanceof Uint8Array ? payload : OBJECT_PADDING;
+    const maxLength = HEADER_BYTES + (isText ? 3 : 1) * content.length;
     if (this.#bufferLength + maxLength > this.#buffer.length) this.#flush(maxLength);
     const position = this.end;
     const offset = this.#bufferLength;
-    const length = this.#buffer.write(text, offset + HEADER_BYTES);
-    this.#buffer.writeUInt32LE(length, offset);
-    this.#buffer.writeInt32LE(chain, offset + 4);
-    this.#buffer.writeDoubleLE(previous, offset + 8);
+    let { length } = content;
+    if (typeof content === "string") length = this.#buffer.write(content, offset + HEADER_BYTES);
+    else this.#buffer.set(content, offset + HEADER_BYTES);
+    this.#view.setUint32(offset, length, true);
+    this.#view.setInt32(offset + 4, chain, true);
+    this.#view.setFloat64(offset + 8, previous, true);
+    this.#view.setUint8(offset + 16, Number(isText));
     this.#bufferLength += HEADER_BYTES + length;
-    if (typeof payload !== "string") this.#objects.set(position, payload);
+    if (content !== payload) this.#objects.set(position, payload as object);
     return position;
   }
 
@@ -127,7 +135,10 @@ export class Journal {
 
   #payloadAt(position: Position, bytes: Buffer, offset: number): Payload {
     const start = offset + HEADER_BYTES;
-    return this.#objects.get(position) ?? bytes.toString("utf8", start, start + bytes.readUInt32LE(offset));
+    const end = start + bytes.readUInt32LE(offset);
+    if (bytes[offset + 16] === 1) return bytes.toString("utf8", start, end);
+    // The copy stays valid when the buffer is used again.
+    return this.#objects.get(position) ?? Buffer.from(bytes.subarray(start, end));
   }
 
   /** Returns about `size` bytes from a position on, and at least one whole record. */
@@ -157,6 +168,7 @@ export class Journal {
       this.#forgetDropped();
     }
     if (recordSize > this.#buffer.length) this.#buffer = Buffer.allocUnsafe(recordSize);
+    this.#view = viewOf(this.#buffer);
   }
 
   #writeBuffer(): Problem | undefined {

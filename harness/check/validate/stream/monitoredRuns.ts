@@ -36,6 +36,7 @@ export class MonitoredRuns {
   readonly #spec: LoadedSpec;
   /** The header for the monitor, or null if it is invalid. */
   readonly #headers = new WeakMap<TraceHeader, TraceHeader | null>();
+  #hasRun = false;
   #waiting: StreamRun[] = [];
   /** The runs that have advanced since the last call of `advance`, if its caller wants to know them. */
   #advanced: Set<StreamRun> | undefined;
@@ -121,6 +122,8 @@ export class MonitoredRuns {
       for (const warning of startWarnings([first], this.#spec))
         this.assumptions.set(warning.message, warning);
     }
+    if (this.#hasRun) this.stats.dropContent();
+    this.#hasRun = true;
     return this.monitor.start(header);
   }
 }

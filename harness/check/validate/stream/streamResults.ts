@@ -219,17 +219,25 @@ export class StreamResults {
     const { files } = this.#sources.context.input();
     const common = { files: files.toSorted(), isSilent: planSilentSteps(this.#spec) !== undefined };
     const summed: StreamRun[] = [];
+    /** The outcomes of named runs without a gap, an obligation or a skipped record, by their length. */
+    const plain = new Map<number, TraceOutcome>();
     for (const run of runs) {
       // Usually the counts of a single run are not needed, and adding up all of them at once is much faster.
       const mayBeEvidence = conform && reachedNames(this.#folder.unreached, all.actions).length > 0;
       const counts =
         mayBeEvidence || all.idle + all.stuttering + all.silentSteps > 0 ? totalsOf([run]) : undefined;
-      const outcome = toOutcome(run, this.#toMonitoredReport(run, common, counts), counts);
-      if (counts !== undefined) this.#store(run, outcome);
-      else {
-        this.#outcomes.set(run, this.#folder.share(outcome));
-        summed.push(run);
+      const report = this.#toMonitoredReport(run, common, counts);
+      if (counts !== undefined) {
+        this.#store(run, toOutcome(run, report, counts));
+        continue;
       }
+      const { read, mapped } = recordsOf(run) ?? {};
+      const isPlain =
+        conform && run.name !== undefined && !report.pending && read === report.events && mapped === read;
+      const outcome = (isPlain ? plain.get(read) : undefined) ?? this.#folder.share(toOutcome(run, report));
+      if (isPlain) plain.set(read, outcome);
+      this.#outcomes.set(run, outcome);
+      summed.push(run);
     }
     this.#folder.addSums(conform, {
       ...(summed.length === runs.length ? all : totalsOf(summed)),

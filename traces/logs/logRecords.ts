@@ -248,8 +248,8 @@ const endOfHistoryEntry = (text: string, index: number): number | "unknown" | un
   return isHistoryEntry ? endOfLine(text, index + end) : undefined;
 };
 
-/** Matches a flat map on one line. Most entries have this form, and need not be parsed twice. */
-const FLAT_MAP = /^[^{}";\\]*\{[^{}";\\]*\}\s*$/;
+/** Matches a flat map with simple strings on one line. Most entries have this form, and need not be parsed twice. */
+const FLAT_MAP = /^[^{}";\\]*\{[^{}";\\]*(?:"[^"\\]*"[^{}";\\]*){0,20}\}\s*$/;
 
 const MAX_ENTRY_LENGTH = 1024 * 1024;
 

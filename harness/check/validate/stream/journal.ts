@@ -24,7 +24,10 @@ export interface JournalLimits {
   readonly bufferBytes?: number | undefined;
 }
 
-/** A record starts with the length of its payload, its chain, the position of its predecessor in the chain, and whether it is a text. */
+/**
+ * A record starts with the length of its payload, its chain, the position of its predecessor in the chain, and
+ * whether it is a text.
+ */
 const HEADER_BYTES = 17;
 
 /** An object counts towards `maxBytes` like these bytes. */

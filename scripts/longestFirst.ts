@@ -13,7 +13,6 @@ const LONGEST = [
   "broker/logs.java",
   "valueTable.java",
   // These always run.
-  "validateMergedRuns.interleavings.java",
   "verdicts.dataTypes.java",
   "check.badInput.java",
   "run/run.java",

@@ -16,9 +16,14 @@ const REDUCTIONS = ["read-only", "symmetry", "subsumption", "partial-order", "pa
  * Returns the coverage counters that a run increments for its features and for the reductions that it used.
  */
 const coverageKeys = ({ run, reports }: ComparedRun): readonly string[] => {
-  const isInconclusive = [...reports.values()].some(({ verdict }) => verdict === "inconclusive");
+  const isInconclusive = [...reports].some(
+    ([search, { verdict }]) => search !== "every order" && verdict === "inconclusive",
+  );
   const outcomes = ["runs", run.expected.verdict, ...(isInconclusive ? ["inconclusive"] : [])];
   const keys = run.features.flatMap((feature) => outcomes.map((outcome) => `${feature}: ${outcome}`));
+  const everyOrder = reports.get("every order")?.verdict;
+  if (everyOrder !== undefined)
+    keys.push("every order: runs", `every order: ${run.expected.verdict}, then ${everyOrder}`);
   const report = reports.get("firstPassBudget 1");
   if (report?.verdict !== "diverges") return keys;
   const labels = [
@@ -69,27 +74,43 @@ const createSuite = () => {
     for (const reduction of REDUCTIONS)
       expect.soft(share("refuted", reduction), reduction).toBeGreaterThan(0.03);
   };
+  const expectEveryOrderMatters = (): void => {
+    expect(count("every order: runs")).toBeGreaterThanOrEqual(60);
+    for (const outcome of ["conforms, then conforms", "conforms, then diverges"])
+      expect.soft(share("every order", outcome), outcome).toBeGreaterThan(0.05);
+    expect(share("every order", "conforms, then inconclusive")).toBeLessThan(0.2);
+  };
   const formatSummary = (group: string, outcomes: readonly string[]): string =>
     `${group}: ${outcomes.map((outcome) => `${outcome} ${count(`${group}: ${outcome}`)}`).join(", ")}`;
-  return { compare, count, expectBothVerdicts, expectEachReduction, summaryOf: formatSummary };
+  return {
+    compare,
+    count,
+    expectBothVerdicts,
+    expectEachReduction,
+    expectEveryOrderMatters,
+    summaryOf: formatSummary,
+  };
 };
 
 describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", () => {
   describe("on a few specs", () => {
-    const { compare, count, expectBothVerdicts, expectEachReduction } = createSuite();
+    const { compare, count, expectBothVerdicts, expectEachReduction, expectEveryOrderMatters } =
+      createSuite();
     // After changing the generator, choose seeds for which the coverage tests below pass again. Prefer specs
     // with one initial state: with several, a trial may end early, and the next ordering heuristic then hides
     // an incorrect refutation.
     const seeds = [45738, 5260];
 
     test.each(seeds)("seed %i", (seed) =>
-      compare({ seed, runs: 140, explainedRuns: seed === seeds[0] ? 4 : 0, isCached: true }),
+      compare({ seed, runs: 190, explainedRuns: seed === seeds[0] ? 4 : 0, isCached: true }),
     );
 
     test("each run feature occurs in both conforming and diverging runs", () =>
       expectBothVerdicts(RUN_FEATURES, 0.08));
 
     test("each reduction is used in some refutations", expectEachReduction);
+
+    test("--every-order accepts some conforming runs and rejects others", expectEveryOrderMatters);
 
     test.each([
       "bounded increment at a key and bounded increment at a key",
@@ -102,7 +123,13 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
   });
 
   describe("on many specs", { tags: "nightly" }, () => {
-    const { compare, expectBothVerdicts, expectEachReduction, summaryOf: formatSummary } = createSuite();
+    const {
+      compare,
+      expectBothVerdicts,
+      expectEachReduction,
+      expectEveryOrderMatters,
+      summaryOf: formatSummary,
+    } = createSuite();
     const RUNS_PER_SPEC = 400;
     const total = readIntegerEnv("DIFFERENTIAL_RUNS") ?? 100_000;
     const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
@@ -132,6 +159,11 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
         );
         expectBothVerdicts(specs.length < 200 ? RUN_FEATURES : features, 0.15);
       },
+    );
+
+    test.skipIf(specs.length < 10)(
+      "--every-order accepts many conforming runs and rejects others",
+      expectEveryOrderMatters,
     );
 
     test.skipIf(specs.length < 10)("each reduction is used in many refutations", async ({ annotate }) => {

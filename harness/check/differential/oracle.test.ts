@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Property } from "./fixtures/generateSpec.ts";
-import { computeVerdict, type Event, type Settings } from "./fixtures/oracle.ts";
+import { computeEveryOrder, computeVerdict, type Event, type Settings } from "./fixtures/oracle.ts";
 import type { Edge, StateGraph } from "./fixtures/stateGraph.ts";
 import { EMPTY_EVENT } from "./fixtures/walks.ts";
 
@@ -88,3 +88,13 @@ test.each<[string, readonly Event[], Options, "conforms" | number]>([
     expect(verdict === "conforms" ? verdict : matched).toBe(expected);
   },
 );
+
+test.each<[string, readonly Event[], readonly (readonly number[])[], string]>([
+  ["commuting events", [up, up, get(2)], [[], [], [0, 1]], "conforms"],
+  ["an event that only one order enables", [up, down], [[], []], "diverges"],
+  ["the same events in a known order", [up, down], [[], [0]], "conforms"],
+  ["an event that only one state enables", [EMPTY_EVENT, down], [[], [0]], "open-state"],
+])("the oracle tries every order of %s", (_, events, predecessors, expected) => {
+  const model = { graph, properties: [], settings: { silent: [], compose: {} } };
+  expect(computeEveryOrder(model, events, predecessors)).toBe(expected);
+});

@@ -7,289 +7,12 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import {
   loadFixtureSpec,
   withTempDir,
-  isNightly,
   createTestSession,
   toolchain,
   validateRunsToReport,
 } from "../fixtures/validate.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
-import { createSeededRandom } from "../fixtures/randomWalks.ts";
 
-/** A state of Workshop.tla. */
-interface WorkshopState {
-  readonly tool: number;
-  readonly board: number;
-  readonly made: readonly number[];
-  readonly basket: readonly number[];
-}
-
-const INITIAL_STATE: WorkshopState = { tool: 0, board: 1, made: [0, 0, 0], basket: [] };
-
-type Step = Pick<TraceEvent, "action" | "args">;
-
-/** Returns the successor states that the spec and its invariant allow, computed without TLC. */
-const successors = (workshop: WorkshopState, step: Step): readonly WorkshopState[] =>
-  applyAction(workshop, step).filter(({ tool, board }) => tool === 0 || board !== 6);
-
-const applyAction = (workshop: WorkshopState, { action = "", args = {} }: Step): readonly WorkshopState[] => {
-  const p = args["p"] as number;
-  const stepIf = (isEnabled: boolean, change: Partial<WorkshopState>) =>
-    isEnabled ? [{ ...workshop, ...change }] : [];
-  const { tool, board, made, basket } = workshop;
-  switch (action) {
-    case "Take":
-      return stepIf(tool === 0, { tool: p });
-    case "Return":
-      return stepIf(tool === p, { tool: 0 });
-    case "Add":
-      return stepIf(true, { board: (board + 1) % 8 });
-    case "Double":
-      return stepIf(true, { board: (board * 2) % 8 });
-    case "Make":
-      return stepIf(true, { made: made.map((count, index) => (index === p - 1 ? count + 1 : count)) });
-    case "Put": {
-      const n = args["n"] as number;
-      return stepIf(!basket.includes(n), { basket: [...basket, n].sort() });
-    }
-    case "Get":
-      return basket.map((n) => ({ ...workshop, basket: basket.filter((item) => item !== n) }));
-    default:
-      throw new Error(`unknown action: ${action}`);
-  }
-};
-
-const loggedState = (workshop: WorkshopState, names: readonly string[]): NonNullable<TraceEvent["state"]> => {
-  const variables = {
-    tool: workshop.tool,
-    board: workshop.board,
-    made: { "#map": workshop.made.map((count, index) => [index + 1, count] as const) },
-    basket: { "#set": workshop.basket },
-  };
-  return Object.fromEntries(Object.entries(variables).filter(([name]) => names.includes(name)));
-};
-
-const ACTIONS = ["Take", "Return", "Add", "Double", "Make", "Put", "Get"];
-const VARIABLES = ["tool", "board", "made", "basket"];
-
-/** Generates a run of three processes with one log each. About half of the runs get a mutated state. */
-const randomRun = (seed: number, minLength = 3): readonly Trace[] => {
-  const random = createSeededRandom(seed);
-  const logs: TraceEvent[][] = [[], [], []];
-  const sent: string[] = [];
-  let workshop = INITIAL_STATE;
-  const length = minLength + random.below(10);
-  for (let eventCount = 0; eventCount < length;) {
-    const p = 1 + random.below(3);
-    const action = random.pick(ACTIONS);
-    const args = { p, ...(action === "Put" && { n: 1 + random.below(2) }) };
-    const next = successors(workshop, { action, args });
-    if (next.length === 0) continue;
-    workshop = random.pick(next);
-    eventCount += 1;
-    const state = loggedState(
-      workshop,
-      VARIABLES.filter(() => random.below(3) === 0),
-    );
-    const received = random.below(3) === 0 && sent.length > 0 ? sent.pop() : undefined;
-    const id = `m${eventCount}`;
-    const isSent = random.below(2) === 0;
-    const log = logs[p - 1];
-    log?.push({
-      seq: log.length + 1,
-      node: `p${p}`,
-      action,
-      args,
-      state,
-      ...(received !== undefined && { received }),
-      ...(isSent && { sent: [id] }),
-    });
-    if (isSent) sent.push(id);
-  }
-  if (random.below(2) === 0) mutateState(logs, random);
-  return logs.flatMap((events, index) =>
-    events.length === 0
-      ? []
-      : {
-          file: `${seed}/p${index + 1}.ndjson`,
-          header: { format: "tla-trace", version: 1, spec: "Workshop" } as const,
-          events: events.map((event, line) => ({ line: line + 2, event })),
-        },
-  );
-};
-
-const mutateState = (logs: TraceEvent[][], { below, pick }: ReturnType<typeof createSeededRandom>): void => {
-  const log = pick(logs.filter((events) => events.length > 0));
-  const index = below(log.length);
-  const event = log[index];
-  if (event !== undefined)
-    log[index] = { ...event, state: { ...event.state, board: below(8), tool: below(4) } };
-};
-
-/** The actions that are not logged in the test of silent steps. */
-const SILENT_ACTIONS = ["Return", "Put"];
-
-const withoutSilentEvents = (trace: Trace): readonly Trace[] => {
-  const events = trace.events.filter(({ event }) => !SILENT_ACTIONS.includes(event.action ?? ""));
-  const numbered = events.map(({ event, line }, index) => {
-    // The message may have been sent by an event that was removed.
-    const rest = Object.entries(event).filter(([name]) => name !== "received");
-    return { line, event: { ...Object.fromEntries(rest), seq: index + 1 } };
-  });
-  return events.length === 0 ? [] : [{ ...trace, events: numbered }];
-};
-
-/** Returns all states that are reachable by silent steps. */
-const silentClosure = (workshops: readonly WorkshopState[]): readonly WorkshopState[] => {
-  const reachable = new Map(workshops.map((workshop) => [JSON.stringify(workshop), workshop]));
-  // The iteration also visits the states that are added along the way.
-  for (const workshop of reachable.values())
-    for (const action of SILENT_ACTIONS)
-      for (const args of [1, 2, 3].flatMap((person) => [1, 2].map((n) => ({ p: person, n }))))
-        for (const next of successors(workshop, { action, args })) reachable.set(JSON.stringify(next), next);
-  return [...reachable.values()];
-};
-
-/** Returns the maximum number of matching events over all interleavings that the logs allow. */
-const maxMatchedEvents = (
-  traces: readonly Trace[],
-  expand: (workshops: readonly WorkshopState[]) => readonly WorkshopState[] = (workshops) => workshops,
-): number => {
-  const logs = traces.map(({ events }) => events.map(({ event }) => event));
-  const seen = new Set<string>();
-  let maxMatched = 0;
-  const visit = (positions: readonly number[], workshop: WorkshopState): void => {
-    const key = JSON.stringify([positions, workshop]);
-    if (seen.has(key)) return;
-    seen.add(key);
-    maxMatched = Math.max(
-      maxMatched,
-      positions.reduce((sum, position) => sum + position, 0),
-    );
-    const sent = new Set(
-      logs.flatMap((log, index) => log.slice(0, positions[index]).flatMap((event) => event.sent ?? [])),
-    );
-    for (const [index, log] of logs.entries()) {
-      const event = log[positions[index] ?? 0];
-      if (event === undefined || (event.received !== undefined && !sent.has(event.received))) continue;
-      for (const next of expand([workshop]).flatMap((source) => successors(source, event)))
-        if (
-          JSON.stringify(loggedState(next, Object.keys(event.state ?? {}))) ===
-          JSON.stringify(inVariableOrder(event.state))
-        )
-          visit(
-            positions.map((position, logIndex) => (logIndex === index ? position + 1 : position)),
-            next,
-          );
-    }
-  };
-  visit(
-    logs.map(() => 0),
-    INITIAL_STATE,
-  );
-  return maxMatched;
-};
-
-/**
- * Returns whether, in every interleaving, each event is allowed in at least one of the possible current
- * states.
- */
-const everyOrderMatches = (traces: readonly Trace[]): boolean => {
-  const logs = traces.map(({ events }) => events.map(({ event }) => event));
-  const seen = new Set<string>();
-  const visit = (positions: readonly number[], workshops: readonly WorkshopState[]): boolean => {
-    const key = JSON.stringify([positions, workshops]);
-    if (seen.has(key)) return true;
-    seen.add(key);
-    const sent = new Set(
-      logs.flatMap((log, index) => log.slice(0, positions[index]).flatMap((event) => event.sent ?? [])),
-    );
-    return logs.every((log, index) => {
-      const event = log[positions[index] ?? 0];
-      if (event === undefined || (event.received !== undefined && !sent.has(event.received))) return true;
-      const next = workshops
-        .flatMap((workshop) => successors(workshop, event))
-        .filter(
-          (workshop) =>
-            JSON.stringify(loggedState(workshop, Object.keys(event.state ?? {}))) ===
-            JSON.stringify(inVariableOrder(event.state)),
-        );
-      const distinct = [...new Map(next.map((workshop) => [JSON.stringify(workshop), workshop])).values()];
-      return (
-        next.length > 0 &&
-        visit(
-          positions.map((position, logIndex) => (logIndex === index ? position + 1 : position)),
-          distinct,
-        )
-      );
-    });
-  };
-  return visit(
-    logs.map(() => 0),
-    [INITIAL_STATE],
-  );
-};
-
-/** Generates a history with invocation and response times. Some of the operations are indeterminate. */
-const randomHistory = (seed: number): Trace => {
-  const { below, pick } = createSeededRandom(seed);
-  let workshop = INITIAL_STATE;
-  const events: TraceEvent[] = [];
-  while (events.length < 8) {
-    const args = { p: 1 + below(3), n: 1 + below(2) };
-    const action = pick(ACTIONS);
-    const next = successors(workshop, { action, args });
-    if (next.length === 0) continue;
-    workshop = pick(next);
-    const at = 10 * events.length;
-    const isIndeterminate = below(6) === 0;
-    events.push({
-      seq: events.length + 1,
-      action,
-      args: action === "Put" ? args : { p: args.p },
-      began: at - below(25),
-      ...(!isIndeterminate && { ended: at + below(25), state: loggedState(workshop, [pick(VARIABLES)]) }),
-    });
-  }
-  const mutatedEvent = pick(events);
-  if (below(2) === 0 && mutatedEvent.state)
-    events[mutatedEvent.seq - 1] = { ...mutatedEvent, state: { board: below(8) } };
-  return {
-    file: `${seed}.ndjson`,
-    header: { format: "tla-trace", version: 1, spec: "Workshop" },
-    events: events.map((event, line) => ({ line: line + 2, event })),
-  };
-};
-
-/** Checks linearizability by brute force, trying every order that respects real time. */
-const isLinearizable = ({ events }: Trace): boolean => {
-  const seen = new Set<string>();
-  const visit = (remaining: readonly TraceEvent[], workshop: WorkshopState): boolean => {
-    if (remaining.every(({ ended }) => ended === undefined)) return true;
-    const key = JSON.stringify([remaining.map(({ seq }) => seq), workshop]);
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return remaining.some(
-      (event) =>
-        remaining.every(({ ended = Infinity }) => ended >= (event.began ?? 0)) &&
-        successors(workshop, event).some(
-          (next) =>
-            JSON.stringify(loggedState(next, Object.keys(event.state ?? {}))) ===
-              JSON.stringify(event.state ?? {}) &&
-            visit(
-              remaining.filter((other) => other !== event),
-              next,
-            ),
-        ),
-    );
-  };
-  return visit(
-    events.map(({ event }) => event),
-    INITIAL_STATE,
-  );
-};
-
-const inVariableOrder = (state: TraceEvent["state"] = {}) =>
-  Object.fromEntries(VARIABLES.flatMap((name) => (name in state ? [[name, state[name]]] : [])));
+// The differential tests compare random runs of these kinds with a brute-force search.
 
 const mergeRun = (traces: readonly Trace[]): Trace => {
   const result = mergeTraces(traces);
@@ -300,13 +23,9 @@ const mergeRun = (traces: readonly Trace[]): Trace => {
 const validate = (runs: readonly (readonly Trace[])[], reasons: "all" | "none") =>
   validateWithOptions(runs, { reasons });
 
-const validateWithOptions = (
-  runs: readonly (readonly Trace[])[],
-  overrides: Partial<RunSession>,
-  declarations = NO_DECLARATIONS,
-) =>
+const validateWithOptions = (runs: readonly (readonly Trace[])[], overrides: Partial<RunSession>) =>
   withTempDir(async (directory) => {
-    const spec = { ...(await loadFixtureSpec("Workshop", directory)), declarations };
+    const spec = await loadFixtureSpec("Workshop", directory);
     const session = createTestSession(path.join(directory, "run"));
     return validateRunsToReport(runs.map(mergeRun), spec, {
       ...session,
@@ -315,128 +34,82 @@ const validateWithOptions = (
     });
   });
 
-const expectedResult = (run: readonly Trace[]) => {
-  const [events, matched] = [run.flatMap((trace) => trace.events).length, maxMatchedEvents(run)];
-  return { verdict: matched === events ? "conforms" : "diverges", matched, reason: undefined };
-};
+const toTrace = (file: string, events: readonly Omit<TraceEvent, "seq">[]): Trace => ({
+  file,
+  header: { format: "tla-trace", version: 1, spec: "Workshop" },
+  events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+});
+
+const log = (p: number, events: readonly Omit<TraceEvent, "seq">[]): Trace =>
+  toTrace(
+    `p${p}.ndjson`,
+    events.map((event) => ({ node: `p${p}`, ...event })),
+  );
 
 describe.skipIf(!toolchain.ok)("runs of several processes", () => {
-  test.each([
-    { count: isNightly ? 2000 : 100, minLength: 3 },
-    ...(isNightly ? [{ count: 12, minLength: 60 }] : []),
-  ])(
-    "$count random runs of at least $minLength events get the same verdict as a brute-force search",
-    async ({ count, minLength }) => {
-      const runs = Array.from({ length: count }, (_, seed) => randomRun(seed, minLength));
-      const { traces } = await validate(runs, "none");
-      const actual = traces.map(({ verdict, matched, reason }) => ({ verdict, matched, reason }));
-      // If one interleaving proves that none can match, the search of a long run stops without finding the
-      // longest matching prefix, so only the verdicts are compared.
-      const isLong = minLength > 50;
-      const verdictsOf = (results: readonly { readonly verdict: string }[]) =>
-        results.map(({ verdict }) => verdict);
-      if (isLong) expect(verdictsOf(actual)).toEqual(verdictsOf(runs.map(expectedResult)));
-      else expect(actual).toEqual(runs.map(expectedResult));
-      // The sample has both verdicts, as well as runs that match further in another order than the merged
-      // one.
-      expect(new Set(traces.map(({ verdict }) => verdict)).size).toBe(2);
-      expect(
-        runs.filter((run) => maxMatchedEvents([mergeRun(run)]) < maxMatchedEvents(run)).length,
-      ).toBeGreaterThan(count / 20);
-    },
-    600_000,
-  );
-
-  test(
-    "allows silent steps at any point of an interleaving",
-    { tags: "nightly", timeout: 600_000 },
-    async () => {
-      const runs = Array.from({ length: isNightly ? 1000 : 200 }, (_, seed) =>
-        randomRun(seed, 5).flatMap(withoutSilentEvents),
-      ).filter((run) => run.length > 0);
-      const { traces } = await validateWithOptions(
-        runs,
-        { reasons: "none" },
-        {
-          silent: SILENT_ACTIONS,
-          maxSilent: 3,
-          compose: new Map(),
-        },
-      );
-      expect(traces.map(({ verdict }) => verdict)).toEqual(
-        runs.map((run) =>
-          maxMatchedEvents(run, silentClosure) === run.flatMap(({ events }) => events).length
-            ? "conforms"
-            : "diverges",
-        ),
-      );
-      expect(new Set(traces.map(({ verdict }) => verdict)).size).toBe(2);
-    },
-  );
-
-  test("requires every interleaving to match with everyOrder", async () => {
-    const runs = Array.from({ length: isNightly ? 1000 : 60 }, (_, seed) => randomRun(seed));
-    const { traces } = await validateWithOptions(runs, { reasons: "none", everyOrder: true });
-    const verdicts = traces.map(({ verdict }) => verdict);
-    // `Get` can remove either of two items from the basket, and the verdict may depend on that choice.
-    const inconclusiveCount = verdicts.filter((verdict) => verdict === "inconclusive").length;
-    expect(inconclusiveCount).toBeLessThan(runs.length / 5);
-    expect(verdicts).toEqual(
-      runs.map((run, index) =>
-        verdicts[index] === "inconclusive"
-          ? "inconclusive"
-          : everyOrderMatches(run)
-            ? "conforms"
-            : "diverges",
-      ),
-    );
-    expect(new Set(verdicts).size).toBeGreaterThan(1);
-  }, 600_000);
-
   test("gives the same results with everyOrder when coverage is collected", async () => {
-    const runs = Array.from({ length: 5 }, (_, seed) => randomRun(seed));
+    const step = (action: string) => ({ action, args: { p: 1 } });
+    const put = (n: number) => ({ action: "Put", args: { p: 1, n } });
+    const runs = [
+      [log(1, [step("Take"), step("Return")]), log(2, [{ action: "Add" }])],
+      [log(1, [step("Take")]), log(2, [step("Return")])],
+      [
+        log(1, [{ ...step("Take"), sent: ["m"] }, step("Make")]),
+        log(2, [{ ...step("Return"), received: "m" }]),
+      ],
+      [log(1, [{ action: "Add" }]), log(2, [{ action: "Double", state: { board: 5 } }])],
+      [log(1, [put(1), step("Get")]), log(2, [put(2)])],
+    ];
     const withoutCoverage = await validateWithOptions(runs, { reasons: "none", everyOrder: true });
     const withCoverage = await validateWithOptions(runs, {
       reasons: "none",
       everyOrder: true,
       coverage: true,
     });
+    expect(withoutCoverage.traces.map(({ verdict }) => verdict)).toEqual([
+      "conforms",
+      "diverges",
+      "conforms",
+      "diverges",
+      "conforms",
+    ]);
     expect(withCoverage.traces).toEqual(withoutCoverage.traces);
     expect(withCoverage.coverage?.actionsTaken).toBeGreaterThan(0);
   }, 600_000);
 
-  test(
-    "linearizes each operation at any time between its invocation and its response",
-    { tags: "nightly", timeout: 600_000 },
-    async () => {
-      const runs = Array.from({ length: isNightly ? 1000 : 200 }, (_, seed) => randomHistory(seed));
-      const { traces } = await validate(
-        runs.map((run) => [run]),
-        "none",
-      );
-      expect(traces.map(({ verdict }) => verdict)).toEqual(
-        runs.map((run) => (isLinearizable(run) ? "conforms" : "diverges")),
-      );
-      expect(new Set(traces.map(({ verdict }) => verdict)).size).toBe(2);
-    },
-  );
-
   test("accepts a history in which an indeterminate operation may have prevented a property violation", async () => {
+    const made = (...counts: number[]) => ({
+      made: { "#map": counts.map((n, index) => [index + 1, n] as const) },
+    });
+    const histories: Omit<TraceEvent, "seq">[][] = [
+      [
+        { action: "Add", args: { p: 3 }, began: -21, ended: 19, state: made(0, 0, 0) },
+        { action: "Add", args: { p: 3 }, began: 1, ended: 19, state: made(0, 0, 0) },
+        { action: "Make", args: { p: 2 }, began: 4, ended: 23, state: made(0, 1, 0) },
+        { action: "Double", args: { p: 1 }, began: 15 },
+        { action: "Double", args: { p: 2 }, began: 27, ended: 46, state: { tool: 0 } },
+        { action: "Make", args: { p: 3 }, began: 29, ended: 61, state: { basket: { "#set": [] } } },
+        { action: "Take", args: { p: 1 }, began: 42, ended: 68, state: made(0, 1, 1) },
+        { action: "Make", args: { p: 1 }, began: 46, ended: 90, state: { tool: 1 } },
+      ],
+      [
+        { action: "Take", args: { p: 3 }, began: -17, ended: 4, state: { board: 1 } },
+        { action: "Add", args: { p: 3 }, began: -12 },
+        { action: "Add", args: { p: 2 }, began: 19, ended: 42, state: { basket: { "#set": [] } } },
+        { action: "Add", args: { p: 3 }, began: 26, ended: 38, state: made(0, 0, 0) },
+        { action: "Put", args: { p: 3, n: 1 }, began: 26, ended: 45, state: made(0, 0, 0) },
+        { action: "Make", args: { p: 2 }, began: 36, ended: 74, state: { tool: 3 } },
+        { action: "Double", args: { p: 1 }, began: 40, ended: 83, state: { basket: { "#set": [1] } } },
+        { action: "Add", args: { p: 2 }, began: 51 },
+      ],
+    ];
     const { traces } = await validate(
-      [559, 631].map((seed) => [randomHistory(seed)]),
+      histories.map((events) => [toTrace("history.ndjson", events)]),
       "none",
     );
     expect(traces.map(({ verdict }) => verdict)).toEqual(["conforms", "conforms"]);
   });
 
-  const log = (p: number, events: readonly Omit<TraceEvent, "seq">[]): Trace => ({
-    file: `p${p}.ndjson`,
-    header: { format: "tla-trace", version: 1, spec: "Workshop" },
-    events: events.map((event, index) => ({
-      line: index + 2,
-      event: { seq: index + 1, node: `p${p}`, ...event },
-    })),
-  });
   test(
     "reports the closest mismatch first, because the other events probably depend on it",
     { tags: "nightly", timeout: 120_000 },

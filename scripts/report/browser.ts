@@ -22,7 +22,10 @@ export const startBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: browserFile ?? "", args: ["--no-sandbox"] });
 
 export const openReport = async (browser: Browser, file: string, fragment = ""): Promise<MonitoredPage> => {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  // A new context costs more than a test, and the report keeps nothing in the browser's storage.
+  const context =
+    browser.contexts()[0] ?? (await browser.newContext({ viewport: { width: 1280, height: 800 } }));
+  const page = await context.newPage();
   const problems: string[] = [];
   const address = `file://${file}`;
   page.on("request", (request) => {

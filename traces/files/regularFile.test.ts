@@ -61,7 +61,7 @@ describe("reading a file", () => {
     ["a truncated gzip file", gzipSync(TRACE).subarray(0, -12), /gzip file that is damaged or incomplete/],
     [
       "a gzip file that exceeds the size limit when decompressed",
-      gzipSync(Buffer.alloc(257 * 1024 * 1024)),
+      gzipSync(Buffer.alloc(257 * 1024 * 1024), { level: 1 }),
       /decompresses to more than 256 MiB/,
     ],
     ["zstd", Buffer.from("28b52ffd0458", "hex"), /zstd file that is damaged or incomplete/],

@@ -110,7 +110,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/check/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|copySources\\.ts|ownJar\\.ts|kafkaBroker\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/check/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|testSetup/build\\.ts|copySources\\.ts|ownJar\\.ts|kafkaBroker\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

@@ -20,6 +20,17 @@ const tags = [
  */
 const SLOW_SUITES = ["impl/systems/suites/election-*.test.ts"];
 
+/**
+ * With V8's defaults, a worker spends as much CPU time on optimizing code and collecting garbage as on its
+ * tests. Only Node 20 has the last option (see harness/cli.ts).
+ */
+const V8_OPTIONS = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--single-threaded-gc",
+  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
+];
+
 /** The settings that both projects share. */
 const common = {
   tags,
@@ -29,7 +40,11 @@ const common = {
   // Test files share their modules and a warm JVM. Loading either for each file would take as long as the
   // tests.
   isolate: false,
-  setupFiles: ["scripts/seedProperties.ts"],
+  execArgv: V8_OPTIONS,
+  // A repeated run transforms only the modules that have changed.
+  experimental: { fsModuleCache: true },
+  globalSetup: ["scripts/testSetup/build.ts"],
+  setupFiles: ["scripts/seedProperties.ts", "scripts/testSetup/childProcesses.ts"],
 };
 
 // Resolves this package's own name to its sources (see tsconfig.json).
@@ -57,7 +72,7 @@ export default defineConfig({
         test: {
           ...common,
           name: "java",
-          globalSetup: ["scripts/builtCommand.ts"],
+          globalSetup: [...common.globalSetup, "scripts/testSetup/toolchain.ts"],
           include: ["{impl,traces,harness,scripts}/**/*.java.test.ts"],
         },
       },

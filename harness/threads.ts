@@ -6,8 +6,8 @@ export type HostName = "driverHost" | "commandHost" | "logHost" | "proxyHost" | 
 
 /** Runs a module in a worker thread. `from` is the URL of a module in the same source directory. */
 export const startHost = (name: HostName, from: string, options: WorkerOptions): Worker => {
-  const isSource = import.meta.filename.endsWith(".ts");
-  // In this repository's tests, the worker module is also TypeScript.
+  // In this repository's scripts, the worker module is also TypeScript. The tests build it first, which is faster.
+  const isSource = import.meta.filename.endsWith(".ts") && process.env["VITEST"] === undefined;
   const source = `require("jiti").createJiti(${JSON.stringify(from)}).import("./${name}.ts")`;
   return new Worker(isSource ? source : packageFile("dist", `${name}.js`), { ...options, eval: isSource });
 };

@@ -2,7 +2,10 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
+import {
+  installedToolchain as toolchain,
+  emptyCacheEnv,
+} from "../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../harness/files.ts";
 import { EXIT_CODES } from "../harness/verdict.ts";
@@ -22,9 +25,8 @@ const run = (args: readonly string[], env: Readonly<Record<string, string>> = {}
     timeout: 200_000,
     env: {
       ...process.env,
-      XDG_CACHE_HOME: path.join(root, "cache"),
+      ...emptyCacheEnv(path.join(root, "cache")),
       GITHUB_BASE_REF: "",
-      ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }),
       ...env,
     },
   });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { execaSync } from "execa";
-import { findToolchain } from "../harness/tlc/toolchain.ts";
+import { emptyCacheEnv } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageRoot } from "../harness/files.ts";
 
 /** The time limit for one command from a documentation page. */
@@ -33,17 +33,5 @@ export const runPageCommand = (command: string) => {
  * installed TLC.
  */
 const cache = mkdtempSync(path.join(os.tmpdir(), "conf-page-cache-"));
-const toolchain = await findToolchain({ env: process.env });
-const freshCache = {
-  XDG_CACHE_HOME: cache,
-  ...(toolchain.ok ? { TLA2TOOLS_JAR: toolchain.value.jar.path } : {}),
-};
+const freshCache = emptyCacheEnv(cache);
 process.once("exit", () => rmSync(cache, { recursive: true, force: true }));
-
-/** Builds the CLI before the tests that run it, so that the build matches the sources. */
-export const setup = (): void => {
-  execaSync("npm", ["run", "--silent", "build"], {
-    cwd: packageRoot(),
-    stdio: ["ignore", "ignore", "inherit"],
-  });
-};

@@ -6,13 +6,20 @@ import { toolchain } from "../check/fixtures/validate.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { compareGraph, compareModel, compareSteps, compareTraces } from "./fixtures/compare.ts";
 import { SPECS } from "./fixtures/recordedGraph.ts";
+import { SHARED_MEMORY_MIB } from "../tlc/fixtures/installedToolchain.ts";
 
 const directory = directoryForSuite();
 
 const sessionOf = (name: string): TlcSession => {
   if (!toolchain.ok) throw new Error("no toolchain");
   const runDir = path.join(directory, name);
-  return { toolchain: toolchain.value, runDir, memoryMiB: 512, jobs: 1, progress: () => undefined };
+  return {
+    toolchain: toolchain.value,
+    runDir,
+    memoryMiB: SHARED_MEMORY_MIB,
+    jobs: 1,
+    progress: () => undefined,
+  };
 };
 
 const names = readdirSync(SPECS).flatMap((file) => (file.endsWith(".cfg") ? [file.slice(0, -4)] : []));

@@ -10,6 +10,7 @@ import type { ChecksReport, DeadBranch } from "./graph/checks/checksReport.ts";
 import { cornersDriver } from "./fixtures/corpus/corners.ts";
 import { oddDriver } from "./fixtures/corpus/odd.ts";
 import { buildGraph, type BuiltGraph } from "./graph/graph.ts";
+import { SHARED_MEMORY_MIB } from "../tlc/fixtures/installedToolchain.ts";
 
 const CORPUS = path.join(import.meta.dirname, "fixtures", "corpus");
 const root = directoryForSuite();
@@ -21,7 +22,7 @@ interface CorpusEntry extends BuiltGraph {
 const loadCorpusEntry = async (name: string): Promise<CorpusEntry> => {
   if (!toolchain.ok) throw new Error("no toolchain");
   const session = {
-    memoryMiB: 512,
+    memoryMiB: SHARED_MEMORY_MIB,
     jobs: 1,
     timeoutSeconds: 60,
     toolchain: toolchain.value,

@@ -8,13 +8,14 @@ import { fn, int, model, record, sameValue, set, string, type TlaValue } from ".
 import type { StepResult, ReplayDriver, SpecState, SpecStep } from "./driver.ts";
 import { replayGraph } from "./replay.ts";
 import type { ReplayReport } from "./replayReport.ts";
+import { SHARED_MEMORY_MIB } from "../tlc/fixtures/installedToolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "graph", "fixtures", "specs");
 const root = directoryForSuite();
 
 const buildPoolGraph = async (): Promise<BuiltGraph> => {
   if (!toolchain.ok) throw new Error("no toolchain");
-  const limits = { memoryMiB: 512, jobs: 1, timeoutSeconds: 60 };
+  const limits = { memoryMiB: SHARED_MEMORY_MIB, jobs: 1, timeoutSeconds: 60 };
   const session = { ...limits, toolchain: toolchain.value, runDir: root, progress: () => undefined };
   const [specFile, cfgFile] = [path.join(SPECS, "Pool.tla"), path.join(SPECS, "Pool.cfg")];
   const spec = await loadSpec({ specFile, cfgFile, ...session });

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../tlc/fixtures/installedToolchain.ts";
+import { installedToolchain as toolchain, SHARED_MEMORY_MIB } from "../tlc/fixtures/installedToolchain.ts";
 import { withScratch } from "../tlc/shutdown.ts";
 import { loadSpec } from "./loadSpec.ts";
 
@@ -23,7 +23,7 @@ const problemsOf = (body: string, modules = "Base") =>
       cfgFile: file,
       toolchain: toolchain.value,
       runDir,
-      memoryMiB: 512,
+      memoryMiB: SHARED_MEMORY_MIB,
     });
     return (spec.ok ? spec.value.warnings : spec.problems)
       .map(({ code, repair }) => `${code} ${repair}`)

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { makeDirectory, packageVersion, replaceFile, tryOrNull } from "../files.ts";
+import { makeDirectory, packageVersion, realPath, replaceFile, tryOrNull } from "../files.ts";
 import { digestOf, sha256 } from "./cache/store.ts";
 import {
   INTEGER_CLASSES,
@@ -56,7 +56,9 @@ export const findSupportJar = async (
   const inputs = [...jarFiles(jar).map((file) => file.sha256), sha256(await readFile(bundledJarPath()))];
   const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...JSON_PATCHES];
   const digest = digestOf(inputs, patches, packageVersion(), FORMAT);
-  const file = path.join(cacheDirectory, "support", `support-${digest.slice(0, 16)}.jar`);
+  // Caches that link to one directory also share the class archive, which is valid for one path of the jar.
+  const directory = realPath(path.join(cacheDirectory, "support"));
+  const file = path.join(directory, `support-${digest.slice(0, 16)}.jar`);
   const cached = await readCachedJson(`${file}.json`, {
     sha256: "",
     patchedIssues: [0],

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { installedToolchain as toolchain, emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { packageFile } from "../../files.ts";
@@ -14,11 +14,7 @@ import type { CommandResult } from "../session/options.ts";
 const root = directoryForSuite();
 
 const EXAMPLE = packageFile("docs", "example");
-const env = {
-  ...process.env,
-  XDG_CACHE_HOME: path.join(root, "cache"),
-  TLA2TOOLS_JAR: toolchain.ok ? toolchain.value.jar.path : "",
-};
+const env = { ...process.env, ...emptyCacheEnv(path.join(root, "cache")) };
 const context = { env, progress: () => undefined, signal: new AbortController().signal };
 const outDir = path.join(root, "runs");
 

@@ -7,6 +7,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
+import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 
 const root = directoryForSuite();
 
@@ -31,8 +32,7 @@ const connect = async (directory: string, revision?: string): Promise<Client> =>
   const mode = revision === undefined ? "legacy" : { pin: revision };
   const client = new Client({ name: "test", version: "1" }, { versionNegotiation: { mode } });
   const args = [packageFile("dist", "cli.js"), "mcp"];
-  const env = { ...process.env, XDG_CACHE_HOME: path.join(root, "cache") } as Record<string, string>;
-  if (toolchain.ok) env["TLA2TOOLS_JAR"] = toolchain.value.jar.path;
+  const env = { ...process.env, ...emptyCacheEnv(path.join(root, "cache")) } as Record<string, string>;
   await client.connect(
     new StdioClientTransport({ command: process.execPath, args, cwd: directory, env, stderr: "ignore" }),
   );

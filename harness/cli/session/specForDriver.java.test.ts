@@ -33,7 +33,7 @@ Next == Turn \\/ \\E n \\in {1, 2} : Reset(n)
   ),
   cfg: write("Dial.cfg", "INIT Init NEXT Next"),
 };
-const LIMITS = { jobs: "1", memory: "512", outDir: path.join(root, "runs") };
+const LIMITS = { jobs: "1", outDir: path.join(root, "runs") };
 const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
 
 const INNER = 'if (action === "Set") return set(args.from, args.to);';

@@ -12,6 +12,7 @@ import { graphLines } from "../emit/graphDot.ts";
 import { buildGraph, type BuiltGraph, type GraphRequest } from "./graph.ts";
 import { NO_LIMITS } from "./stateGraph.ts";
 import { WorkDirectory } from "./workDirectory.ts";
+import { SHARED_MEMORY_MIB } from "../../tlc/fixtures/installedToolchain.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
 
@@ -25,7 +26,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const session = () => {
   if (!toolchain.ok) throw new Error("no toolchain");
-  const limits = { memoryMiB: 512, jobs: 1, timeoutSeconds: 60 };
+  const limits = { memoryMiB: SHARED_MEMORY_MIB, jobs: 1, timeoutSeconds: 60 };
   return {
     ...limits,
     toolchain: toolchain.value,

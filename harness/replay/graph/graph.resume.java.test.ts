@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
+import { installedToolchain as toolchain, SHARED_MEMORY_MIB } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { openGraphStore } from "./graphStore.ts";
 import { loadSpec } from "../../spec/loadSpec.ts";
@@ -32,7 +32,7 @@ const explore = async (signal: AbortSignal, messages: string[]) => {
   const session = {
     toolchain: toolchain.value,
     runDir: path.join(root, "run"),
-    memoryMiB: 512,
+    memoryMiB: SHARED_MEMORY_MIB,
     jobs: 1,
     timeoutSeconds: 900,
     progress: (text: string) => void messages.push(text),

@@ -13,6 +13,7 @@ import { atEdge, edgesFrom, labelOf, stepOf } from "../graph/stateGraph.ts";
 import { prefixOf, requestedSteps, stateAt, statesOf, type Behaviour } from "./behaviour.ts";
 import { withGenerator, type BehaviourGenerator } from "./generator.ts";
 import { integersIn } from "./sampledChoices.ts";
+import { SHARED_MEMORY_MIB } from "../../tlc/fixtures/installedToolchain.ts";
 
 const root = directoryForSuite();
 
@@ -26,7 +27,7 @@ const unwrap = <T>(result: Result<T>): T => {
 const open = async (name: string) => {
   const base = path.resolve(packageFile("harness", "replay"), name);
   const session = {
-    memoryMiB: 512,
+    memoryMiB: SHARED_MEMORY_MIB,
     jobs: 2,
     timeoutSeconds: 60,
     seed: 1,

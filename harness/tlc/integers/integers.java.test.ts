@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { doctor } from "../doctor.ts";
-import { installedToolchain as found } from "../fixtures/installedToolchain.ts";
+import { installedToolchain as found, SHARED_MEMORY_MIB } from "../fixtures/installedToolchain.ts";
 import { classifyRun } from "../outcome.ts";
 import { runTlc } from "../run.ts";
 import { findToolchain, type Toolchain } from "../toolchain.ts";
@@ -25,7 +25,7 @@ const check = async (body: string, cfg = "", { toolchain = installed(), workers 
     `---- MODULE Large ----\nEXTENDS Integers, Sequences, FiniteSets, Bags, TLC\n${body}\n====\n`,
   );
   writeFileSync(config, cfg);
-  const limits = { workers, memoryMiB: 512, isShortRun: true, checkDeadlock: false };
+  const limits = { workers, memoryMiB: SHARED_MEMORY_MIB, isShortRun: true, checkDeadlock: false };
   const run = await runTlc({ toolchain, runDir, module, config, ...limits });
   return { outcome: classifyRun(run), output: readFileSync(run.outFile, "utf8") };
 };

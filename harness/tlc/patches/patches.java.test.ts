@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as found } from "../fixtures/installedToolchain.ts";
+import { installedToolchain as found, SHARED_MEMORY_MIB } from "../fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { classifyRun } from "../outcome.ts";
 import { probeUnpatched } from "../probe.ts";
@@ -26,7 +26,12 @@ const unpatched = (): Toolchain => {
 
 const isOldBuild = found.ok && /^2\.1[89] of \d/.test(found.value.jar.version ?? "");
 
-const check = async (body: string, cfg: string, toolchain = patched(), workers = 1) => {
+const check = async (
+  body: string,
+  cfg: string,
+  toolchain = patched(),
+  { workers = 1, isShortRun = true } = {},
+) => {
   const runDir = mkdtempSync(path.join(root, "run-"));
   const [module, config] = [path.join(runDir, "Bug.tla"), path.join(runDir, "Bug.cfg")];
   writeFileSync(
@@ -34,7 +39,7 @@ const check = async (body: string, cfg: string, toolchain = patched(), workers =
     `---- MODULE Bug ----\nEXTENDS Integers, Sequences, FiniteSets, Bags, TLC\n${body}\n====\n`,
   );
   writeFileSync(config, cfg);
-  const limits = { workers, memoryMiB: 512, isShortRun: true, checkDeadlock: false };
+  const limits = { workers, memoryMiB: SHARED_MEMORY_MIB, isShortRun, checkDeadlock: false };
   return classifyRun(await runTlc({ toolchain, runDir, module, config, ...limits }));
 };
 
@@ -89,7 +94,7 @@ Next == door' \\in {"shut", "open"} \\/ (door = "shut" /\\ ~(\\A i \\in 1..10000
 OpensOnce == [](door = "open" => [](door = "shut" => [](door = "shut")))`;
 
 const checkWithTwoWorkers = (toolchain: Toolchain) =>
-  check(OVERTAKEN_WORKER, "INIT Init NEXT Next PROPERTY OpensOnce", toolchain, 2);
+  check(OVERTAKEN_WORKER, "INIT Init NEXT Next PROPERTY OpensOnce", toolchain, { workers: 2 });
 
 describe.skipIf(!found.ok)("the patches for TLC's bugs", () => {
   it.each([...FORMULAS, ...ENABLED_ACTIONS])("%s holds, with %s", async (formula, inner) => {
@@ -120,7 +125,10 @@ describe.skipIf(!found.ok)("the patches for TLC's bugs", () => {
   );
 
   it("refuse a property whose normal form overflows", async () => {
-    expect(await check(LARGE_PROPERTY, "SPECIFICATION Spec PROPERTY Live")).toMatchObject({
+    // TLC first counts to 2^32, which needs the JVM's optimizing compiler.
+    expect(
+      await check(LARGE_PROPERTY, "SPECIFICATION Spec PROPERTY Live", patched(), { isShortRun: false }),
+    ).toMatchObject({
       problems: [{ code: "SPC038" }],
     });
   });

@@ -7,6 +7,7 @@ import { fixtureFile } from "../../../check/fixtures/validate.ts";
 import { check, type CheckOptions } from "./check.ts";
 import { startChild } from "../../../tlc/childProcess.ts";
 import { findToolchain } from "../../../tlc/toolchain.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 vi.mock(import("../../../tlc/childProcess.ts"), async (importOriginal) => {
   const actual = await importOriginal();
@@ -39,8 +40,7 @@ const writeTrace = (name: string, events: readonly object[], header = HEADER): v
 };
 
 const runCheck = async (overrides: CheckOptions = {}) => {
-  const jar = toolchain.ok ? toolchain.value.jar.path : "";
-  const env = { ...process.env, XDG_CACHE_HOME: inRoot("cache"), TLA2TOOLS_JAR: jar };
+  const env = { ...process.env, ...emptyCacheEnv(inRoot("cache")) };
   const context = { env, progress: () => undefined, signal: new AbortController().signal };
   const files = { spec: inRoot("Lossy.tla"), cfg: inRoot("Lossy.cfg"), outDir: inRoot("run") };
   vi.mocked(startChild).mockClear();

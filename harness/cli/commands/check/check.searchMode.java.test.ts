@@ -6,6 +6,7 @@ import type { CheckReport } from "../../../check/checkReport.ts";
 import { fixtureFile, withTempDir, toolchain } from "../../../check/fixtures/validate.ts";
 import { log, traceText } from "../../../check/fixtures/runs.ts";
 import { packageFile } from "../../../files.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 /** Checks two logs that contain a stale read, in a directory with its own cache. */
 const checkStaleRead = async (directory: string, ...options: readonly string[]) => {
@@ -22,8 +23,7 @@ const checkStaleRead = async (directory: string, ...options: readonly string[]) 
     ...specArgs,
     ...options,
   ];
-  const jar = toolchain.ok ? toolchain.value.jar.path : "";
-  const env = { ...process.env, XDG_CACHE_HOME: path.join(directory, "cache"), TLA2TOOLS_JAR: jar };
+  const env = { ...process.env, ...emptyCacheEnv(path.join(directory, "cache")) };
   return spawnSync(process.execPath, args, { cwd: directory, encoding: "utf8", env });
 };
 

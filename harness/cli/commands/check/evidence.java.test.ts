@@ -5,6 +5,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fixtureFile, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 /** Writes logs with one action per line, and returns a function that runs a command with the given config keys. */
 const createProject = (directory: string, logs: Readonly<Record<string, string>>) => {
@@ -15,8 +16,7 @@ const createProject = (directory: string, logs: Readonly<Record<string, string>>
   const spec = { spec: fixtureFile("Evidence.tla"), cfg: fixtureFile("Evidence.cfg"), models: {} };
   const fromLog =
     "(line) => (line[0] === '#' ? { run: line.slice(1) } : line !== 'tick' && { action: line })";
-  const jar = toolchain.ok ? toolchain.value.jar.path : "";
-  const env = { ...process.env, XDG_CACHE_HOME: path.join(directory, "cache"), TLA2TOOLS_JAR: jar };
+  const env = { ...process.env, ...emptyCacheEnv(path.join(directory, "cache")) };
   return (keys: object, command: string): string => {
     const config = `export default { ...${JSON.stringify({ ...spec, ...keys })}, fromLog: ${fromLog} };`;
     writeFileSync(path.join(directory, "conformance.config.mjs"), config);

@@ -50,7 +50,7 @@ const createProject = (lifted = "ball") => {
     };`,
   );
   const config = write("config.json", '{ "spec": "Cups.tla", "cfg": "Cups.cfg", "driver": "driver.mjs" }');
-  const options = { config, jobs: "1", memory: "512", outDir: path.join(directory, "runs") };
+  const options = { config, jobs: "1", outDir: path.join(directory, "runs") };
   const steps = [{ action: "Hide", changes: { ball: "3" } }, { action: "Lift" }];
   const header = { format: "tla-path", version: 1, spec: "../Cups.tla", cfg: "../Cups.cfg" };
   const pathFile = write("regressions/a.path.json", JSON.stringify({ ...header, initial: {}, steps }));

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../../files.ts";
 import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
@@ -18,11 +18,7 @@ afterAll(() => {
 
 const FIXTURES = packageFile("harness", "replay", "parallel", "fixtures");
 const FILES = { spec: path.join(FIXTURES, "Stock.tla"), cfg: path.join(FIXTURES, "Stock.cfg") };
-const env = {
-  ...process.env,
-  XDG_CACHE_HOME: path.join(root, "cache"),
-  TLA2TOOLS_JAR: toolchain.ok ? toolchain.value.jar.path : "",
-};
+const env = { ...process.env, ...emptyCacheEnv(path.join(root, "cache")) };
 
 /**
  * Runs `replay` on the stock example, whose implementation is used concurrently, with or without its lock.
@@ -30,7 +26,7 @@ const env = {
 const runReplay = (isLocked: boolean, options: ReplayCommandOptions): Promise<CommandResult> => {
   process.env["LOCK"] = isLocked ? "yes" : "no";
   const context = { env, progress: () => undefined, signal: new AbortController().signal };
-  return replay({ jobs: "1", memory: "512", outDir: path.join(root, "run"), ...options }, context);
+  return replay({ jobs: "1", outDir: path.join(root, "run"), ...options }, context);
 };
 
 const DRIVERS = [

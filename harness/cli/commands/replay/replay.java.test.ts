@@ -17,6 +17,7 @@ import type { CommandResult } from "../../session/options.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay, createRerunFormatter } from "./replay.ts";
 import type { ReplayCommandOptions } from "./random.ts";
+import { SHARED_MEMORY_MIB } from "../../../tlc/fixtures/installedToolchain.ts";
 
 const root = directoryForSuite();
 
@@ -30,7 +31,12 @@ const runReplay = (options: ReplayCommandOptions): Promise<CommandResult> =>
 /** Builds the state graph that all drivers share. */
 const buildDeskGraph = async () => {
   if (!toolchain.ok) throw new Error("no toolchain");
-  const limits = { memoryMiB: 512, jobs: 1, timeoutSeconds: 60, runDir: path.join(root, "graph") };
+  const limits = {
+    memoryMiB: SHARED_MEMORY_MIB,
+    jobs: 1,
+    timeoutSeconds: 60,
+    runDir: path.join(root, "graph"),
+  };
   const session = { ...limits, ...context, toolchain: toolchain.value };
   const spec = await loadSpec({ specFile: FILES.spec, cfgFile: FILES.cfg, ...session });
   const built = spec.ok ? await buildGraph(spec.value, session) : spec;

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../files.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
@@ -19,14 +19,10 @@ const driver = path.join(root, "sealsEarly.mjs");
 const DRIVER = readFileSync(path.join(FIXTURES, "parcelsDriver.txt"), "utf8");
 writeFileSync(driver, DRIVER.replace("SEALS_EARLY", "true"));
 
-const env = {
-  ...process.env,
-  XDG_CACHE_HOME: path.join(root, "cache"),
-  TLA2TOOLS_JAR: toolchain.ok ? toolchain.value.jar.path : "",
-};
+const env = { ...process.env, ...emptyCacheEnv(path.join(root, "cache")) };
 const context = { env, progress: () => undefined, signal: new AbortController().signal };
 const runReplay = (options: ReplayCommandOptions) =>
-  replay({ jobs: "1", memory: "512", outDir: path.join(root, "run"), ...options }, context);
+  replay({ jobs: "1", outDir: path.join(root, "run"), ...options }, context);
 
 describe.skipIf(!toolchain.ok)("replay of a partial state graph", () => {
   it("is inconclusive, and prints a command that finds the bug outside the explored states", async () => {

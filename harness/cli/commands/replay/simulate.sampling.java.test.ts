@@ -22,7 +22,7 @@ const createProject = (specName: string, files: Readonly<Record<string, string>>
     const driver = file(`driver ${bug}.mjs`);
     writeFileSync(driver, readFileSync(file("driver.txt"), "utf8").replace("BUG", JSON.stringify(bug)));
     const model = { spec: file(specName), ...(specName.endsWith(".tla") && { cfg: file("Wallet.cfg") }) };
-    return replay({ ...model, driver, jobs: "1", memory: "512", outDir: file("runs"), ...options }, context);
+    return replay({ ...model, driver, jobs: "1", outDir: file("runs"), ...options }, context);
   };
   return {
     file,

@@ -3,7 +3,7 @@ import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { authorNameOf } from "../../check/input/authoredNames.ts";
 import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
-import { defineCommand, commandError, orFail } from "../session/command.ts";
+import { catchProblems, defineCommand, commandError, orFail } from "../session/command.ts";
 import { isGeneratedTypes } from "./types.ts";
 import { realPath } from "../../files.ts";
 import { formatDriftSummary, formatLocation } from "../../report/driftText.ts";
@@ -16,9 +16,8 @@ import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements, isAcknowledged, warningLines } from "../../warnings.ts";
 import type { Project } from "../config/project.ts";
 import { changesSince, type Changes } from "../drift/git.ts";
-import { findLinks, type Link } from "../drift/links.ts";
-import { findMentions, findRecorderWrappers, type Mention } from "../drift/mentions.ts";
-import { CLIENT_FILE, listProjectFiles, readSource } from "../drift/sourceFiles.ts";
+import { scanSources, type FileLink, type FileMention } from "../drift/scanSources.ts";
+import { CLIENT_FILE, listProjectFiles } from "../drift/sourceFiles.ts";
 import { selectProjects, openSpec } from "../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { openSession, type Session } from "../session/session.ts";
@@ -83,9 +82,15 @@ export const findDrift = async (
   const { links, mentions } = scanSources(directory, files, {
     actionNames,
     drivers: projects.map(driverPath),
+    isGenerated: isGeneratedTypes,
+    cache: session.cache?.sourceScan(directory),
   });
+  session.cache?.close();
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
+  const known = [...actionNames, ...composedEvents];
+  if (links.some((link) => unknownActionWarnings(link, known).length > 0))
+    known.push(...(await listOtherActionNames(projects, session)));
   const actions = actionNames.map((name) => {
     const linkLocations = links.filter((link) => link.actions.includes(name)).map(toLocation);
     const declarationLocations = mentions
@@ -107,12 +112,28 @@ export const findDrift = async (
     warnings: applyAcknowledgements(
       [
         ...distinctProblems(specs.flatMap((spec) => unlinkedActionWarnings(spec, links, mentions))),
-        ...links.flatMap((link) => unknownActionWarnings(link, [...actionNames, ...composedEvents])),
+        ...links.flatMap((link) => unknownActionWarnings(link, known)),
         ...(changeWarnings ?? []),
       ],
       projects.flatMap(({ acknowledge }) => acknowledge),
     ),
   };
+};
+
+/** Returns the events of the config file's other projects, which may share the source files. */
+const listOtherActionNames = async (
+  selected: readonly Project[],
+  session: Session,
+): Promise<readonly string[]> => {
+  const config = selected[0]?.file ?? null;
+  const names: string[] = [];
+  const all = config === null ? null : await catchProblems(() => selectProjects({ config }));
+  for (const project of all?.ok === true ? all.value : []) {
+    if (selected.some(({ name }) => name === project.name)) continue;
+    const spec = await openSpec(project, session);
+    if (spec.ok) names.push(...listActionNames(spec.value), ...project.declarations.compose.keys());
+  }
+  return names;
 };
 
 const toLocation = ({ file, line }: CodeLocation): CodeLocation => ({ file, line });
@@ -122,8 +143,6 @@ interface DriftSpec {
   readonly spec: LoadedSpec;
   readonly actions: readonly string[];
 }
-
-type FileLink = Link & { readonly file: string };
 
 /**
  * Returns the action names of a spec. Anonymous disjuncts of Next are excluded, because code cannot refer to
@@ -138,9 +157,6 @@ const listActionNames = (spec: LoadedSpec): readonly string[] => {
   });
   return [...new Set(names)];
 };
-
-const displayPath = (directory: string, file: string): string =>
-  path.relative(process.cwd(), path.join(directory, file));
 
 /** Matches the files that are not implementation code: tests, data, documentation and specs. */
 const NON_SOURCE_FILES =
@@ -168,54 +184,8 @@ const findSourceFiles = async (directory: string): Promise<readonly string[]> =>
   });
 };
 
-type FileMention = Mention & { readonly file: string };
-
-/** Scans source files for explicit links to actions, and for other mentions of action names. */
-const scanSources = (
-  directory: string,
-  files: readonly string[],
-  {
-    actionNames,
-    drivers,
-  }: { readonly actionNames: readonly string[]; readonly drivers: readonly (string | null)[] },
-): { readonly links: readonly FileLink[]; readonly mentions: readonly FileMention[] } => {
-  const recorderWrappers = new Set<string>();
-  const links = files.flatMap((file) => {
-    const text = readSource(path.join(directory, file));
-    for (const name of findRecorderWrappers(file, text)) recorderWrappers.add(name);
-    return findLinks(text).map((link) => ({ ...link, file: displayPath(directory, file) }));
-  });
-  const mentions = files.flatMap((file) => {
-    const text = readSource(path.join(directory, file));
-    // Skip generated types and drivers, which mention every action regardless of what the implementation
-    // does.
-    if (
-      isGeneratedTypes(text) ||
-      DRIVER_CALL.test(text) ||
-      drivers.includes(realPath(path.join(directory, file)))
-    )
-      return [];
-    const fileMentions = findMentions(file, text, {
-      actions: actionNames,
-      recorderWrappers: [...recorderWrappers],
-    });
-    return fileMentions.map((mention) => ({ ...mention, file: displayPath(directory, file) }));
-  });
-  const isLink = ({ action, ...mention }: FileMention): boolean =>
-    links.some(
-      ({ file, line, actions }) => file === mention.file && line === mention.line && actions.includes(action),
-    );
-  const recordedLinks = mentions
-    .filter((mention) => mention.usage === "recorded" && !isLink(mention))
-    .map(({ action, file, line, functionRange }) => ({ file, line, functionRange, actions: [action] }));
-  return { links: [...links, ...recordedLinks], mentions };
-};
-
 const driverPath = ({ driver }: Project): string | null =>
   typeof driver === "string" ? realPath(driver) : null;
-
-/** Matches a driver in a language other than JavaScript. */
-const DRIVER_CALL = /\btla(?:\.|::)[dD]river?\b|\bTla\.drive\b/;
 
 /** Warns about actions that have neither a link nor a declaration with the same name. */
 const unlinkedActionWarnings = (

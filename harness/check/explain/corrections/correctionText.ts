@@ -1,7 +1,8 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
+import { inNumericOrder } from "../../../numericOrder.ts";
 import { pathSegment, fromItf } from "../../../spec/value.ts";
-import { formatLoggedValue } from "../../../spec/valueDisplay.ts";
+import { showLoggedValue } from "../differenceText.ts";
 import { truncateText } from "../../../text.ts";
 import type { EnabledAction } from "../../checkReport.ts";
 import type { Move } from "./variant.ts";
@@ -31,7 +32,7 @@ const formatArgument = (
     ? value["#at"].flatMap(([key, part]) =>
         formatArgument(path + pathSegment(fromItf(key, modelValues)), part, modelValues),
       )
-    : [`${path} = ${formatLoggedValue(value, modelValues)}`];
+    : [`${path} = ${showLoggedValue(value, modelValues)}`];
 
 /** Formats where an event is, for a reader who already knows the file of the event `subject`. */
 const formatPlace = ({ file, line }: LocatedEvent, subject: LocatedEvent): string =>
@@ -63,6 +64,8 @@ export const formatAlternatives = (
   steps: readonly EnabledAction[],
   modelValues: ReadonlySet<string>,
 ): string => {
-  const texts = steps.slice(0, MAX_LISTED).map((step) => truncateText(formatActionCall(step, modelValues)));
+  const texts = inNumericOrder(steps.map((step) => formatActionCall(step, modelValues)))
+    .slice(0, MAX_LISTED)
+    .map((text) => truncateText(text));
   return texts.join(" or ") + (steps.length > MAX_LISTED ? ` or ${steps.length - MAX_LISTED} more` : "");
 };

@@ -49,7 +49,7 @@ export const checkGraph = async (
     return { ...stateChecks, branches: { ...BRANCHES_SKIPPED, verdict: "inconclusive", notes } };
   }
   session.progress("graph: checking branch coverage");
-  return { ...stateChecks, branches: await checkBranches(spec, session) };
+  return { ...stateChecks, branches: await checkBranches(graph, spec, session) };
 };
 
 /** The report when branches are not requested. */

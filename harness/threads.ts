@@ -4,8 +4,8 @@ import { packageFile } from "./files.ts";
 /** The modules that run in worker threads. Each is an entry point in scripts/build.js. */
 export type HostName = "driverHost" | "commandHost" | "logHost" | "proxyHost" | "quintHost";
 
-/** In this repository's tests, these modules are also TypeScript. */
-const IS_SOURCE = import.meta.filename.endsWith(".ts");
+/** In this repository's scripts, these modules are also TypeScript. The tests use the build, which loads faster. */
+const IS_SOURCE = import.meta.filename.endsWith(".ts") && process.env["VITEST"] === undefined;
 
 const importSource = (name: string, from: string): string => {
   const url = JSON.stringify(from);

@@ -57,7 +57,7 @@ export const findSupportJar = async (
   const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...JSON_PATCHES];
   const digest = digestOf(inputs, patches, packageVersion(), FORMAT);
   // Caches that link to one directory also share the class archive, which is valid for one path of the jar.
-  const directory = realPath(path.join(cacheDirectory, "support"));
+  const directory = realPath(path.join(realPath(cacheDirectory), "support"));
   const file = path.join(directory, `support-${digest.slice(0, 16)}.jar`);
   const cached = await readCachedJson(`${file}.json`, {
     sha256: "",

@@ -7,7 +7,7 @@ import { uncheckedPartsOf } from "../../spec/monitors.ts";
 import { propertiesOf, restrictionsOf } from "../../spec/properties.ts";
 import { definingModule } from "../../spec/specModel.ts";
 import { entriesOf, fromItf, childValues, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
-import { mayExposeNameOrder } from "../module/analysis/nameOrder.ts";
+import { mayExposeNameOrder } from "../../spec/nameOrder.ts";
 import { isImpure } from "../../spec/variablesRead.ts";
 import type { Witness } from "../search/witness.ts";
 import { buildActionChecks } from "./actionCheck.ts";

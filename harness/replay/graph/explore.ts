@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { mayExposeNameOrder } from "../../check/module/analysis/nameOrder.ts";
+import { mayExposeNameOrder } from "../../spec/nameOrder.ts";
 import type { Answer } from "../../evaluator/answer.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";

@@ -1,5 +1,5 @@
-import { collectReachable, type Expression, type SpecModel } from "../../../spec/expression.ts";
-import { unqualifiedName } from "../../../spec/scope.ts";
+import { collectReachable, type Expression, type SpecModel } from "./expression.ts";
+import { unqualifiedName } from "./scope.ts";
 
 const ORDER_DEPENDENT = /^(?:\$BoundedChoose|ToString|SetToSeq|Fold\w*|MapThenFoldSet)$/;
 

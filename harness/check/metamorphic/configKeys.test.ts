@@ -18,6 +18,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "mustReject",
   ],
   "can only turn a log into an error": ["maySkip"],
+  "declares what the source of a converter shows by itself (lateSources.test.ts)": ["lateEvents"],
 };
 
 test("each config key is either generated or a known exception", () => {

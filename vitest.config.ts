@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./scripts/longestFirst.ts";
 
@@ -54,9 +55,8 @@ const resolve = { tsconfigPaths: true };
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
-    // One more than the number of cores, because tests wait for processes to start and exit. Setting it here
-    // lets --maxWorkers override it.
-    maxWorkers: 3,
+    // Each further worker loads the modules and warms up a JVM again. Setting it here lets --maxWorkers override it.
+    maxWorkers: Math.max(2, Math.min(availableParallelism(), 4)),
     projects: [
       {
         resolve,

@@ -30,7 +30,7 @@ export interface Exploration extends CachedGraph {
  * After this time, the exploration moves to a JVM with the optimizing compiler, which costs a few seconds and then
  * is about twice as fast. An exploration that has to start again there waits three times as long.
  */
-const SHORT_RUN_SECONDS = 10;
+const SHORT_RUN_SECONDS = 20;
 
 export interface ExplorationSession extends ModelSession {
   readonly shortRunSeconds?: number;

@@ -47,6 +47,8 @@ interface MutantProgress extends MutantInput {
    * implementation may simply not recognize the mutant's name.
    */
   readonly startupErrors: Map<string, readonly Problem[]>;
+  /** The errors in recording each mutant. They do not matter if the rest of the graph kills it. */
+  readonly recordingErrors: Map<string, readonly Problem[]>;
   readonly problems: Problem[];
 }
 
@@ -90,7 +92,14 @@ export const testMutants = async (project: Project, input: MutantInput): Promise
   const sample = declared.filter((_, index) => (index + seed) % stride === 0);
   const killed: MutantProgress["killed"] = new Map();
   const survivors = (): readonly string[] => sample.flatMap(([name]) => (killed.has(name) ? [] : [name]));
-  const progress: MutantProgress = { ...input, survivors, killed, startupErrors: new Map(), problems: [] };
+  const progress: MutantProgress = {
+    ...input,
+    survivors,
+    killed,
+    startupErrors: new Map(),
+    recordingErrors: new Map(),
+    problems: [],
+  };
   const hint = session.cache?.hint<[string, number][]>(path.resolve(project.file ?? ""), project.name);
   const [previousKillers, killers] = [new Map(hint?.previous), new Map(hint?.previous)];
   for (const isHinted of [true, false])
@@ -112,6 +121,9 @@ export const testMutants = async (project: Project, input: MutantInput): Promise
     untried: declared.length - sample.length,
     problems: [
       ...progress.problems,
+      ...[...progress.recordingErrors].flatMap(([name, problems]) =>
+        killed.get(name)?.caughtBy === "replay" ? [] : problems,
+      ),
       ...notStarted.flatMap(([name, problems]) => attributeTo(name, problems)),
     ],
   };
@@ -170,7 +182,7 @@ const killByReplay = async (
 };
 
 const killByTraces = async (project: Project, progress: MutantProgress): Promise<void> => {
-  const { seed, session, survivors, killed, startupErrors, problems } = progress;
+  const { seed, session, survivors, killed, startupErrors, recordingErrors } = progress;
   if (project.record === null) return;
   const loaded = progress.spec === null ? await openSpecForTraces(project, session) : success(progress.spec);
   if (!loaded.ok) return;
@@ -200,7 +212,10 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
       mutantByRun.set(mergesLogs(spec.declarations) ? path.dirname(file) : file, mutant);
     files.push(...recording.files);
     // A mutant may prevent the implementation from writing any trace. That is neither an error nor a kill.
-    problems.push(...recording.problems.filter(({ code }) => code !== "CFG071"));
+    recordingErrors.set(
+      mutant,
+      recording.problems.filter(({ code }) => code !== "CFG071"),
+    );
   }
   if (mutantByRun.size === 0) return;
   const { runs } = await groupIntoRuns(files, spec.declarations);

@@ -74,7 +74,8 @@ describe.skipIf(!installedToolchain.ok)("a log that is split by key merges into 
 
   it("with a loss that may belong to any run", { tags: "nightly" }, async () => {
     const lines = LINES.toSpliced(lineOf("A112", "Ship"), 0, '{"order":"A1');
-    const report = await checkBothWays({ logs: { "orders.log": lines } });
+    // The converter is imported by its URL, so its source is not read.
+    const report = await checkBothWays({ logs: { "orders.log": lines }, config: { lateEvents: false } });
     expect([countOf(report, "conforms"), countOf(report, "diverges")]).toEqual([0, 1]);
   });
 

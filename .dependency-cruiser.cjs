@@ -18,8 +18,9 @@ const STAGES = [
   "witness",
   "explain",
   "result",
-  "monitor",
   "validate",
+  "monitor",
+  "stream",
   "mutate",
   "shrink",
 ];
@@ -110,7 +111,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/check/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|builtCommand\\.ts|testSetup/build\\.ts|copySources\\.ts|ownJar\\.ts|kafkaBroker\\.ts|languageSetups\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|impl/systems/fixtures/|harness/oracles/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|e2e/fixtures/)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

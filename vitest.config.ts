@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
-import { LongestFirst } from "./scripts/longestFirst.ts";
+import { LongestFirst } from "./scripts/testSetup/longestFirst.ts";
 
 const isFull = (process.env["CONFORMANCE_FULL"] ?? "0") !== "0";
 
@@ -45,7 +45,7 @@ const common = {
   // A repeated run transforms only the modules that have changed.
   experimental: { fsModuleCache: true },
   globalSetup: ["scripts/testSetup/build.ts"],
-  setupFiles: ["scripts/seedProperties.ts", "scripts/testSetup/childProcesses.ts"],
+  setupFiles: ["scripts/testSetup/seedProperties.ts", "scripts/testSetup/childProcesses.ts"],
 };
 
 // Resolves this package's own name to its sources (see tsconfig.json).

@@ -1,8 +1,18 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortLeaves, sortNumerically, sortValueText } from "./numericOrder.ts";
-import { canonicalText, fn, int, model, record, seq, set, string, type TlaValue } from "./spec/value.ts";
-import { parseTlaValue } from "./spec/valueParser.ts";
+import {
+  canonicalText,
+  fn,
+  int,
+  model,
+  record,
+  seq,
+  set,
+  string,
+  type TlaValue,
+} from "./spec/values/value.ts";
+import { parseTlaValue } from "./spec/values/valueParser.ts";
 
 test.each([
   "-10 -9.5 -9.25 -9 -1 0 1.25 1.5 2 10",

@@ -5,7 +5,7 @@ import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
 import { findAggregators } from "../languages/java/maven.ts";
 import { repositoryRoot } from "../languages/repository.ts";
 import { ignoredFileMessages, trustedFiles } from "./searchUpwards.ts";
-import { loadModule } from "./spec/loadModule.ts";
+import { loadModule } from "./spec/load/loadModule.ts";
 
 const root = directoryForSuite();
 

@@ -43,7 +43,7 @@ const VIEWER = {
 
 /** The TLA+ modules that generated modules extend, and the specs that warm up and test TLC. */
 const TLA_FILES = [
-  "harness/spec/Conf_Lib.tla",
+  "harness/spec/generate/Conf_Lib.tla",
   "harness/evaluator/Conf_Service.tla",
   "harness/tlc/Training.tla",
   "harness/tlc/Training.cfg",

@@ -36,7 +36,7 @@ jobs:
           npx tla-conformance run
       - run: npm ci
       - name: Run the README's checks and its replay
-        run: npx vitest run scripts/readme.java.test.ts
+        run: npx vitest run scripts/e2e/readme.java.test.ts
       - name: Test the platform-specific code
         run: npx vitest run spawnGuarded runShellCommand openFiles provideOwnPackage
         env: { CONFORMANCE_FULL: 1 }

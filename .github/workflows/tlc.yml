@@ -34,7 +34,7 @@ jobs:
       - if: matrix.tlc != '2.18'
         run: curl -fsSL --retry 3 -o "$RUNNER_TEMP/tla2tools.jar" https://github.com/tlaplus/tlaplus/releases/download/${{ matrix.tlc }}/tla2tools.jar
       # `doctor` fails if the jar does not start, whereas the tests would only be skipped.
-      - run: node dist/cli.js doctor && npx vitest run --project java --exclude scripts/install.java.test.ts --exclude scripts/postgres.java.test.ts --exclude scripts/clusterExamples.java.test.ts
+      - run: node dist/cli.js doctor && npx vitest run --project java --exclude scripts/e2e/install.java.test.ts --exclude scripts/e2e/postgres.java.test.ts --exclude scripts/e2e/clusterExamples.java.test.ts
         env:
           TLA2TOOLS_JAR: ${{ runner.temp }}/tla2tools.jar
           CONFORMANCE_FULL: ${{ inputs.full && '1' || '0' }}

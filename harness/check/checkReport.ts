@@ -2,9 +2,9 @@ import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
 import type { RecordCounts, TimelineEntry } from "../../traces/logs/logEvent.ts";
 import type { SplitReason } from "../../traces/logs/splitReason.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { Deadline } from "../spec/deadline.ts";
+import type { Deadline } from "../spec/properties/deadline.ts";
 import type { Verdict } from "../verdict.ts";
-import type { EvaluationError } from "../spec/evaluationError.ts";
+import type { EvaluationError } from "../spec/generate/evaluationError.ts";
 import type { CoverageReport } from "./result/coverageReport.ts";
 
 /** The result of `tla-conformance check`, as printed by `--json`. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { fileSize } from "../files.ts";
 import { isPathFileName, readPathFile } from "../replay/simulation/pathFile.ts";
-import { tryParseTlaValue } from "../spec/valueParser.ts";
+import { tryParseTlaValue } from "../spec/values/valueParser.ts";
 import { errorToString } from "../text.ts";
 import type { ScheduleSource } from "./options.ts";
 import { scheduleOrThrow, type RunRequest } from "./runCluster.ts";

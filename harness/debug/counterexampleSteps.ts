@@ -2,13 +2,13 @@ import path from "node:path";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { CounterexampleStep, ModelResult } from "../spec/model/modelReport.ts";
 import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts";
-import { loadSpec, type LoadedSpec } from "../spec/loadSpec.ts";
-import { fromItf, canonicalText, stateText } from "../spec/value.ts";
+import { loadSpec, type LoadedSpec } from "../spec/load/loadSpec.ts";
+import { fromItf, canonicalText, stateText } from "../spec/values/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { formatState } from "./state.ts";
 import { segmentOf } from "./traceNavigator.ts";
-import type { SpecFiles } from "../spec/loadModel.ts";
+import type { SpecFiles } from "../spec/load/loadModel.ts";
 
 /**
  * The maximum length of a counterexample to annotate. Longer ones take too long, and their arguments are

@@ -10,12 +10,12 @@ import { withAuthoredNames } from "../check/input/authoredNames.ts";
 import { checkTraceNames } from "../check/input/checkNames.ts";
 import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { validateBatch } from "../check/validate/batches.ts";
-import { validateTraces } from "../check/validate/validateTraces.ts";
+import { validateTraces } from "../check/validateTraces.ts";
 import { toEventLevelResult } from "../check/result/traceOutcome.ts";
 import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { findMember, signatureOf } from "../spec/specSignature.ts";
-import { toItf } from "../spec/value.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { findMember, signatureOf } from "../spec/actions/specSignature.ts";
+import { toItf } from "../spec/values/value.ts";
 import type {
   DebuggedTrace,
   EventOrStep,

@@ -2,7 +2,7 @@ import { describeOmissions } from "../check/explain/readFindings.ts";
 import { listSteps, type SpecStep } from "../check/search/steps.ts";
 import { itemAt } from "../evaluator/values.ts";
 import { actionText } from "../replay/graph/stateGraph.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { EnabledSteps, EnabledStep } from "./protocol.ts";
 import {
   describeStop,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Definition } from "../spec/expression.ts";
+import type { Definition } from "../spec/syntax/expression.ts";
 import { sanitizeExpression } from "./evaluate.ts";
 
 const at = { module: "", line: 1, column: 1, endLine: 1, endColumn: 1 };

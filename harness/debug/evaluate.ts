@@ -3,15 +3,15 @@ import { failure, success, type Problem, type Result } from "../../traces/proble
 import { evaluateDefinition } from "../evaluator/evaluate.ts";
 import { withEvaluator } from "../evaluator/evaluator.ts";
 import type { EvaluatorModule } from "../evaluator/module.ts";
-import { constantDefinitions } from "../spec/writeModule.ts";
+import { constantDefinitions } from "../spec/generate/writeModule.ts";
 import { sortValueText } from "../numericOrder.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { suggestName } from "../text.ts";
-import { createModelValueNames, RESERVED_PREFIX, stringLiteral } from "../spec/moduleText.ts";
-import { canonicalText } from "../spec/value.ts";
-import { tryParseTlaValue, unescapeTlaString } from "../spec/valueParser.ts";
+import { createModelValueNames, RESERVED_PREFIX, stringLiteral } from "../spec/generate/moduleText.ts";
+import { canonicalText } from "../spec/values/value.ts";
+import { tryParseTlaValue, unescapeTlaString } from "../spec/values/valueParser.ts";
 import { describeStop, type QueryContext, type StateValues } from "./state.ts";
-import { definingModule } from "../spec/specModel.ts";
+import { definingModule } from "../spec/syntax/specModel.ts";
 import { PURE_MODULES } from "../tlc/outputCache.ts";
 
 /**

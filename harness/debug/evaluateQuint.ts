@@ -7,7 +7,7 @@ import { compileExpression } from "../quint/compile.ts";
 import type { QuintOrigin } from "../quint/origin.ts";
 import { printValue } from "../quint/report/valueText.ts";
 import { readValue } from "../quint/report/valueTree.ts";
-import { loadSpec } from "../spec/loadSpec.ts";
+import { loadSpec } from "../spec/load/loadSpec.ts";
 import { evaluate, findBracketError, MAX_EXPRESSION_LENGTH, rejectExpression } from "./evaluate.ts";
 import type { QueryContext, StateValues } from "./state.ts";
 

@@ -9,8 +9,8 @@ import type { EnabledAction, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import { createFile, errorCode, makeDirectory } from "../files.ts";
 import { relativeImport } from "../replay/emit/writeSuite.ts";
-import { parametersOf } from "../spec/actionContext.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { parametersOf } from "../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 
 interface SaveRequest {
   /** `NAME.ndjson` for a trace, or `NAME.test.ts` for a test with its trace next to it. */

@@ -3,10 +3,10 @@ import { failure, success, type Problem, type Result } from "../../traces/proble
 import type { TraceHeader } from "../../traces/format/traceTypes.ts";
 import type { TraceSession } from "../check/search/traceEvaluator.ts";
 import type { Stop } from "../evaluator/answer.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { formatEvaluationError } from "../spec/runModule.ts";
-import { canonicalText, createValueDiff, sameValue, toItf, type TlaValue } from "../spec/value.ts";
-import { tryParseTlaValue } from "../spec/valueParser.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { formatEvaluationError } from "../spec/generate/runModule.ts";
+import { canonicalText, createValueDiff, sameValue, toItf, type TlaValue } from "../spec/values/value.ts";
+import { tryParseTlaValue } from "../spec/values/valueParser.ts";
 
 /** The context that TLC needs for a query about a state. */
 export interface QueryContext {

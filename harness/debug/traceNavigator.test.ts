@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { EMPTY_SPEC } from "../check/fixtures/emptySpec.ts";
-import { int } from "../spec/value.ts";
+import { int } from "../spec/values/value.ts";
 import { TraceNavigator, type StateFinder } from "./traceNavigator.ts";
 
 const traceOf = (length: number) => ({

@@ -3,7 +3,7 @@ import { expandEvent, type Segment } from "../check/input/composition.ts";
 import type { MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
 import { containsUnlistedSet } from "../evaluator/values.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { describeStop, type StateValues } from "./state.ts";
 
 /** The states after an event, with the steps that lead to them. */

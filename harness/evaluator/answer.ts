@@ -1,7 +1,7 @@
 import type { Problem } from "../../traces/problem.ts";
-import type { EvaluationError } from "../spec/evaluationError.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { falseAssumptionProblem, toEvaluationError } from "../spec/runModule.ts";
+import type { EvaluationError } from "../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { falseAssumptionProblem, toEvaluationError } from "../spec/generate/runModule.ts";
 import type { TlcOutcome } from "../tlc/outcome.ts";
 
 /** The reason why a request has no answer. */

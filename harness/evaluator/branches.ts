@@ -1,7 +1,7 @@
-import type { ActionOccurrence } from "../spec/actionContext.ts";
-import type { Formula } from "../spec/actionStructure.ts";
-import { leafActions, stutteringBranch, type CoveragePlan } from "../spec/coveragePlan.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { ActionOccurrence } from "../spec/actions/actionContext.ts";
+import type { Formula } from "../spec/actions/actionStructure.ts";
+import { leafActions, stutteringBranch, type CoveragePlan } from "../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { encodeList } from "./values.ts";
 
 // BranchObserver.java finds the branches of a step on TLC's stack of formulas. The module only marks where each action

@@ -1,9 +1,9 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { EvaluationError } from "../spec/evaluationError.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { outcomeOf, runGenerated } from "../spec/runModule.ts";
-import type { GeneratedFiles } from "../spec/writeModule.ts";
+import type { EvaluationError } from "../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { outcomeOf, runGenerated } from "../spec/generate/runModule.ts";
+import type { GeneratedFiles } from "../spec/generate/writeModule.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { isError, type ToolMessage } from "../tlc/messages.ts";
 import { emptyRun } from "../tlc/run.ts";

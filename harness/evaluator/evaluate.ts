@@ -1,5 +1,5 @@
-import { valueText } from "../spec/moduleText.ts";
-import { seq, type TlaValue } from "../spec/value.ts";
+import { valueText } from "../spec/generate/moduleText.ts";
+import { seq, type TlaValue } from "../spec/values/value.ts";
 import type { Answer } from "./answer.ts";
 import type { Evaluator } from "./evaluator.ts";
 import { createLoggedValueReader, LOGGED_VALUES, type EncodedValue } from "./values.ts";

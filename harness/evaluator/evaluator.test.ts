@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from "vitest";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { Message, Reply } from "./connection.ts";
 import { Evaluator } from "./evaluator.ts";
 import type { LoadedModule } from "./loadedModule.ts";

@@ -1,6 +1,6 @@
-import type { EvaluationError } from "../spec/evaluationError.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { readEvaluationFailure, type EvaluationFailure } from "../spec/runModule.ts";
+import type { EvaluationError } from "../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../spec/generate/runModule.ts";
 import { interruptedText, outOfMemoryText, outOfTimeText } from "../tlc/outcome.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import type { Answer, Stop } from "./answer.ts";

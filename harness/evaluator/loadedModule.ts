@@ -1,6 +1,6 @@
-import { copySpecModules } from "../spec/runModule.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { moduleFiles, writeModule } from "../spec/writeModule.ts";
+import { copySpecModules } from "../spec/generate/runModule.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { moduleFiles, writeModule } from "../spec/generate/writeModule.ts";
 import { digestOf } from "../tlc/cache/store.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { moduleKey, readJobModules } from "../tlc/outputCache.ts";

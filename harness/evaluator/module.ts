@@ -1,7 +1,7 @@
-import type { CoveragePlan } from "../spec/coveragePlan.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { stringLiteral, tupleText } from "../spec/moduleText.ts";
-import type { GeneratedModule } from "../spec/writeModule.ts";
+import type { CoveragePlan } from "../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { stringLiteral, tupleText } from "../spec/generate/moduleText.ts";
+import type { GeneratedModule } from "../spec/generate/writeModule.ts";
 import { encodePlan } from "./branches.ts";
 import type { CheckedProperty } from "./properties.ts";
 import { encodeList } from "./values.ts";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import { createTestSession, toolchain, validateWithSpec, withTempDir } from "../check/fixtures/validate.ts";
-import { loadSpec } from "../spec/loadSpec.ts";
+import { loadSpec } from "../spec/load/loadSpec.ts";
 
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
 

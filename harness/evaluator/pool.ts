@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { identityOf, LoadedModule } from "./loadedModule.ts";
 import type { EvaluatorModule } from "./module.ts";

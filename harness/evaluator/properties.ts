@@ -1,9 +1,9 @@
 import { memoizeByIdentity } from "../collections.ts";
-import type { Expression } from "../spec/expression.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
-import { monitorsOf } from "../spec/monitors.ts";
-import { propertiesOf, type Property } from "../spec/properties.ts";
-import { variablesRead } from "../spec/variablesRead.ts";
+import type { Expression } from "../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import { monitorsOf } from "../spec/properties/monitors.ts";
+import { propertiesOf, type Property } from "../spec/properties/properties.ts";
+import { variablesRead } from "../spec/syntax/variablesRead.ts";
 
 /** A property of the cfg, or a part of one, in the form in which the evaluator checks it. */
 export interface CheckedProperty {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fn, int, model, record, seq, set, string, type TlaValue } from "../spec/value.ts";
+import { fn, int, model, record, seq, set, string, type TlaValue } from "../spec/values/value.ts";
 import { isSameAction, matchesState, projectionDifferences } from "./compare.ts";
 import { createDriverContext } from "./driverFile/driverContext.ts";
 

@@ -1,4 +1,4 @@
-import { canonicalText, childValues, type TlaValue } from "../spec/value.ts";
+import { canonicalText, childValues, type TlaValue } from "../spec/values/value.ts";
 import {
   edgesFrom,
   isExplored,

@@ -6,8 +6,8 @@ import {
   takenActions,
   type StateGraph,
 } from "./graph/stateGraph.ts";
-import { leafOccurrences } from "../spec/actionContext.ts";
-import type { LoadedSpec } from "../spec/loadSpec.ts";
+import { leafOccurrences } from "../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { SpecState } from "./driver.ts";
 
 /** Describes the model that a driver is about to be tested against. */

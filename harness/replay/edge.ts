@@ -1,5 +1,5 @@
 import { atEdge, edgesFrom, requestedStep, stepNumber } from "./graph/stateGraph.ts";
-import type { LeafDifference } from "../spec/value.ts";
+import type { LeafDifference } from "../spec/values/value.ts";
 import { isSameAction } from "./compare.ts";
 import {
   ACTION_PATH,

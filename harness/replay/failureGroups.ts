@@ -1,7 +1,7 @@
 import { intAt } from "./graph/intTables.ts";
 import { atEdge, labelOf, breadthFirstSearch, type GraphLabel, type StateGraph } from "./graph/stateGraph.ts";
 import type { Finding } from "./testPath.ts";
-import { canonicalText, type TlaValue } from "../spec/value.ts";
+import { canonicalText, type TlaValue } from "../spec/values/value.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 
 /** A group of findings with the same signature. */

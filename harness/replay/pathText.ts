@@ -11,7 +11,7 @@ import { groupItems, memoizeByIdentity } from "../collections.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import type { FailedPath, TestPath } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
-import { canonicalText, type TlaValue } from "../spec/value.ts";
+import { canonicalText, type TlaValue } from "../spec/values/value.ts";
 import type { DifferenceReason, ReplayFailure, ReplayResult } from "./replayReport.ts";
 
 /** Builds the report entry for a failure. `shortest` is null if no path was confirmed to reproduce it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { coverGraph, createLabel, indexGraph } from "./graph/stateGraph.ts";
-import { int } from "../spec/value.ts";
+import { int } from "../spec/values/value.ts";
 import type { StepResult, ReplayDriver, SpecStep } from "./driver.ts";
 import { runRandomWalks } from "./random/randomWalks.ts";
 import { replayGraph } from "./replay.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { coverGraph, createLabel, indexGraph } from "./graph/stateGraph.ts";
-import { canonicalText, int } from "../spec/value.ts";
+import { canonicalText, int } from "../spec/values/value.ts";
 import type { Deviation, ReplayDriver, SpecStep } from "./driver.ts";
 import {
   counterWith,

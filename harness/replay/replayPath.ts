@@ -1,5 +1,5 @@
 import { labelOf, atEdge, requestedStep, type StateGraph } from "./graph/stateGraph.ts";
-import { leavesOfValue } from "../spec/value.ts";
+import { leavesOfValue } from "../spec/values/value.ts";
 import type { ReplayEngine } from "./checkStep.ts";
 import { comparedPart } from "./compare.ts";
 import type { Deviation, SpecState } from "./driver.ts";

@@ -2,7 +2,7 @@ import type { Verdict } from "../verdict.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { SpecFiles } from "../check/checkReport.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
-import type { LeafDifference } from "../spec/value.ts";
+import type { LeafDifference } from "../spec/values/value.ts";
 
 /** One reason why a step counts as a difference. */
 export type DifferenceReason =

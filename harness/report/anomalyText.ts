@@ -2,7 +2,7 @@ import type { LoggedValue } from "../../traces/format/itf.ts";
 import type { Anomaly, AnomalyOperation, Divergence, DivergenceReason } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import { showLoggedValue } from "../check/explain/differenceText.ts";
-import { partTexts } from "../spec/valueDisplay.ts";
+import { partTexts } from "../spec/values/valueDisplay.ts";
 import { joinNames, truncateText } from "../text.ts";
 import { flattenLines, joinWithAnd } from "./lines.ts";
 

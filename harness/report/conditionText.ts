@@ -4,8 +4,8 @@ import { MAX_GROUP_SIZE } from "../check/explain/reasonGroups.ts";
 import { comparesLargeValues, isLargeText } from "../check/module/valueDifference.ts";
 import { groupItems } from "../collections.ts";
 import { sortNumerically, sortValueText } from "../numericOrder.ts";
-import { canonicalText } from "../spec/value.ts";
-import { tryParseTlaValue } from "../spec/valueParser.ts";
+import { canonicalText } from "../spec/values/value.ts";
+import { tryParseTlaValue } from "../spec/values/valueParser.ts";
 import { truncateText } from "../text.ts";
 import { formatSpecLocation } from "./lines.ts";
 

@@ -2,8 +2,8 @@ import type { LoggedValue } from "../../traces/format/itf.ts";
 import { formatDifferences, showLoggedValue } from "../check/explain/differenceText.ts";
 import { toDifference } from "../check/module/valueDifference.ts";
 import { hasNotations, notationOf, type Place, type Printer } from "../notation.ts";
-import type { LeafDifference } from "../spec/value.ts";
-import { displayedValue } from "../spec/valueDisplay.ts";
+import type { LeafDifference } from "../spec/values/value.ts";
+import { displayedValue } from "../spec/values/valueDisplay.ts";
 import {
   BINDING_KEYS,
   ELEMENT_KEYS,

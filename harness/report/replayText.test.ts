@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { coverGraph, createLabel } from "../replay/graph/stateGraph.ts";
 import { counter, counterGraph } from "../replay/fixtures/counter.ts";
 import { replayGraph } from "../replay/replay.ts";
-import { int } from "../spec/value.ts";
+import { int } from "../spec/values/value.ts";
 import { formatReplayReport, formatReplayReason } from "./replayText.ts";
 
 const graph = counterGraph();

@@ -1,6 +1,6 @@
 import type { ReplayFailure, ReplayReport, DifferenceReason } from "../replay/replayReport.ts";
 import { formatLeafValues } from "../replay/checkStep.ts";
-import type { LeafDifference } from "../spec/value.ts";
+import type { LeafDifference } from "../spec/values/value.ts";
 import { pluralize, formatSeconds } from "../text.ts";
 import { warningLines } from "../warnings.ts";
 import { flattenLines, joinLines, formatErrors } from "./lines.ts";

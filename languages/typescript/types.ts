@@ -1,4 +1,4 @@
-import { isIdentifier } from "../../harness/spec/value.ts";
+import { isIdentifier } from "../../harness/spec/values/value.ts";
 import type { SpecNames } from "../../harness/spec/types/specNames.ts";
 import type { ValueType } from "../../harness/spec/types/valueType.ts";
 

@@ -1,12 +1,12 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { encodeList } from "../../evaluator/values.ts";
-import { isUsed, type ActionOccurrence } from "../../spec/actionContext.ts";
-import { occurrencesWith } from "../../spec/branchPicks.ts";
-import type { Expression } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { symbolicSetOf } from "../../spec/symbolicSet.ts";
-import { fromItf, interpretationsOf, seq } from "../../spec/value.ts";
+import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
+import type { Expression } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
+import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { patternsOf } from "../module/binders.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
 import { countCompleteEvents, groupSteps } from "../input/composition.ts";
 import type { AnomalyOutput } from "../search/mergedRefutation.ts";

@@ -1,7 +1,7 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { inNumericOrder, sortLeaves, sortValueText } from "../../numericOrder.ts";
-import type { ModelValues } from "../../spec/value.ts";
-import { formatLoggedValue } from "../../spec/valueDisplay.ts";
+import type { ModelValues } from "../../spec/values/value.ts";
+import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { truncateAroundDifference, truncateText } from "../../text.ts";
 import type { Difference, ElementDifference } from "../checkReport.ts";
 

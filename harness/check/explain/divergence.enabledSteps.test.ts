@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { int, model, set, string, type TlaValue } from "../../spec/value.ts";
+import { int, model, set, string, type TlaValue } from "../../spec/values/value.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 import { listEnabledSteps } from "./divergence.ts";
 import type { DivergenceEvidence } from "./evidence.ts";

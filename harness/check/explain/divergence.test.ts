@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { explainDivergence } from "./divergence.ts";

@@ -1,8 +1,8 @@
 import { groupItems } from "../../collections.ts";
 import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
-import { splitActionNames, occurrencesOf } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { splitActionNames, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import type {
   Divergence,
   EnabledAction,
@@ -32,7 +32,7 @@ import {
 } from "./evidence.ts";
 import { explainPredicates } from "./predicateReasons.ts";
 import { limitReasons } from "./reasonGroups.ts";
-import { operatorParameters } from "../../spec/loggableOperators.ts";
+import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import type { DivergenceReason, IncompletePart } from "../checkReport.ts";
 import type { ExpandedStep } from "../input/composition.ts";
 import type { StateShape } from "../module/requiredValue.ts";

@@ -2,8 +2,8 @@ import { describeFailedSource } from "../../../traces/histories/failedOperations
 import type { Stop } from "../../evaluator/answer.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { canonicalText } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { listedStates, takeStates } from "../search/states.ts";

@@ -1,9 +1,9 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
 import { groupItems } from "../../collections.ts";
 import { inNumericOrder, sortNumerically } from "../../numericOrder.ts";
-import { fromItf, type TlaValue } from "../../spec/value.ts";
+import { fromItf, type TlaValue } from "../../spec/values/value.ts";
 import { showLoggedValue } from "./differenceText.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { truncateText, needsTruncation } from "../../text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { DivergenceEvidence, FalsePart, MissingArgument } from "./evidence.ts";

@@ -1,8 +1,8 @@
 import type { Trace } from "../../../traces/format/trace.ts";
-import { symbolsUsedBy } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { childValues, toItf } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { childValues, toItf } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { Divergence, DivergenceReason } from "../checkReport.ts";
 import {
   atomText,

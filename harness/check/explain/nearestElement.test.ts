@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseTlaValue } from "../../spec/valueParser.ts";
+import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { describeClosestMatch, findNearestElement } from "./nearestElement.ts";
 
 const nearestText = (value: string, ...elements: readonly string[]) =>

@@ -1,7 +1,7 @@
 import { sortValueText } from "../../numericOrder.ts";
 import type { LoggedValue } from "../../../traces/format/itf.ts";
-import { canonicalText, type TlaValue } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { joinNames, truncateText } from "../../text.ts";
 import { partialDifferences } from "../module/requiredValue.ts";
 

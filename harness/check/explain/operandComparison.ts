@@ -1,5 +1,5 @@
-import { set, type TlaValue } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { set, type TlaValue } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { OperandComparison } from "../checkReport.ts";
 import { diffByElements, toDifference } from "../module/valueDifference.ts";
 

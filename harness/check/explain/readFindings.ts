@@ -2,20 +2,20 @@ import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
 import { sortValueText } from "../../numericOrder.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { decodeText } from "../../spec/moduleText.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { decodeText } from "../../spec/generate/moduleText.ts";
 import {
   formatEvaluationError,
   readEvaluationFailure,
   type EvaluationFailure,
-} from "../../spec/runModule.ts";
-import { fn, stateText, type TlaValue } from "../../spec/value.ts";
+} from "../../spec/generate/runModule.ts";
+import { fn, stateText, type TlaValue } from "../../spec/values/value.ts";
 import type { IncompletePart } from "../checkReport.ts";
 import { readOmissions, StepReader, type EncodedOmissions, type Omissions } from "../search/steps.ts";
 import { decodeLocation, type Binding } from "./actionTargets.ts";
 import type { FalsePart, Findings, MissingArgument, StateValues, Successor } from "./evidence.ts";
 import { compareOperands, type FailedComparison } from "./operandComparison.ts";
-import { authored, negate } from "../../spec/authoredSource.ts";
+import { authored, negate } from "../../spec/load/authoredSource.ts";
 
 /** A definition in the logged state. One with parameters is evaluated only at the logged points. */
 export interface LoggedDefinition {

@@ -1,5 +1,5 @@
 import type { Stop } from "../../evaluator/answer.ts";
-import { formatEvaluationError } from "../../spec/runModule.ts";
+import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 
 /** The reason why a request to the evaluator has no answer. */
 export interface TlcFailure {

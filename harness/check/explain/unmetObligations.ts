@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Divergence, UnmetObligations } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";

@@ -1,5 +1,5 @@
 import { sortValueText } from "../../numericOrder.ts";
-import { partTexts } from "../../spec/valueDisplay.ts";
+import { partTexts } from "../../spec/values/valueDisplay.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { RunEvent } from "../search/runEvents.ts";
 

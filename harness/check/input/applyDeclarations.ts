@@ -1,13 +1,17 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { splitActionNames, type CompositionStep, type Declarations } from "../../spec/actionContext.ts";
-import { statePredicatesOf } from "../../spec/avoidance.ts";
-import { loggableArgumentsOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { obligationsOf } from "../../spec/obligations.ts";
-import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/specSignature.ts";
+import {
+  splitActionNames,
+  type CompositionStep,
+  type Declarations,
+} from "../../spec/actions/actionContext.ts";
+import { statePredicatesOf } from "../../spec/properties/avoidance.ts";
+import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { obligationsOf } from "../../spec/properties/obligations.ts";
+import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
 import { suggestName } from "../../text.ts";
-import { initialAction } from "../../spec/behaviour.ts";
-import { ifPrintable } from "../../spec/scope.ts";
+import { initialAction } from "../../spec/actions/behaviour.ts";
+import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
 
 /**

@@ -5,8 +5,8 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { eitherType, findAmbiguity, fromPlainJson, toModuleValue } from "../../quint/plainValues.ts";
 import type { QuintType } from "../../quint/translation.ts";
-import { splitActionNames } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { splitActionNames } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   actionIdentifierOf,
   findMember,
@@ -16,7 +16,7 @@ import {
   stateMembersOf,
   type Member,
   type SpecSignature,
-} from "../../spec/specSignature.ts";
+} from "../../spec/actions/specSignature.ts";
 
 // The events for a spec that was written in Quint use the author's names and plain JSON values.
 //

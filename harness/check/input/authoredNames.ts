@@ -1,12 +1,12 @@
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   findMember,
   predicatesOf,
   quintSignatureOf,
   stateMembersOf,
   type Member,
-} from "../../spec/specSignature.ts";
+} from "../../spec/actions/specSignature.ts";
 
 type Named = Omit<Member, "type">;
 

@@ -1,7 +1,7 @@
 import { FileChangedError, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { type TlaValue, canonicalText, fromItf } from "../../spec/value.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { type TlaValue, canonicalText, fromItf } from "../../spec/values/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { AuthoredSpec } from "./authoredForms.ts";
 import { expandEvent, groupSteps, type ExpandedStep, type Segment } from "./composition.ts";
 import type { TraceSource } from "./traceSource.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkEventNames, checkHeaderNames, checkTraceNames } from "./checkNames.ts";
 
 // This stub has only the fields that the checks read.

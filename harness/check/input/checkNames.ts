@@ -7,12 +7,12 @@ import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { splitActionNames, NO_DECLARATIONS } from "../../spec/actionContext.ts";
-import { branchPicksOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isStandardModule } from "../../spec/specModel.ts";
+import { splitActionNames, NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { branchPicksOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { composedArguments } from "./composition.ts";
-import { loggableOperators } from "../../spec/loggableOperators.ts";
+import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import { checkOperators, operatorProblem } from "./checkOperators.ts";
 import { checkAmbiguousValues } from "./authoredForms.ts";
 

@@ -7,12 +7,12 @@ import {
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoize, memoizeByIdentity } from "../../collections.ts";
-import { findImpureCalls } from "../../spec/actionContext.ts";
-import { isRepresentable } from "../../spec/comparable.ts";
-import { collectReachable } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isNonBoolean, loggableOperators, operatorParameters } from "../../spec/loggableOperators.ts";
-import { fromItf } from "../../spec/value.ts";
+import { findImpureCalls } from "../../spec/actions/actionContext.ts";
+import { isRepresentable } from "../../spec/values/comparable.ts";
+import { collectReachable } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isNonBoolean, loggableOperators, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
+import { fromItf } from "../../spec/values/value.ts";
 import { suggestName } from "../../text.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 

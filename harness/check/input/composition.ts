@@ -9,9 +9,9 @@ import {
   type CompositionStep,
   type Declarations,
   type NextShape,
-} from "../../spec/actionContext.ts";
-import { signatureOf } from "../../spec/specSignature.ts";
-import type { TlaValue } from "../../spec/value.ts";
+} from "../../spec/actions/actionContext.ts";
+import { signatureOf } from "../../spec/actions/specSignature.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { toModuleEvent, type AuthoredSpec } from "./authoredForms.ts";
 
 /**

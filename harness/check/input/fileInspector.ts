@@ -6,7 +6,7 @@ import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { createOverlapTest } from "../../../traces/ordering/lineOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkEventNames } from "./checkNames.ts";
 import { asFirstEvent, startEvents } from "./loggedStart.ts";
 import { eventHasFraction } from "./values/loggedAtoms.ts";

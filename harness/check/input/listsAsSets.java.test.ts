@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
 import { eventWithListsAsSets } from "./listsAsSets.ts";
 

@@ -2,7 +2,7 @@ import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { success, type Result } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { replaceAtoms, type AtomVisitor } from "./values/loggedAtoms.ts";
 import { planMappings } from "./values/mappingPlan.ts";
 import type { ValueClass } from "./values/valueClass.ts";

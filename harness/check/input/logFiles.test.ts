@@ -5,9 +5,9 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import { writeFiles as writeFilesTo } from "../../../traces/fixtures/writeFiles.ts";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   checkRotatedLogs,
   liveMergeWarnings,

@@ -1,10 +1,10 @@
 import { containsChange } from "../../../traces/format/itf.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkTraceNames, initialNames } from "./checkNames.ts";
 import { isInitialStep } from "./composition.ts";
-import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
+import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
 
 export const setsInitialState = (located: Pick<LocatedEvent, "event">, spec: LoadedSpec): boolean =>
   initialNames(spec).includes(located.event.action ?? "") && isInitialStep(located, spec);

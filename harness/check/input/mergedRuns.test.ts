@@ -4,9 +4,9 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { FromLog, FromRun } from "../../../traces/logs/logEvent.ts";
 import { recordTrace } from "../../../traces/recorder/record.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findRuns, pathsForRun, readRuns, runName, groupByDirectory } from "./mergedRuns.ts";
 
 let directory = "";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { decodeTrace } from "../../../traces/format/decode.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState } from "./midRunStart.ts";
 
 const spec = {

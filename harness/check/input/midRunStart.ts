@@ -1,8 +1,8 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
 
 /** The point at which validation starts in a log that begins mid-run. */
 export interface MidRunStart {

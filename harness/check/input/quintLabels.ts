@@ -1,9 +1,14 @@
 import type { QuintLabels } from "../../../traces/logs/fromItf.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { own } from "../../quint/plainValues.ts";
-import { isDisjunction, subexpressionsOf, type Expression, type SpecModel } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { findMember, signatureOf, type Member } from "../../spec/specSignature.ts";
+import {
+  isDisjunction,
+  subexpressionsOf,
+  type Expression,
+  type SpecModel,
+} from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { findMember, signatureOf, type Member } from "../../spec/actions/specSignature.ts";
 
 // `quint run --mbt` labels a step with the branch of the last `any` that it evaluated, and with the last value of
 // each `nondet` name. A label may therefore describe only a part of the step. Such a label is ignored, which is safe

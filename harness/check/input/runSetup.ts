@@ -6,8 +6,8 @@ import type { FromRecords } from "../../../traces/logs/logEvent.ts";
 import { buildTraces } from "../../../traces/logs/logRuns.ts";
 import { createRunRecords, type RunRecords } from "../../../traces/logs/runRecords.ts";
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
-import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { suggestName } from "../../text.ts";
 import { withListsAsSets } from "./listsAsSets.ts";
 

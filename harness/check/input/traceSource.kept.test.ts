@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { readTrace } from "../../../traces/format/decode.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { openFileSource } from "./traceSource.ts";
 
 const directory = directoryForSuite();

@@ -12,11 +12,11 @@ import {
 } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/fromRun.ts";
 import { fileSize } from "../../files.ts";
-import { unfoldNamed } from "../../spec/actionNames.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts";
-import { avoiding } from "../../spec/avoidance.ts";
-import { itfConventions } from "../../spec/itfConventions.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { unfoldNamed } from "../../spec/actions/actionNames.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { avoiding } from "../../spec/properties/avoidance.ts";
+import { itfConventions } from "../../spec/values/itfConventions.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "./composition.ts";
 import { checkHeaderNames } from "./checkNames.ts";

@@ -5,7 +5,7 @@ import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
-import { splitActionNames, type Declarations } from "../../spec/actionContext.ts";
+import { splitActionNames, type Declarations } from "../../spec/actions/actionContext.ts";
 import { STATE_CHECK, isStateAssertion, withoutRepetitions, stepsAsLogged } from "./composition.ts";
 import { createTimeCollector, type TimeStats } from "./timeStats.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { unfoldNext } from "../../spec/actions.ts";
+import { unfoldNext } from "../../spec/actions/actions.ts";
 import {
   and,
   call,

@@ -4,9 +4,9 @@ import {
   occurrenceText,
   type ActionOccurrence,
   type ArgumentConstraints,
-} from "../../spec/actionContext.ts";
-import { splitAtPicks } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+} from "../../spec/actions/actionContext.ts";
+import { splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { planSilentSteps } from "./silentSteps.ts";
 
 // The TLA+ text of the spec's steps in the trace module.

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import {
   withTempDir,
   isNightly,

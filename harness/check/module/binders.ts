@@ -1,13 +1,13 @@
-import { freshName } from "../../spec/scope.ts";
+import { freshName } from "../../spec/syntax/scope.ts";
 import {
   isUsed,
   type ActionArgument,
   type ActionOccurrence,
   type Binder,
   type ArgumentConstraints,
-} from "../../spec/actionContext.ts";
-import { printExpression } from "../../spec/printExpression.ts";
-import { symbolicSetOf, symbolicText } from "../../spec/symbolicSet.ts";
+} from "../../spec/actions/actionContext.ts";
+import { printExpression } from "../../spec/syntax/printExpression.ts";
+import { symbolicSetOf, symbolicText } from "../../spec/syntax/symbolicSet.ts";
 
 /**
  * Returns the binders of an occurrence, in which Domain.java reduces each domain to the event's argument. Otherwise

@@ -3,19 +3,24 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { ifPrintable, rootScope, type Scope } from "../../spec/scope.ts";
-import { collectReachable, isConjunction, type Expression } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
-import { bodyScope, resolveCall, printExpression, substitutionScope } from "../../spec/printExpression.ts";
-import { symbolicSetOf, symbolicText, type SymbolicSet } from "../../spec/symbolicSet.ts";
+import { ifPrintable, rootScope, type Scope } from "../../spec/syntax/scope.ts";
+import { collectReachable, isConjunction, type Expression } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
+import {
+  bodyScope,
+  resolveCall,
+  printExpression,
+  substitutionScope,
+} from "../../spec/syntax/printExpression.ts";
+import { symbolicSetOf, symbolicText, type SymbolicSet } from "../../spec/syntax/symbolicSet.ts";
 import { isInitialStep, isSingleProcess, type Segment } from "../input/composition.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import { formatEvaluationError } from "../../spec/runModule.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 import { setsInitialState } from "../input/loggedStart.ts";
 import type { ValueEncoder } from "./valueEncoder.ts";
 import { tlaBoolean, tuple } from "./tlaText.ts";
-import { initialAction } from "../../spec/behaviour.ts";
+import { initialAction } from "../../spec/actions/behaviour.ts";
 import { encodeStartParts, startParts, startPredicateText } from "./startStates.ts";
 
 /** A variable whose initial value Init chooses from a constant set. */

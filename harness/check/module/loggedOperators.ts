@@ -1,8 +1,8 @@
 import { isPartialFunction, type LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { applicationText, operatorParameters } from "../../spec/loggableOperators.ts";
-import { fromItf, seq, set, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { applicationText, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
+import { fromItf, seq, set, type TlaValue } from "../../spec/values/value.ts";
 
 // Applies operators to logged values: the predicates in `where`, and operators with parameters in `state`. The
 // values stay data in the tables, and input/checkOperators.ts has checked that the spec defines the names.

@@ -1,6 +1,6 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { canonicalText as loggedText } from "../../../traces/format/jsonValue.ts";
-import { canonicalText, entriesOf, type TlaValue } from "../../spec/value.ts";
+import { canonicalText, entriesOf, type TlaValue } from "../../spec/values/value.ts";
 
 // Explains why a change with partial elements does not describe a step. The verdict comes from
 // ElementChange.java, which applies the same rules.

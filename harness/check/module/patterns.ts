@@ -4,8 +4,8 @@ import {
   isCompleteValue,
   type ItfValue,
 } from "../../../traces/format/itf.ts";
-import { isRepresentable } from "../../spec/comparable.ts";
-import { entriesOf, fromItf, string, type ModelValues, type TlaValue } from "../../spec/value.ts";
+import { isRepresentable } from "../../spec/values/comparable.ts";
+import { entriesOf, fromItf, string, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { asChange, loggedEntries, type Change } from "./requiredValue.ts";
 import { tlaBoolean, tuple } from "./tlaText.ts";
 

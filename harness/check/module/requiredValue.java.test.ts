@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { isRepresentable } from "../../spec/comparable.ts";
-import { canonicalText } from "../../spec/value.ts";
-import { generateLoggedCase } from "../differential/fixtures/loggedForms.ts";
-import { createRandom } from "../differential/fixtures/random.ts";
+import { isRepresentable } from "../../spec/values/comparable.ts";
+import { canonicalText } from "../../spec/values/value.ts";
+import { generateLoggedCase } from "../../oracles/differential/fixtures/loggedForms.ts";
+import { createRandom } from "../../oracles/differential/fixtures/random.ts";
 import {
   createTestSession,
   isNightly,

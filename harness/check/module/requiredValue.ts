@@ -20,10 +20,10 @@ import {
   string,
   type TlaValue,
   entriesOf,
-} from "../../spec/value.ts";
+} from "../../spec/values/value.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity } from "../../collections.ts";
-import { formatLoggedValue } from "../../spec/valueDisplay.ts";
+import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { truncateText } from "../../text.ts";
 import { findUnpaired, type Unpaired } from "./partialChange.ts";
 import { diffByElements, type ValueDifference } from "./valueDifference.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { Divergence } from "../checkReport.ts";
 import { toSilentCycle, withRequiredSteps, planSilentSteps, type SilentPlan } from "./silentSteps.ts";
 

@@ -4,8 +4,8 @@ import {
   NO_DECLARATIONS,
   type Declarations,
   type ActionOccurrence,
-} from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+} from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { Segment, SilentRule } from "../input/composition.ts";

@@ -1,7 +1,7 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { fromItf, int, interpretationsOf, seq, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { fromItf, int, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
 import { startEvents } from "../input/loggedStart.ts";
 import { loggedEntries } from "./requiredValue.ts";
 import { tuple } from "./tlaText.ts";

@@ -1,7 +1,7 @@
 import { STUTTERING_MARK } from "../../evaluator/branches.ts";
-import { occurrencesOf, type ActionOccurrence } from "../../spec/actionContext.ts";
-import { branchPicksOf, hasArgument, splitAtPicks } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { branchPicksOf, hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
 import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";

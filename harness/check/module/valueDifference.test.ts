@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { diffValues, fn, int, record, seq, set, string, type TlaValue } from "../../spec/value.ts";
+import { diffValues, fn, int, record, seq, set, string, type TlaValue } from "../../spec/values/value.ts";
 import { formatDifferences } from "../explain/differenceText.ts";
 import { diffByElements, toDifference } from "./valueDifference.ts";
 

@@ -13,7 +13,7 @@ import {
   withChildValues,
   type LeafDifference,
   type TlaValue,
-} from "../../spec/value.ts";
+} from "../../spec/values/value.ts";
 import type { Difference, ElementDifference, OperandComparison } from "../checkReport.ts";
 import { findCommonSubsequence } from "./commonSubsequence.ts";
 

@@ -1,9 +1,9 @@
 import { isCompleteValue, type ItfValue, type LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText } from "../../spec/moduleText.ts";
-import { childValues, interpretationsOf, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { valueText } from "../../spec/generate/moduleText.ts";
+import { childValues, interpretationsOf, type TlaValue } from "../../spec/values/value.ts";
 import { findInfiniteChoices } from "./analysis/infiniteChoices.ts";
 import { containsValue, PatternEncoder } from "./patterns.ts";
 import { tlaSet, tuple } from "./tlaText.ts";

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { noStatisticsOption } from "../../tlc/program.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/loadSpec.ts";
+import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   withTempDir,
   isNightly,

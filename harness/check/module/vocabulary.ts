@@ -1,6 +1,6 @@
-import { leafOccurrences } from "../../spec/actionContext.ts";
-import { loggableArgumentsOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../input/composition.ts";
 import { startParts } from "./startStates.ts";
 

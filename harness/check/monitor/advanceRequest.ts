@@ -9,9 +9,9 @@ import {
   type EncodedValue,
   type ValueReader,
 } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText } from "../../spec/moduleText.ts";
-import { obligationsOf } from "../../spec/obligations.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { valueText } from "../../spec/generate/moduleText.ts";
+import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";
 import { planSilentSteps, toSilentCycle, type LocatedCycle } from "../module/silentSteps.ts";

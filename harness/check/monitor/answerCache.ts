@@ -1,4 +1,4 @@
-import type { TlaValue } from "../../spec/value.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { slotsIn } from "./slots.ts";
 import type { FactList } from "./stepCounts.ts";
 import { ValueTrie } from "./valueTrie.ts";

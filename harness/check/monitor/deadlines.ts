@@ -1,9 +1,9 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { hasTimestamp, stepRangeOf } from "../../../traces/ordering/times.ts";
 import { memoizeByIdentity } from "../../collections.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { obligationsOf } from "../../spec/obligations.ts";
-import { smallIntOf, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { obligationsOf } from "../../spec/properties/obligations.ts";
+import { smallIntOf, type TlaValue } from "../../spec/values/value.ts";
 import { elementsOf } from "../search/states.ts";
 import type { Timer } from "./answerCache.ts";
 import { isInitialEvent } from "./initialEvent.ts";

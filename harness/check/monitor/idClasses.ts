@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { unitOf } from "../input/values/conversions.ts";
 import type { MappingPlan } from "../input/values/mappingPlan.ts";
 import {

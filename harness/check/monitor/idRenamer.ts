@@ -4,9 +4,9 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { detached } from "../../../traces/logs/logEntry.ts";
 import { memoizeByIdentity } from "../../collections.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { obligationsOf } from "../../spec/obligations.ts";
-import { toItf, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { obligationsOf } from "../../spec/properties/obligations.ts";
+import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import type { SilentRule } from "../input/composition.ts";
 import {
   atomText,

@@ -1,5 +1,5 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isInitialStep } from "../input/composition.ts";
 
 /** Like `isInitialStep`, for an event that has not been expanded. The name of a composed event is no action either. */

@@ -8,7 +8,7 @@ import {
   withChildValues,
   type Integer,
   type TlaValue,
-} from "../../spec/value.ts";
+} from "../../spec/values/value.ts";
 import { locationValue, type EventLocation } from "../search/obligationOutput.ts";
 
 // The states of the monitor have placeholders in place of ids and of the locations of events. Each run has a table of

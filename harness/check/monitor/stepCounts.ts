@@ -1,5 +1,5 @@
 import { createNumbering } from "../../collections.ts";
-import type { CoveragePlan } from "../../spec/coveragePlan.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { ActionCount, CheckReport } from "../checkReport.ts";
 import { createTraceCoverage, type CoverageCounts } from "../result/coverage.ts";
 import type { EventBranches } from "../search/segmentResult.ts";

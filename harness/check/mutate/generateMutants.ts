@@ -30,9 +30,9 @@ import {
 } from "./valueChanges.ts";
 import { canonicalText, isObject } from "../../../traces/format/jsonValue.ts";
 import { isItfValue } from "../../../traces/format/validateLine.ts";
-import { leafOccurrences, parametersOf } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { tokenizeCfg } from "../../spec/cfg.ts";
+import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { tokenizeCfg } from "../../spec/load/cfg.ts";
 import { toModuleEvent } from "../input/authoredForms.ts";
 
 /** Selects which mutants to generate. */

@@ -5,10 +5,10 @@ import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
-import { validateTraces, type RunSession } from "../validate/validateTraces.ts";
+import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
 import { readRun } from "../input/traceSource.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
 import {
   compareWithOriginals,

@@ -1,6 +1,6 @@
 import { isBigInt, isList, isSet, isTuple, canonicalText } from "../../../traces/format/jsonValue.ts";
-import { int, toItf } from "../../spec/value.ts";
-import { formatLoggedValue } from "../../spec/valueDisplay.ts";
+import { int, toItf } from "../../spec/values/value.ts";
+import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { type ItfRecord, type ItfValue, isCompleteValue } from "../../../traces/format/itf.ts";
 import { truncateText } from "../../text.ts";
 import type { Trace } from "../../../traces/format/trace.ts";

@@ -1,5 +1,5 @@
 import { memoizeByIdentity } from "../../collections.ts";
-import { collectReachable, type SpecModel } from "../../spec/expression.ts";
+import { collectReachable, type SpecModel } from "../../spec/syntax/expression.ts";
 import type { Divergence, DivergenceReason, TraceReport } from "../checkReport.ts";
 
 /** What is known about a check when its failures are compared. */

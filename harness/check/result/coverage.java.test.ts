@@ -1,7 +1,7 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatCoverage } from "../../report/coverageText.ts";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import type { CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import {
   withTempDir,

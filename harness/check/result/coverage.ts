@@ -1,10 +1,10 @@
-import { branchLabels } from "../../spec/branchLabels.ts";
-import { stutteringBranch, type CoveragePlan, type PlannedAction } from "../../spec/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { branchLabels } from "../../spec/actions/branchLabels.ts";
+import { stutteringBranch, type CoveragePlan, type PlannedAction } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import type { BranchLocation, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import type { EventBranches } from "../search/segmentResult.ts";
-import { authoredRange } from "../../spec/authoredSource.ts";
+import { authoredRange } from "../../spec/load/authoredSource.ts";
 
 /** A validated segment: the number of matched events, and the branches of either all of them or none. */
 interface CoveredTrace {

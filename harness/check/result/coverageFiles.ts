@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat, open, rm } from "node:fs/promises";
 import path from "node:path";
-import { ownModuleFile } from "../../spec/toolbox.ts";
+import { ownModuleFile } from "../../spec/load/toolbox.ts";
 import * as Schema from "@effect/schema/Schema";
 import { setTimeout as wait } from "node:timers/promises";
 import { createHash } from "node:crypto";
@@ -10,9 +10,9 @@ import { errorCode, replaceFile, sha256OfFile } from "../../files.ts";
 import { groupItems } from "../../collections.ts";
 import { computeCoverageTotals } from "./coverage.ts";
 import type { BranchLocation, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isStandardModule } from "../../spec/specModel.ts";
-import type { SpecText } from "../../spec/authoredSource.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
+import type { SpecText } from "../../spec/load/authoredSource.ts";
 
 /** The name of the coverage file in a run directory. */
 export const COVERAGE_FILE = "coverage.json";

@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";

@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { EMPTY_STATS, mergeStats, type TraceStats } from "../input/traceStats.ts";
 import type { LocatedCycle } from "../module/silentSteps.ts";

@@ -1,14 +1,19 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { Cfg } from "../../spec/cfg.ts";
-import { isConjunction, type Definition, type Expression, type SpecModel } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { monitorsOf, uncheckedPartsOf } from "../../spec/monitors.ts";
-import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
-import { propertiesOf, type UncheckedPart } from "../../spec/properties.ts";
-import { isStandardModule } from "../../spec/specModel.ts";
+import type { Cfg } from "../../spec/load/cfg.ts";
+import {
+  isConjunction,
+  type Definition,
+  type Expression,
+  type SpecModel,
+} from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { monitorsOf, uncheckedPartsOf } from "../../spec/properties/monitors.ts";
+import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
+import { propertiesOf, type UncheckedPart } from "../../spec/properties/properties.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { truncateText, joinNames } from "../../text.ts";
 import { groupItems } from "../../collections.ts";
-import { authored } from "../../spec/authoredSource.ts";
+import { authored } from "../../spec/load/authoredSource.ts";
 
 /**
  * Returns warnings about the parts of the cfg that trace validation ignores or cannot check, and about

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { Declarations } from "../../spec/actionContext.ts";
+import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { pluralize } from "../../text.ts";
 import { isDateIn, type TimeStats } from "../input/timeStats.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createStatsCollector } from "../input/traceStats.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../input/traceSource.ts";

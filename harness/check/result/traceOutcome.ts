@@ -1,6 +1,6 @@
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type {
   ActionCount,
   InconclusiveCause,
@@ -11,7 +11,7 @@ import type {
   Divergence,
 } from "../checkReport.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
-import type { CoveragePlan } from "../../spec/coveragePlan.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import {
   locateCycles,
   type LocatedCycle,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createStatsCollector } from "../input/traceStats.ts";
 import type { ValidatedTrace, TraceOutcome } from "./traceOutcome.ts";
 import { collectVacuityInput, collectVacuityWarnings } from "./vacuity.ts";

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { loadSpec, type LoadedSpec } from "../../spec/loadSpec.ts";
+import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { createTestSession, toolchain, type Event, validateRunsToReport } from "../fixtures/validate.ts";
 

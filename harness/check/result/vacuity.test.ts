@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createStatsCollector, mergeStats, EMPTY_STATS } from "../input/traceStats.ts";
 import { collectVacuityWarnings, type VacuityInput } from "./vacuity.ts";
 

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { joinNames } from "../../text.ts";
-import type { ActionArgument, ActionOccurrence } from "../../spec/actionContext.ts";
+import type { ActionArgument, ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";

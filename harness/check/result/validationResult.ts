@@ -1,12 +1,12 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { symbolsUsedBy } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
 import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
-import { loggableOperators } from "../../spec/loggableOperators.ts";
-import type { CoveragePlan } from "../../spec/coveragePlan.ts";
+import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
 import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
 import { literalsOf } from "./causeKey.ts";

@@ -1,9 +1,9 @@
 import type { Answer } from "../../evaluator/answer.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { createLoggedValueReader, type EncodedValue } from "../../evaluator/values.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import { parseStep } from "./stepLabels.ts";

@@ -1,10 +1,10 @@
 import { memoize } from "../../collections.ts";
 import { encodeList, LOGGED_VALUES } from "../../evaluator/values.ts";
-import { occurrencesOf } from "../../spec/actionContext.ts";
-import { branchPicksOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText } from "../../spec/moduleText.ts";
-import { int, seq, string, type TlaValue } from "../../spec/value.ts";
+import { occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { branchPicksOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { valueText } from "../../spec/generate/moduleText.ts";
+import { int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import { isInitialStep, STATE_CHECK } from "../input/composition.ts";
 import type { Literal, ValueClass } from "../input/values/valueClass.ts";

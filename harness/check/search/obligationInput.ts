@@ -1,10 +1,10 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { hasTimestamp, isIndeterminate, stepRangeOf } from "../../../traces/ordering/times.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { obligationsOf } from "../../spec/obligations.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { isRefutedByCounting } from "../module/analysis/sequenceLength.ts";
-import { variablesRead } from "../../spec/variablesRead.ts";
+import { variablesRead } from "../../spec/syntax/variablesRead.ts";
 
 /** Returns the definitions that Obligation.java evaluates. */
 export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>

@@ -1,7 +1,7 @@
 import type { ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isEnforced, obligationsOf } from "../../spec/obligations.ts";
-import { smallIntOf, canonicalText, int, seq, string, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
+import { smallIntOf, canonicalText, int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { toOneLineMessage } from "../../tlc/outcome.ts";
 import type { PendingObligation } from "../checkReport.ts";
 import { groupSteps } from "../input/composition.ts";

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { stringLiteral, tupleText } from "../../spec/moduleText.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { stringLiteral, tupleText } from "../../spec/generate/moduleText.ts";
 import { memoize } from "../../collections.ts";
 import {
   footprintsOf,

@@ -1,8 +1,8 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Stop } from "../../evaluator/answer.ts";
-import type { CoveragePlan } from "../../spec/coveragePlan.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import type { Segment } from "../input/composition.ts";
 import { toRunEvents } from "./runEvents.ts";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isSingleProcess, type Segment } from "../input/composition.ts";
 import { mayOmitInitialStates } from "../module/initialValues.ts";
 import { toRunEvents } from "./runEvents.ts";

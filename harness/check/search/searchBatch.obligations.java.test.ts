@@ -14,7 +14,7 @@ import {
 } from "../fixtures/runs.ts";
 import { toolchain, withTempDir } from "../fixtures/validate.ts";
 import { applyDeclarations } from "../input/applyDeclarations.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 
 const NIGHTLY = { tags: "nightly" };
 

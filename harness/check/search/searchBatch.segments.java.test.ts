@@ -11,9 +11,9 @@ import {
   type FixtureReport,
   type TestTrace,
 } from "../fixtures/validate.ts";
-import type { RunSession } from "../validate/validateTraces.ts";
+import type { RunSession } from "../validateTraces.ts";
 import { change, drop } from "../fixtures/mutate.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { validateBatch } from "../validate/batches.ts";
 import type { Segment } from "../input/composition.ts";

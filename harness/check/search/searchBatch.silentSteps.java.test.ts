@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { Declarations } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   loadFixtureSpec,
   withTempDir,

@@ -1,8 +1,8 @@
 import { createNumbering } from "../../collections.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeList } from "../../evaluator/values.ts";
-import type { CoveragePlan } from "../../spec/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
 import { isInitialStep, type ExpandedStep } from "../input/composition.ts";
 import {

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { mutate, type MutateReport } from "../mutate/mutate.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/loadSpec.ts";
+import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   withTempDir,
   validateWithSpec,

@@ -2,12 +2,12 @@ import { isOperation } from "../../../traces/ordering/times.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { createLoggedValueReader, type EncodedValue, type ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   readEvaluationFailure,
   formatEvaluationError,
   type EvaluationFailure,
-} from "../../spec/runModule.ts";
+} from "../../spec/generate/runModule.ts";
 import type { SearchReport, BlockedEvent } from "../checkReport.ts";
 import { toWaitingEvent } from "./waitingEvent.ts";
 import { groupSteps, type Segment } from "../input/composition.ts";

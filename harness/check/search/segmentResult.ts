@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type {
   InconclusiveCause,
   Divergence,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { int, type TlaValue } from "../../spec/value.ts";
+import { int, type TlaValue } from "../../spec/values/value.ts";
 import { findLargestGrowth, distinguishingVariables } from "./slowSearch.ts";
 
 test("finds the event after which the number of states grew by the largest factor", () => {

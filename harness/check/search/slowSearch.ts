@@ -1,8 +1,8 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { parametersOf } from "../../spec/actionContext.ts";
+import { parametersOf } from "../../spec/actions/actionContext.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { canonicalText, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { elementsOf } from "./states.ts";
 

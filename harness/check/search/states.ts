@@ -1,5 +1,5 @@
 import { containsUnlistedSet, type ValueReader } from "../../evaluator/values.ts";
-import { stateText, type TlaValue } from "../../spec/value.ts";
+import { stateText, type TlaValue } from "../../spec/values/value.ts";
 
 /** The values of the variables, followed by the states of the monitors for temporal properties. */
 export type State = readonly TlaValue[];

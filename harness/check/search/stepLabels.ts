@@ -1,5 +1,5 @@
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import { smallIntOf, toItf, type TlaValue } from "../../spec/value.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { smallIntOf, toItf, type TlaValue } from "../../spec/values/value.ts";
 import { elementsOf } from "./states.ts";
 
 /** Decodes the label of a step, `<<occurrence number, <<arguments>>>>`. Any other value has no occurrence. */

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { bool, int, canonicalText } from "../../spec/value.ts";
+import { bool, int, canonicalText } from "../../spec/values/value.ts";
 import { createUncachedSession, loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
 import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
 import type { TraceSession } from "./traceEvaluator.ts";

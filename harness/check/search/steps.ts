@@ -9,12 +9,12 @@ import {
   LOGGED_VALUES,
 } from "../../evaluator/values.ts";
 import type { EncodedValue } from "../../evaluator/values.ts";
-import { leafOccurrences, type ActionOccurrence } from "../../spec/actionContext.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { valueText } from "../../spec/moduleText.ts";
-import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
-import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from "../../spec/value.ts";
+import { leafOccurrences, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { valueText } from "../../spec/generate/moduleText.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
+import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from "../../spec/values/value.ts";
 import { elementsOf, type State } from "./states.ts";
 import { decodeLabel } from "./stepLabels.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";

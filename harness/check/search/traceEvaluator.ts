@@ -1,8 +1,8 @@
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { encodeList } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { tupleText } from "../../spec/moduleText.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { tupleText } from "../../spec/generate/moduleText.ts";
 import type { SearchReport } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";

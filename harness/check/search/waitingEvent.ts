@@ -1,5 +1,5 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { EnabledAction, BlockedEvent, DivergenceReason } from "../checkReport.ts";
 import { isStateAssertion, type ExpandedStep } from "../input/composition.ts";
 import type { StateShape } from "../module/requiredValue.ts";

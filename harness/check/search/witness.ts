@@ -1,7 +1,7 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import type { ExpandedStep } from "../input/composition.ts";
 import type { SilentStep } from "../module/silentSteps.ts";
 import type { State } from "./states.ts";

@@ -1,8 +1,8 @@
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { validateTraces } from "../validate/validateTraces.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { validateTraces } from "../validateTraces.ts";
 import type { ShrinkSession } from "./candidates.ts";
 import { isDiverging } from "../result/validationResult.ts";
 

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import {
   toCandidate,

@@ -6,11 +6,11 @@ import {
   itemAt,
   type EncodedValue,
 } from "../../evaluator/values.ts";
-import { leafOccurrences } from "../../spec/actionContext.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import { tryOrNull } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { parseTlaValue } from "../../spec/valueParser.ts";
-import { toItf } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { parseTlaValue } from "../../spec/values/valueParser.ts";
+import { toItf } from "../../spec/values/value.ts";
 import type { Segment } from "../input/composition.ts";
 import { startEvents } from "../input/loggedStart.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";

@@ -4,9 +4,9 @@ import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
 import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../module/vocabulary.ts";
 import { createCostMeter } from "../result/validationResult.ts";
-import type { RunSession } from "../validate/validateTraces.ts";
+import type { RunSession } from "../validateTraces.ts";
 import { readRun, toTraceList } from "../input/traceSource.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   validateInDirectory,
   createCandidateValidator,

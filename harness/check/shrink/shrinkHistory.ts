@@ -1,6 +1,6 @@
 import type { Trace } from "../../../traces/format/trace.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../input/composition.ts";
 import { findRuns, readRuns } from "../input/mergedRuns.ts";

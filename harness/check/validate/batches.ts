@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { createRunPrefetcher, createTracePrefetcher } from "./prefetch.ts";
 import { scanSource } from "../input/traceSource.ts";
 

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Result } from "../../../traces/problem.ts";
 import type { RunConverters, RunTraces } from "../../../traces/logs/fromRun.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { fileSize } from "../../files.ts";
 import type { RunFiles, TraceSource } from "../input/traceSource.ts";
 

@@ -5,10 +5,10 @@ import { distinctProblems, success, type Problem, type Result } from "../../../t
 import type { Trace } from "../../../traces/format/trace.ts";
 import { fileSize, makeDirectory } from "../../files.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { RunFilter } from "../../shard.ts";
 import type { RunFiles, TraceSource } from "../input/traceSource.ts";
-import { planCoverage } from "../../spec/coveragePlan.ts";
+import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import { VERDICTS_FILE } from "../result/coverageFiles.ts";
 import {
   createReportMetadata,

@@ -2,7 +2,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { RunSession } from "./validateTraces.ts";
+import type { RunSession } from "../validateTraces.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import {
   loadFixtureSpec,

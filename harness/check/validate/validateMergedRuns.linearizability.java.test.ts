@@ -10,7 +10,7 @@ import {
   createTestSession,
   toolchain,
 } from "../fixtures/validate.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 
 /** Converts a history to a trace that is ordered only by the invocation and response times. */

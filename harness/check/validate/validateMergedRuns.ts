@@ -3,7 +3,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceReport } from "../checkReport.ts";
 import {
   matchesRunName,

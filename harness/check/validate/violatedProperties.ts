@@ -1,7 +1,7 @@
 import path from "node:path";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { PropertyViolation } from "../checkReport.ts";
 import type { ValidatedTrace, TraceOutcome } from "../result/traceOutcome.ts";
 import { validateInputs, type InputValidationResult, type MeteredSession } from "./validateInputs.ts";

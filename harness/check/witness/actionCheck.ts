@@ -1,8 +1,8 @@
-import type { ActionOccurrence } from "../../spec/actionContext.ts";
-import { occurrencesWith } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { printExpression } from "../../spec/printExpression.ts";
-import { quote } from "../../spec/value.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { printExpression } from "../../spec/syntax/printExpression.ts";
+import { quote } from "../../spec/values/value.ts";
 import { groupItems } from "../../collections.ts";
 import type { WitnessEntry } from "./entries.ts";
 import type { WitnessNames } from "./names.ts";

@@ -1,8 +1,8 @@
 import { isCompleteValue, type LoggedValue } from "../../../traces/format/itf.ts";
-import { occurrencesOf } from "../../spec/actionContext.ts";
-import { loggableArgumentsOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/value.ts";
+import { occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { STATE_CHECK } from "../input/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
 import { predicateOperands } from "../module/loggedOperators.ts";

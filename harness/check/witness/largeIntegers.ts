@@ -1,5 +1,5 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { textOfModule } from "../../spec/modules.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { textOfModule } from "../../spec/load/modules.ts";
 import { moduleCode, withoutComments } from "../../tlc/comments.ts";
 
 /**

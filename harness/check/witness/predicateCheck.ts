@@ -1,6 +1,6 @@
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { applicationText } from "../../spec/loggableOperators.ts";
-import { quote } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { applicationText } from "../../spec/syntax/loggableOperators.ts";
+import { quote } from "../../spec/values/value.ts";
 import type { WitnessEntry } from "./entries.ts";
 import type { WitnessNames } from "./names.ts";
 

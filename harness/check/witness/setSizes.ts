@@ -1,15 +1,15 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
-import type { Binder } from "../../spec/actionContext.ts";
+import type { Binder } from "../../spec/actions/actionContext.ts";
 import {
   bindArguments,
   collectReachable,
   type Application,
   type Expression,
   type BoundGroup,
-} from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { unqualifiedName } from "../../spec/scope.ts";
-import { fromItf, childValues } from "../../spec/value.ts";
+} from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { unqualifiedName } from "../../spec/syntax/scope.ts";
+import { fromItf, childValues } from "../../spec/values/value.ts";
 
 // These estimates only determine which checks a witness includes. If an estimate is wrong, TLC is slow, fails
 // to evaluate the witness, or checks less, in which case the witness documents the omission.

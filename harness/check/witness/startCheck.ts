@@ -1,6 +1,6 @@
-import { initialAction } from "../../spec/behaviour.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { entriesOf, interpretationsOf, sameValue, type TlaValue } from "../../spec/value.ts";
+import { initialAction } from "../../spec/actions/behaviour.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { entriesOf, interpretationsOf, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { initialChoices } from "../module/initialValues.ts";
 import { startParts } from "../module/startStates.ts";
 import type { Witness } from "../search/witness.ts";

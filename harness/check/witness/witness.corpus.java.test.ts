@@ -2,11 +2,11 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { readRecorded, SPECS, type RecordedGraph } from "../../corpus/fixtures/recordedGraph.ts";
-import { occurrencesOf } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { toItf, type TlaValue } from "../../spec/value.ts";
-import { parseTlaValue } from "../../spec/valueParser.ts";
+import { readRecorded, SPECS, type RecordedGraph } from "../../oracles/corpus/fixtures/recordedGraph.ts";
+import { occurrencesOf } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { toItf, type TlaValue } from "../../spec/values/value.ts";
+import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { withTempDir, isExhaustive, toolchain } from "../fixtures/validate.ts";
 import type { WitnessStep } from "../search/witness.ts";
 import { stepOf, createWitnessTarget, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";

@@ -11,7 +11,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../files.ts";
-import { int, model, record, seq, string, type TlaValue } from "../../spec/value.ts";
+import { int, model, record, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { createTestSession, toolchain } from "../fixtures/validate.ts";
 import { readZip } from "../../tlc/zip.ts";
 import { STATE_CHECK } from "../input/composition.ts";

@@ -1,12 +1,12 @@
 import { lstat, readdir, rm, rmdir } from "node:fs/promises";
 import path from "node:path";
-import { moduleDirectories } from "../../spec/toolbox.ts";
+import { moduleDirectories } from "../../spec/load/toolbox.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { errorCode, readFileStart, makeDirectory, replaceFiles } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { toItf, type TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { quoteCommand, errorToString } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { TlcSession } from "../../tlc/job.ts";
@@ -25,7 +25,7 @@ import {
   generateWitnessModules,
   mappedValuesNote,
 } from "./witnessModules.ts";
-import { generatedModules, textOfModule } from "../../spec/modules.ts";
+import { generatedModules, textOfModule } from "../../spec/load/modules.ts";
 
 /**
  * The output directory for the witnesses of one check, and the information needed to build their TLC command.

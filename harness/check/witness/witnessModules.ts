@@ -1,14 +1,22 @@
 import path from "node:path";
-import { assignmentText } from "../../spec/cfg.ts";
-import { isConjunction, isDisjunction, type Expression } from "../../spec/expression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { hasEncodedText } from "../../spec/moduleText.ts";
-import { uncheckedPartsOf } from "../../spec/monitors.ts";
-import { propertiesOf, restrictionsOf } from "../../spec/properties.ts";
-import { definingModule } from "../../spec/specModel.ts";
-import { entriesOf, fromItf, childValues, quote, sameValue, seq, type TlaValue } from "../../spec/value.ts";
-import { mayExposeNameOrder } from "../../spec/nameOrder.ts";
-import { isImpure } from "../../spec/variablesRead.ts";
+import { assignmentText } from "../../spec/load/cfg.ts";
+import { isConjunction, isDisjunction, type Expression } from "../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { hasEncodedText } from "../../spec/generate/moduleText.ts";
+import { uncheckedPartsOf } from "../../spec/properties/monitors.ts";
+import { propertiesOf, restrictionsOf } from "../../spec/properties/properties.ts";
+import { definingModule } from "../../spec/syntax/specModel.ts";
+import {
+  entriesOf,
+  fromItf,
+  childValues,
+  quote,
+  sameValue,
+  seq,
+  type TlaValue,
+} from "../../spec/values/value.ts";
+import { mayExposeNameOrder } from "../../spec/syntax/nameOrder.ts";
+import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { Witness } from "../search/witness.ts";
 import { buildActionChecks } from "./actionCheck.ts";
 import { STUTTERING, UNNAMED, type WitnessEntry, type Fields } from "./entries.ts";

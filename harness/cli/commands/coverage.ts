@@ -17,7 +17,7 @@ import {
 } from "../../check/result/coverageFiles.ts";
 import { formatCoverageReport } from "../../report/coverageText.ts";
 import { formatLcov } from "../../report/lcovText.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { exitCode } from "../../verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";
 

@@ -14,7 +14,7 @@ import { simulateReport } from "../../replay/simulation/simulationReport.ts";
 import type { StateGraph } from "../../replay/graph/stateGraph.ts";
 import { formatGraphReport } from "../../report/graphText.ts";
 import { formatSimulationReport } from "../../report/simulationText.ts";
-import { withActionNames, withNamesOf } from "../../spec/actionNames.ts";
+import { withActionNames, withNamesOf } from "../../spec/actions/actionNames.ts";
 import { errorToString } from "../../text.ts";
 import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements } from "../../warnings.ts";

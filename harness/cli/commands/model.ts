@@ -9,14 +9,14 @@ import type { ModelResult } from "../../spec/model/modelReport.ts";
 import { commandLine, type Flags } from "../../text.ts";
 import { exitCode } from "../../verdict.ts";
 import { formatModelReport } from "../../report/modelText.ts";
-import { findIgnoredCfgEntries } from "../../spec/loadSpec.ts";
+import { findIgnoredCfgEntries } from "../../spec/load/loadSpec.ts";
 import { LOOPBACK, validateServerAddress } from "../../tlc/distributed/distributedArguments.ts";
 import { removeBlob } from "../session/blob.ts";
 import { selectProject } from "../session/openProject.ts";
 import { pickFlags, type CommandContext, type CommonOptions } from "../session/options.ts";
 import { openSession } from "../session/session.ts";
 import { selectsModel } from "../session/quintOptions.ts";
-import { modelName } from "../../spec/loadModel.ts";
+import { modelName } from "../../spec/load/loadModel.ts";
 
 interface ModelOptions extends CommonOptions {
   readonly all?: boolean;

@@ -19,7 +19,7 @@ import {
 } from "../session/options.ts";
 import { writeText } from "../session/userFiles.ts";
 import { withAuthoredNames } from "../../check/input/authoredNames.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toDisplayed } from "../../report/display.ts";
 
 export interface MutateCommandOptions extends CommonOptions {

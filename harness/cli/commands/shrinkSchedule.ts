@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
-import { validateTraces } from "../../check/validate/validateTraces.ts";
+import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
 import {
   formatSchedule,

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { fixtureFile, withTempDir, SPEC_CACHE, toolchain } from "../../check/fixtures/validate.ts";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { actionsOfSpec } from "../../spec/types/specNames.ts";
 import { hasCurrentTypes, isGeneratedTypes, generateSpecTypes } from "./types.ts";
 

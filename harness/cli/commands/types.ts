@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Language } from "../../../languages/language.ts";
 import { LANGUAGES } from "../../../languages/languages.ts";
 import { typescript } from "../../../languages/typescript/language.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { specNames } from "../../spec/types/specNames.ts";
 import { defineCommand, failOn, usageError } from "../session/command.ts";
 import { openProject } from "../session/openProject.ts";

@@ -2,10 +2,10 @@ import type { DeclarationSource } from "../../check/input/applyDeclarations.ts";
 import type { NegativeRun } from "../../check/validate/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
 import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
-import type { Declarations } from "../../spec/actionContext.ts";
+import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { Acknowledgement } from "../../warnings.ts";
 import type { RecordFunction } from "./defineConfig.ts";
-import type { ActionNames } from "../../spec/actionNames.ts";
+import type { ActionNames } from "../../spec/actions/actionNames.ts";
 import type { QuintOptions } from "../../quint/origin.ts";
 
 /** A system defined by a config file or on the command line. Paths are absolute or relative to the working directory. */

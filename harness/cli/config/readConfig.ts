@@ -13,9 +13,9 @@ import {
 } from "../../../traces/format/jsonSchemaValidator.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
-import { NO_DECLARATIONS } from "../../spec/actionContext.ts";
-import { loadModule } from "../../spec/loadModule.ts";
-import { readInput } from "../../spec/readInput.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { loadModule } from "../../spec/load/loadModule.ts";
+import { readInput } from "../../spec/load/readInput.ts";
 import { suggestName } from "../../text.ts";
 import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
@@ -24,7 +24,7 @@ import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
 import { withExactNumbers } from "../../../traces/logs/exactCallbacks.ts";
 import { isQuintFile } from "../../quint/origin.ts";
-import { modelName } from "../../spec/loadModel.ts";
+import { modelName } from "../../spec/load/loadModel.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {

@@ -9,8 +9,8 @@ import {
 } from "../../../languages/javascript/packages.ts";
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
 import { packageFile } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { withActionNames } from "../../spec/actionNames.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { actionsOfSpec, specNames } from "../../spec/types/specNames.ts";
 import { quoteCommand } from "../../text.ts";
 import { locateInRepository } from "./detectProject.ts";

@@ -1,4 +1,4 @@
-import type { ActionNames } from "../../spec/actionNames.ts";
+import type { ActionNames } from "../../spec/actions/actionNames.ts";
 import { findLinks } from "../drift/links.ts";
 import { findMentions, findRecorderWrappers, maskCommentsAndStrings } from "../drift/mentions.ts";
 import type { DriverSources, SourceFile } from "./driverSources.ts";

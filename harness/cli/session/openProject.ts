@@ -5,8 +5,8 @@ import { allOf, failure, success, type Result } from "../../../traces/problem.ts
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actionContext.ts";
-import { loadSpec, type LoadedSpec, type SpecSource } from "../../spec/loadSpec.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
 import { packageFile } from "../../files.ts";
 import { allOrFail, catchProblems, commandError, usageError, orFail } from "./command.ts";
 import { findConfig, type Project } from "../config/project.ts";
@@ -14,7 +14,7 @@ import { parsePositiveInteger, usageProblem, type CommandContext, type CommonOpt
 import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
-import { modelName } from "../../spec/loadModel.ts";
+import { modelName } from "../../spec/load/loadModel.ts";
 
 interface OpenOptions<Input> {
   /**

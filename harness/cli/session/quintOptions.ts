@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { isQuintFile, type QuintOptions } from "../../quint/origin.ts";
-import type { SpecFiles } from "../../spec/loadModel.ts";
+import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import type { Flags } from "../../text.ts";
 import { usageProblem, type CommonOptions } from "./options.ts";
 

@@ -1,8 +1,8 @@
 import type { NameCriteria } from "../../replay/observeNames.ts";
-import { leafOccurrences } from "../../spec/actionContext.ts";
-import { namesOnlyIn, withActionNames } from "../../spec/actionNames.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { textOfModule } from "../../spec/modules.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { namesOnlyIn, withActionNames } from "../../spec/actions/actionNames.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { textOfModule } from "../../spec/load/modules.ts";
 import type { Project } from "../config/project.ts";
 
 /** The spec under the naming to test first. */

@@ -6,7 +6,7 @@ import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { tryOrNull, createFile, fileSize, makeDirectory, replaceFile } from "../../files.ts";
 import type { MergedRun } from "../../check/input/mergedRuns.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
 /** The name of the HTML report that the `run` command writes to its run directory. */

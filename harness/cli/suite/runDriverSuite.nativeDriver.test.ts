@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { createLabel, indexGraph } from "../../replay/graph/stateGraph.ts";
-import { int } from "../../spec/value.ts";
+import { int } from "../../spec/values/value.ts";
 import type { ReplayDriver } from "../../replay/driver.ts";
 import type { NativeDriver } from "../../replay/driverFile/loadDriver.ts";
 import { runDriverSuite, type SuiteRunner } from "./runDriverSuite.ts";

@@ -5,8 +5,8 @@ import { success, type Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { formatReasons } from "../../report/divergenceText.ts";
-import { toItf } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { toItf } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import {
   escapeControls,
   pluralize,

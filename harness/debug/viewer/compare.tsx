@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { PageData, PageRun } from "../../report/html/pageData.ts";
-import { diffValues } from "../../spec/value.ts";
+import { diffValues } from "../../spec/values/value.ts";
 import { usePart } from "./data.ts";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, type RunModel } from "./runModel.ts";

@@ -19,7 +19,7 @@ import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups
 import { sortNumerically } from "../../numericOrder.ts";
 import { truncateText } from "../../text.ts";
 import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
-import type { LeafDifference } from "../../spec/value.ts";
+import type { LeafDifference } from "../../spec/values/value.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { moduleFileName } from "../../notation.ts";

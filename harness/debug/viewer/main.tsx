@@ -12,7 +12,7 @@ import { Failure } from "./failure.tsx";
 import { HistoryDiagram, TimelineList } from "./historyDiagram.tsx";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, printerOf, type RunModel } from "./runModel.ts";
-import { diffValues } from "../../spec/value.ts";
+import { diffValues } from "../../spec/values/value.ts";
 import { formatPending } from "../../report/obligationText.ts";
 import { CompareView } from "./compare.tsx";
 import { displayWith } from "../../report/display.ts";

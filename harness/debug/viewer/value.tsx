@@ -1,6 +1,11 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { childrenByPath, canonicalText, type LeafDifference, type TlaValue } from "../../spec/value.ts";
+import {
+  childrenByPath,
+  canonicalText,
+  type LeafDifference,
+  type TlaValue,
+} from "../../spec/values/value.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Printer } from "../../notation.ts";
 import { sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";

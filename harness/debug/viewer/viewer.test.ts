@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import { layOutHistory, type Timeline } from "./historyLayout.ts";
 import { findTextEnd } from "./failure.tsx";
 import { parseRoute } from "./route.ts";

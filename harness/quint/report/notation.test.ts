@@ -1,7 +1,7 @@
 import path from "node:path";
 import { expect, it } from "vitest";
-import { canonicalText } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { canonicalText } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { createNotation, restoreNotation } from "./notation.ts";
 import { notationOf } from "../../notation.ts";
 import type { QuintType } from "../translation.ts";

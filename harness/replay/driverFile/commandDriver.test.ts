@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { int } from "../../spec/value.ts";
+import { int } from "../../spec/values/value.ts";
 import { coverGraph, labelOf } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { runRandomWalks } from "../random/randomWalks.ts";

@@ -1,5 +1,5 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
 import { createCommandRacer, type CommandCodec } from "../parallel/commandRacer.ts";
 import type { CommandFailure, DriverCapabilities, DriverRequest } from "./commandHost.ts";

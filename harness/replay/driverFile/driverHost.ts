@@ -3,7 +3,7 @@ import { setImmediate, setTimeout as pause } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import type { Problem } from "../../../traces/problem.ts";
 import { errorCode } from "../../files.ts";
-import { loadModule } from "../../spec/loadModule.ts";
+import { loadModule } from "../../spec/load/loadModule.ts";
 import { errorToString } from "../../text.ts";
 import { runOverlapping, type PlainRace } from "../parallel/runOverlapping.ts";
 import type { Channel } from "./thread.ts";

@@ -1,7 +1,7 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { leafOccurrences } from "../../spec/actionContext.ts";
-import { loadModule } from "../../spec/loadModule.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { loadModule } from "../../spec/load/loadModule.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { errorToString } from "../../text.ts";
 import type { ReplayDriver } from "../driver.ts";
 import type { DriveRequest } from "../driveRequest.ts";
@@ -26,7 +26,7 @@ import {
   type History,
   type System,
 } from "./wrapDriver.ts";
-import { quintSignatureOf } from "../../spec/specSignature.ts";
+import { quintSignatureOf } from "../../spec/actions/specSignature.ts";
 
 /** A user's driver that has been loaded and validated. */
 export interface LoadedDriver {

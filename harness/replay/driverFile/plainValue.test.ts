@@ -11,7 +11,7 @@ import {
   set,
   string,
   type TlaValue,
-} from "../../spec/value.ts";
+} from "../../spec/values/value.ts";
 import { anyValue } from "../../spec/fixtures/arbitraries.ts";
 import { fromPlain, toPlain } from "./plainValue.ts";
 import { nativeEncodingFor } from "./typedValues.ts";

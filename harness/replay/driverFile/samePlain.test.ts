@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { canonicalText, type ModelValues, type TlaValue } from "../../spec/value.ts";
+import { canonicalText, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { fromPlain } from "./plainValue.ts";
 import { isSurelySame, isSurelySameState } from "./samePlain.ts";
 

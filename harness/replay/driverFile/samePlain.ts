@@ -1,5 +1,5 @@
 import { isObject } from "../../../traces/format/jsonValue.ts";
-import type { ModelValues, TlaValue } from "../../spec/value.ts";
+import type { ModelValues, TlaValue } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
 
 // Compares the result of a driver's `project` with a state of the spec, without converting it. Only `true` is

@@ -1,8 +1,8 @@
 import type { ItfRecord, ItfValue } from "../../../traces/format/itf.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { findAmbiguity, toModuleValue, toPlainJson } from "../../quint/plainValues.ts";
-import { publicName, type Member, type SpecSignature } from "../../spec/specSignature.ts";
-import { entriesOf, fromItf, toItf, type TlaValue } from "../../spec/value.ts";
+import { publicName, type Member, type SpecSignature } from "../../spec/actions/specSignature.ts";
+import { entriesOf, fromItf, toItf, type TlaValue } from "../../spec/values/value.ts";
 import type { SpecAction, SpecState, SpecStep } from "../driver.ts";
 import {
   deepFreeze,

@@ -1,4 +1,4 @@
-import { canonicalText } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import { atEdge, stepOf, type StateGraph } from "../graph/stateGraph.ts";
 
 /**

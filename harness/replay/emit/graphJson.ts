@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Result } from "../../../traces/problem.ts";
-import type { Declaration } from "../../spec/expression.ts";
+import type { Declaration } from "../../spec/syntax/expression.ts";
 import { plainArgs } from "../driverFile/plainValue.ts";
 import { encodingFor, type DriverEncoding } from "../driverFile/typedValues.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";

@@ -14,9 +14,9 @@ import {
   createLabel,
   withoutChosenArgs,
 } from "../graph/stateGraph.ts";
-import { type TlaValue, canonicalText } from "../../spec/value.ts";
-import { parseTlaValue, ValueSyntaxError } from "../../spec/valueParser.ts";
-import type { SpecSignature } from "../../spec/specSignature.ts";
+import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
+import { parseTlaValue, ValueSyntaxError } from "../../spec/values/valueParser.ts";
+import type { SpecSignature } from "../../spec/actions/specSignature.ts";
 
 /**
  * Reads a suite file. Problems, with a line number: RPL001 (unreadable), RPL002 (not a suite), RPL003

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { createLabel, atEdge, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { stateDigests } from "../graph/stateDigest.ts";
 import { anyValue } from "../../spec/fixtures/arbitraries.ts";
-import { canonicalText, int, model, set, string, type TlaValue } from "../../spec/value.ts";
+import { canonicalText, int, model, set, string, type TlaValue } from "../../spec/values/value.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { parseSuite } from "./readSuite.ts";
 import { suiteLines } from "./writeSuite.ts";

@@ -1,5 +1,5 @@
 import type { StateGraph } from "../graph/stateGraph.ts";
-import type { SpecSignature } from "../../spec/specSignature.ts";
+import type { SpecSignature } from "../../spec/actions/specSignature.ts";
 
 /** The prefix of every suite file, in all versions of the format. */
 export const SUITE_FILE_PREFIX = "tla-conformance suite ";

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { createLabel } from "../graph/stateGraph.ts";
-import { int, model, string } from "../../spec/value.ts";
+import { int, model, string } from "../../spec/values/value.ts";
 import { labelIds, shortIds } from "./writeSuite.ts";
 
 describe("shortIds", () => {

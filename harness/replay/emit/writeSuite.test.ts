@@ -4,9 +4,9 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { packageFile } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { readModules } from "../../spec/modules.ts";
-import { int } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { readModules } from "../../spec/load/modules.ts";
+import { int } from "../../spec/values/value.ts";
 import { readSuite } from "./readSuite.ts";
 import { relativeImport, runnerText, suiteSources, writeSuite } from "./writeSuite.ts";
 

@@ -26,9 +26,9 @@ import {
 } from "../../files.ts";
 import { trustedFiles } from "../../searchUpwards.ts";
 import { groupItems } from "../../collections.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { fileOfModule } from "../../spec/modules.ts";
-import { isStandardModule } from "../../spec/specModel.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { fileOfModule } from "../../spec/load/modules.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { compareTexts, stateDigests, sortedVariables } from "../graph/stateDigest.ts";
 import {
   actionText,
@@ -41,7 +41,7 @@ import {
   indexGraph,
   internalChoiceArgs,
 } from "../graph/stateGraph.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import { incrementCount } from "../testPath.ts";
 
 export interface WrittenSuite {

@@ -1,13 +1,13 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { mayExposeNameOrder } from "../../spec/nameOrder.ts";
+import { mayExposeNameOrder } from "../../spec/syntax/nameOrder.ts";
 import type { Answer } from "../../evaluator/answer.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { tryOrNull } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { quote } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { quote } from "../../spec/values/value.ts";
 import { pluralize } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import { withModel, type ModelSession } from "../model/withModel.ts";

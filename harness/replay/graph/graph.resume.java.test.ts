@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { installedToolchain as toolchain, SHARED_MEMORY_MIB } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { openGraphStore } from "./graphStore.ts";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { openGraph, type GraphCacheEntry } from "./graph.ts";
 import { stepOf } from "./stateGraph.ts";
 

@@ -1,8 +1,8 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import { leafOccurrences } from "../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ChecksReport } from "./checks/checksReport.ts";
 import { exploreModel } from "./explore.ts";
 import { countUnexplored, graphWarnings, noStatesProblem } from "./graphProblems.ts";

@@ -1,6 +1,6 @@
 import { createNumbering } from "../../collections.ts";
 import { createValueReader, itemAt } from "../../evaluator/values.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { areListed, type LabeledDisjunct } from "../model/instances.ts";
 import type { GraphPart } from "./graphPart.ts";
 import { createIntList, intAt, maxEntry, type IntList } from "./intTables.ts";

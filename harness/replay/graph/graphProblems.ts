@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isExplored, type GraphLimits, type StateGraph, type TableGraph } from "./stateGraph.ts";
 
 /** Creates the problem for a model without states, against which every check would pass vacuously. */

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import { openGraphStore, readCachedGraph, writeCachedGraph } from "./graphStore.ts";
 import { buildTable } from "./fixtures/parts.ts";
 import { graphFromTable, type TableGraph } from "./stateGraph.ts";

@@ -1,6 +1,6 @@
 import { hash, createHash } from "node:crypto";
 import { memoizeByIdentity } from "../../collections.ts";
-import { canonicalText, type TlaValue } from "../../spec/value.ts";
+import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import type { StateGraph } from "./stateGraph.ts";
 
 /**

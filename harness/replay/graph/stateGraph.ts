@@ -1,7 +1,7 @@
 import { addAt, intAt } from "./intTables.ts";
 import { createValueDecoder, type StoredValues } from "./valueStore.ts";
 import type { Printer } from "../../notation.ts";
-import { type TlaValue, canonicalText } from "../../spec/value.ts";
+import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
 
 /** The label of an edge: an action of the spec and its known arguments. */
 export interface GraphLabel {

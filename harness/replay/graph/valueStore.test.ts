@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyValue } from "../../spec/fixtures/arbitraries.ts";
-import { canonicalText } from "../../spec/value.ts";
-import { parseTlaValue } from "../../spec/valueParser.ts";
+import { canonicalText } from "../../spec/values/value.ts";
+import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { compareValues, createValueStore, createValueDecoder } from "./valueStore.ts";
 
 const openStore = () => {

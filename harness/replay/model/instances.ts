@@ -4,12 +4,12 @@ import {
   leafOccurrences,
   type ActionArgument,
   type ActionOccurrence,
-} from "../../spec/actionContext.ts";
-import { unfoldNamed } from "../../spec/actionNames.ts";
-import { splitAtPicks } from "../../spec/branchPicks.ts";
-import { printExpression } from "../../spec/printExpression.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlaValue } from "../../spec/value.ts";
+} from "../../spec/actions/actionContext.ts";
+import { unfoldNamed } from "../../spec/actions/actionNames.ts";
+import { splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import { printExpression } from "../../spec/syntax/printExpression.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 
 // An instance of a disjunct of Next has a value for each of its constant arguments. Every instance is a label,

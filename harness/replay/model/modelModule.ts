@@ -1,12 +1,12 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
-import { findImpureCalls, leafOccurrences, occurrenceText } from "../../spec/actionContext.ts";
-import { stateRestriction } from "../../spec/behaviour.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { createModelValueNames } from "../../spec/moduleText.ts";
-import { globalDefinition } from "../../spec/specModel.ts";
-import { isImpure } from "../../spec/variablesRead.ts";
-import { conjunction } from "../../spec/writeModule.ts";
+import { findImpureCalls, leafOccurrences, occurrenceText } from "../../spec/actions/actionContext.ts";
+import { stateRestriction } from "../../spec/actions/behaviour.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { createModelValueNames } from "../../spec/generate/moduleText.ts";
+import { globalDefinition } from "../../spec/syntax/specModel.ts";
+import { isImpure } from "../../spec/syntax/variablesRead.ts";
+import { conjunction } from "../../spec/generate/writeModule.ts";
 import { argumentTuple, instancesText } from "./instances.ts";
 import type { ModelParts } from "./numberedModel.ts";
 

@@ -1,9 +1,9 @@
 import { createNumbering } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import { planCoverage } from "../../spec/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import { planCoverage } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { actionText, createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 import type { Step } from "../simulation/behaviour.ts";
 import { disjunctsOf, labelDisjuncts, type EncodedInstances } from "./instances.ts";

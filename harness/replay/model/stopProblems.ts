@@ -1,11 +1,11 @@
 import type { Stop } from "../../evaluator/answer.ts";
-import { ownModuleFile } from "../../spec/toolbox.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import { describeEvaluationError } from "../../spec/runModule.ts";
+import { ownModuleFile } from "../../spec/load/toolbox.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import { describeEvaluationError } from "../../spec/generate/runModule.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { truncateText } from "../../text.ts";
-import { authoredFile } from "../../spec/authoredSource.ts";
+import { authoredFile } from "../../spec/load/authoredSource.ts";
 
 /** Returns the problems that explain why the evaluator gave no answer. */
 export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {

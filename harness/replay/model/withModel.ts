@@ -1,8 +1,8 @@
 import { failure, type Result } from "../../../traces/problem.ts";
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import { historyDependenceProblems } from "../../spec/behaviour.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import { historyDependenceProblems } from "../../spec/actions/behaviour.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { evaluationProblem, problemsOfStop } from "./stopProblems.ts";
 import { MAX_INSTANCES, type EncodedInstances } from "./instances.ts";
 import { createModelModule } from "./modelModule.ts";

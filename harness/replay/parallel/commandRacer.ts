@@ -3,7 +3,7 @@ import { summarizeOutput } from "../driverFile/driverOutput.ts";
 import type { SpecStep, SystemResponse } from "../driver.ts";
 import type { CommandFailure, DriverRequest } from "../driverFile/commandHost.ts";
 import type { Connection } from "../driverFile/connection.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { tryParseJson, type ResponseReader } from "../driverFile/readResponse.ts";
 import { createOutcomeCounter, type CrashOutcome, type Race, type RaceOutcome, type Racer } from "./race.ts";
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { counterGraph } from "../fixtures/counter.ts";
 import { graphFrom } from "../graph/fixtures/smallGraphs.ts";
 import { createLabel } from "../graph/stateGraph.ts";
-import { string } from "../../spec/value.ts";
+import { string } from "../../spec/values/value.ts";
 import { formatConcurrentPath, parseConcurrentPath } from "./concurrentPath.ts";
 
 const graph = counterGraph();

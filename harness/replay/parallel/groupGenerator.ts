@@ -1,4 +1,4 @@
-import { sameValue } from "../../spec/value.ts";
+import { sameValue } from "../../spec/values/value.ts";
 import {
   allSteps,
   edgesFrom,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { int, string } from "../../spec/value.ts";
+import { int, string } from "../../spec/values/value.ts";
 import { counterGraph, project, START } from "../fixtures/counter.ts";
 import { graphFrom } from "../graph/fixtures/smallGraphs.ts";
 import { createLabel } from "../graph/stateGraph.ts";

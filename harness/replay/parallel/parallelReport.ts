@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { groupItems } from "../../collections.ts";
-import { canonicalText, type LeafDifference } from "../../spec/value.ts";
+import { canonicalText, type LeafDifference } from "../../spec/values/value.ts";
 import { pluralize } from "../../text.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
 import { comparedPart, projectionDifferences } from "../compare.ts";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
-import { int } from "../../spec/value.ts";
+import { int } from "../../spec/values/value.ts";
 import type { ReplayDriver, SpecState, SpecStep } from "../driver.ts";
 import { pathText } from "../pathText.ts";
 import { randomReport } from "./randomReport.ts";

@@ -1,6 +1,6 @@
-import type { ActionArgument } from "../../spec/actionContext.ts";
-import type { EvaluationError } from "../../spec/evaluationError.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { ActionArgument } from "../../spec/actions/actionContext.ts";
+import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import { changedVariables } from "../compare.ts";
 import type { SpecState } from "../driver.ts";
 import type { GraphLabel } from "../graph/stateGraph.ts";

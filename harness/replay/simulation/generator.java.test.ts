@@ -5,8 +5,8 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import type { Result } from "../../../traces/problem.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
-import { loadSpec } from "../../spec/loadSpec.ts";
-import { canonicalText } from "../../spec/value.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
+import { canonicalText } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
 import { buildGraph } from "../graph/graph.ts";
 import { atEdge, edgesFrom, labelOf, stepOf } from "../graph/stateGraph.ts";

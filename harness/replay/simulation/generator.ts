@@ -3,8 +3,8 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { memoizeByIdentity } from "../../collections.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
 import { encodeList, encodeSpecValue } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
 import { problemsOfStop } from "../model/stopProblems.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";

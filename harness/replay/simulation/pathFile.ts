@@ -3,16 +3,16 @@ import path from "node:path";
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { fileSize, makeDirectory, replaceFile } from "../../files.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
-import { canonicalText, type TlaValue } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { errorToString } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { formatValues } from "../pathText.ts";
 import { requestedSteps } from "./behaviour.ts";
 import type { Execution } from "./runBehaviour.ts";
-import { modelName } from "../../spec/loadModel.ts";
+import { modelName } from "../../spec/load/loadModel.ts";
 
 // docs/reference/replay.md describes the format. Users commit these files, so version 1 must stay readable.
 

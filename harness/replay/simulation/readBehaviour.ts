@@ -1,7 +1,7 @@
 import { memoize } from "../../collections.ts";
 import { createValueReader, itemAt, type EncodedValue } from "../../evaluator/values.ts";
-import { readEvaluationFailure, type EvaluationFailure } from "../../spec/runModule.ts";
-import type { TlaValue } from "../../spec/value.ts";
+import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
+import type { TlaValue } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
 import type {
   Behaviour,

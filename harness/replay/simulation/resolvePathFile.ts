@@ -1,5 +1,5 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { sameValue } from "../../spec/value.ts";
+import { sameValue } from "../../spec/values/value.ts";
 import { actionText, type StateGraph } from "../graph/stateGraph.ts";
 import { evaluationProblem } from "../model/stopProblems.ts";
 import type { TestPath } from "../testPath.ts";

@@ -1,4 +1,4 @@
-import { stateText } from "../../spec/value.ts";
+import { stateText } from "../../spec/values/value.ts";
 import { ReplayAborted, type ReplayDriver } from "../driver.ts";
 import { DriverError } from "../driverFile/driverContext.ts";
 import { Shrinker, type SeededEdit } from "../shrinker.ts";

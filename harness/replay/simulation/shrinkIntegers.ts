@@ -1,4 +1,4 @@
-import { childValues, int, withChildValues, type TlaValue } from "../../spec/value.ts";
+import { childValues, int, withChildValues, type TlaValue } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
 import { requestedSteps, statesOf, type Behaviour, type RequestedStep } from "./behaviour.ts";
 import { integersIn } from "./sampledChoices.ts";

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Problem, Result } from "../../../traces/problem.ts";
 import { SINGLE_SHARD, type Shard } from "../../shard.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";

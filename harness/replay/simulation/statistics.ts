@@ -1,7 +1,7 @@
-import { branchLabels } from "../../spec/branchLabels.ts";
+import { branchLabels } from "../../spec/actions/branchLabels.ts";
 import { statesOf, type Behaviour, type BehaviourEnd, type SampledChoice } from "./behaviour.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";
-import { authoredRange } from "../../spec/authoredSource.ts";
+import { authoredRange } from "../../spec/load/authoredSource.ts";
 
 /** Counters by name. */
 export type Counts = Record<string, number>;

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createTestSession, SPEC_CACHE, toolchain } from "../../check/fixtures/validate.ts";
-import { loadSpec } from "../../spec/loadSpec.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { SCENARIOS, type Scenario } from "./fixtures/shapes/scenarios.ts";
 import { withGenerator, type BehaviourGenerator } from "./generator.ts";
 

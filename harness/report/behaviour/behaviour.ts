@@ -2,8 +2,8 @@ import { type ItfValue, isCompleteValue, TRACE_FORMAT, TRACE_VERSION } from "../
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { CounterexampleStep } from "../../spec/model/modelReport.ts";
-import { toItf, collectModelValueNames, type TlaValue } from "../../spec/value.ts";
-import { tryParseTlaValue } from "../../spec/valueParser.ts";
+import { toItf, collectModelValueNames, type TlaValue } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { requiredValue } from "../../check/module/requiredValue.ts";
 import type { Printer } from "../../notation.ts";

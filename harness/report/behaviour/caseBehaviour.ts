@@ -3,7 +3,7 @@ import type { Trace, LocatedEvent } from "../../../traces/format/trace.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
 import { memoize } from "../../collections.ts";
 import type { CaseSubject } from "../cases/case.ts";
-import type { ModelValues } from "../../spec/value.ts";
+import type { ModelValues } from "../../spec/values/value.ts";
 import { toBehaviour, type DisplayedRun, mapToItf } from "./behaviour.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { originalOf } from "../display.ts";

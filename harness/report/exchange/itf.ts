@@ -1,6 +1,6 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Notation } from "../../notation.ts";
-import { toItf, type TlaValue } from "../../spec/value.ts";
+import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { applyLoggedState, type KnownState, type DisplayedRun, mapToItf } from "../behaviour/behaviour.ts";

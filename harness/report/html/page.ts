@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import path from "node:path";
-import { ownModuleFile } from "../../spec/toolbox.ts";
+import { ownModuleFile } from "../../spec/load/toolbox.ts";
 import { caseKey, selectCases, type CaseSelection } from "./caseSelection.ts";
 import type { PageData, PageEntry, PageRun, PageSpec, PageTimelineEntry } from "./pageData.ts";
 import type { CheckReport } from "../../check/checkReport.ts";

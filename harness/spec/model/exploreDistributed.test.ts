@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseCfg } from "../cfg.ts";
+import { parseCfg } from "../load/cfg.ts";
 import { unsupportedCfgSections } from "./exploreDistributed.ts";
 
 test("rejects the cfg sections that distributed TLC does not reliably check, and names them", () => {

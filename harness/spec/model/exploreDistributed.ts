@@ -1,10 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { loadSpec, type LoadedSpec, type SpecSnapshot } from "../loadSpec.ts";
-import { CFG_COPY, type SpecFiles } from "../loadModel.ts";
-import { createModuleDirectory, writeModules } from "../modules.ts";
-import type { Cfg } from "../cfg.ts";
+import { loadSpec, type LoadedSpec, type SpecSnapshot } from "../load/loadSpec.ts";
+import { CFG_COPY, type SpecFiles } from "../load/loadModel.ts";
+import { createModuleDirectory, writeModules } from "../load/modules.ts";
+import type { Cfg } from "../load/cfg.ts";
 import { runDistributed, type DistributedRun } from "../../tlc/distributed/runDistributed.ts";
 import { parseStatistics, type TlcStatistics } from "../../tlc/statistics.ts";
 import { CODE } from "../../tlc/messages.ts";
@@ -17,9 +17,9 @@ import {
 import { type TlcRun, runTlc } from "../../tlc/run.ts";
 import { sanyWarnings } from "../../tlc/sanyText.ts";
 import type { TlcSession } from "../../tlc/job.ts";
-import { conjunction, stateTuple, writeModule } from "../writeModule.ts";
-import { createModelValueNames, valueText, type ModelValueNames } from "../moduleText.ts";
-import { parseTlaValue } from "../valueParser.ts";
+import { conjunction, stateTuple, writeModule } from "../generate/writeModule.ts";
+import { createModelValueNames, valueText, type ModelValueNames } from "../generate/moduleText.ts";
+import { parseTlaValue } from "../values/valueParser.ts";
 
 /** The result of model checking one cfg with TLC. */
 export interface ExplorationResult {

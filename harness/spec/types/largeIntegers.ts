@@ -1,7 +1,7 @@
 import { MAX_INTEGER, MIN_INTEGER } from "../../../traces/format/itf.ts";
 import { memoizeByIdentity } from "../../collections.ts";
-import { collectReachable, type Expression } from "../expression.ts";
-import { childValues, type TlaValue } from "../value.ts";
+import { collectReachable, type Expression } from "../syntax/expression.ts";
+import { childValues, type TlaValue } from "../values/value.ts";
 import type { TypeContext, ValueType } from "./valueType.ts";
 
 const ARITHMETIC = new Map<string, (left: number, right: number) => number>([

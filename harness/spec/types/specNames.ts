@@ -1,9 +1,9 @@
 import path from "node:path";
-import { isConjunction, type Expression } from "../expression.ts";
-import { leafOccurrences } from "../actionContext.ts";
-import type { LoadedSpec } from "../loadSpec.ts";
-import { globalDefinition, stateDefinitions } from "../specModel.ts";
-import { isIdentifier } from "../value.ts";
+import { isConjunction, type Expression } from "../syntax/expression.ts";
+import { leafOccurrences } from "../actions/actionContext.ts";
+import type { LoadedSpec } from "../load/loadSpec.ts";
+import { globalDefinition, stateDefinitions } from "../syntax/specModel.ts";
+import { isIdentifier } from "../values/value.ts";
 import {
   createTypeContext,
   elementType,
@@ -17,7 +17,7 @@ import {
 } from "./valueType.ts";
 import { usesLargeIntegers, widenIntegers } from "./largeIntegers.ts";
 import { fromQuintType } from "./quintTypes.ts";
-import { publicName, quintSignatureOf, type Member } from "../specSignature.ts";
+import { publicName, quintSignatureOf, type Member } from "../actions/specSignature.ts";
 
 /**
  * The actions, variables and definitions of a spec, with types inferred from its type invariant or initial

@@ -1,7 +1,7 @@
-import type { LoadedSpec } from "../loadSpec.ts";
-import { fieldsOf, type Application, type Expression, type SpecModel } from "../expression.ts";
-import { model, type TlaValue } from "../value.ts";
-import { tryParseTlaValue } from "../valueParser.ts";
+import type { LoadedSpec } from "../load/loadSpec.ts";
+import { fieldsOf, type Application, type Expression, type SpecModel } from "../syntax/expression.ts";
+import { model, type TlaValue } from "../values/value.ts";
+import { tryParseTlaValue } from "../values/valueParser.ts";
 
 /** A type that is inferred from the text of a spec. Its kind is `unknown` if nothing can be inferred. */
 export type ValueType = Shape & {

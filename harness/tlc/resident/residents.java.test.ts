@@ -19,7 +19,7 @@ afterEach(() => void vi.unstubAllEnvs());
 
 const FIXTURES = path.join(import.meta.dirname, "..", "fixtures");
 const SPECS = path.join(FIXTURES, "specs");
-const CORPUS = packageFile("harness", "corpus", "fixtures", "specs");
+const CORPUS = packageFile("harness", "oracles", "corpus", "fixtures", "specs");
 
 const toolchain = () => {
   if (!toolchainResult.ok) throw new Error("no toolchain");

@@ -1,8 +1,8 @@
 import type { Stop } from "../../../evaluator/answer.ts";
 import { createLoggedValueReader, encodeList, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
-import { leafOccurrences } from "../../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { seq, type TlaValue } from "../../../spec/value.ts";
+import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { seq, type TlaValue } from "../../../spec/values/value.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../../input/composition.ts";
 import type { BatchTables } from "../../module/tables.ts";
 import { stepFlags } from "../../search/searchInput.ts";

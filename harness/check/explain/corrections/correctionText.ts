@@ -1,7 +1,7 @@
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
 import { inNumericOrder } from "../../../numericOrder.ts";
-import { pathSegment, fromItf } from "../../../spec/value.ts";
+import { pathSegment, fromItf } from "../../../spec/values/value.ts";
 import { showLoggedValue } from "../differenceText.ts";
 import { truncateText } from "../../../text.ts";
 import type { EnabledAction } from "../../checkReport.ts";

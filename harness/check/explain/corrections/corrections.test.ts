@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { int, seq, string } from "../../../spec/value.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { int, seq, string } from "../../../spec/values/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { rankLikelyCauses } from "./corrections.ts";
 import type { Edit } from "./variant.ts";

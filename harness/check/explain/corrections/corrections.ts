@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { canonicalText, fromItf } from "../../../spec/value.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { canonicalText, fromItf } from "../../../spec/values/value.ts";
 import type { LikelyCause, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { groupItems } from "../../../collections.ts";

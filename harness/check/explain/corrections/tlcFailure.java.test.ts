@@ -1,7 +1,7 @@
 // @module-tag nightly
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import {
   loadFixtureSpec,
   withTempDir,
@@ -9,7 +9,7 @@ import {
   createTestSession,
   toolchain,
 } from "../../fixtures/validate.ts";
-import { int } from "../../../spec/value.ts";
+import { int } from "../../../spec/values/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import type { TraceOutcome, VerdictStore } from "../../result/traceOutcome.ts";
 import { explainTraces } from "../explain.ts";

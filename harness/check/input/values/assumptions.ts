@@ -1,6 +1,6 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { atomText, literalOf, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { completeFlow, describeMapping, type MappingPlan } from "./mappingPlan.ts";
 import { checkInvented, type MappedClass } from "./mappingProblems.ts";

@@ -6,7 +6,7 @@ import {
   type Decimal,
 } from "../../../../traces/format/decimal.ts";
 import { groupItems } from "../../../collections.ts";
-import type { Integer } from "../../../spec/value.ts";
+import type { Integer } from "../../../spec/values/value.ts";
 import { isIntegerText, literalOf, toAtom, type Atom, type Sample } from "./loggedAtoms.ts";
 import { readQuantities, type Quantity, type Unmappable } from "./quantities.ts";
 import { isSmall, numbersOf, typesOf, type Use, type ValueClass } from "./valueClass.ts";

@@ -1,7 +1,7 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { moduleFileName } from "../../../notation.ts";
-import { authoredRange } from "../../../spec/authoredSource.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { authoredRange } from "../../../spec/load/authoredSource.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Divergence } from "../../checkReport.ts";
 import { findEvaluated } from "./evaluated.ts";

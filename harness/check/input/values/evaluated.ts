@@ -2,9 +2,9 @@ import { isCompleteValue } from "../../../../traces/format/itf.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { isIndeterminate } from "../../../../traces/ordering/times.ts";
 import { memoize, memoizeByIdentity } from "../../../collections.ts";
-import { NO_DECLARATIONS, occurrencesOf, splitActionNames } from "../../../spec/actionContext.ts";
-import { collectReachable, type Expression } from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { NO_DECLARATIONS, occurrencesOf, splitActionNames } from "../../../spec/actions/actionContext.ts";
+import { collectReachable, type Expression } from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Choice, ValueFlow } from "./valueFlow.ts";
 

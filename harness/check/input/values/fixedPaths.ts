@@ -4,7 +4,7 @@ import {
   type Application,
   type Expression,
   type SpecModel,
-} from "../../../spec/expression.ts";
+} from "../../../spec/syntax/expression.ts";
 import { literalOf } from "./loggedAtoms.ts";
 import type { Literal } from "./valueClass.ts";
 

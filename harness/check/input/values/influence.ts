@@ -2,7 +2,7 @@ import { isCompleteValue } from "../../../../traces/format/itf.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../../traces/ordering/times.ts";
-import { NO_DECLARATIONS, occurrencesOf } from "../../../spec/actionContext.ts";
+import { NO_DECLARATIONS, occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import {
   collectReachable,
   isConjunction,
@@ -10,8 +10,8 @@ import {
   symbolsUsedBy,
   type Expression,
   type SpecModel,
-} from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+} from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Divergence, DivergenceReason } from "../../checkReport.ts";
 

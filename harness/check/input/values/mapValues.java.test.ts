@@ -9,8 +9,8 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { fromHistory } from "../../../../traces/histories/fromHistory.ts";
 import type { FromLog } from "../../../../traces/logs/logEvent.ts";
 import type { Result } from "../../../../traces/problem.ts";
-import { NO_DECLARATIONS } from "../../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import {
   createTestSession,
   loadFixtureSpec,

@@ -3,7 +3,7 @@ import { excerpt, hasDuplicateKey } from "../../../../traces/format/jsonValue.ts
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { checkAssumptions } from "./assumptions.ts";
 import { convert, createInventor } from "./conversions.ts";
 import { createDoubt, type Doubt } from "./doubts.ts";

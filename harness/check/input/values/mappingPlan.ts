@@ -2,18 +2,27 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { memoize, memoizeByIdentity } from "../../../collections.ts";
 import type { QuintType } from "../../../quint/translation.ts";
-import { NO_DECLARATIONS, occurrencesOf, type ActionOccurrence } from "../../../spec/actionContext.ts";
-import { splitAtPicks } from "../../../spec/branchPicks.ts";
-import { restrictionExpressions } from "../../../spec/behaviour.ts";
-import type { Definition } from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { identifierOf, predicatesOf, signatureOf, stateMembersOf } from "../../../spec/specSignature.ts";
+import {
+  NO_DECLARATIONS,
+  occurrencesOf,
+  type ActionOccurrence,
+} from "../../../spec/actions/actionContext.ts";
+import { splitAtPicks } from "../../../spec/actions/branchPicks.ts";
+import { restrictionExpressions } from "../../../spec/actions/behaviour.ts";
+import type { Definition } from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import {
+  identifierOf,
+  predicatesOf,
+  signatureOf,
+  stateMembersOf,
+} from "../../../spec/actions/specSignature.ts";
 import { suggestName } from "../../../text.ts";
 import type { LoggedClasses } from "./loggedAtoms.ts";
 import { isSum, type Operation } from "./operatorRules.ts";
 import { anyOf, type Literal, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
-import { loggableOperators } from "../../../spec/loggableOperators.ts";
+import { loggableOperators } from "../../../spec/syntax/loggableOperators.ts";
 
 /** An entry of `values` in the config file, such as `"Take.t": "offset/1e6"`. */
 export interface Mapping {

@@ -5,7 +5,7 @@ import { isObject } from "../../../../traces/format/jsonValue.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { compare } from "../../../../traces/ordering/times.ts";
-import { quote } from "../../../spec/value.ts";
+import { quote } from "../../../spec/values/value.ts";
 import { unitOf } from "./conversions.ts";
 import { atomText, isAtom, isIntegerText, toAtom, type Atom } from "./loggedAtoms.ts";
 import type { MappedClass } from "./mappingProblems.ts";

@@ -1,6 +1,6 @@
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { atomText, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type MappingPlan } from "./mappingPlan.ts";
 import { suggestRule } from "./mappingProblems.ts";

@@ -1,4 +1,4 @@
-import type { Integer } from "../../../spec/value.ts";
+import type { Integer } from "../../../spec/values/value.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 
 /**

@@ -9,11 +9,11 @@ import {
   type Definition,
   type Expression,
   type OperatorRef,
-} from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { definingModule, globalDefinition } from "../../../spec/specModel.ts";
-import { childValues, type TlaValue } from "../../../spec/value.ts";
-import { tryParseTlaValue } from "../../../spec/valueParser.ts";
+} from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { definingModule, globalDefinition } from "../../../spec/syntax/specModel.ts";
+import { childValues, type TlaValue } from "../../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../../spec/values/valueParser.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import { fixedPaths, type Path } from "./fixedPaths.ts";
 import { literalOf } from "./loggedAtoms.ts";

@@ -1,4 +1,4 @@
-import { conditionalBranches, type ActionOccurrence } from "../../../spec/actionContext.ts";
+import { conditionalBranches, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import {
   bindArguments,
   isConjunction,
@@ -7,7 +7,7 @@ import {
   type Application,
   type Expression,
   type SpecModel,
-} from "../../../spec/expression.ts";
+} from "../../../spec/syntax/expression.ts";
 import { boundArgumentsOf } from "../binders.ts";
 
 /** What a value or a condition depends on: names of the action's parameters, and `STATE`. */

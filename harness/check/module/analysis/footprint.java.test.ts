@@ -1,11 +1,11 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { occurrencesOf, occurrenceText } from "../../../spec/actionContext.ts";
-import { makeCall } from "../../../spec/expression.ts";
+import { occurrencesOf, occurrenceText } from "../../../spec/actions/actionContext.ts";
+import { makeCall } from "../../../spec/syntax/expression.ts";
 import { runPrinting } from "../../../spec/fixtures/runPrinting.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { createModelValueNames } from "../../../spec/moduleText.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { createModelValueNames } from "../../../spec/generate/moduleText.ts";
 import { loadFixtureSpec, withTempDir, toolchain } from "../../fixtures/validate.ts";
 import { STATE_CHECK } from "../../input/composition.ts";
 import { footprintsConflict, createFootprints, type Footprint } from "./footprint.ts";

@@ -1,10 +1,10 @@
 import { isPartialFunction, type ItfValue, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity, memoize } from "../../../collections.ts";
-import { occurrencesOf, type ActionOccurrence } from "../../../spec/actionContext.ts";
-import { makeCall, collectReachable } from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { globalDefinition } from "../../../spec/specModel.ts";
+import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
+import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { globalDefinition } from "../../../spec/syntax/specModel.ts";
 import { STATE_CHECK } from "../../input/composition.ts";
 import { hasFixedDomain } from "./fixedDomain.ts";
 import { newBoundValue, occurrenceTerms } from "./occurrenceTerms.ts";
@@ -16,7 +16,7 @@ import {
   type AbstractValue,
   type SpecFacts,
 } from "./terms.ts";
-import { isImpure, variablesRead } from "../../../spec/variablesRead.ts";
+import { isImpure, variablesRead } from "../../../spec/syntax/variablesRead.ts";
 
 export type { Access };
 

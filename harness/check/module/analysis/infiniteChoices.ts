@@ -1,4 +1,4 @@
-import { collectReachable, type Expression, type SpecModel } from "../../../spec/expression.ts";
+import { collectReachable, type Expression, type SpecModel } from "../../../spec/syntax/expression.ts";
 
 /** Infinite sets. TLC can test membership in them but cannot enumerate them. */
 const INFINITE_SETS: ReadonlySet<string> = new Set(["STRING", "Nat", "Int", "Real", "Seq"]);

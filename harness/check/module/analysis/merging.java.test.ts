@@ -1,6 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { HEADER_CONSTANTS, MERGING_SPEC, PROBES } from "../../differential/fixtures/mergingSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import {
+  HEADER_CONSTANTS,
+  MERGING_SPEC,
+  PROBES,
+} from "../../../oracles/differential/fixtures/mergingSpec.ts";
 import { loadTestSpec } from "../../fixtures/runs.ts";
 import { toolchain, withTempDir } from "../../fixtures/validate.ts";
 import { planMerging } from "./merging.ts";

@@ -1,7 +1,7 @@
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity } from "../../../collections.ts";
-import { occurrencesOf } from "../../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ValueClass } from "../../input/values/valueClass.ts";
 import { canAnalyzeSteps, footprintsOf } from "./footprint.ts";
 import { RenamingCheck, type ConstantTest } from "./renamingCheck.ts";

@@ -1,7 +1,7 @@
 import { memoizeByIdentity } from "../../../collections.ts";
-import type { ActionOccurrence } from "../../../spec/actionContext.ts";
-import { makeApplication } from "../../../spec/expression.ts";
-import { freshName, type Scope as PrintScope } from "../../../spec/scope.ts";
+import type { ActionOccurrence } from "../../../spec/actions/actionContext.ts";
+import { makeApplication } from "../../../spec/syntax/expression.ts";
+import { freshName, type Scope as PrintScope } from "../../../spec/syntax/scope.ts";
 import {
   AnalysisError,
   emptyScope,

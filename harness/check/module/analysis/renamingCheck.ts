@@ -1,12 +1,12 @@
 import { isInt32 } from "../../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
 import { memoize } from "../../../collections.ts";
-import type { ActionArgument, ActionOccurrence } from "../../../spec/actionContext.ts";
-import { makeApplication, type Definition } from "../../../spec/expression.ts";
-import { unqualifiedName } from "../../../spec/scope.ts";
-import { globalDefinition } from "../../../spec/specModel.ts";
-import { childValues, fromItf, type TlaValue } from "../../../spec/value.ts";
-import { tryParseTlaValue } from "../../../spec/valueParser.ts";
+import type { ActionArgument, ActionOccurrence } from "../../../spec/actions/actionContext.ts";
+import { makeApplication, type Definition } from "../../../spec/syntax/expression.ts";
+import { unqualifiedName } from "../../../spec/syntax/scope.ts";
+import { globalDefinition } from "../../../spec/syntax/specModel.ts";
+import { childValues, fromItf, type TlaValue } from "../../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../../spec/values/valueParser.ts";
 import { ARITHMETIC, OPERATOR_RULES } from "../../input/values/operatorRules.ts";
 import {
   anyOf,

@@ -1,7 +1,7 @@
 import { memoize } from "../../../collections.ts";
-import { occurrencesOf } from "../../../spec/actionContext.ts";
-import type { Expression } from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
+import type { Expression } from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ExpandedStep } from "../../input/composition.ts";
 import { flattenTuple } from "./fixedDomain.ts";
 import { canAnalyzeSteps } from "./footprint.ts";

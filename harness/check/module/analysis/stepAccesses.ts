@@ -1,5 +1,5 @@
 import { memoizeByIdentity } from "../../../collections.ts";
-import type { Application } from "../../../spec/expression.ts";
+import type { Application } from "../../../spec/syntax/expression.ts";
 import { flattenTuple, asFunctionConstructor } from "./fixedDomain.ts";
 import {
   boundValueOf,

@@ -5,11 +5,11 @@ import {
   type Definition,
   type Expression,
   type Substitution,
-} from "../../../spec/expression.ts";
-import { findOverriddenDefinitions, type LoadedSpec } from "../../../spec/loadSpec.ts";
-import { unqualifiedName } from "../../../spec/scope.ts";
-import { definingModule } from "../../../spec/specModel.ts";
-import { dependenciesOf } from "../../../spec/variablesRead.ts";
+} from "../../../spec/syntax/expression.ts";
+import { findOverriddenDefinitions, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { unqualifiedName } from "../../../spec/syntax/scope.ts";
+import { definingModule } from "../../../spec/syntax/specModel.ts";
+import { dependenciesOf } from "../../../spec/syntax/variablesRead.ts";
 
 // A term is an expression together with the bindings of its symbols, as used by the footprint analysis. Every
 // function in this file either rewrites a term to an equal term or reports that the result is unknown.

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { constantsKey, type Mutant } from "../mutant.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";

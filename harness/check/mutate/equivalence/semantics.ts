@@ -1,6 +1,6 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { encodeList, itemAt } from "../../../evaluator/values.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../input/composition.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
 

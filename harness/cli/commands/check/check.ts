@@ -12,7 +12,7 @@ import {
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
 import type { ValidatedRuns } from "../../../check/validate/validateMergedRuns.ts";
 import { isFile } from "../../../check/validate/validateInputs.ts";
-import { inReportOrder, validateTraces } from "../../../check/validate/validateTraces.ts";
+import { inReportOrder, validateTraces } from "../../../check/validateTraces.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import {
   createRunPrefetcher,
@@ -23,7 +23,7 @@ import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
 import { formatShard, SINGLE_SHARD, type Shard } from "../../../shard.ts";
-import { specDigests } from "../../../spec/modelCache.ts";
+import { specDigests } from "../../../spec/load/modelCache.ts";
 import { commandLine, pluralize } from "../../../text.ts";
 import { exitCode, strictVerdicts } from "../../../verdict.ts";
 import { defineCommand, usageError, orFail } from "../../session/command.ts";
@@ -48,7 +48,7 @@ import {
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
-import { needsRunRecords } from "../../../spec/actionContext.ts";
+import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
 export interface CheckOptions extends CommonOptions, CoverageOptions {

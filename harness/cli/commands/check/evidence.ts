@@ -1,7 +1,7 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
 
@@ -27,7 +27,7 @@ export const addEvidence = async (
   session: Session,
 ): Promise<ValidationResult> => {
   if (spec.declarations?.mustReach === undefined) return result;
-  const { withEvidence } = await import("../../../check/validate/findEvidence.ts");
+  const { withEvidence } = await import("../../../check/findEvidence.ts");
   return withEvidence(result, runs, spec, {
     ...session,
     verdictsFor: (restricted) =>

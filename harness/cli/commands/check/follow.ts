@@ -11,9 +11,9 @@ import {
   unreadRotationWarnings,
 } from "../../../check/input/logFiles.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
-import { withLoggedEvidence } from "../../../check/validate/findEvidence.ts";
-import { GrowingLogs } from "../../../check/validate/stream/logSource.ts";
-import { validateStream } from "../../../check/validate/stream/validateStream.ts";
+import { withLoggedEvidence } from "../../../check/findEvidence.ts";
+import { GrowingLogs } from "../../../check/stream/logSource.ts";
+import { validateStream } from "../../../check/stream/validateStream.ts";
 import { tryOrNull } from "../../../files.ts";
 import { createLiveRunFilter } from "../../../shard.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { TraceReport } from "../../../check/checkReport.ts";
 import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
-import { listRotatedFiles, statFiles } from "../../../check/validate/stream/liveLogs.ts";
-import { GRACE_PERIOD_MS } from "../../../check/validate/stream/liveVerdicts.ts";
+import { listRotatedFiles, statFiles } from "../../../check/stream/liveLogs.ts";
+import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
 import { fileSize } from "../../../files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { DriverReference, Project } from "../../config/project.ts";
 import type { Problem, Result } from "../../../../traces/problem.ts";
-import { leafOccurrences } from "../../../spec/actionContext.ts";
+import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
 import {
   graphContent,
@@ -17,14 +17,14 @@ import {
   type WrittenSuite,
 } from "../../../replay/emit/writeSuite.ts";
 import type { Suite } from "../../../replay/emit/suite.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { flagWords, quoteCommand } from "../../../text.ts";
 import { usageProblem } from "../../session/options.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 import { adaptToInstallation } from "../../session/installation.ts";
-import { modelName } from "../../../spec/loadModel.ts";
+import { modelName } from "../../../spec/load/loadModel.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
-import { quintSignatureOf } from "../../../spec/specSignature.ts";
+import { quintSignatureOf } from "../../../spec/actions/specSignature.ts";
 
 type EmitOptions = Pick<ReplayCommandOptions, "emit" | "out">;
 

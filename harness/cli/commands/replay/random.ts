@@ -14,7 +14,7 @@ import { pickFlags, usageProblem, type BlobRequest, type CommandResult } from ".
 import type { GraphOptions, Session } from "../../session/session.ts";
 import type { Attempt } from "../../session/testDriver.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
-import { translatedSpecKey } from "../../../spec/authoredSource.ts";
+import { translatedSpecKey } from "../../../spec/load/authoredSource.ts";
 
 /** The options for random testing, as an alternative to covering the whole graph. */
 export interface RandomOptions {

@@ -12,7 +12,7 @@ import type { PathReport } from "../../../replay/pathText.ts";
 import { replayWith } from "../../../replay/replay.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { formatReplayReport } from "../../../report/replayText.ts";
-import { loadSpec } from "../../../spec/loadSpec.ts";
+import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay, createRerunFormatter } from "./replay.ts";

@@ -13,7 +13,7 @@ import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
 import { formatPathReport } from "../../../report/pathText.ts";
 import { formatReplayReport } from "../../../report/replayText.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { problemLines } from "../../../text.ts";
 import { applyAcknowledgements, warningLines, type Acknowledgement } from "../../../warnings.ts";
 import { exitCode, EXIT_CODES } from "../../../verdict.ts";
@@ -45,7 +45,7 @@ import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { createGraphRequest } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import { testDriver, type TestedDriver } from "../../session/testDriver.ts";
-import { translatedSpecKey } from "../../../spec/authoredSource.ts";
+import { translatedSpecKey } from "../../../spec/load/authoredSource.ts";
 
 /**
  * Runs `tla-conformance replay`, which tests an implementation against a model's state graph, or against

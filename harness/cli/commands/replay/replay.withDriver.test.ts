@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DriverError } from "../../../replay/driverFile/driverContext.ts";
 import type { LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";
 import { testDriver } from "../../session/testDriver.ts";

@@ -4,7 +4,7 @@ import type { TraceReport } from "../../../check/checkReport.ts";
 import { readRun } from "../../../check/input/traceSource.ts";
 import { OPERATORS } from "../../../check/mutate/mutant.ts";
 import { mutate, type MutateReport, type Tally } from "../../../check/mutate/mutate.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { inSubdirectory, isAborted } from "./projectSession.ts";
 

@@ -8,7 +8,7 @@ import { findEarlierIncarnations, readRuns } from "../../../check/input/mergedRu
 import type { ClusterOptions } from "../../../cluster/options.ts";
 import { tryOrNull } from "../../../files.ts";
 import type { ProjectReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { quoteCommand } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import type { RecordRequest } from "../../config/defineConfig.ts";

@@ -5,7 +5,7 @@ import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { ProjectReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
 import type { Project } from "../../config/project.ts";

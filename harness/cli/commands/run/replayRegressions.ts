@@ -9,7 +9,7 @@ import { withGenerator } from "../../../replay/simulation/generator.ts";
 import { PATH_FILE_SUFFIX, readPathFile, type PathFile } from "../../../replay/simulation/pathFile.ts";
 import { replayPathFile, type PathFileReport } from "../../../replay/simulation/replayPathFile.ts";
 import { resolvePathFile } from "../../../replay/simulation/resolvePathFile.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openProject.ts";

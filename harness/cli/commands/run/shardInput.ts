@@ -1,5 +1,5 @@
 import { listModuleFiles } from "../../../report/html/page.ts";
-import { findQuintImports } from "../../../spec/quintImports.ts";
+import { findQuintImports } from "../../../spec/load/quintImports.ts";
 import { sha256 } from "../../../tlc/cache/store.ts";
 import type { Project } from "../../config/project.ts";
 import { hashFiles } from "../../session/shardPlan.ts";

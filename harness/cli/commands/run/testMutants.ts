@@ -1,7 +1,7 @@
 import path from "node:path";
 import { glob } from "tinyglobby";
 import { success, type Problem } from "../../../../traces/problem.ts";
-import { validateTraces } from "../../../check/validate/validateTraces.ts";
+import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
@@ -9,7 +9,7 @@ import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
 import type { Project } from "../../config/project.ts";
 import { isInterrupted } from "../../session/command.ts";

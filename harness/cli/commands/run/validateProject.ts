@@ -11,13 +11,13 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
-import { listRotatedFiles } from "../../../check/validate/stream/liveLogs.ts";
+import { listRotatedFiles } from "../../../check/stream/liveLogs.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/checkText.ts";
-import { validateTraces, type RunSession } from "../../../check/validate/validateTraces.ts";
+import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
 import { overallVerdict } from "../../../verdict.ts";
 import type { Project } from "../../config/project.ts";

@@ -1,7 +1,7 @@
 import type { WorkItem } from "../../../shard.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
 import { listRegressionFiles } from "./replayRegressions.ts";
-import { modelName } from "../../../spec/loadModel.ts";
+import { modelName } from "../../../spec/load/loadModel.ts";
 
 /** The work for one system that is neither model checking nor a replay. */
 export type ProjectTask = "traces" | "mutants" | "types" | "regressions";

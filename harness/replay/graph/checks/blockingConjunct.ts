@@ -1,11 +1,11 @@
 import { toBranchLocation } from "../../../check/result/coverage.ts";
-import type { Branch, Formula } from "../../../spec/actionStructure.ts";
-import type { Expression } from "../../../spec/expression.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { assignedVariables } from "../../../spec/unassignedVariables.ts";
+import type { Branch, Formula } from "../../../spec/actions/actionStructure.ts";
+import type { Expression } from "../../../spec/syntax/expression.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { assignedVariables } from "../../../spec/actions/unassignedVariables.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { BlockingConjunct, Conjunct, DeadBranch } from "./checksReport.ts";
-import { authored } from "../../../spec/authoredSource.ts";
+import { authored } from "../../../spec/load/authoredSource.ts";
 
 /** How often TLC began a formula, how often the formula held, and how often it held after the branch. */
 interface ConjunctCounts {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { int } from "../../../spec/value.ts";
+import { int } from "../../../spec/values/value.ts";
 import { createLabel, atEdge, indexGraph, type StateGraph } from "../stateGraph.ts";
 import { checkStates, findComponents } from "./checks.ts";
 

@@ -1,9 +1,9 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatFraction } from "../../../check/result/vacuity.ts";
 import type { EvaluatorSession } from "../../../evaluator/pool.ts";
-import { leafOccurrences } from "../../../spec/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/loadSpec.ts";
-import { canonicalText } from "../../../spec/value.ts";
+import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { canonicalText } from "../../../spec/values/value.ts";
 import { joinNames } from "../../../text.ts";
 import { countUnexplored } from "../graphProblems.ts";
 import { addAt, intAt, maxEntry } from "../intTables.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { createTestSession, toolchain } from "../../../check/fixtures/validate.ts";
-import { loadSpec } from "../../../spec/loadSpec.ts";
+import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import { openGraph } from "../graph.ts";
 import { checkBranches } from "./deadBranches.ts";
 

@@ -1,0 +1,93 @@
+import path from "node:path";
+import { avoiding } from "../spec/properties/avoidance.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { TlcSession } from "../tlc/job.ts";
+import type { RequirementReport } from "./checkReport.ts";
+import { createRunLookup, type MergedRun } from "./input/mergedRuns.ts";
+import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
+import type { ValidationResult } from "./result/validationResult.ts";
+import { validateTraces, type RunSession } from "./validateTraces.ts";
+
+// A conforming run is evidence for a name in `mustReach` if every behaviour that matches the run reaches it. The
+// witness alone does not show that: which witness the search finds depends on heuristics and on file names.
+
+export interface EvidenceSession extends TlcSession, Pick<RunSession, "search"> {
+  /** Returns the cached verdicts for a restricted spec. */
+  readonly verdictsFor?: (spec: LoadedSpec) => VerdictStore | undefined;
+}
+
+/** The number of runs in the first search. Later searches take more, because one piece of evidence is enough. */
+const FIRST_SEARCH_RUNS = 16;
+
+/** Adds to a result which of its runs reach the names in `mustReach`. */
+export const withEvidence = async (
+  result: ValidationResult,
+  runs: readonly (string | MergedRun)[],
+  spec: LoadedSpec,
+  { verdictsFor, ...session }: EvidenceSession,
+): Promise<ValidationResult> => {
+  const candidates = candidatesIn(result);
+  const runOf = createRunLookup(runs);
+  let tlcRuns = result.report.tlc.runs;
+  let searchCount = 0;
+  const search = async (name: string): Promise<RequirementReport> => {
+    const restricted = avoiding(name, spec);
+    const options = { ...session, verdicts: verdictsFor?.(restricted), reasons: "conforms" } as const;
+    let undecided: string | undefined;
+    for (let from = 0, to = FIRST_SEARCH_RUNS; from < candidates.length; from = to, to *= 8) {
+      session.progress(`looking for a run that reaches ${name}`);
+      const files = candidates.slice(from, to).map(({ file }) => file);
+      const { traces, report } = await validateTraces(
+        [...new Set(files.flatMap((file) => runOf(file) ?? []))],
+        restricted,
+        { ...options, runDir: path.join(session.runDir, `must-reach-${(searchCount += 1)}`) },
+      );
+      tlcRuns += report.tlc.runs;
+      const reports = new Map(traces.map(({ file, outcome }) => [file, outcome.report]));
+      for (const file of files) {
+        const { verdict, reason = report.errors[0]?.message } = reports.get(file) ?? {};
+        if (verdict === "diverges") return { name, reachedBy: file };
+        if (verdict !== "conforms")
+          undecided ??= `the search of ${file} did not finish (${reason ?? "no result"})`;
+      }
+    }
+    return { name, reachedBy: null, ...(undecided !== undefined && { undecided }) };
+  };
+  const isComposed = (spec.declarations?.compose.size ?? 0) > 0;
+  // Where operations are not counted, only the last event can be indeterminate, since no other may overlap it.
+  const maxIndeterminate = ({ outcome }: ValidatedTrace): number =>
+    isComposed ? Infinity : (outcome.report.unanswered ?? 1);
+  const mustReach: RequirementReport[] = [];
+  for (const name of spec.declarations?.mustReach ?? [])
+    mustReach.push(findLoggedAction(name, candidates, maxIndeterminate) ?? (await search(name)));
+  return { ...result, report: { ...result.report, mustReach, tlc: { ...result.report.tlc, runs: tlcRuns } } };
+};
+
+/** Like `withEvidence`, for live checking, which keeps too few events to search them again. */
+export const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): ValidationResult => {
+  const undecided = "--follow recognizes only actions that events name, so check the log again without it";
+  const mustReach = spec.declarations?.mustReach?.map(
+    (name) =>
+      findLoggedAction(name, candidatesIn(result), () => Infinity) ?? { name, reachedBy: null, undecided },
+  );
+  return { ...result, report: { ...result.report, ...(mustReach && { mustReach }) } };
+};
+
+const candidatesIn = ({ traces }: ValidationResult): readonly ValidatedTrace[] =>
+  traces.filter(({ outcome }) => outcome.report.verdict === "conforms" && !outcome.expected);
+
+/**
+ * Finds a run with an event that names the action, which needs no search. An indeterminate operation may not have
+ * happened, so the action must occur more often than such operations do.
+ */
+const findLoggedAction = (
+  name: string,
+  candidates: readonly ValidatedTrace[],
+  maxIndeterminate: (trace: ValidatedTrace) => number,
+): RequirementReport | undefined => {
+  const evidence = candidates.find((trace) => {
+    const { actions, facts } = trace.outcome;
+    return (actions[name]?.matched ?? 0) > (facts.operations === 0 ? 0 : maxIndeterminate(trace));
+  });
+  return evidence && { name, reachedBy: evidence.file };
+};

@@ -1,0 +1,217 @@
+import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
+import { decodeEntry, encodeEntry } from "../../../traces/logs/entryBytes.ts";
+import type { LineMap } from "../../../traces/logs/lineMap.ts";
+import type { LogBatch, LogEntry } from "../../../traces/logs/logEntry.ts";
+import type { LogConverter, RecordCounts } from "../../../traces/logs/logEvent.ts";
+import { LogReader } from "../../../traces/logs/logReader.ts";
+import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
+import type { LogFacts } from "../../../traces/logs/runAssigner.ts";
+import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import { RunSplitter, type SplitListener } from "../../../traces/logs/runSplitter.ts";
+import { success, type Problem, type Result } from "../../../traces/problem.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { allWithListsAsSets, eventWithListsAsSets } from "../input/listsAsSets.ts";
+import type { Payload } from "./journal.ts";
+import type { LogText } from "./logSource.ts";
+import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
+import type { RecordSummary } from "./windowOrder.ts";
+
+export interface Conversion {
+  readonly spec: LoadedSpec;
+  readonly fromLog: LogConverter;
+  readonly onRecord?: RecordListener | undefined;
+  /** Whether invalid records are reported at once. Otherwise they are counted up to the end of the log. */
+  readonly isLive: boolean;
+  /** If set, it receives the errors of single records, and the log is read on. */
+  readonly onRecordErrors?: ((problems: readonly Problem[]) => void) | undefined;
+}
+
+/** A log whose records `fromLog` converts. */
+export class ConvertedLog implements SplitLog {
+  readonly file: string;
+  readonly hasPlainLists = true;
+  readonly lines: LineMap;
+  readonly #conversion: Conversion;
+  readonly #reader: LogReader;
+  #splitter: RunSplitter;
+  #isEnded = false;
+  /** The operations that have no response yet, or undefined if the reader must be asked again. */
+  #pending: Result<readonly LogEntry[]> | undefined;
+
+  constructor(file: string, conversion: Conversion, listener: RunListener) {
+    this.file = file;
+    this.#conversion = conversion;
+    const { fromLog, onRecord, spec, onRecordErrors } = conversion;
+    const [isComplete, keepsGoing] = [spec.declarations?.complete, onRecordErrors !== undefined];
+    this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
+    this.lines = this.#reader.lines;
+    this.#splitter = this.#createSplitter(forwardTo(listener));
+  }
+
+  async push(text: LogText): Promise<readonly Problem[]> {
+    const bytes = typeof text.text === "string" ? Buffer.from(text.text) : text.text;
+    for (let start = 0; ; start += SLICE_BYTES) {
+      const lineOffset = start === 0 ? text.lineOffset : undefined;
+      const slice = { file: text.file, lineOffset, text: bytes.subarray(start, start + SLICE_BYTES) };
+      const problems = this.#split(await this.#reader.push(slice));
+      if (problems.length > 0 || start + SLICE_BYTES >= bytes.length) return problems;
+    }
+  }
+
+  async flush(): Promise<readonly Problem[]> {
+    return this.#split(await this.#reader.flush());
+  }
+
+  async end(): Promise<readonly Problem[]> {
+    const batch = await this.#reader.end();
+    this.#conversion.onRecordErrors?.(this.#reader.problems());
+    if (!batch.ok) return batch.problems;
+    this.#isEnded = true;
+    this.#splitter.push(batch.value);
+    return this.#splitProblems();
+  }
+
+  build(run: LogRun, records: readonly Payload[]): Result<readonly Trace[]> {
+    // An event may have observed an operation whose response is still to come.
+    const pending = this.#pendingOf(run);
+    if (!pending.ok) return pending;
+    return this.#build(run, [...records.map(toEntry), ...pending.value], pending.value.length > 0);
+  }
+
+  hasPendingOperation(run: LogRun): boolean {
+    const pending = this.#pendingOf(run);
+    return !pending.ok || pending.value.length > 0;
+  }
+
+  buildContinuation(run: LogRun, records: readonly Payload[], earlier: RecordSummary): Continuation {
+    const entries = records.map(toEntry);
+    const events = entries.flatMap(({ event }) => event ?? []);
+    const overlap = earlier.findOverlap(events);
+    if (overlap !== undefined) return overlap;
+    const traces = this.#build(
+      run,
+      entries.map((entry) =>
+        entry.event ? { ...entry, event: earlier.withoutMetNeed(entry.event) } : entry,
+      ),
+    );
+    if (!traces.ok) return traces.problems.map(({ message }) => message).join("; ");
+    return { traces: traces.value, commit: () => earlier.add(events) };
+  }
+
+  *steps(records: Iterable<Payload>): Generator<LocatedEvent> {
+    const steps: LocatedEvent[] = [];
+    const ignore = (): void => undefined;
+    const step: SplitListener["step"] = (_, located) => void steps.push(located);
+    const splitter = this.#createSplitter({ entry: ignore, gap: ignore, hold: ignore, step });
+    for (const batch of this.#toBatches(records)) {
+      splitter.push(batch);
+      yield* steps.splice(0);
+    }
+  }
+
+  isConfirmed(): boolean {
+    return this.#splitter.isConfirmed();
+  }
+
+  *splitAgain(records: Iterable<Payload>, listener: RunListener): Generator<readonly Problem[]> {
+    const end = this.#splitter.end();
+    const facts = end.ok ? end.value.facts : undefined;
+    this.#splitter = this.#createSplitter(forwardTo(listener), facts);
+    for (const batch of this.#toBatches(records)) {
+      this.#splitter.push(batch);
+      yield [];
+    }
+    yield this.#splitProblems();
+  }
+
+  countsOf({ name, index }: LogRun): RecordCounts | undefined {
+    const { counter } = this.#reader;
+    const { runs } = this.#splitter;
+    if (index !== runs.findIndex(hasTrace)) return counter.of(name);
+    const names = new Set([name, ...runs.flatMap((run) => (hasTrace(run) ? [] : [run.name]))]);
+    if (!runs.some((run) => run.name === undefined)) names.add(undefined);
+    return sumRecordCounts([...names].map((other) => counter.of(other)));
+  }
+
+  lossReason(): string | undefined {
+    return this.#reader.lossReason;
+  }
+
+  unassignedLoss(): string | undefined {
+    return this.#splitter.unassignedLoss;
+  }
+
+  countRuns(): number {
+    return this.#splitter.runs.filter(hasTrace).length;
+  }
+
+  withoutEvents(): Result<readonly Trace[]> {
+    return this.#reader.withoutSteps(this.#conversion.spec.model.rootModule);
+  }
+
+  #pendingOf({ name }: LogRun): Result<readonly LogEntry[]> {
+    const pending = this.#isEnded ? success([]) : (this.#pending ??= this.#reader.pendingEntries());
+    if (!pending.ok) return pending;
+    return success(pending.value.filter(({ event }) => (event?.run?.toString() ?? name) === name));
+  }
+
+  #split(batch: Result<LogBatch>): readonly Problem[] {
+    if (!batch.ok) return batch.problems;
+    this.#pending = undefined;
+    this.#splitter.push(batch.value);
+    this.#conversion.onRecordErrors?.(this.#reader.problems());
+    if (this.#conversion.isLive) return [...this.#reader.problems(), ...this.#splitProblems()];
+    return this.#splitter.isFull ? this.#splitProblems() : [];
+  }
+
+  #splitProblems(): readonly Problem[] {
+    const end = this.#splitter.end();
+    return end.ok ? [] : end.problems;
+  }
+
+  #build({ index }: LogRun, entries: readonly LogEntry[], isUnsorted = false): Result<readonly Trace[]> {
+    const run = this.#splitter.runs[index];
+    if (run === undefined) throw new Error(`${this.file} has no run ${index}`);
+    const context = { ...this.#reader.context, ...(isUnsorted && { hasLateEntries: true }) };
+    return allWithListsAsSets(this.#splitter.buildRun(run, entries, context), this.#conversion.spec);
+  }
+
+  #createSplitter(listener: SplitListener, facts?: LogFacts): RunSplitter {
+    const { spec } = this.#conversion;
+    const { model, declarations } = spec;
+    const step: SplitListener["step"] = (run, logged) =>
+      listener.step(run, eventWithListsAsSets(logged, run.header, spec));
+    const options = {
+      file: this.file,
+      spec: model.rootModule,
+      skew: declarations?.skew,
+      lines: this.lines,
+      mayBeLate: this.#reader.mayBeLate,
+      facts,
+    };
+    return new RunSplitter(options, { ...listener, step });
+  }
+
+  *#toBatches(records: Iterable<Payload>): Generator<LogBatch> {
+    const { forms } = this.#reader;
+    const entries: LogEntry[] = [];
+    for (const record of records)
+      if (entries.push(toEntry(record)) === BATCH_ENTRIES) yield { entries: entries.splice(0), forms };
+    yield { entries, forms };
+  }
+}
+
+const BATCH_ENTRIES = 1000;
+
+/** The records of this much text are in memory together. With more, V8 moves them to the old generation of its heap. */
+const SLICE_BYTES = 16 * 1024;
+
+const toEntry = (record: Payload): LogEntry =>
+  record instanceof Uint8Array ? decodeEntry(record) : (record as LogEntry);
+
+const forwardTo = ({ record, step, gap, hold }: RunListener): SplitListener => ({
+  entry: (entry, run) => record(encodeEntry(entry) ?? entry, run),
+  step,
+  gap,
+  hold,
+});

@@ -1,0 +1,61 @@
+import { readdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { withTempDir } from "../fixtures/validate.ts";
+import { Journal, NO_RECORD, type Payload } from "./journal.ts";
+
+/** Appends the payloads to two chains in turn, and returns the last position of each. */
+const fill = (journal: Journal, payloads: readonly Payload[]): readonly number[] => {
+  const last = [NO_RECORD, NO_RECORD];
+  for (const [index, payload] of payloads.entries())
+    last[index % 2] = journal.append(index % 2, last[index % 2] ?? NO_RECORD, payload);
+  return last;
+};
+
+test("returns each chain in order, from memory and from disk", () =>
+  withTempDir((directory) => {
+    const payloads = [
+      "",
+      "é€😀",
+      { kept: 1n },
+      "x".repeat(2_000_000),
+      "short",
+      Buffer.from([0, 255]),
+      "y".repeat(600),
+      "last",
+    ];
+    const journal = new Journal(directory, { bufferBytes: 64 });
+    for (const [chain, last] of fill(journal, payloads).entries()) {
+      const expected = payloads.filter((_, index) => index % 2 === chain);
+      expect(journal.readChain(last)).toEqual(expected);
+      expect([...journal.scan((other) => other === chain)].map(({ payload }) => payload)).toEqual(expected);
+    }
+    journal.close();
+    expect(readdirSync(directory)).toEqual([]);
+    return Promise.resolve();
+  }));
+
+test("drops the oldest records at its limit, and never returns a part of a chain as the whole", () =>
+  withTempDir((directory) => {
+    const journal = new Journal(directory, { bufferBytes: 64, maxBytes: 1000 });
+    const [last = NO_RECORD] = fill(
+      journal,
+      Array.from({ length: 1000 }, (_, index) => String(index)),
+    );
+    expect(journal.end - journal.start).toBeLessThan(1500);
+    expect(journal.readChain(last)).toBeUndefined();
+    expect(journal.readChain(last, last)).toEqual(["998"]);
+    journal.close();
+    return Promise.resolve();
+  }));
+
+test("keeps only its buffer if it cannot write to the disk", () =>
+  withTempDir((directory) => {
+    writeFileSync(path.join(directory, "file"), "");
+    const journal = new Journal(path.join(directory, "file", "journal"), { bufferBytes: 64 });
+    const [last = NO_RECORD] = fill(journal, ["a", "b", "c", "d", "e", "f", "g"]);
+    expect(journal.failure?.message).toContain("ENOTDIR");
+    expect(journal.readChain(last)).toBeUndefined();
+    expect(journal.readChain(last, last)).toEqual(["g"]);
+    return Promise.resolve();
+  }));

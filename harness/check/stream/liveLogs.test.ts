@@ -1,0 +1,164 @@
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { expandGlobs } from "../../cli/session/userFiles.ts";
+import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
+
+let directory = "";
+let logs: LiveLogs;
+const pathOf = (name: string): string => path.join(directory, name);
+const appendLines = (name: string, ...lines: readonly string[]): void =>
+  appendFileSync(pathOf(name), lines.map((line) => `${line}\n`).join(""));
+const rename = (from: string, to: string): void => renameSync(pathOf(from), pathOf(to));
+const compress = (name: string): void => {
+  writeFileSync(pathOf(`${name}.gz`), gzipSync(readFileSync(pathOf(name))));
+  rmSync(pathOf(name));
+};
+const watchLogs = (...patterns: readonly string[]): void => {
+  logs = createLiveLogs(() => expandGlobs(patterns.map(pathOf)));
+};
+/** Polls until there is no more input, and returns the new lines of each log, prefixed with its name. */
+const readNewLines = async (): Promise<string> => {
+  const lines: string[] = [];
+  for (;;) {
+    const { newLines, hasMore, problems } = await logs.poll();
+    lines.push(...problems.map(({ message }) => message));
+    for (const { log, text } of newLines) lines.push(`${path.basename(log)}:`, ...text.trimEnd().split("\n"));
+    if (!hasMore)
+      return lines.filter((line, index) => !line.endsWith(":") || lines.indexOf(line) === index).join(" ");
+  }
+};
+
+beforeEach(() => {
+  directory = mkdtempSync(path.join(os.tmpdir(), "live-"));
+});
+afterEach(async () => {
+  await logs.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+test("reads only complete lines, starting when the log is created", async () => {
+  watchLogs("app.log");
+  expect(await readNewLines()).toBe("");
+  appendFileSync(pathOf("app.log"), "one\ntw");
+  expect(await readNewLines()).toBe("app.log: one");
+  expect(await readNewLines()).toBe("");
+  appendFileSync(pathOf("app.log"), "o\n");
+  expect(await readNewLines()).toBe("app.log: two");
+});
+
+describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads each line once", (pattern) => {
+  beforeEach(async () => {
+    appendLines("app.log", "one");
+    watchLogs(pattern);
+    expect(await readNewLines()).toBe("app.log: one");
+  });
+
+  test("when the log is renamed, written to under its new name, and replaced", async () => {
+    appendLines("app.log", "two");
+    appendFileSync(pathOf("app.log"), "thr");
+    rename("app.log", "app.log.1");
+    appendFileSync(pathOf("app.log.1"), "ee");
+    expect(await readNewLines()).toBe("app.log: two");
+    writeFileSync(pathOf("app.log"), "");
+    appendLines("app.log.1", "", "four");
+    expect(await readNewLines()).toBe("app.log: three four");
+    appendLines("app.log.1", "five");
+    appendLines("app.log", "six");
+    expect(await readNewLines()).toBe("app.log: five six");
+    appendLines("app.log.1", "late");
+    expect(await readNewLines()).toBe("app.log: late");
+    expect(logs.lossReason()).toBeUndefined();
+  });
+
+  test("when the log is rotated twice between two polls, and compressed", async () => {
+    appendLines("app.log", "two");
+    rename("app.log", "app.log.1");
+    appendLines("app.log", "three");
+    compress("app.log.1");
+    rename("app.log.1.gz", "app.log.2.gz");
+    rename("app.log", "app.log.1");
+    appendLines("app.log", "four");
+    expect(await readNewLines()).toBe("app.log: two three four");
+    compress("app.log.1");
+    appendLines("app.log", "five");
+    expect(await readNewLines()).toBe("app.log: five");
+    expect(logs.lossReason()).toBeUndefined();
+  });
+
+  test("when the log is rotated by date many times, and old files are deleted", async () => {
+    for (let day = 10; day < 20; day += 1) {
+      appendLines("app.log", `${day}`);
+      rename("app.log", `app-202612${day}.log`);
+      appendLines("app.log", `${day} and more`);
+      expect(await readNewLines()).toBe(`app.log: ${day} ${day} and more`);
+      if (day > 12) rmSync(pathOf(`app-202612${day - 3}.log`));
+    }
+    expect(logs.lossReason()).toBeUndefined();
+  });
+
+  test("when the log is copied and truncated", async () => {
+    appendLines("app.log", "two");
+    copyFileSync(pathOf("app.log"), pathOf("app.log.1"));
+    truncateSync(pathOf("app.log"));
+    expect(await readNewLines()).toBe("app.log: two");
+    appendLines("app.log", "three");
+    expect(await readNewLines()).toBe("app.log: three");
+    expect(logs.lossReason()).toMatch(/app.log was truncated/);
+    rename("app.log.1", "app.log.2");
+    compress("app.log.2");
+    copyFileSync(pathOf("app.log"), pathOf("app.log.1"));
+    expect(await readNewLines()).toBe("");
+    truncateSync(pathOf("app.log"));
+    // The new content is longer than the content before the truncation.
+    appendLines("app.log", "four", "five", "six");
+    expect(await readNewLines()).toBe("app.log: four five six");
+  });
+
+  test("when a program without append mode continues to write after a truncation", async () => {
+    truncateSync(pathOf("app.log"));
+    writeFileSync(pathOf("app.log"), `${"\0".repeat(4)}two\n`);
+    expect(await readNewLines()).toBe("app.log: two");
+  });
+});
+
+test("reads rotated files first, including compressed ones, and reads a file that several patterns match once", async () => {
+  appendLines("app.log.2", "one");
+  compress("app.log.2");
+  appendLines("app.log.1", "two");
+  appendLines("app.log", "three");
+  appendLines("b.log", "b");
+  watchLogs("app.log", "*", "app.log");
+  expect(await readNewLines()).toBe("app.log: one two three b.log: b");
+  appendLines("c.log", "c");
+  appendLines("app.log", "four");
+  expect(await readNewLines()).toBe("app.log: four c.log: c");
+});
+
+test("rejects compression formats other than gzip and zstd", async () => {
+  writeFileSync(pathOf("app.log.1.xz"), Buffer.from("fd377a585a00", "hex"));
+  watchLogs("*");
+  expect(await readNewLines()).toMatch(/compressed with xz/);
+});
+
+test("notices that lines may be lost if the last file read is deleted between two polls", async () => {
+  appendLines("app.log", "one");
+  watchLogs("app.log");
+  expect(await readNewLines()).toBe("app.log: one");
+  rmSync(pathOf("app.log"));
+  appendLines("app.log.1", "two");
+  appendLines("app.log", "three");
+  expect(await readNewLines()).toBe("app.log: three");
+  expect(logs.lossReason()).toMatch("deleted before they were read");
+});

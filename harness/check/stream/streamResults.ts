@@ -1,0 +1,302 @@
+import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
+import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
+import { itemAt } from "../../evaluator/values.ts";
+import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { HoldReason, StreamingReport } from "../checkReport.ts";
+import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
+import { runName } from "../input/mergedRuns.ts";
+import { planSilentSteps } from "../module/silentSteps.ts";
+import type { MonitorTotals } from "../monitor/monitor.ts";
+import { listCauses } from "../result/causes.ts";
+import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
+import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
+import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
+import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
+import type { MeteredSession } from "../validate/validateInputs.ts";
+import { validateMergedRuns, type ValidatedRuns } from "../validate/validateMergedRuns.ts";
+import { statsOfConforming } from "./conformingStats.ts";
+import type { MonitoredRuns } from "./monitoredRuns.ts";
+import type { StreamRun } from "./runTable.ts";
+import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
+
+type Report = TraceOutcome["report"];
+
+export interface Decision {
+  readonly run: StreamRun;
+  readonly file: string;
+  readonly outcome: TraceOutcome;
+  /** The run in the order that the search found, if that is not the order of its lines. */
+  readonly reordered?: Trace | undefined;
+}
+
+/** The number of events that are kept for reports, besides those of explained runs: of searched runs, and of others. */
+const MAX_KEPT_EVENTS = 20_000;
+
+/** No log has more runs than this. */
+const RUNS_PER_LOG = 2 ** 32;
+
+interface Sources {
+  readonly context: StreamContext;
+  readonly monitored: MonitoredRuns;
+  readonly whole: WholeRuns;
+}
+
+const BY_WITNESS = { mode: "default", reductions: [], moves: 0, decidedBy: "witness" } as const;
+const UNDECIDED = { ...BY_WITNESS, decidedBy: null } as const;
+
+/** Collects the final verdicts of the runs of some logs. Of a conforming run, it keeps only a few counters. */
+export class StreamResults {
+  errors: readonly Problem[] = [];
+  warnings: readonly Problem[] = [];
+  /** Whether the logs were so small that all runs went to the search. */
+  isSmall = false;
+  readonly #sources: Sources;
+  readonly #spec: LoadedSpec;
+  readonly #coverage: CoveragePlan | undefined;
+  readonly #folder: OutcomeFolder;
+  readonly #outcomes = new Map<StreamRun, TraceOutcome>();
+  readonly #reordered = new Map<string, Trace>();
+  #reorderedEvents = 0;
+  #emptyHistories: readonly ValidatedTrace[] = [];
+  /** The single run of a file that is not merged is named after the file, unless it had to be ordered. */
+  #singleName: string | undefined;
+
+  constructor(sources: Sources, spec: LoadedSpec, coverage?: CoveragePlan) {
+    this.#sources = sources;
+    this.#spec = spec;
+    this.#coverage = coverage;
+    this.#folder = new OutcomeFolder(spec);
+  }
+
+  reportOf(run: StreamRun): Report | undefined {
+    return this.#outcomes.get(run)?.report;
+  }
+
+  add({ run, file, outcome, reordered }: Decision): void {
+    this.#store(run, outcome, file);
+    this.#singleName = file;
+    if (reordered === undefined) return;
+    const isExplained = (outcome.report.divergence ?? outcome.report.mismatch) !== undefined;
+    if (!isExplained && this.#reorderedEvents >= MAX_KEPT_EVENTS) return;
+    this.#reordered.set(file, reordered);
+    this.#reorderedEvents += reordered.events.length;
+  }
+
+  /** Adds runs that the monitor has accepted, up to their end or up to a gap. */
+  addMonitored(runs: readonly StreamRun[]): void {
+    const { context, monitored } = this.#sources;
+    const hasGap = ({ parts: [part] }: StreamRun): boolean => part?.split.gap !== undefined;
+    const conforming = runs.filter((run) => !hasGap(run));
+    const facts = statsOfConforming(conforming, { table: context.table, monitored }, this.#spec);
+    const initialStarts = this.#addAccepted(conforming, true) + this.#addAccepted(runs.filter(hasGap), false);
+    const [only] = context.table.runs.length === 1 ? conforming : [];
+    const outcome = only && this.#outcomes.get(only);
+    // The only run of a log can be compared with other traces.
+    if (only && outcome)
+      this.#outcomes.set(only, { ...outcome, facts: { ...facts, records: recordsOf(only) } });
+    if (runs.length > 0)
+      this.#folder.addSums(true, {
+        ...NO_SUMS,
+        circles: monitored.monitor.cycles,
+        facts: only ? undefined : facts,
+      });
+    if (initialStarts < runs.filter((run) => run.monitored).length)
+      this.warnings = [...this.warnings, ...monitored.assumptions.values()];
+  }
+
+  addFromWindow(run: StreamRun, outcome: TraceOutcome, warnings: readonly Problem[]): void {
+    this.#store(run, { ...outcome, facts: { ...outcome.facts, records: recordsOf(run) } });
+    this.warnings = distinctProblems([...this.warnings, ...warnings]);
+  }
+
+  /** Adds a run that has not changed since the search found a witness for it. */
+  addWitnessed(run: StreamRun): void {
+    const { matched } = run;
+    this.#addReport(run, { verdict: "conforms", events: matched, matched, search: BY_WITNESS });
+  }
+
+  addUndecided(run: StreamRun, reason: string): void {
+    this.#addReport(run, {
+      verdict: "inconclusive",
+      events: Math.max(run.matched, run.records),
+      matched: run.matched,
+      cause: "live-order",
+      reason: `${reason}. Check the logs without --follow`,
+      search: UNDECIDED,
+    });
+  }
+
+  /** Adds the result for histories in which no operation succeeded. */
+  async addEmptyHistories(traces: readonly Trace[], session: MeteredSession): Promise<void> {
+    const run = {
+      ...this.#sources.context.input(),
+      takePrefetched: () => Promise.resolve(success({ traces })),
+    };
+    const result = await validateMergedRuns([run], this.#spec, { ...session, counter: undefined });
+    this.#emptyHistories = result.traces;
+    this.errors = [...this.errors, ...result.report.errors];
+  }
+
+  toResult(problems: readonly Problem[], session: MeteredSession): ValidatedRuns {
+    const { table, input, isSingleRun } = this.#sources.context;
+    const inputName = runName(input());
+    const singleName = isSingleRun() ? (this.#singleName ?? inputName) : undefined;
+    const logs = groupRotatedFiles(input().files).logs.map((files) => files.at(-1));
+    const hasOneRun =
+      table.runs.length === 1 && table.runs[0]?.parts.every(({ log }) => log.countRuns() === 1);
+    const runs = table.runs.filter((run) => this.#outcomes.has(run));
+    const traces = runs.flatMap((run): ValidatedTrace | [] => {
+      const outcome = this.#outcomes.get(run);
+      const [part] = run.parts;
+      if (outcome === undefined || part === undefined) return [];
+      const file = singleName ?? (run.name === undefined ? inputName : `${inputName} (${run.name})`);
+      const position = logs.indexOf(part.log.file) * RUNS_PER_LOG + part.split.index;
+      return { file, outcome, position: hasOneRun ? undefined : position };
+    });
+    const spec = summarizeSpec(this.#spec, this.#coverage);
+    if (singleName === undefined) this.#keepShownRuns(runs, traces, spec.literals);
+    const errors = [...problems, ...this.errors];
+    const streaming = this.#countHeld(runs, traces);
+    return {
+      spec,
+      traces: traces.concat(this.#emptyHistories),
+      totals: this.#folder.totals(inputName),
+      reordered: this.#reordered,
+      report: {
+        ...createReportMetadata({ warnings: this.warnings, errors }, this.#spec, session),
+        ...(streaming && { streaming }),
+      },
+    };
+  }
+
+  /** A run that the monitor has rejected counts as streamed, although a search explains it. */
+  #countHeld(runs: readonly StreamRun[], traces: readonly ValidatedTrace[]): StreamingReport | undefined {
+    const { monitor } = this.#sources.monitored;
+    const reasonOf = ({ hold, monitored }: StreamRun): HoldReason | undefined => {
+      if (hold !== undefined || this.isSmall) return hold ?? "smallLog";
+      return monitored?.stop === "unsure" ? monitor.whyUnsure(monitored) : undefined;
+    };
+    const groups = groupBy([...runs.keys()], (index) => reasonOf(itemAt(runs, index)));
+    const reasons = [...groups].flatMap(([reason, indexes]) => {
+      const names = indexes.map((index) => itemAt(traces, index).file);
+      return reason === undefined ? [] : describeHeldRuns(reason, names.length, names);
+    });
+    return sumStreaming([{ streamed: groups.get(undefined)?.length ?? 0, reasons }]);
+  }
+
+  /** Keeps the events of the runs that reports show, which could otherwise only be had by reading the log again. */
+  #keepShownRuns(
+    runs: readonly StreamRun[],
+    traces: readonly ValidatedTrace[],
+    literals?: readonly string[],
+  ): void {
+    const verdicts = traces.map(({ file, outcome }) => ({ file, verdict: outcome.report.verdict }));
+    const shown = selectShownRuns(traces.length > MANY_RUNS ? verdicts : [], listCauses(traces, literals));
+    const runsByName = new Map(
+      traces.flatMap(({ file }, index) => (shown.has(file) ? [[file, runs[index]] as const] : [])),
+    );
+    let remaining = MAX_KEPT_EVENTS;
+    for (const file of shown) {
+      const run = runsByName.get(file);
+      if (run === undefined || run.records > remaining || this.#reordered.has(file)) continue;
+      const trace = this.#sources.whole.traceOf(run, file);
+      if (trace !== undefined) this.#reordered.set(file, trace);
+      remaining -= run.records;
+    }
+  }
+
+  /** Returns the number of runs whose logged start is an initial state. */
+  #addAccepted(runs: readonly StreamRun[], conform: boolean): number {
+    if (runs.length === 0) return 0;
+    const { monitor } = this.#sources.monitored;
+    const totalsOf = (selected: readonly StreamRun[]): MonitorTotals =>
+      monitor.totalsOf(selected.flatMap(({ monitored }) => monitored ?? []));
+    const all = totalsOf(runs);
+    const { files } = this.#sources.context.input();
+    const common = { files: files.toSorted(), isSilent: planSilentSteps(this.#spec) !== undefined };
+    const summed: StreamRun[] = [];
+    /** The outcomes of named runs without a gap, an obligation or a skipped record, by their length. */
+    const plain = new Map<number, TraceOutcome>();
+    for (const run of runs) {
+      // Usually the counts of a single run are not needed, and adding up all of them at once is much faster.
+      const mayBeEvidence = conform && reachedNames(this.#folder.unreached, all.actions).length > 0;
+      const counts =
+        mayBeEvidence || all.idle + all.stuttering + all.silentSteps > 0 ? totalsOf([run]) : undefined;
+      const report = this.#toMonitoredReport(run, common, counts);
+      if (counts !== undefined) {
+        this.#store(run, toOutcome(run, report, counts));
+        continue;
+      }
+      const { read, mapped } = recordsOf(run) ?? {};
+      const isPlain =
+        conform && run.name !== undefined && !report.pending && read === report.events && mapped === read;
+      const outcome = (isPlain ? plain.get(read) : undefined) ?? this.#folder.share(toOutcome(run, report));
+      if (isPlain) plain.set(read, outcome);
+      this.#outcomes.set(run, outcome);
+      summed.push(run);
+    }
+    this.#folder.addSums(conform, {
+      ...(summed.length === runs.length ? all : totalsOf(summed)),
+      circles: [],
+    });
+    return all.isStartInitial;
+  }
+
+  #toMonitoredReport(
+    { name, monitored, parts: [part] }: StreamRun,
+    { files, isSilent }: { readonly files: readonly string[]; readonly isSilent: boolean },
+    counts: MonitorTotals | undefined,
+  ): Report {
+    const matched = monitored?.matched ?? 0;
+    const { stuttering = 0, silentSteps = 0 } = counts ?? {};
+    const report: Report = {
+      verdict: "conforms",
+      events: matched,
+      matched,
+      ...(isSilent && { silent: { steps: silentSteps, boundReached: false, taken: [] } }),
+      ...(stuttering > 0 && { stuttering }),
+      search: BY_WITNESS,
+      ...((name !== undefined || files.length > 1) && { files }),
+    };
+    const gap = part?.split.gap && part.log.lines.locate(part.split.gap);
+    if (gap !== undefined) {
+      const place = gap.file === undefined ? `line ${gap.line}` : `${gap.file}:${gap.line}`;
+      const reason = `the log has a gap at ${place}, and all events before the gap match: ${gap.reason}`;
+      const events = matched + gap.skipped;
+      return { ...report, verdict: "inconclusive", events, cause: "gap", reason, search: UNDECIDED };
+    }
+    const obligations = monitored ? this.#sources.monitored.monitor.pendingOf(monitored) : [];
+    return obligations.length === 0 ? report : { ...report, pending: { obligations, hasOtherOrders: false } };
+  }
+
+  #addReport(run: StreamRun, report: Report): void {
+    this.#outcomes.set(run, this.#folder.share(toOutcome(run, report)));
+  }
+
+  /** A log has only one run without a name, so that run keeps its whole outcome. */
+  #store(run: StreamRun, outcome: TraceOutcome, file?: string): void {
+    const isNamed = run.name !== undefined;
+    this.#outcomes.set(
+      run,
+      isNamed ? this.#folder.fold(file ?? this.#sources.whole.nameOf(run), outcome) : outcome,
+    );
+  }
+}
+
+const toOutcome = (run: StreamRun, report: Report, counts?: MonitorTotals): TraceOutcome => ({
+  report,
+  facts: { ...NO_STATS, records: recordsOf(run) },
+  idle: (counts?.idle ?? 0) > 0,
+  expected: false,
+  actions: counts?.actions ?? NO_SUMS.actions,
+  silentSteps: counts?.silentSteps ?? 0,
+  circles: NO_SUMS.circles,
+  coverage: counts?.coverage,
+});
+
+const recordsOf = ({ parts }: StreamRun) =>
+  sumRecordCounts(parts.map(({ log, split }) => log.countsOf(split)));

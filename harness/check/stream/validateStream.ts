@@ -1,0 +1,338 @@
+import { rm } from "node:fs/promises";
+import path from "node:path";
+import { uncompressedName } from "../../../traces/files/compression.ts";
+import { isTraceStart } from "../../../traces/logs/readLog.ts";
+import { success, type Problem } from "../../../traces/problem.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { planCoverage } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isImpure } from "../../spec/syntax/variablesRead.ts";
+import type { HoldReason } from "../checkReport.ts";
+import type { MergedRun } from "../input/mergedRuns.ts";
+import { collectRecordsFor } from "../input/runSetup.ts";
+import { heldRunProblem } from "../input/heldRuns.ts";
+import { Monitor } from "../monitor/monitor.ts";
+import { createCostMeter } from "../result/validationResult.ts";
+import type { MeteredSession, ValidationSession } from "../validate/validateInputs.ts";
+import type { ValidatedRuns } from "../validate/validateMergedRuns.ts";
+import { ConvertedLog } from "./convertedLog.ts";
+import { FinalVerdicts, type Stages } from "./finalVerdicts.ts";
+import { Journal, type JournalLimits } from "./journal.ts";
+import { LiveVerdicts } from "./liveVerdicts.ts";
+import type { Delivery, LogSource, LogText } from "./logSource.ts";
+import { MonitoredRuns } from "./monitoredRuns.ts";
+import { BYTES, ProgressMeter } from "./progressMeter.ts";
+import { RunTable, type RunPart, type StreamRun } from "./runTable.ts";
+import { hasTrace, type SplitLog } from "./splitLog.ts";
+import { StreamResults } from "./streamResults.ts";
+import { ToleratedErrors } from "./toleratedErrors.ts";
+import { TraceLog } from "./traceLog.ts";
+import { WholeRuns } from "./wholeRuns.ts";
+
+/** Tests lower these limits, to reach with small logs what large ones reach. */
+export interface StreamLimits {
+  /** Up to this size, a finished log is not streamed. */
+  readonly smallBytes?: number;
+  /** Up to this number of records, all runs are validated whole, which gives the most detailed reports. */
+  readonly smallRecords?: number;
+  readonly longRunRecords?: number;
+  readonly journal?: JournalLimits;
+}
+
+export interface StreamSession extends ValidationSession {
+  /** For growing logs, whether the other runs are still validated after one has diverged or has had an error. */
+  readonly keepGoing?: boolean | undefined;
+  readonly streamLimits?: StreamLimits | undefined;
+}
+
+export interface StreamInput {
+  readonly source: LogSource;
+  /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
+  readonly run?: string | MergedRun;
+}
+
+const SMALL_RECORDS = 20_000;
+
+/** The disk space for the journal of growing logs. */
+const LIVE_JOURNAL_BYTES = 2 ** 30;
+
+/** The number of gaps that live checking announces. */
+const MAX_ANNOUNCED_GAPS = 10;
+
+/**
+ * Validates all runs in some logs, finished or growing: read, convert, split by run, order, decide. Sequential runs go
+ * to the monitor as they are read. The others, and those that it does not accept, go from the journal to the search.
+ */
+export const validateStream = (
+  input: StreamInput,
+  spec: LoadedSpec,
+  session: StreamSession,
+): Promise<ValidatedRuns> =>
+  withEvaluatorPool(session, async (pooled) => {
+    const check = new StreamCheck(input, spec, { ...pooled, meter: createCostMeter() });
+    try {
+      return await check.run();
+    } finally {
+      check.close();
+      await rm(path.join(session.runDir, "provisional"), { recursive: true, force: true });
+    }
+  });
+
+/** The stages after splitting. They are replaced if the logs must be split again. */
+interface Pass extends Stages {
+  readonly final: FinalVerdicts;
+  readonly live: LiveVerdicts | undefined;
+}
+
+class StreamCheck {
+  readonly #input: StreamInput;
+  readonly #spec: LoadedSpec;
+  /** The spec for logs that have not ended, and are therefore not complete. */
+  readonly #openSpec: LoadedSpec;
+  readonly #session: StreamSession & MeteredSession;
+  readonly #records: ReturnType<typeof collectRecordsFor>;
+  readonly #logs = new Map<string, SplitLog>();
+  readonly #endedLogs = new Set<SplitLog>();
+  readonly #problems: Problem[] = [];
+  readonly #tolerated: ToleratedErrors | undefined;
+  readonly #announcedGaps = new Set<string>();
+  readonly #progress: ProgressMeter;
+  #passCount = 0;
+  #pass: Pass;
+
+  constructor(input: StreamInput, spec: LoadedSpec, session: StreamSession & MeteredSession) {
+    const { declarations } = spec;
+    this.#input = input;
+    this.#spec = spec;
+    this.#openSpec = declarations?.complete
+      ? { ...spec, declarations: { ...declarations, complete: false } }
+      : spec;
+    this.#session = session;
+    const keepsGoing = input.source.isLive && session.keepGoing === true;
+    this.#tolerated = keepsGoing ? new ToleratedErrors(session.progress) : undefined;
+    this.#records = collectRecordsFor(spec);
+    this.#progress = new ProgressMeter(session, BYTES, input.source.bytes ?? 0);
+    this.#pass = this.#createPass();
+  }
+
+  async run(): Promise<ValidatedRuns> {
+    const { source } = this.#input;
+    const { isEnded, problems } = await source.read((delivery) => this.#consume(delivery));
+    this.#problems.push(...problems);
+    if (isEnded) for (const log of this.#logs.values()) await this.#end(log);
+    await this.#confirmSplit();
+    const { results } = this.#pass;
+    if (isEnded && this.#problems.length === 0) await this.#checkEmptyLogs();
+    // A finished log with an error has no verdicts, but those that live checking has reached still count.
+    if (source.isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
+    if (this.#session.signal?.aborted === true) this.#problems.push(INTERRUPTED);
+    return results.toResult([...(this.#tolerated?.problems() ?? []), ...this.#problems], this.#session);
+  }
+
+  close(): void {
+    this.#pass.context.table.journal.close();
+  }
+
+  async #consume(delivery: Delivery): Promise<boolean> {
+    const { texts, isCaughtUp, endedLog } = delivery;
+    for (const text of texts) {
+      const log = this.#logs.get(text.log) ?? (await this.#open(text));
+      if (log !== undefined) this.#problems.push(...(await log.push(text)));
+      if (this.#problems.length > 0) return false;
+    }
+    if (isCaughtUp) for (const log of this.#logs.values()) this.#problems.push(...(await log.flush()));
+    if (endedLog !== undefined)
+      await this.#end(
+        this.#logs.get(endedLog) ?? (await this.#open({ log: endedLog, file: endedLog, text: "" })),
+      );
+    if (this.#problems.length > 0) return false;
+    if (this.#pass.live !== undefined) await this.#confirmSplit();
+    const { live, monitored } = this.#pass;
+    if (live !== undefined) return live.update(delivery);
+    if (monitored.waitingSteps > this.#smallRecords()) await monitored.advance();
+    this.#reportProgress(delivery);
+    return true;
+  }
+
+  async #open({ log: file, text }: LogText): Promise<SplitLog | undefined> {
+    const spec = this.#spec;
+    const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
+    const { isLive } = this.#input.source;
+    const converter =
+      isLive && isTraceStart(text.toString())
+        ? success(undefined)
+        : ((await findFromLog?.()) ?? success(fromLog));
+    if (!converter.ok) return void this.#problems.push(...converter.problems);
+    const listener = this.#pass.context.table.listenTo(() => log);
+    const onRecordErrors = this.#tolerated?.add.bind(this.#tolerated);
+    const log: SplitLog = converter.value
+      ? new ConvertedLog(
+          file,
+          { spec, fromLog: converter.value, onRecord: this.#records?.addLog(), isLive, onRecordErrors },
+          listener,
+        )
+      : new TraceLog(file, spec, listener);
+    this.#logs.set(file, log);
+    return log;
+  }
+
+  async #end(log: SplitLog | undefined): Promise<void> {
+    if (log === undefined || this.#endedLogs.has(log)) return;
+    this.#endedLogs.add(log);
+    this.#problems.push(...(await log.end()));
+  }
+
+  /** Starts again from the journal while later lines have changed the meaning of earlier ones. */
+  async #confirmSplit(): Promise<void> {
+    const logs = [...this.#logs.values()];
+    while (this.#problems.length === 0 && !logs.every((log) => log.isConfirmed())) {
+      const { table } = this.#pass.context;
+      if (table.journal.start > 0)
+        return void this.#problems.push(table.journal.failure ?? cannotSplitAgainProblem(logs));
+      this.#pass = this.#createPass();
+      const { context, monitored } = this.#pass;
+      for (const log of logs) {
+        const listener = context.table.listenTo(() => log);
+        for (const problems of log.splitAgain(table.scan(log), listener)) {
+          this.#problems.push(...problems);
+          if (this.#pass.live === undefined && monitored.waitingSteps > this.#smallRecords())
+            await monitored.advance();
+        }
+      }
+      table.journal.close();
+    }
+  }
+
+  /** A log without events is an error, except for a history in which no operation succeeded. */
+  async #checkEmptyLogs(): Promise<void> {
+    const logs = [...this.#logs.values()];
+    const results = logs.filter((log) => log.countRuns() === 0).map((log) => log.withoutEvents());
+    if (logs.length === 0) this.#problems.push(EMPTY_INPUT);
+    for (const result of results) if (!result.ok) this.#problems.push(...result.problems);
+    const traces = results.flatMap((result) => (result.ok ? result.value : []));
+    if (traces.length > 0 && results.length === logs.length && this.#problems.length === 0)
+      await this.#pass.results.addEmptyHistories(traces, this.#session);
+  }
+
+  async #finish(isEnded: boolean): Promise<void> {
+    const { context, monitored, results, final, live, whole } = this.#pass;
+    const spec = isEnded ? this.#spec : this.#openSpec;
+    const isComplete = spec.declarations?.complete === true;
+    const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
+    const isSmall = context.table.records <= this.#smallRecords() && context.table.journal.start === 0;
+    results.isSmall = isSmall;
+    const accepted = isSmall ? [] : await monitored.end(openRuns, isComplete);
+    results.addMonitored(accepted);
+    if (results.errors.length > 0 || this.#problems.length > 0) return;
+    const acceptedSet = new Set(accepted);
+    const otherRuns = openRuns.filter((run) => !acceptedSet.has(run));
+    const searched =
+      live === undefined || isSmall ? otherRuns : await live.finishWindows(otherRuns, isComplete);
+    const unavailable = await final.decide(searched, spec, (decision) =>
+      whole.omitted.has(decision.run) && decision.outcome.report.verdict === "diverges"
+        ? results.addUndecided(decision.run, "the check was stopped while some events did not match yet")
+        : results.add(decision),
+    );
+    const { failure } = context.table.journal;
+    if (failure !== undefined && live === undefined && unavailable.length > 0)
+      return void this.#problems.push(failure);
+    for (const run of unavailable)
+      if (live !== undefined) await live.finishWithoutJournal(run, isComplete);
+      else this.#problems.push(heldRunProblem(whole.nameOf(run), run.hold ?? "values"));
+  }
+
+  #reportProgress({ bytesRead, texts: [text] }: Delivery): void {
+    if (bytesRead === undefined || text === undefined) return;
+    // A compressed file is read at once, so only its records show how far the check is.
+    const records =
+      uncompressedName(text.file) === text.file ? "" : `, ${this.#pass.context.table.records} records`;
+    this.#progress.update(bytesRead, `${path.basename(text.file)}${records}`);
+  }
+
+  #smallRecords(): number {
+    return this.#session.streamLimits?.smallRecords ?? SMALL_RECORDS;
+  }
+
+  #createPass(): Pass {
+    const spec = this.#spec;
+    const session = this.#session;
+    const { source, run: input } = this.#input;
+    const { journal: limits, longRunRecords } = session.streamLimits ?? {};
+    const journal = new Journal(path.join(session.runDir, `pass-${(this.#passCount += 1)}`), {
+      maxBytes: source.isLive ? LIVE_JOURNAL_BYTES : undefined,
+      ...limits,
+    });
+    const coverage = session.coverage === true ? planCoverage(spec) : undefined;
+    const monitored = new MonitoredRuns(spec, { ...session, coverage });
+    const table = new RunTable({
+      journal,
+      holdAll: this.#reasonToHoldAll(),
+      ownsRun: session.ownsRun,
+      onStep: (part, located) => monitored.add(part, located),
+      onGap: (part) => this.#announceGap(part),
+      onChange: (run: StreamRun) => live?.onChange(run),
+    });
+    const context = {
+      table,
+      input: () => (typeof input === "object" ? input : { files: input ? [input] : [...this.#logs.keys()] }),
+      isSingleRun: () => typeof input === "string" && this.#logs.get(input)?.countRuns() === 1,
+      records: this.#records,
+      tolerated: this.#tolerated,
+      lossReason: (run: StreamRun) => source.lossReason() ?? findLoss([...this.#logs.values()], run),
+    };
+    const whole = new WholeRuns(context);
+    const stages = {
+      context,
+      monitored,
+      whole,
+      results: new StreamResults({ context, monitored, whole }, spec, coverage),
+    };
+    const final = new FinalVerdicts(stages, session, longRunRecords);
+    const liveSession = { ...session, keepGoing: session.keepGoing === true };
+    const live = source.isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
+    return { ...stages, final, live };
+  }
+
+  #reasonToHoldAll(): HoldReason | undefined {
+    const { onWitness, search } = this.#session;
+    if (this.#records !== undefined) return "setup";
+    if (onWitness !== undefined || search === "exhaustive") return "search";
+    if (this.#spec.declarations?.values === undefined || Monitor.supports(this.#spec)) return undefined;
+    return isImpure(this.#spec) ? "impure" : "values";
+  }
+
+  #announceGap({ log, split: { gap } }: RunPart): void {
+    if (gap === undefined || !this.#input.source.isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS)
+      return;
+    const { file = log.file, line, reason } = log.lines.locate(gap);
+    const text = `${file}:${line}: ${reason}; later events of the runs that this may concern are not validated`;
+    if (!this.#announcedGaps.has(text)) this.#session.progress(text);
+    this.#announcedGaps.add(text);
+  }
+}
+
+const findLoss = (logs: readonly SplitLog[], { parts }: StreamRun): string | undefined => {
+  const hasRun = (log: SplitLog): boolean => parts.some((part) => part.log === log && hasTrace(part.split));
+  return logs.flatMap((log) => log.lossReason() ?? (hasRun(log) ? undefined : log.unassignedLoss()) ?? [])[0];
+};
+
+const INTERRUPTED: Problem = {
+  code: "INC061",
+  message: "the check was interrupted before all runs of the log were validated",
+  repair: "Run it again.",
+};
+
+const EMPTY_INPUT: Problem = {
+  code: "CFG074",
+  message: "the input ended without a line",
+  repair: "Check that the program writes to it.",
+};
+
+const cannotSplitAgainProblem = (logs: readonly SplitLog[]): Problem => ({
+  code: "CFG073",
+  file: logs.find((log) => !log.isConfirmed())?.file,
+  message:
+    "later lines change which runs a damaged or lost record affects, and live checking no longer has all lines",
+  repair: "Check the log without --follow.",
+});

@@ -1,0 +1,146 @@
+import path from "node:path";
+import { MAX_EVENTS } from "../../../traces/format/decode.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
+import type { RunRecords } from "../../../traces/logs/runRecords.ts";
+import { isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
+import { allOf, success, type Result } from "../../../traces/problem.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { runName, type MergedRun } from "../input/mergedRuns.ts";
+import { withRunSetup } from "../input/runSetup.ts";
+import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { MeteredSession } from "../validate/validateInputs.ts";
+import { validateMergedRuns, type ValidatedRuns } from "../validate/validateMergedRuns.ts";
+import type { RunTable, StreamRun } from "./runTable.ts";
+import type { ToleratedErrors } from "./toleratedErrors.ts";
+import type { Location } from "./window.ts";
+
+/** The limits of a group, which is in memory as a whole. A longer run is a group of its own. */
+const GROUP_RECORDS = 20_000;
+const GROUP_RUNS = 2000;
+
+/** What the stages of a check know about its logs. */
+export interface StreamContext {
+  readonly table: RunTable;
+  /** Returns the logs as reports name them. */
+  readonly input: () => MergedRun;
+  /** Returns whether the input is one file that is not merged, and has one run. That run is named after the file. */
+  readonly isSingleRun: () => boolean;
+  readonly records: RunRecords | undefined;
+  /** Set if the check goes on after an error in a log. */
+  readonly tolerated: ToleratedErrors | undefined;
+  /** Returns why events of the run may be missing, apart from its own gaps. */
+  readonly lossReason: (run: StreamRun) => string | undefined;
+}
+
+export interface GroupResult {
+  readonly runs: readonly StreamRun[];
+  /** The runs that have events, but no outcome because of an error. */
+  readonly refused: readonly StreamRun[];
+  readonly outcomes: ReadonlyMap<StreamRun, { readonly file: string; readonly outcome: TraceOutcome }>;
+  readonly result: ValidatedRuns;
+}
+
+export const locationKey = ({ file = "", line = 0 }: Location): string => `${file}:${line}`;
+
+/** Builds runs from the journal and validates them in groups of bounded size, as if each were all of its logs. */
+export class WholeRuns {
+  /** For some runs, the locations of events that are left out. */
+  readonly omitted = new Map<StreamRun, ReadonlySet<string>>();
+  readonly #context: StreamContext;
+
+  constructor(context: StreamContext) {
+    this.#context = context;
+  }
+
+  /** Returns whether the run is short enough, and the journal still has all of it. */
+  has(run: StreamRun): boolean {
+    const { table } = this.#context;
+    return run.records <= MAX_EVENTS && run.firstPosition >= table.journal.start;
+  }
+
+  nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {
+    return name === undefined ? inputName : `${inputName} (${name})`;
+  }
+
+  async *validate(
+    runs: readonly StreamRun[],
+    spec: LoadedSpec,
+    session: MeteredSession,
+  ): AsyncGenerator<GroupResult> {
+    const input = this.#context.input();
+    const inputName = runName(input);
+    let count = 0;
+    for (const group of toGroups(runs)) {
+      if (session.signal?.aborted === true) return;
+      const runDir = path.join(session.runDir, `group-${(count += 1)}`);
+      const inputsByRun = group.map((run) => this.#toInput(run, input, spec));
+      const inputs = inputsByRun.flat();
+      const result = await validateMergedRuns(inputs, spec, { ...session, runDir, counter: undefined });
+      session.meter.runs += result.report.tlc.runs;
+      const byName = new Map(result.traces.map((trace) => [trace.file, trace]));
+      const isSingle = inputs.some((candidate) => "events" in candidate);
+      const pairs = group.flatMap((run) => {
+        const trace = byName.get(isSingle ? inputName : this.nameOf(run, inputName));
+        return trace === undefined ? [] : [[run, trace] as const];
+      });
+      const outcomes = new Map(pairs);
+      const refused = group.filter((run, index) => inputsByRun[index]?.length !== 0 && !outcomes.has(run));
+      yield { runs: group, refused, outcomes, result };
+    }
+  }
+
+  /** Returns the events of a sequential run for a report, without searching it. */
+  traceOf(run: StreamRun, file: string): Trace | undefined {
+    const traces = run.hold === undefined && this.has(run) ? this.#build(run) : undefined;
+    const [trace] = traces?.ok === true ? traces.value : [];
+    return trace && { ...trace, file, events: trace.events.map((event) => ({ file: trace.file, ...event })) };
+  }
+
+  #toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (MergedRun | Trace)[] {
+    const { table, records, isSingleRun } = this.#context;
+    const traces = this.#build(run);
+    if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];
+    const [only] = traces.ok && table.runs.length === 1 && isSingleRun() ? traces.value : [];
+    const single =
+      only && isTotallyOrdered(only) ? withRunSetup(only, records?.of(run.name), spec) : undefined;
+    if (single?.ok === true) return [single.value];
+    const logs = traces.ok ? success({ traces: traces.value, records }) : traces;
+    return [
+      { ...input, takePrefetched: () => Promise.resolve(logs), lossReason: this.#context.lossReason(run) },
+    ];
+  }
+
+  #build(run: StreamRun): Result<readonly Trace[]> {
+    const omitted = this.omitted.get(run);
+    const parts = run.parts.map((part): Result<readonly Trace[]> => {
+      const { log, split } = part;
+      const traces = log.build(split, this.#context.table.recordsOf(part) ?? []);
+      if (!traces.ok) return traces;
+      return success(
+        traces.value.map((trace) => {
+          const located = { ...trace, records: log.countsOf(split) };
+          const isKept = (event: Location): boolean =>
+            !omitted?.has(locationKey({ file: trace.file, ...event }));
+          return omitted === undefined ? located : { ...located, events: located.events.filter(isKept) };
+        }),
+      );
+    });
+    const traces = allOf(parts);
+    return traces.ok ? success(traces.value.flat()) : traces;
+  }
+}
+
+function* toGroups(runs: readonly StreamRun[]): Generator<readonly StreamRun[]> {
+  let group: StreamRun[] = [];
+  let records = 0;
+  for (const run of runs) {
+    if (group.length === GROUP_RUNS || (group.length > 0 && records + run.records > GROUP_RECORDS)) {
+      yield group;
+      group = [];
+      records = 0;
+    }
+    group.push(run);
+    records += run.records;
+  }
+  if (group.length > 0) yield group;
+}

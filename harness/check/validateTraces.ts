@@ -1,0 +1,137 @@
+import path from "node:path";
+import { uncompressedName } from "../../traces/files/compression.ts";
+import type { Trace } from "../../traces/format/trace.ts";
+import { withEvaluatorPool } from "../evaluator/pool.ts";
+import { fileSize } from "../files.ts";
+import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { MergedRun } from "./input/mergedRuns.ts";
+import { createCostMeter, isDiverging, combineResults } from "./result/validationResult.ts";
+import type { StreamSession } from "./stream/validateStream.ts";
+import { isFile, validateInputs, type ValidationSession } from "./validate/validateInputs.ts";
+import type { ValidatedRuns } from "./validate/validateMergedRuns.ts";
+
+/** A run to validate: the path of a trace or log, several logs to merge, or a trace in memory. */
+export type Run = string | MergedRun | Trace;
+
+export interface RunSession extends Omit<StreamSession, "counter"> {
+  /**
+   * Whether to report the number of validated traces and each mismatch as progress. Set it only for the user's
+   * own traces: for a mutated trace or a shrinking candidate, a mismatch is not a failure.
+   */
+  readonly showProgress?: boolean;
+}
+
+/**
+ * Validates runs with TLC. Each run gets one of three verdicts, independently of the others. The line order
+ * of a single log is taken as its step order. If a log has concurrent operations, or a run has several logs,
+ * TLC searches for an interleaving that matches the spec.
+ */
+export const validateTraces = async (
+  runs: readonly Run[],
+  spec: LoadedSpec,
+  { showProgress = false, ...options }: RunSession,
+): Promise<ValidatedRuns> => {
+  const session = { ...options, counter: showProgress ? { validated: 0, total: runs.length } : undefined };
+  const largeLogs = await selectLargeLogs(runs, spec, options.streamLimits?.smallBytes);
+  if (largeLogs.length === 0) return validateTogether(runs, spec, session);
+  const [{ validateStream }, { finishedLogs }] = await Promise.all([
+    import("./stream/validateStream.ts"),
+    import("./stream/logSource.ts"),
+  ]);
+  const started = performance.now();
+  const others = runs.filter((run) => !(largeLogs as readonly Run[]).includes(run));
+  const results = await withEvaluatorPool(session, async (pooled) => {
+    const parts = others.length === 0 ? [] : [await validateTogether(others, spec, pooled)];
+    for (const [index, run] of largeLogs.entries()) {
+      const source = finishedLogs(filesOf(run), session.signal);
+      const runDir = path.join(session.runDir, `log-${index + 1}`);
+      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir }));
+    }
+    return parts;
+  });
+  const { runName } = await import("./input/mergedRuns.ts");
+  const names = inReportOrder(runs).map((run) =>
+    isFile(run) ? run : "files" in run ? runName(run) : run.file,
+  );
+  const { report, ...combined } = combineResults(results, names);
+  return {
+    ...combined,
+    report: { ...report, runDir: session.runDir, durationMs: Math.round(performance.now() - started) },
+    reordered: new Map(results.flatMap(({ reordered }) => [...reordered])),
+  };
+};
+
+/** Logs up to this size are read whole, so that many of them can share a search. */
+const SMALL_LOG_BYTES = 1024 * 1024;
+
+/** A compressed log is assumed to be this many times larger than its file. */
+const COMPRESSION_RATIO = 20;
+
+const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [run] : run.files);
+
+/** Returns the runs whose files are logs for `fromLog` that are too large to be read whole. */
+const selectLargeLogs = async (
+  runs: readonly Run[],
+  { declarations = NO_DECLARATIONS }: LoadedSpec,
+  smallBytes = SMALL_LOG_BYTES,
+): Promise<readonly (string | MergedRun)[]> => {
+  const { fromLog, findFromLog, fromRun } = declarations;
+  if (fromRun !== undefined || (fromLog ?? findFromLog) === undefined) return [];
+  const sizeOf = (file: string): number =>
+    fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO);
+  const largeLogs: (string | MergedRun)[] = [];
+  for (const run of runs) {
+    if (!isFile(run) && "events" in run) continue;
+    const files = filesOf(run);
+    if (files.reduce((sum, file) => sum + sizeOf(file), 0) <= smallBytes) continue;
+    if (!(await (await import("./input/logFiles.ts")).areLogs(files))) continue;
+    const converter = await findFromLog?.();
+    if (converter === undefined || (converter.ok && converter.value !== undefined)) largeLogs.push(run);
+  }
+  return largeLogs;
+};
+
+/** Validates trace files, which are streamed in segments, and runs that are in memory as a whole. */
+const validateTogether = async (
+  runs: readonly Run[],
+  spec: LoadedSpec,
+  session: ValidationSession,
+): Promise<ValidatedRuns> => {
+  const files = runs.filter(isFile);
+  const otherRuns = runs.filter((run): run is Exclude<Run, string> => !isFile(run));
+  // Import lazily, because most checks do not need to merge logs.
+  const validateMerged = async (
+    mergedRuns: typeof otherRuns,
+    mergedSession: ValidationSession,
+  ): Promise<ValidatedRuns> =>
+    (await import("./validate/validateMergedRuns.ts")).validateMergedRuns(mergedRuns, spec, mergedSession);
+  if (otherRuns.length > 0 && files.length === 0) return validateMerged(otherRuns, session);
+  const result = await validateInputs(files, spec, { ...session, meter: createCostMeter() });
+  const remainingRuns = [...result.unmerged, ...otherRuns];
+  const fileResult = { ...result, reordered: new Map<string, Trace>() };
+  if (remainingRuns.length === 0) return withRestartWarnings(fileResult);
+  const mergedResult = await validateMerged(remainingRuns, {
+    ...session,
+    runDir: path.join(session.runDir, "any-order"),
+  });
+  return {
+    ...combineResults([await withRestartWarnings(fileResult), mergedResult], files),
+    reordered: mergedResult.reordered,
+  };
+};
+
+/** Reports list single files before runs with several files, however they were validated. */
+export const inReportOrder = <Input extends Run>(runs: readonly Input[]): readonly Input[] =>
+  runs.toSorted((left, right) => Number(isFile(right)) - Number(isFile(left)));
+
+const withRestartWarnings = async (result: ValidatedRuns): Promise<ValidatedRuns> => {
+  const diverging = result.traces.filter(isDiverging);
+  if (diverging.length === 0) return result;
+  const { unmergedRestartWarnings } = await import("./validate/runWarnings.ts");
+  const restartWarnings = await unmergedRestartWarnings(diverging.map(({ file }) => file));
+  return {
+    ...result,
+    report: { ...result.report, warnings: [...result.report.warnings, ...restartWarnings] },
+  };
+};

@@ -1,0 +1,69 @@
+import { describe, expect, test } from "vitest";
+import { readIntegerEnv, todaysSeed } from "../differential/fixtures/seeds.ts";
+import { toolchain } from "../../check/fixtures/validate.ts";
+import { FEATURES } from "./fixtures/features.ts";
+import { RELATIONS } from "./fixtures/relations.ts";
+import { ALL_FEATURES } from "./fixtures/roundTrip/style.ts";
+import { createSuite, pairsOf } from "./fixtures/suite.ts";
+
+/** The relations that cost only one or two TLC runs, and live checking. */
+const QUICK_RELATIONS = ["renamed files", "lines replaced by a gap", "exhaustive", "streamed", "followed"];
+
+describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it is checked", () => {
+  test("on one spec", async () => {
+    const { checkSpec, counts } = createSuite();
+    const selects = (relation: string): boolean => QUICK_RELATIONS.includes(relation);
+    expect((await checkSpec({ seed: 7, runs: 100, sampleSize: 1, selects, logs: 100 })).join("\n\n")).toBe(
+      "",
+    );
+    const covered = [...QUICK_RELATIONS, ...ALL_FEATURES, "conforms", "diverges", "inconclusive"];
+    expect(covered.filter((key) => !counts.has(key))).toEqual([]);
+  });
+
+  describe("on many specs", { tags: "nightly" }, () => {
+    const RUNS_PER_SPEC = 500;
+    const { checkSpec, counts } = createSuite();
+    const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? todaysSeed();
+    const length = Math.ceil((readIntegerEnv("METAMORPHIC_RUNS") ?? 30_000) / RUNS_PER_SPEC);
+
+    test.each(Array.from({ length }, (_, index) => firstSeed + index))(
+      "seed %i",
+      async (seed) => {
+        expect((await checkSpec({ seed, runs: RUNS_PER_SPEC, sampleSize: 4 })).join("\n\n")).toBe("");
+      },
+      600_000,
+    );
+
+    test.skipIf(length < 25)(
+      "every relation, and every pair of features, is exercised",
+      async ({ annotate }) => {
+        await annotate([...counts].map(([key, count]) => `${key}: ${count}`).join("\n"));
+        const names = Object.keys(FEATURES);
+        const required = [
+          ...Object.keys(RELATIONS),
+          ...pairsOf(names),
+          ...names.flatMap((name) => [
+            `${name}: diverges`,
+            `${name}: ${name === "gap" ? "inconclusive" : "conforms"}`,
+          ]),
+        ];
+        expect(required.filter((key) => (counts.get(key) ?? 0) < 5)).toEqual([]);
+      },
+    );
+  });
+});
+
+describe.skipIf(!toolchain.ok)("logs are read back as they were written", { tags: "nightly" }, () => {
+  const LOGS_PER_SPEC = 2000;
+  const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? todaysSeed();
+  const length = Math.ceil((readIntegerEnv("METAMORPHIC_LOGS") ?? 10_000) / LOGS_PER_SPEC);
+
+  test.each(Array.from({ length }, (_, index) => firstSeed + index))(
+    "seed %i",
+    async (seed) => {
+      const options = { seed, runs: 100, sampleSize: 0, selects: () => false, logs: LOGS_PER_SPEC / 2 };
+      expect((await createSuite().checkSpec(options)).join("\n\n")).toBe("");
+    },
+    600_000,
+  );
+});

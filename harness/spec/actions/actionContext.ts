@@ -1,0 +1,496 @@
+import type { Deadline } from "../properties/deadline.ts";
+import {
+  bindArguments,
+  subexpressionsOf,
+  collectReachable,
+  symbolsUsedBy,
+  type Application,
+  type BoundGroup,
+  type Definition,
+  type Expression,
+  type InstanceSubstitution,
+  type Let,
+  type SpecModel,
+  type Substitution,
+} from "../syntax/expression.ts";
+import type { SourceRange } from "../../tlc/messages.ts";
+import {
+  bodyScope,
+  type Call,
+  parametersOfInstance,
+  printBound,
+  printExpression,
+  substitutionScope,
+} from "../syntax/printExpression.ts";
+import { freshName, unqualifiedName, bindExpressions, type Scope } from "../syntax/scope.ts";
+import { definingModule } from "../syntax/specModel.ts";
+import type { FromLog, LogConverter, FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
+import type { Result } from "../../../traces/problem.ts";
+
+/**
+ * One group of bound symbols of an existential quantifier: `Conf_b7, Conf_b8 \in Server`, or
+ * `<<Conf_b7, Conf_b8>> \in Pairs`.
+ */
+export interface Binder {
+  readonly text: string;
+  readonly names: readonly string[];
+  /**
+   * Whether the domain is the same set in every state, for fixed values of the enclosing constant binders.
+   */
+  readonly constant: boolean;
+  /**
+   * The number of conjuncts in `before` that are outside this quantifier. The domain may be undefined unless
+   * they hold.
+   */
+  readonly guardCount: number;
+  /** The bound symbols and their domain, which carries the source location. */
+  readonly group: BoundGroup;
+  readonly scope: Scope;
+}
+
+/** A state predicate that is conjoined with an action in Next, and the scope in which to print it. */
+export interface Condition {
+  readonly expression: Expression;
+  readonly scope: Scope;
+  /** True if the predicate must be false, because the action is in a later branch of an IF or CASE. */
+  readonly isNegated?: boolean;
+}
+
+/** The quantifiers and conjuncts that enclose an action in Next. */
+export interface StepEnvironment {
+  /** The enclosing existential quantifiers, outermost first. */
+  readonly binders: readonly Binder[];
+  /** The conjuncts before and after the action, as TLA+ text. */
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+  /** The conjuncts that are state predicates, in evaluation order. */
+  readonly conditions: readonly Condition[];
+  /** The locations of the enclosing disjuncts, conjuncts, branches and calls, outermost first. */
+  readonly route: readonly SourceRange[];
+}
+
+export interface UnfoldOptions {
+  /**
+   * The actions for which the values that they choose in their own definitions, such as `part` in
+   * `lose == \E part \in 1..2 : ...`, count as arguments. Innermost actions call no other action. Default: none.
+   */
+  readonly liftsChoicesOf?: "none" | "innermost" | "all";
+  /** Returns the location after which an anonymous action is named. */
+  readonly locate?: (range: SourceRange) => SourceRange;
+}
+
+/** Everything that the unfolding of Next tracks about the position of an expression. */
+export interface ActionContext extends StepEnvironment {
+  readonly scope: Scope;
+  /** The names of the enclosing operators, outermost first. */
+  readonly path: readonly string[];
+  /** The UIDs of the symbols whose values depend on the state. */
+  readonly stateDependent: ReadonlySet<string>;
+  /** Whether the expression is directly in Next, or in an operator that makes up all of Next. */
+  readonly isInNext: boolean;
+  /** Whether the expression is the whole of Next. */
+  readonly isEntireNext: boolean;
+  readonly options: Required<UnfoldOptions>;
+  /** The location of the innermost enclosing disjunct or branch. */
+  readonly disjunct: SourceRange;
+  /** The enclosing LETs and INSTANCE substitutions that define the expression's symbols, outermost first. */
+  readonly enclosing: readonly (Let | InstanceSubstitution)[];
+}
+
+/** Returns the context of one disjunct or branch. `isOnlyBranch` is true if there is no other alternative. */
+export const enterBranch = (
+  context: ActionContext,
+  branch: Expression,
+  isOnlyBranch = false,
+): ActionContext => ({
+  ...context,
+  isEntireNext: context.isEntireNext && isOnlyBranch,
+  disjunct: branch.at,
+});
+
+/** Returns the context of the body of an INSTANCE substitution. */
+export const enterSubstitution = (
+  expression: InstanceSubstitution,
+  context: ActionContext,
+): ActionContext => ({
+  ...withStateDependentSymbols(context, expression.substitutions),
+  scope: substitutionScope(expression, context.scope),
+  enclosing: [...context.enclosing, { ...expression, prefix: expression.prefix ?? context.scope.prefix }],
+});
+
+/**
+ * Returns the context inside one group of bound symbols. The groups of a quantifier cannot refer to each
+ * other, so binding them one at a time is equivalent to binding them together.
+ */
+export const enterBoundGroup = (context: ActionContext, group: BoundGroup): ActionContext => {
+  const { text, scope } = printBound([group], context.scope);
+  const constant = group.domain !== null && isConstantInContext(group.domain, context);
+  const names = group.uids.map(freshName);
+  const binder = { text, names, constant, guardCount: context.before.length, group, scope: context.scope };
+  return {
+    ...context,
+    scope,
+    binders: [...context.binders, binder],
+    stateDependent: constant ? context.stateDependent : new Set([...context.stateDependent, ...group.uids]),
+  };
+};
+
+/**
+ * Returns whether an expression has the same value in every state, for fixed values of the enclosing constant
+ * binders.
+ */
+export const isConstantInContext = (
+  expression: Expression,
+  { scope: { model }, stateDependent }: ActionContext,
+): boolean => isConstant(expression, { model, stateDependent });
+
+/** Returns the context in which each substituted symbol is state-dependent if its expression is. */
+export const withStateDependentSymbols = (
+  context: ActionContext,
+  substitutions: readonly Substitution[],
+): ActionContext => {
+  const stateDependentUids = substitutions
+    .filter(({ value }) => !isConstantInContext(value, context))
+    .map(({ uid }) => uid);
+  return { ...context, stateDependent: new Set([...context.stateDependent, ...stateDependentUids]) };
+};
+
+/**
+ * Returns the context of a definition's body, with its parameters bound to the operands of a call. A null
+ * operand stands for a parameter of an INSTANCE, which is bound in an outer scope. Returns null if the
+ * definition is recursive or takes operators, because unfolding it might not terminate.
+ */
+export const enterCall = (
+  { definition, argumentTexts }: Call,
+  operands: readonly (Expression | null)[],
+  context: ActionContext,
+): ActionContext | null => {
+  const { recursive, parameters, name } = definition;
+  if (recursive || parameters.some(({ arity }) => arity > 0) || context.path.includes(name)) return null;
+  const substitutions = bindArguments(parameters, operands);
+  const scope = bodyScope(
+    definition,
+    argumentTexts,
+    bindExpressions(context.scope, substitutions, context.scope),
+  );
+  // An operator with parameters counts as an action even if it is the only one in Next.
+  const isInNext =
+    context.isEntireNext && parameters.length === parametersOfInstance(definition, scope.model).length;
+  return {
+    ...withStateDependentSymbols(context, substitutions),
+    scope,
+    path: [...context.path, name],
+    isInNext,
+    isEntireNext: isInNext,
+  };
+};
+
+/**
+ * Returns whether an expression has the same value in every state, given that the symbols in `stateDependent`
+ * depend on the state. SANY's level is not enough, because SANY treats a parameter as constant whatever its
+ * argument is.
+ */
+export const isConstant = (
+  expression: Expression,
+  { model, stateDependent }: { readonly model: SpecModel; readonly stateDependent: ReadonlySet<string> },
+): boolean => {
+  if (expression.level > 0) return false;
+  const usedSymbols = stateDependent.size === 0 ? new Set() : symbolsUsedBy(expression, model);
+  return ![...stateDependent].some((uid) => usedSymbols.has(uid));
+};
+
+/** A subexpression of Next together with its context. */
+export interface ExpressionInContext {
+  readonly body: Expression;
+  readonly context: ActionContext;
+}
+
+/**
+ * Returns the branches of an IF or CASE that is directly in Next. The context of each branch includes the
+ * conditions that select it. Branches that are literally FALSE are omitted. Returns null for any other
+ * expression.
+ */
+export const branchesInNext = (
+  expression: Application,
+  context: ActionContext,
+): readonly ExpressionInContext[] | null => {
+  const branches = context.isInNext ? conditionalBranches(expression) : null;
+  if (branches === null || branches.some(({ test }) => test !== null && test.level > 1)) return null;
+  const { scope } = context;
+  const conditions = branches.map(({ test }) => (test === null ? [] : [{ expression: test, scope }]));
+  const print = ({ expression: test, isNegated }: Condition): string =>
+    // `= TRUE` makes TLC evaluate the test as a value. As a bare conjunct, a test with \E or \/ would
+    // generate one successor for each way of satisfying it.
+    isNegated === true ? `~(${printExpression(test, scope)})` : `(${printExpression(test, scope)}) = TRUE`;
+  return branches.flatMap(({ body }, index) => {
+    if (isLiteralFalse(body)) return [];
+    const earlierTests = conditions.slice(0, index).flat();
+    const branchConditions = [
+      ...earlierTests.map((condition) => ({ ...condition, isNegated: true })),
+      ...(conditions[index] ?? []),
+    ];
+    const branchContext: ActionContext = {
+      ...enterBranch(context, body),
+      before: [...context.before, ...branchConditions.map(print)],
+      conditions: [...context.conditions, ...branchConditions],
+    };
+    return [{ body, context: branchContext }];
+  });
+};
+
+/** One branch of an IF or CASE. */
+export interface ConditionalBranch {
+  /** The condition, or null for ELSE and OTHER. */
+  readonly test: Expression | null;
+  readonly body: Expression;
+}
+
+/**
+ * Returns the branches of an IF or CASE in the order in which they are tested, or null for any other
+ * operator.
+ */
+export const conditionalBranches = ({
+  operator,
+  operands,
+}: Application): readonly ConditionalBranch[] | null => {
+  const [test, thenBranch, elseBranch] = operands;
+  if (
+    operator.name === "$IfThenElse" &&
+    test !== undefined &&
+    thenBranch !== undefined &&
+    elseBranch !== undefined
+  )
+    return [
+      { test, body: thenBranch },
+      { test: null, body: elseBranch },
+    ];
+  if (operator.name !== "$Case") return null;
+  // TLC takes the first arm whose condition is true.
+  return operands
+    .map(subexpressionsOf)
+    .flatMap(([condition, body]) =>
+      condition && body ? [{ test: condition.kind === "opaque" ? null : condition, body }] : [],
+    );
+};
+
+/** Returns whether an expression is the literal FALSE, so that a branch with this body is never enabled. */
+export const isLiteralFalse = (body: Expression): boolean =>
+  body.kind === "apply" && body.operator.kind === "builtin" && body.operator.name === "FALSE";
+
+/**
+ * An argument of an action. It is constant if the values of the enclosing constant binders determine its
+ * value.
+ */
+export interface ActionArgument {
+  readonly parameter: string;
+  readonly text: string;
+  readonly constant: boolean;
+}
+
+/** One application of a named operator in the next-state relation. */
+export interface ActionOccurrence extends StepEnvironment {
+  readonly name: string;
+  readonly definition: Definition;
+  /** The names of the enclosing operators inside Next, outermost first. */
+  readonly path: readonly string[];
+  /**
+   * False for an operator that is only a disjunction of other actions, and for an alias of another
+   * occurrence.
+   */
+  readonly leaf: boolean;
+  /** Whether the action has no name in the spec and is named after its location, as in `Next@12`. */
+  readonly isAnonymous: boolean;
+  /** The application as TLA+ text, such as `RequestVote(Conf_b7, Conf_b8)`. */
+  readonly call: string;
+  readonly args: readonly ActionArgument[];
+  /** For a Quint action, the part of its body inside the picks that are arguments. */
+  readonly remainder?: ExpressionInContext;
+  /**
+   * Set if this is only one branch of the action (branchPicks.ts). The formula holds for the steps of the branch, and
+   * has the structure of the whole action, which is how coverage identifies a branch.
+   */
+  readonly outline?: string;
+}
+
+/**
+ * The next-state relation, decomposed into actions. State graphs and coverage count only the leaf
+ * occurrences, because each step of the spec belongs to exactly one of them.
+ */
+export interface NextShape {
+  readonly occurrences: readonly ActionOccurrence[];
+}
+
+/** Returns the occurrences that are neither disjunctions of other actions nor aliases. */
+export const leafOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>
+  shape.occurrences.filter(({ leaf }) => leaf);
+
+/**
+ * Splits the action of an event into names. `A | B` means that the event is either action and the log does
+ * not record which.
+ */
+export const splitActionNames = (action: string): readonly string[] =>
+  action.includes("|") ? action.split("|").map((name) => name.trim()) : [action];
+
+/** Returns the occurrences in Next of the actions that an event names. */
+export const occurrencesOf = (
+  action: string | undefined,
+  { occurrences }: NextShape,
+): readonly ActionOccurrence[] => {
+  const names = action === undefined ? [] : splitActionNames(action);
+  return occurrences.filter(({ name }) => names.includes(name));
+};
+
+/**
+ * Returns the parameters that an event may supply for an action: the union over all its occurrences in Next.
+ */
+export const parametersOf = (action: string, { shape }: { readonly shape: NextShape }): readonly string[] => [
+  ...new Set(occurrencesOf(action, shape).flatMap(({ args }) => args.map(({ parameter }) => parameter))),
+];
+
+/** The conjuncts derived from an event's arguments, which TLC evaluates before and after the action. */
+export interface ArgumentConstraints {
+  readonly beforeAction: readonly string[];
+  readonly afterAction: readonly string[];
+  /**
+   * Replacement binders, in which logged arguments take the place of domains that TLC would have to
+   * enumerate.
+   */
+  readonly binders?: readonly string[];
+}
+
+/**
+ * Returns the TLA+ formula of one occurrence of an action, including its quantifiers and neighboring
+ * conjuncts.
+ */
+export const occurrenceText = (
+  { before, call, after, binders }: ActionOccurrence,
+  constraints: ArgumentConstraints = { beforeAction: [], afterAction: [] },
+): string => {
+  const binderTexts = constraints.binders ?? binders.map(({ text }) => text);
+  const guardCounts = binders.map(({ guardCount }) => guardCount);
+  const conjoin = (conjuncts: readonly string[]): string =>
+    conjuncts.map((conjunct) => `(${conjunct})`).join(" /\\ ");
+  const innermost = [
+    ...constraints.beforeAction,
+    ...before.slice(guardCounts.at(-1)),
+    call,
+    ...after,
+    ...constraints.afterAction,
+  ];
+  return binderTexts.reduceRight((body, text, index) => {
+    const quantified = `\\E ${text} : (${body})`;
+    const guards = before.slice(guardCounts[index - 1] ?? 0, guardCounts[index]);
+    return guards.length === 0 ? quantified : conjoin([...guards, quantified]);
+  }, conjoin(innermost));
+};
+
+/** Returns whether the step, or the domain of another binder, refers to any of the symbols. */
+export const isUsed = (symbols: string, occurrence: ActionOccurrence): boolean => {
+  const { binders, before, call, after, args, remainder } = occurrence;
+  // If its picks are arguments, `call` is the body of the action, which may ignore an argument.
+  const passed = remainder === undefined ? [] : args.map(({ text }) => text);
+  const names = symbols.match(/\w+/gu) ?? [];
+  const sets = binders.flatMap(({ group, scope }) =>
+    group.domain === null ? [] : [printExpression(group.domain, scope)],
+  );
+  const words = new Set(
+    [...before, call, ...after, ...sets, ...passed].flatMap((text) => text.match(/\w+/gu) ?? []),
+  );
+  return names.some((name) => words.has(name));
+};
+
+/** TLC registers with this number or higher are reserved for generated modules. */
+export const FIRST_REGISTER = 1000;
+
+/** An application of an operator whose value depends on more than its operands and the state. */
+interface ImpureCall {
+  readonly call: Application;
+  readonly name: string;
+  /** What the value depends on. "registers" means the reserved TLC registers. */
+  readonly dependsOn: "randomness" | "the time" | "how TLC searches" | "registers";
+}
+
+/**
+ * Finds the calls that depend on randomness, the time, TLC's search or the reserved registers, in the given
+ * expressions and in every definition that they use.
+ */
+export const findImpureCalls = (roots: readonly Expression[], model: SpecModel): readonly ImpureCall[] =>
+  collectReachable(roots, model).expressions.flatMap(
+    (expression) => (expression.kind === "apply" ? toImpureCall(expression, model) : null) ?? [],
+  );
+
+const toImpureCall = (call: Application, model: SpecModel): ImpureCall | null => {
+  const definition = model.definitions.get(call.operator.uid);
+  if (definition === undefined) return null;
+  const name = unqualifiedName(definition.name);
+  if (definingModule(definition) === "Randomization") return { call, name, dependsOn: "randomness" };
+  if (definingModule(definition) !== "TLC") return null;
+  if (name === "RandomElement") return { call, name, dependsOn: "randomness" };
+  if (name === "JavaTime") return { call, name, dependsOn: "the time" };
+  if (name !== "TLCGet" && name !== "TLCSet") return null;
+  const [first] = call.operands;
+  if (first?.kind === "string")
+    return { call, name: `TLCGet("${first.text}")`, dependsOn: "how TLC searches" };
+  const isReserved = first?.kind === "number" && Number(first.text) >= FIRST_REGISTER;
+  return isReserved ? { call, name, dependsOn: "registers" } : null;
+};
+
+/** The user's declarations of how the events of a trace correspond to steps of the spec. */
+export interface Declarations {
+  /** How logged values are mapped to values that TLC can represent (check/input/values). */
+  readonly values?: Readonly<Record<string, string>> | undefined;
+  /** The actions that may occur without an event. */
+  readonly silent: readonly string[];
+  /** The maximum number of silent steps before one event. If it is absent, a default applies. */
+  readonly maxSilent?: number;
+  /** The composite events by name, each with its sequence of actions. */
+  readonly compose: ReadonlyMap<string, readonly CompositionStep[]>;
+  /**
+   * The maximum clock skew between processes, in milliseconds. If it is absent, timestamps do not order their
+   * events.
+   */
+  readonly skew?: number;
+  /** TLA+ definitions that extend the spec. */
+  readonly definitions?: string;
+  /** Whether nothing happens after the last event of a run, so that a pending obligation is never met. */
+  readonly complete?: boolean;
+  /** The deadlines of liveness properties, by their names in the cfg. */
+  readonly deadlines?: Readonly<Record<string, Deadline>>;
+  /** The state predicates and actions that some conforming run of a command must reach. */
+  readonly mustReach?: readonly string[] | undefined;
+  /** Set if the spec is restricted to the behaviours that avoid this predicate or action (avoidance.ts). */
+  readonly avoids?: string;
+  /** Whether the files in each directory are the logs of a single run. */
+  readonly merge?: boolean;
+  /** Converts the records of a log that is not in the trace format. */
+  readonly fromLog?: LogConverter;
+  /** Builds the events of a run from the records that `fromLog` returned for all its logs. */
+  readonly fromRun?: FromRun;
+  /** Set if the variables of a run's Init events replace those of the spec's initial states. */
+  readonly start?: "logged";
+  /** Computes the state of an Init event that the logs do not have. */
+  readonly startOf?: FromRecords;
+  /** Computes the constants of a run. */
+  readonly constantsOf?: FromRecords;
+  /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
+  readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
+}
+
+/** One action in a composite event. */
+export interface CompositionStep {
+  readonly action: string;
+  /** Maps parameters of the action to arguments of the event. By default they are matched by name. */
+  readonly args?: Readonly<Record<string, string>>;
+  /** The minimum and maximum number of consecutive repetitions. The default is exactly one. */
+  readonly times?: readonly [min: number, max: number];
+}
+
+/** The default declarations: every event is exactly one step, and every step has an event. */
+export const NO_DECLARATIONS: Declarations = { silent: [], compose: new Map() };
+
+/** The default maximum number of silent steps before an event. */
+export const DEFAULT_MAX_SILENT = 3;
+
+/** Returns whether all records of a run must be read before its first event can be validated. */
+export const needsRunRecords = ({ constantsOf, startOf }: Declarations = NO_DECLARATIONS): boolean =>
+  (constantsOf ?? startOf) !== undefined;

@@ -1,0 +1,110 @@
+import {
+  leafOccurrences,
+  type ActionOccurrence,
+  type NextShape,
+  type UnfoldOptions,
+} from "./actionContext.ts";
+import { unfoldNext } from "./actions.ts";
+import { authoredRange } from "../load/authoredSource.ts";
+import type { SpecModules } from "../load/modules.ts";
+import type { SpecModel } from "../syntax/expression.ts";
+import { unqualifiedName } from "../syntax/scope.ts";
+import type { SpecFormula } from "./behaviour.ts";
+
+/**
+ * How to name the steps of a wrapper, which is an operator that only calls one other action. For
+ * `Close == Set("open", "closed")`, the outer name is `Close` and the inner name is `Set`. Both namings label
+ * the same transitions.
+ */
+export type ActionNames = "inner" | "outer";
+
+interface NamedSpec {
+  readonly model: SpecModel;
+  readonly behaviour: Pick<SpecFormula, "next">;
+  readonly modules?: Pick<SpecModules, "notation" | "quint">;
+  readonly shape: NextShape;
+  readonly actionNames?: ActionNames;
+}
+
+/** Returns the spec with its leaf occurrences under a naming. A spec without wrappers is returned as it is. */
+export const withActionNames = <Spec extends NamedSpec>(spec: Spec, actionNames: ActionNames): Spec => {
+  if (actionNames === (spec.actionNames ?? "inner")) return spec;
+  const shape = unfoldNamed({ ...spec, actionNames });
+  const isSame = shape.occurrences.every(({ name }, index) => name === spec.shape.occurrences[index]?.name);
+  return isSame ? spec : { ...spec, actionNames, shape };
+};
+
+/** Returns the spec under the naming that a stored list of actions uses. The default is the inner naming. */
+export const withNamesOf = <Spec extends NamedSpec>(spec: Spec, actions: readonly string[]): Spec => {
+  const [inner, outer] = [withActionNames(spec, "inner"), withActionNames(spec, "outer")];
+  const isUsed = (name: string): boolean => actions.includes(name);
+  return namesOnlyIn(outer, inner).some(isUsed) && !namesOnlyIn(inner, outer).some(isUsed) ? outer : inner;
+};
+
+/** Returns the actions of one naming that the other naming lacks. */
+export const namesOnlyIn = (spec: NamedSpec, other: NamedSpec): readonly string[] => {
+  const names = new Set(leafOccurrences(spec).map(({ name }) => name));
+  for (const { name } of leafOccurrences(other)) names.delete(name);
+  return [...names];
+};
+
+/** Like `unfoldNext`, but applies the spec's naming. By default, the picks of a Quint action are its arguments. */
+export const unfoldNamed = (
+  spec: Omit<NamedSpec, "shape">,
+  liftsChoicesOf: UnfoldOptions["liftsChoicesOf"] = spec.modules?.quint ? "all" : "none",
+): NextShape => {
+  const { occurrences } = unfoldNext(spec.behaviour.next, spec.model, {
+    liftsChoicesOf,
+    locate: (range) => authoredRange(spec, range),
+  });
+  if (spec.actionNames !== "outer") return { occurrences };
+  const renamed = new Map<ActionOccurrence, ActionOccurrence>();
+  // An operator precedes the operators that it calls, so the outermost wrapper of a chain comes first.
+  for (const [index, wrapper] of occurrences.entries()) {
+    if (!canNameSteps(wrapper, spec)) continue;
+    const end = occurrences.findIndex(
+      ({ path }, later) => later > index && path.length <= wrapper.path.length,
+    );
+    const called = occurrences.slice(index + 1, end < 0 ? undefined : end);
+    const [action, ...others] = called.filter(({ leaf }) => leaf);
+    if (action !== undefined && others.length === 0 && !action.isAnonymous && !renamed.has(action))
+      renamed.set(action, nameAfterWrapper(action, wrapper, spec.model));
+  }
+  return { occurrences: occurrences.map((occurrence) => renamed.get(occurrence) ?? occurrence) };
+};
+
+/** Excludes next-state relations, and operators that take an operator or action, as in `Logged(Send(m))`. */
+const canNameSteps = (
+  { leaf, name, definition, args }: ActionOccurrence,
+  { model, behaviour: { next } }: Omit<NamedSpec, "shape">,
+): boolean =>
+  !leaf &&
+  unqualifiedName(name) !== "Next" &&
+  !(next.kind === "apply" && next.operator.name === name) &&
+  args.length >= (model.definitions.get(definition.uid) ?? definition).parameters.length;
+
+/**
+ * Gives an action the name and arguments of its wrapper. Values that are chosen inside the wrapper, as in
+ * `Close == \E d \in Desks : Set(d)`, become further arguments, so that no negative test is lost.
+ */
+const nameAfterWrapper = (
+  action: ActionOccurrence,
+  wrapper: ActionOccurrence,
+  model: SpecModel,
+): ActionOccurrence => {
+  const binders = action.binders.slice(wrapper.binders.length);
+  if (binders.length === 0) return { ...wrapper, leaf: true };
+  const { name, path, definition } = wrapper;
+  const [args, parameters] = [[...wrapper.args], [...definition.parameters]];
+  for (const { group, names, constant } of binders)
+    for (const [index, uid] of group.uids.entries()) {
+      let parameter = model.parameters.get(uid)?.name ?? uid;
+      const usedNames = new Set(args.map((argument) => argument.parameter));
+      while (usedNames.has(parameter)) parameter += "_";
+      args.push({ parameter, text: names[index] ?? "", constant });
+      parameters.push({ uid, name: parameter, arity: 0 });
+    }
+  // The wrapper's body would choose these values again, so only `call` describes the step.
+  const body = { kind: "opaque", description: "a wrapper with \\E", at: definition.at, level: 2 } as const;
+  return { ...action, name, path, args, definition: { ...definition, parameters, body } };
+};

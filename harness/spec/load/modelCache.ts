@@ -1,0 +1,132 @@
+import { deserialize, serialize } from "node:v8";
+import { type Result, success } from "../../../traces/problem.ts";
+import type { SpecModules } from "./modules.ts";
+import { loadModel, type ModelSource } from "./loadModel.ts";
+import type { SpecModel } from "../syntax/expression.ts";
+import { RESERVED_PREFIX } from "../generate/moduleText.ts";
+import { PURE_MODULES } from "../../tlc/outputCache.ts";
+import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
+import { type Declarations, NO_DECLARATIONS } from "../actions/actionContext.ts";
+import type { LoadedSpec } from "./loadSpec.ts";
+import type { Environment } from "../../files.ts";
+import { javaOptions } from "../../tlc/java.ts";
+import type { Toolchain } from "../../tlc/toolchain.ts";
+
+/** A cache of the semantic models that SANY produced, keyed by all of their inputs. */
+export interface ModelCache {
+  readonly load: (source: ModelSource) => Promise<Result<SpecModel>>;
+  /**
+   * Returns the inputs of a model. Returns undefined if they are unknown, in which case no dependent result
+   * may be cached.
+   */
+  readonly versionOf: (modules: SpecModules) => SpecVersion | undefined;
+}
+
+/**
+ * Identifies the contents of a spec. TLC reads a snapshot of the modules, so the version is valid for all of
+ * its results.
+ */
+export interface SpecVersion {
+  readonly root: string;
+  readonly files: readonly ModuleFile[];
+}
+
+interface ModuleFile {
+  readonly module: string;
+  /** The SHA-256 of the module's file, or null for a module that ships with TLC. */
+  readonly digest: string | null;
+}
+
+/**
+ * Creates the model cache. `toolId` identifies everything besides the modules that a model depends on. By
+ * default, `parse` runs SANY.
+ */
+export const createModelCache = (store: Store, toolId: string, parse = loadModel): ModelCache => {
+  const versions = new WeakMap<SpecModules, SpecVersion>();
+  const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
+    const { root, byName } = source.modules;
+    const key = digestOf(toolId, process.versions.v8, root, moduleFiles([...byName.keys()], source));
+    const cached = store.get(key, decodeModel);
+    const model = cached === undefined ? await parse(source) : success(cached);
+    if (!model.ok) return model;
+    // Exclude the modules that were generated in order to parse the spec.
+    const specModules = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
+    const files = moduleFiles(specModules, source);
+    if (files.some(({ module, digest }) => digest === null && !PURE_MODULES.has(module))) return model;
+    // The user's Java classes may read files or the clock, so results that use them cannot be cached.
+    if (source.modules.classPath.length === 0) versions.set(source.modules, { root, files });
+    if (cached === undefined) store.put(key, { model: serialize(model.value).toString("base64") });
+    return model;
+  };
+  return { load, versionOf: (modules) => versions.get(modules) };
+};
+
+const moduleFiles = (names: readonly string[], { modules: { byName } }: ModelSource): readonly ModuleFile[] =>
+  names.toSorted().map((module) => {
+    const file = byName.get(module);
+    return { module, digest: file === undefined ? null : sha256(file.bytes) };
+  });
+
+/** Decodes a cached model. V8's serialization format preserves maps and shared subtrees. */
+const decodeModel = (payload: unknown): SpecModel =>
+  deserialize(Buffer.from((payload as { readonly model: string }).model, "base64")) as SpecModel;
+
+/** The options that affect the result of validating a trace. */
+export interface VerdictOptions {
+  readonly coverage: boolean;
+  readonly search?: string | undefined;
+  /** Whether to search for the likely causes of a divergence. */
+  readonly includeLikelyCauses?: boolean;
+  /** The level of detail of explanations. See `ExplanationDetail`. */
+  readonly reasons?: string;
+  readonly segmentEvents?: number;
+}
+
+/**
+ * Returns a cache key that identifies the build of tla-conformance (toolDigest.ts), the TLC jar and the JVM.
+ */
+export const toolKey = (buildDigest: string, { java, jar }: Toolchain, env: Environment): string =>
+  digestOf(buildDigest, jar.support.digest, java.identity ?? [java.path, java.version, javaOptions(env)]);
+
+/**
+ * Returns a cache key for everything that a verdict depends on except the trace. Time and memory limits are
+ * excluded; see docs/maintainers/decisions.md.
+ */
+export const contextKey = (
+  toolId: string,
+  { spec, version: { root, files } }: { readonly spec: LoadedSpec; readonly version: SpecVersion },
+  options: VerdictOptions,
+): string => {
+  // Only the parsed content of the cfg matters, not its file name or its comments.
+  const cfg = { ...spec.cfg, file: null, text: null };
+  return digestOf(
+    toolId,
+    root,
+    files,
+    cfg,
+    serializeDeclarations(spec.declarations ?? NO_DECLARATIONS),
+    options,
+  );
+};
+
+/**
+ * Returns digests of a spec's modules, independent of their location, and of its declarations. Machines with
+ * different versions of this tool compare the digests, so they depend only on what the user wrote.
+ */
+export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "declarations", string>> => {
+  const files = [...spec.modules.byName].map(([name, { bytes }]) => `${name} ${sha256(bytes)}`);
+  const defaults = serializeDeclarations(NO_DECLARATIONS);
+  const nonDefaults = serializeDeclarations(spec.declarations ?? NO_DECLARATIONS).filter(
+    (line) => !defaults.includes(line),
+  );
+  return { modules: digestOf(spec.modules.root, files.toSorted()), declarations: digestOf(nonDefaults) };
+};
+
+/** Serializes the declarations, omitting functions. */
+const serializeDeclarations = (declarations: Declarations): readonly string[] =>
+  Object.entries(declarations)
+    .map(([name, value]: readonly [string, unknown]) => [name, value instanceof Map ? [...value] : value])
+    .flatMap(([name, value]) =>
+      value === undefined || typeof value === "function" ? [] : [JSON.stringify([name, value])],
+    )
+    .toSorted();

@@ -1,0 +1,80 @@
+import {
+  leafOccurrences,
+  NO_DECLARATIONS,
+  occurrenceText,
+  type ActionOccurrence,
+} from "../actions/actionContext.ts";
+import { makeCall, type Definition } from "../syntax/expression.ts";
+import type { LoadedSpec } from "../load/loadSpec.ts";
+import { isNonBoolean, loggableOperators } from "../syntax/loggableOperators.ts";
+import { makeBuiltin } from "./properties.ts";
+import { identifierOf } from "../actions/specSignature.ts";
+
+// Every behaviour that matches a run reaches a state, or takes an action, exactly if the run diverges from the spec
+// that avoids it. The restricted spec must keep every behaviour that avoids the target. If it keeps more, evidence is
+// only overlooked.
+
+/** Returns the state predicates without parameters, by name. */
+export const statePredicatesOf = ({ model }: LoadedSpec): ReadonlyMap<string, Definition> =>
+  new Map(
+    [...loggableOperators(model)].filter(
+      ([, { level, parameters, body }]) =>
+        level <= 1 && parameters.length === 0 && !isNonBoolean(body, model),
+    ),
+  );
+
+/** Restricts a spec to the behaviours that never take an action, or never satisfy a state predicate. */
+export const avoiding = (name: string, spec: LoadedSpec): LoadedSpec => {
+  const identifier = identifierOf(name, spec);
+  const predicate = statePredicatesOf(spec).get(identifier);
+  const declarations = { ...(spec.declarations ?? NO_DECLARATIONS), avoids: name };
+  return {
+    ...(predicate ? withInvariantAgainst(predicate, spec) : withoutAction(identifier, spec)),
+    declarations,
+  };
+};
+
+/** Adds the property `[]~P`. Properties are inlined into generated modules, so no module has to define it. */
+const withInvariantAgainst = (predicate: Definition, spec: LoadedSpec): LoadedSpec => {
+  const { cfg, model } = spec;
+  const call = makeCall(predicate);
+  const body = { ...makeBuiltin("[]", [makeBuiltin("\\lnot", [call], call)], call), level: 3 };
+  const name = `[]~${predicate.name.replaceAll("!", ".")}`;
+  const property: Definition = { ...predicate, uid: name, name, body, level: body.level };
+  return {
+    ...spec,
+    cfg: { ...cfg, properties: [...cfg.properties.filter((other) => other !== name), name] },
+    model: { ...model, local: new Map([...model.local, [name, property]]) },
+  };
+};
+
+/**
+ * Disables an action wherever it occurs in Next. The property `[][~A]_vars` would not do: it also forbids a step of
+ * another action that happens to have the same effect.
+ */
+const withoutAction = (action: string, spec: LoadedSpec): LoadedSpec => {
+  const leaves = leafOccurrences(spec);
+  const isWithin = (name: string) => (occurrence: ActionOccurrence) =>
+    occurrence.name === name || occurrence.path.includes(name);
+  const isDisabled = isWithin(action);
+  const anyEnabled = (occurrences: readonly ActionOccurrence[]): string =>
+    occurrences.flatMap((leaf) => (isDisabled(leaf) ? [] : `(${occurrenceText(leaf)})`)).join(" \\/ ") ||
+    "FALSE";
+  const restrict = (occurrence: ActionOccurrence): ActionOccurrence => {
+    if (isDisabled(occurrence)) return withGuard("FALSE", occurrence);
+    const parts = occurrence.leaf ? [] : leaves.filter(isWithin(occurrence.name));
+    return parts.some(isDisabled) ? withGuard(anyEnabled(parts), occurrence) : occurrence;
+  };
+  return {
+    ...spec,
+    shape: { ...spec.shape, occurrences: spec.shape.occurrences.map(restrict) },
+    behaviour: { ...spec.behaviour, nextText: anyEnabled(leaves) },
+  };
+};
+
+/** Conjoins a formula outside all quantifiers of an occurrence, where its bound names cannot clash with theirs. */
+const withGuard = (guard: string, occurrence: ActionOccurrence): ActionOccurrence => ({
+  ...occurrence,
+  before: [guard, ...occurrence.before],
+  binders: occurrence.binders.map((binder) => ({ ...binder, guardCount: binder.guardCount + 1 })),
+});

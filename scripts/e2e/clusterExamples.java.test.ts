@@ -1,0 +1,80 @@
+// @module-tag nightly
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { execa } from "execa";
+import { describe, expect, test } from "vitest";
+import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
+import { packageFile } from "../../harness/files.ts";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
+
+// Runs the examples of docs/clusters.md on real servers. These tests fail if one of them is not installed.
+
+const TIMEOUT_MS = 600_000;
+
+const runCommand = (example: string, cwd: string, args: readonly string[]) => {
+  const config = packageFile("docs", "example", example, "conformance.config.mjs");
+  return execa(process.execPath, [packageFile("dist", "cli.js"), ...args, "--config", config], {
+    cwd,
+    reject: false,
+    all: true,
+  });
+};
+
+const canRun = (example: string): boolean => hasNamespaces || example === "etcd-cluster";
+
+describe.skipIf(process.platform !== "linux")("the cluster examples", { timeout: TIMEOUT_MS }, () => {
+  test.for<readonly [string, string, RegExp]>([
+    ["etcd-cluster", "linearizable", /trace validation +conforms +2 traces/u],
+    ["etcd-cluster", "fenced", /trace validation +conforms +2 traces/u],
+    [
+      "etcd-cluster",
+      "election",
+      /trace validation +conforms +2 traces[^]*negative traces +rejected +1 of 1/u,
+    ],
+    ["valkey", "wait", /trace validation +conforms +2 traces/u],
+    ["zookeeper", "barrier", /trace validation +conforms +2 traces/u],
+  ])("%s: %s conforms under aimed and random faults", async ([example, project, summary], { skip }) => {
+    skip(!canRun(example));
+    const { exitCode, all } = await runCommand(example, directoryForTest(), ["run", "--project", project]);
+    expect(all).toMatch(summary);
+    expect(exitCode, all).toBe(0);
+  });
+
+  // The timing of the servers varies, so one divergence in three runs is enough.
+  test.for([
+    ["etcd-cluster", "serializable", "stale", "value = v"],
+    ["etcd-cluster", "unfenced", "expired", "counter = seen"],
+    ["valkey", "async", "failover", "members = found"],
+    ["zookeeper", "plain", "stale", "value = v"],
+  ] as const)(
+    "%s: %s diverges under the schedule %s",
+    async ([example, project, schedule, condition], { skip }) => {
+      skip(!canRun(example));
+      const directory = directoryForTest();
+      const options = ["--project", project, "--schedule", schedule, "--runs", "3", "--out", "histories"];
+      const recording = await runCommand(example, directory, ["record", ...options]);
+      const check = await runCommand(example, directory, ["check", "histories", "--project", project]);
+      expect(check.stdout, recording.all).toContain(`this condition is false: ${condition}`);
+      expect(check.exitCode).toBe(1);
+    },
+  );
+
+  test.skipIf(!hasNamespaces)("PostgreSQL, which refuses root, runs in a private network", async () => {
+    const cwd = directoryForTest();
+    const source = (...file: readonly string[]) => JSON.stringify(packageFile(...file));
+    writeFileSync(
+      path.join(cwd, "conformance.config.mjs"),
+      `import { cluster } from ${source("dist", "index.js")};
+       import example from ${source("docs", "example", "postgres", "conformance.config.mjs")};
+       export default {
+         spec: ${source("docs", "example", "postgres", "Account.tla")},
+         cfg: ${source("docs", "example", "postgres", "Account.cfg")},
+         record: cluster({ ...example.projects[0].record.options, network: "private" }),
+       };`,
+    );
+    const { stdout, stderr } = await execa(process.execPath, [packageFile("dist", "cli.js"), "record"], {
+      cwd,
+    });
+    expect(stdout + stderr).toMatch(/3 operations with a response.*private network/u);
+  });
+});

@@ -1,0 +1,302 @@
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import os from "node:os";
+import path from "node:path";
+import type { Browser } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
+import { packageFile, packageRoot } from "../../harness/files.ts";
+import { browserFile, openReport, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
+import { syntheticReport, type SyntheticResult } from "./fixtures/syntheticReport.ts";
+
+// Opens the HTML report from disk in a real browser, as users do. SCREENSHOTS=1 regenerates the screenshots
+// in docs/.
+
+const directory = mkdtempSync(path.join(os.tmpdir(), "viewer-"));
+const file = (name: string): string => path.join(directory, name);
+
+describe.skipIf(browserFile === undefined)("the HTML report", () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startBrowser();
+  });
+  afterAll(async () => {
+    await browser.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  describe.skipIf(!toolchain.ok)("of a real check", () => {
+    beforeAll(() => {
+      const traces = ["traces/invalid/elected-by-too-few.ndjson", "traces/valid/three-nodes.ndjson"];
+      const args = ["check", ...traces, "--coverage", "--reporter", `html=${file("real.html")}`];
+      const result = spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], {
+        cwd: packageRoot(),
+      });
+      expect(result.status).toBe(1);
+    });
+
+    test("links from the overview to the false condition in the spec", async () => {
+      const { page, problems } = await openReport(browser, file("real.html"));
+      await page.getByRole("link", { name: "Overview" }).click();
+      await page.getByRole("link", { name: "BecomeLeader is not enabled" }).click();
+      await page.locator("mark").waitFor();
+      expect(await page.locator("mark").textContent()).toBe("Cardinality(supporters[i]) >= Quorum(i)");
+      expect(await page.locator(".values").first().textContent()).toContain("Quorum(i)= 2");
+      expect(await page.getByRole("listbox").getByRole("option", { selected: true }).textContent()).toBe(
+        "15 BecomeLeader(i = S2)",
+      );
+      await updateScreenshot(page, "report.png");
+      expect(problems).toEqual([]);
+    });
+
+    test("supports the arrow keys, and has a URL for every event", async () => {
+      const { page } = await openReport(browser, file("real.html"), "#/run/0");
+      await page.getByRole("listbox").focus();
+      await page.keyboard.press("ArrowUp");
+      await expectSelected(page, "14 ");
+      // ArrowLeft selects the previous event of the same node.
+      await page.keyboard.press("ArrowLeft");
+      await expectSelected(page, "12 ");
+      const url = page.url();
+      expect(url).toMatch(/#\/run\/0\/12$/);
+      const reopened = await openReport(browser, file("real.html"), new URL(url).hash);
+      await expectSelected(reopened.page, "12 ");
+    });
+
+    test("shows the spec's line coverage, and compares two runs side by side", async () => {
+      const { page, problems } = await openReport(browser, file("real.html"), "#/spec/0");
+      await page.locator(".module .never").first().waitFor();
+      expect(await page.locator(".module .taken").count()).toBeGreaterThan(10);
+      await page.goto(`file://${file("real.html")}#/compare/0/1`);
+      await page.getByRole("heading", { name: /^(The runs are identical up to|The runs differ)/ }).waitFor();
+      expect(await page.getByRole("listbox").count()).toBe(2);
+      expect(problems).toEqual([]);
+    });
+  });
+
+  test.skipIf(!toolchain.ok)("opens on the conflict of a real history", async () => {
+    const register = path.join("docs", "example", "register");
+    const args = [
+      path.join(register, "wrong.edn"),
+      "--config",
+      path.join(register, "conformance.config.mjs"),
+    ];
+    const result = spawnSync(
+      process.execPath,
+      [packageFile("dist", "cli.js"), "check", ...args, "--reporter", `html=${file("register.html")}`],
+      { cwd: packageRoot() },
+    );
+    expect(result.status).toBe(1);
+    const { page, problems } = await openReport(browser, file("register.html"));
+    const diagram = page.getByRole("region", { name: "Operations" });
+    await diagram.waitFor();
+    expect(await diagram.locator(".bar.failed").count()).toBe(2);
+    expect(await diagram.locator(".client").first().innerText()).toMatch(/^\d+, line \d+$/);
+    await updateScreenshot(page, "calls.png");
+    await diagram.getByRole("button", { name: "Show the surrounding operations" }).click();
+    const overlapping = diagram.locator(".overlaps");
+    expect(await overlapping.allTextContents()).toEqual(["7 Write(v = 3) …"]);
+    expect(await diagram.locator(".before").innerText()).toMatch(/value\s*= 3/);
+    expect(problems).toEqual([]);
+  });
+
+  test("links from a timeline entry to its log line", async () => {
+    const name = "node1.log";
+    const result: SyntheticResult = {
+      name,
+      events: [{ action: "Go" }, { action: "Go" }, { action: "Go" }],
+      log: ["starts", "goes once", "goes <b>twice</b>", "goes again"],
+      story: [
+        { text: "one node", at: [] },
+        { text: "it went", isWrong: true, at: [{ file: name, line: 3 }] },
+      ],
+    };
+    writeFileSync(file("story.html"), await syntheticReport([result]));
+    const { page, problems } = await openReport(browser, file("story.html"));
+    await page.getByRole("link", { name: "it went" }).click();
+    await expectSelected(page, "2 Go");
+    expect(await page.locator(".logged").textContent()).toBe("goes <b>twice</b>");
+    expect(await page.locator(".story").textContent()).toBe("it went");
+    expect(problems).toEqual([]);
+  });
+
+  test("shows each client's operations around the failing operation", async () => {
+    const operation = (node: string, action: string, began: number, ended?: number) => ({
+      node,
+      action,
+      began,
+      ...(ended !== undefined && { ended }),
+    });
+    const earlier = Array.from({ length: 40 }, (_, index) =>
+      operation("c1", `Old${index}`, index, index + 0.5),
+    );
+    const events = [
+      ...earlier,
+      ...[operation("c2", "Write", 40), operation("c10", "Go", 41, 42), operation("c1", "Read", 43, 46)],
+      ...[operation("c10", "Late", 45, 47), operation("c10", "Later", 48, 49)],
+    ];
+    const failed = { event: 43, action: "Read", conjunct: "ready" };
+    writeFileSync(file("calls.html"), await syntheticReport([{ name: "calls.edn", events, failed }]));
+    const { page, problems } = await openReport(browser, file("calls.html"), "#/run/0");
+    const diagram = page.getByRole("region", { name: "Operations" });
+    expect(await diagram.locator(".client").allTextContents()).toEqual(["c1", "c2", "c10"]);
+    const lastBars = (await diagram.locator("a").all()).slice(-4);
+    expect(await Promise.all(lastBars.map((bar) => bar.getAttribute("title")))).toEqual([
+      "Write: linearized at position 41, concurrent with the failing operation, indeterminate",
+      "Go: linearized at position 42",
+      "Read: cannot be linearized",
+      "Late: not linearized, concurrent with the failing operation",
+    ]);
+    expect(await diagram.innerText()).toContain("Not shown: 12 earlier operations.");
+    expect(await diagram.innerText()).toContain("false: ready, where ready = FALSE");
+    // The bars are positioned by their timestamps.
+    const boxOf = async (text: string) => {
+      const { x = 0, width = 0 } = (await diagram.getByRole("link", { name: text }).boundingBox()) ?? {};
+      return { from: x, to: x + width };
+    };
+    const [write, go, read, late] = [
+      await boxOf("Write"),
+      await boxOf("Go"),
+      await boxOf("✕ Read"),
+      await boxOf("Late"),
+    ];
+    expect(write.from).toBeLessThan(go.from);
+    expect(go.to).toBeLessThan(read.from);
+    expect(late.from).toBeGreaterThan(read.from);
+    expect(late.from).toBeLessThan(read.to);
+    expect(write.to).toBeGreaterThanOrEqual(late.to);
+    await diagram.getByRole("link", { name: "Go" }).click();
+    await expectSelected(page, "42 Go");
+    expect(problems).toEqual([]);
+  });
+
+  test("keeps labels visible with many clients, and opens at the operation where the search stopped", async () => {
+    const operations = Array.from({ length: 30 }, (_, index) => ({
+      node: `c${index + 10}`,
+      action: `Call${index}`,
+      began: index + 1,
+      ended: index + 1.5,
+    }));
+    const events = [{ node: "c0", action: "Early", began: 0 }, ...operations];
+    writeFileSync(file("many.html"), await syntheticReport([{ name: "many.edn", events, matched: 29 }]));
+    const { page, problems } = await openReport(browser, file("many.html"), "#/run/0");
+    await expectSelected(page, "30 Call28");
+    expect(await page.locator(".bar.failed").textContent()).toBe("? Call28");
+    const centerOf = async (selector: string): Promise<number> => {
+      const { x = NaN, width = 0 } = (await page.locator(selector).boundingBox()) ?? {};
+      return x + width / 2;
+    };
+    const rightEdge = 2 * (await centerOf(".event-list"));
+    for (const selector of [".bar.open span", ".row.selected .number", '.dot[r="7"]']) {
+      expect(await centerOf(selector), selector).toBeGreaterThan(0);
+      expect(await centerOf(selector), selector).toBeLessThan(rightEdge);
+    }
+    expect(await centerOf('.heads [title="c38"]')).toBeCloseTo(await centerOf('.dot[r="7"]'), 0);
+    expect(problems).toEqual([]);
+  });
+
+  test("does not interpret trace contents as markup or script", async () => {
+    const payload = `</script><script>alert(1)</script><img src="x" onerror="alert(2)">`;
+    const result: SyntheticResult = {
+      name: `${payload}.ndjson`,
+      nodes: [payload, "javascript:alert(3)"],
+      timeline: [{ at: 1.5, text: payload }],
+      events: [
+        {
+          node: payload,
+          action: payload,
+          args: { [payload]: payload },
+          state: { x: payload, [payload]: { [payload]: 1 } },
+          sent: [payload],
+          began: 1,
+        },
+        {
+          node: "javascript:alert(3)",
+          action: "Go",
+          received: payload,
+          state: { x: "y".repeat(10_000_000) },
+          began: 2,
+          ended: 3,
+        },
+      ],
+      failed: { event: 2, action: payload, conjunct: payload },
+    };
+    writeFileSync(file("evil.html"), await syntheticReport([result]));
+    const { page, problems } = await openReport(browser, file("evil.html"));
+    await page.getByRole("link", { name: "Overview" }).click();
+    await page.getByRole("link", { name: "is not enabled" }).click();
+    await page.locator(".failure").waitFor();
+    expect(await page.getByRole("region", { name: "Operations" }).innerText()).toContain("<img src=");
+    expect(await page.locator(".mark").textContent()).toContain("</script><script>");
+    expect(await page.locator(".timeline-list li").textContent()).toBe(`+0.000 s ${payload}`);
+    await page.getByRole("option").first().click();
+    await page.getByText("State after the event").waitFor();
+    expect(await page.locator("img, iframe, main script").count()).toBe(0);
+    expect(problems).toEqual([]);
+    expect(await page.locator("main").innerText()).toContain("<img src=");
+  });
+
+  test("groups 300 failures with 5 causes into 5 entries", { tags: "nightly" }, async () => {
+    const results = Array.from({ length: 1000 }, (_, index): SyntheticResult => {
+      const events = Array.from({ length: 60 }, (__, step) => ({
+        node: `n${step % 3}`,
+        action: "Go",
+        state: { x: step + index },
+      }));
+      const failed = { event: 30, action: `Go${index % 5}`, conjunct: "ready" };
+      return { name: `traces/${index}.ndjson`, events, ...(index < 300 && { failed }) };
+    });
+    writeFileSync(file("many.html"), await syntheticReport(results));
+    const startTime = performance.now();
+    const { page } = await openReport(browser, file("many.html"));
+    console.log(
+      `1000 traces: ${statSync(file("many.html")).size >> 10} KiB, open after ${Math.round(performance.now() - startTime)} ms`,
+    );
+    expect(await page.locator(".causes > li").count()).toBe(5);
+    expect(await page.locator("h1").textContent()).toContain("5 causes in 300 of 1000 results");
+  });
+
+  test("renders only the visible rows of a trace with 100,000 events", { tags: "nightly" }, async () => {
+    const events = Array.from({ length: 100_000 }, (_, step) => ({
+      node: `n${step % 5}`,
+      action: "Go",
+      args: { by: step },
+      state: { x: { "#at": [[`n${step % 5}`, step]] as const } },
+      sent: [`m${step}`],
+      ...(step > 7 && { received: `m${step - 7}` }),
+    }));
+    writeFileSync(file("long.html"), await syntheticReport([{ name: "long.ndjson", events }]));
+    const { page } = await openReport(browser, file("long.html"), "#/run/0");
+    const list = page.getByRole("listbox");
+    await list.focus();
+    const msPerStep = await page.evaluate(measureScrolling);
+    console.log(`100,000 events: ${msPerStep.toFixed(1)} ms per scroll step`);
+    await page.keyboard.press("End");
+    await expectSelected(page, "100000 Go(by = 99999)");
+    expect(await page.getByRole("option").count()).toBeLessThan(100);
+  });
+});
+
+type Page = Awaited<ReturnType<typeof openReport>>["page"];
+
+const expectSelected = async (page: Page, text: string): Promise<void> => {
+  await expect
+    .poll(() => page.getByRole("listbox").getByRole("option", { selected: true }).textContent(), {
+      timeout: 20_000,
+    })
+    .toContain(text);
+};
+
+/**
+ * Runs in the page. Scrolls through the list in 60 steps, and returns the mean milliseconds per step,
+ * including rendering.
+ */
+const measureScrolling = `(async () => {
+  const list = document.querySelector(".event-list");
+  const started = performance.now();
+  for (let step = 1; step <= 60; step += 1) {
+    list.scrollTop = (list.scrollHeight * step) / 61;
+    await new Promise(requestAnimationFrame);
+  }
+  return (performance.now() - started) / 60;
+})()` as unknown as () => Promise<number>;

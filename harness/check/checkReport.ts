@@ -256,7 +256,7 @@ export interface SearchReport {
   readonly moves: number;
 }
 
-/** The cause of an inconclusive verdict. docs/results.md explains each value. */
+/** The cause of an inconclusive verdict. docs/reference/results.md explains each value. */
 export type InconclusiveCause =
   | "timeout"
   | "memory"

@@ -289,7 +289,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
     pendingCount > 0 &&
       `pending: ${pluralize(pendingCount, "trace")} ended with a liveness property not yet met`,
     count("inconclusive") > 0 &&
-      "inconclusive: see docs/results.md for the possible causes and how to fix them",
+      "inconclusive: see docs/reference/results.md for the possible causes and how to fix them",
   );
 };
 

@@ -10,7 +10,7 @@ export type ModuleLines = (module: string) => readonly string[] | null;
 /**
  * Formats coverage for lcov and genhtml, with one record per module. An action is reported as a function, and
  * each path through its choices as a branch. A line's count is the number of steps that took a branch on that
- * line, or else the count of the whole action. docs/results.md has the rules.
+ * line, or else the count of the whole action. docs/reference/results.md has the rules.
  */
 export const formatLcov = (document: CoverageDocument, linesOf: ModuleLines): string =>
   document.spec.modules

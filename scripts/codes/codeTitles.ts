@@ -1,5 +1,5 @@
 /**
- * The title of each problem code and advice on what to do, for docs/codes.md. A title must be true of every
+ * The title of each problem code and advice on what to do, for docs/reference/codes.md. A title must be true of every
  * message with that code. Keep one line per code, in alphabetical order.
  *
  * The TRC codes are in traces/format/codes.ts, because their messages take the suggested fix from that table.

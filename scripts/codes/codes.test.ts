@@ -30,9 +30,9 @@ test("the titles are ordered by code and distinct, and the advice is in sentence
   expect(CODE_ROWS.filter(({ advice }) => !/^[A-Z].*\.$/u.test(advice))).toEqual([]);
 });
 
-test("docs/codes.md lists every code and is up to date (regenerate it with -u)", async () => {
+test("docs/reference/codes.md lists every code and is up to date (regenerate it with -u)", async () => {
   const page = codesPage();
   const unlisted = CODE_ROWS.filter(({ code }) => !page.includes(`| ${code} |`));
   expect(unlisted, "add a table for the prefix to scripts/codes/codesPage.ts").toEqual([]);
-  await expect(page).toMatchFileSnapshot(packageFile("docs", "codes.md"));
+  await expect(page).toMatchFileSnapshot(packageFile("docs", "reference", "codes.md"));
 });

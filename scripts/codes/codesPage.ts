@@ -1,7 +1,7 @@
 import { TRACE_CODES } from "../../traces/format/codes.ts";
 import { CODE_TITLES } from "./codeTitles.ts";
 
-/** The titles of the tables in docs/codes.md, by code prefix. */
+/** The titles of the tables in docs/reference/codes.md, by code prefix. */
 const TABLES = {
   TRC: "traces",
   SPC: "the spec",
@@ -34,7 +34,7 @@ export const CODE_ROWS: readonly Row[] = [
   ...Object.entries(CODE_TITLES).map(([code, [title, advice]]) => ({ code, title, advice })),
 ];
 
-/** Generates docs/codes.md. */
+/** Generates docs/reference/codes.md. */
 export const codesPage = (): string => {
   const tables = Object.entries(TABLES).map(([prefix, heading]) => {
     const rows = CODE_ROWS.filter(({ code }) => code.startsWith(prefix)).map(

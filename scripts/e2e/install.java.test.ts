@@ -9,7 +9,7 @@ import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchai
 import { packageFile, packageVersion } from "../../harness/files.ts";
 import { copySources } from "./fixtures/copySources.ts";
 
-// Runs the installation commands of README.md and docs/installation.md with each supported package manager.
+// Runs the installation commands of README.md and docs/reference/installation.md with each supported package manager.
 
 const hasJava = installedToolchain.ok;
 /** The newest package managers do not run on Node 20. */
@@ -19,7 +19,7 @@ const isSharedNode = Reflect.get(process.config.variables, "node_shared") === tr
 const TIMEOUT_MS = 600_000;
 
 const README = readFileSync(packageFile("README.md"), "utf8");
-const MANUAL = readFileSync(packageFile("docs", "installation.md"), "utf8");
+const MANUAL = readFileSync(packageFile("docs", "reference", "installation.md"), "utf8");
 
 const commandsUnder = (page: string, heading: string): string =>
   new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, "s").exec(page)?.[1] ?? "false";

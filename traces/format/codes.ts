@@ -1,7 +1,7 @@
 import { countRepeats } from "./repeatedProblems.ts";
 import type { Problem } from "../problem.ts";
 
-/** The documentation of one problem code. docs/codes.md is also generated from this table. */
+/** The documentation of one problem code. docs/reference/codes.md is also generated from this table. */
 export interface TraceCode {
   readonly title: string;
   /** When the code is reported. */
@@ -153,7 +153,7 @@ export const TRACE_CODES = {
   TRC031: code(
     "not an integer",
     "a number has a fractional part, but TLC supports only integers",
-    "Log an integer, or map the value with `values` in the config file (docs/values.md).",
+    "Log an integer, or map the value with `values` in the config file (docs/reference/values.md).",
   ),
   TRC032: code(
     "malformed value",
@@ -189,7 +189,7 @@ export const TRACE_CODES = {
   TRC046: code(
     "value cannot be mapped",
     "a logged value does not fit its entry in `values` in the config file",
-    "Choose another mapping or unit (docs/values.md), or convert the value in fromLog.",
+    "Choose another mapping or unit (docs/reference/values.md), or convert the value in fromLog.",
   ),
   TRC047: code(
     "values rounded to their unit",
@@ -288,12 +288,12 @@ export const TRACE_CODES = {
   TRC072: code(
     "invalid use of an operator",
     "a predicate in `where`, or an operator with parameters in `state` or `before`, cannot be applied to the logged values",
-    "Name an operator of the spec or of `definitions`, with a value for each parameter (docs/trace-specs.md#predicates).",
+    "Name an operator of the spec or of `definitions`, with a value for each parameter (docs/reference/trace-specs.md#predicates).",
   ),
   TRC073: code(
     "invalid silent rule",
     "a rule in an event's `silent` names a composed event, or has invalid `times`",
-    "Name an action of the spec, with min <= max <= 1000. For more steps, define one action that takes their number (docs/trace-specs.md).",
+    "Name an action of the spec, with min <= max <= 1000. For more steps, define one action that takes their number (docs/reference/trace-specs.md).",
   ),
   TRC074: code(
     "ambiguous value for a Quint spec",

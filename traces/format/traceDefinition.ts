@@ -158,11 +158,11 @@ const EventFields = Schema.Struct({
   ),
   state: optional(
     recordOf(StateValue),
-    "The values of variables after the step, or their changes. An omitted variable may have any value. A definition of the spec may take the place of a variable (docs/trace-specs.md#operators-in-state-and-before).",
+    "The values of variables after the step, or their changes. An omitted variable may have any value. A definition of the spec may take the place of a variable (docs/reference/trace-specs.md#operators-in-state-and-before).",
   ),
   where: optional(
     Conditions,
-    "Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name (docs/trace-specs.md#predicates).",
+    "Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name (docs/reference/trace-specs.md#predicates).",
   ),
   silent: optional(
     Schema.Array(SilentRule),

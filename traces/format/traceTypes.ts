@@ -83,12 +83,12 @@ export type TraceEvent = {
   readonly before?: Readonly<Record<string, ItfValue>>;
   /**
    * The values of variables after the step, or their changes. An omitted variable may have any value. A definition
-   * of the spec may take the place of a variable (docs/trace-specs.md#operators-in-state-and-before).
+   * of the spec may take the place of a variable (docs/reference/trace-specs.md#operators-in-state-and-before).
    */
   readonly state?: Readonly<Record<string, LoggedValue>>;
   /**
    * Predicates that the step satisfies: the name of each TLA+ operator, with its arguments by parameter name
-   * (docs/trace-specs.md#predicates).
+   * (docs/reference/trace-specs.md#predicates).
    */
   readonly where?: Readonly<Record<string, Readonly<Record<string, ItfValue>>>>;
   /**

@@ -139,7 +139,7 @@ const checkSilentRule = (
       repair:
         min > max
           ? `Write [min, max] with min <= max <= ${MAX_RULE_STEPS}.`
-          : `A rule allows at most ${MAX_RULE_STEPS} steps. For more, write one action that takes their number as a parameter, in definitions in the config file (docs/trace-specs.md#one-line-for-several-steps).`,
+          : `A rule allows at most ${MAX_RULE_STEPS} steps. For more, write one action that takes their number as a parameter, in definitions in the config file (docs/reference/trace-specs.md#one-line-for-several-steps).`,
     });
   return problems.map((problem) => ({ ...problem, ...location, message: `in silent, ${problem.message}` }));
 };

@@ -232,7 +232,7 @@ const openValuesAdvice = ({ events }: Segment, spec: LoadedSpec): string | undef
   const hidden = open.find((name) => !choices.includes(name));
   return (
     `Init allows too many values for ${open.join(", ")}. ` +
-    `Give the complete initial ${open.length === 1 ? "value" : "values"} in an Init event, or with start in the config file (docs/trace-specs.md#an-init-that-chooses-the-future)` +
+    `Give the complete initial ${open.length === 1 ? "value" : "values"} in an Init event, or with start in the config file (docs/reference/trace-specs.md#an-init-that-chooses-the-future)` +
     (hidden === undefined ? "" : `; this needs a conjunct of Init such as ${hidden} \\in [S -> T]`)
   );
 };

@@ -26,5 +26,5 @@ export const unmetRequirementProblems = (
     .map(({ name, undecided }) => ({
       code: "INC062",
       message: `no conforming run${system === undefined ? "" : ` of ${system}`} ${undecided === undefined ? "reaches" : "is known to reach"} ${name}, which mustReach requires${undecided === undefined ? "" : `: ${undecided}`}`,
-      repair: `Add a test that reaches ${name}. If a run already does, log enough that it cannot be matched without ${name} (docs/results.md).`,
+      repair: `Add a test that reaches ${name}. If a run already does, log enough that it cannot be matched without ${name} (docs/reference/results.md).`,
     }));

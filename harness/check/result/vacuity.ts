@@ -126,7 +126,7 @@ type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
 
 /**
  * Returns the reasons why a pass may be vacuous, with one warning per kind for the whole set of traces
- * (docs/results.md).
+ * (docs/reference/results.md).
  */
 export const collectVacuityWarnings = (input: VacuityInput, spec: SpecShape): readonly Problem[] => {
   const { conformingTraces, unexpectedPasses = [] } = input;

@@ -217,11 +217,11 @@ const TRACE_KEYS = {
   ),
   values: optional(
     Schema.Record(Schema.String, ValueMapping),
-    'Converts logged values such as dates, UUIDs and fractions to the type that the spec has: `{ "Take.t": "offset" }`. A key names arguments, variables or constants (docs/values.md).',
+    'Converts logged values such as dates, UUIDs and fractions to the type that the spec has: `{ "Take.t": "offset" }`. A key names arguments, variables or constants (docs/reference/values.md).',
   ),
   definitions: optional(
     Schema.String,
-    "TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in `where` (docs/trace-specs.md).",
+    "TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in `where` (docs/reference/trace-specs.md).",
   ),
   complete: optional(
     Schema.Boolean,
@@ -301,7 +301,7 @@ const ASSESSMENT_KEYS = {
   ),
   witnesses: optional(
     Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)),
-    "The number of conforming traces whose witnesses `run` verifies with plain TLC (docs/witnesses.md). Default: 0.",
+    "The number of conforming traces whose witnesses `run` verifies with plain TLC (docs/reference/witnesses.md). Default: 0.",
   ),
 };
 

@@ -147,12 +147,12 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly compose?: Readonly<Record<string, readonly StepConfig<Spec>[]>>;
   /**
    * Converts logged values such as dates, UUIDs and fractions to the type that the spec has: `{ "Take.t": "offset"
-   * }`. A key names arguments, variables or constants (docs/values.md).
+   * }`. A key names arguments, variables or constants (docs/reference/values.md).
    */
   readonly values?: Readonly<Record<string, string>>;
   /**
    * TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in
-   * `where` (docs/trace-specs.md).
+   * `where` (docs/reference/trace-specs.md).
    */
   readonly definitions?: string;
   /**
@@ -239,7 +239,10 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    * (docs/reference/config.md#mutants).
    */
   readonly mutants?: Readonly<Record<string, string>>;
-  /** The number of conforming traces whose witnesses `run` verifies with plain TLC (docs/witnesses.md). Default: 0. */
+  /**
+   * The number of conforming traces whose witnesses `run` verifies with plain TLC (docs/reference/witnesses.md).
+   * Default: 0.
+   */
   readonly witnesses?: number;
 }
 

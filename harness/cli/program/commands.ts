@@ -26,7 +26,7 @@ Examples:
   tla-conformance replay
 
 The config file is conformance.config.ts, .js, .mjs or .json (see docs/reference/config.md).
-Exit codes: 0 conforms, 1 diverges, 2 inconclusive (see docs/results.md),
+Exit codes: 0 conforms, 1 diverges, 2 inconclusive (see docs/reference/results.md),
 64 usage error, 65 invalid input, 70 tool failure.`;
 
 export interface CommandDefinition {
@@ -119,7 +119,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       shared.LCOV,
       coverage(
         "--witness <dir>",
-        "write a witness behaviour for each conforming run, as ITF and as a module for plain TLC (see docs/witnesses.md)",
+        "write a witness behaviour for each conforming run, as ITF and as a module for plain TLC (see docs/reference/witnesses.md)",
       ).conflicts("follow"),
       ...shared.RUN_OPTIONS,
       shared.VERBOSE,
@@ -242,7 +242,7 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     name: "model",
     summary: "model-check the spec with TLC",
     description:
-      "model-check a cfg with TLC; by default, the models in the config file, except slow ones (see docs/model-checking.md)",
+      "model-check a cfg with TLC; by default, the models in the config file, except slow ones (see docs/reference/model-checking.md)",
     options: [
       common("--all", "include the models that are marked as slow"),
       common(
@@ -259,7 +259,7 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     name: "graph",
     summary: "build the state graph, and find dead actions",
     description:
-      "build the spec's state graph, report its size and the test paths that cover it, and warn about actions and branches that are never taken (see docs/model-checking.md)",
+      "build the spec's state graph, report its size and the test paths that cover it, and warn about actions and branches that are never taken (see docs/reference/model-checking.md)",
     options: [
       common(
         "--out <file>",
@@ -381,7 +381,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     name: "mcp",
     summary: "start the MCP server for coding agents",
     description:
-      "start a Model Context Protocol server that lets coding agents validate traces, inspect states and run tests (see docs/agents.md)",
+      "start a Model Context Protocol server that lets coding agents validate traces, inspect states and run tests (see docs/reference/agents.md)",
     options: shared.TLC_OPTIONS,
     load: async () => (await import("../mcp/mcp.ts")).mcp,
   },
@@ -389,7 +389,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     name: "doctor",
     summary: "check or install Java and TLC",
     description:
-      "check Java, TLC and the cache, and suggest a fix for each problem (see docs/installation.md)",
+      "check Java, TLC and the cache, and suggest a fix for each problem (see docs/reference/installation.md)",
     options: [
       common(
         "--install-tlc [mirror]",

@@ -76,7 +76,7 @@ Examples:
   # Mutate only logged values and arguments, and save the surviving mutants
   tla-conformance mutate run.ndjson --spec Queue.tla --cfg Queue.cfg --operators value,argument --limit 50 --out survivors
 
-A survivor is a mutated trace that the spec still accepts. See docs/results.md for how to
+A survivor is a mutated trace that the spec still accepts. See docs/reference/results.md for how to
 interpret the score.`,
 
   shrink: `
@@ -112,7 +112,7 @@ Examples:
   tla-conformance model --cfg MC.cfg --distributed 192.168.1.5 --timeout 86400
 
 --distributed prints the command to run on the other machines. Workers are not authenticated,
-so pass an address only on a trusted network. See docs/model-checking.md for what this mode cannot check.`,
+so pass an address only on a trusted network. See docs/reference/model-checking.md for what this mode cannot check.`,
 
   graph: `
 Examples:
@@ -125,7 +125,7 @@ Examples:
   # Sample random behaviours of a model that is too large to explore
   tla-conformance graph --cfg Large.cfg --simulate 100 --depth 100
 
-The graph is cached, so later commands do not have to build it again (see docs/model-checking.md).`,
+The graph is cached, so later commands do not have to build it again (see docs/reference/model-checking.md).`,
 
   replay: `
 Examples:
@@ -156,7 +156,7 @@ Examples:
 Each failure includes a command that reproduces it with --path (see docs/model-based-testing.md).
 A path that begins with "init 2 >" starts in the spec's second initial state.
 If a limit truncates the graph (--max-states, --max-depth, --timeout, --memory), the verdict is
-inconclusive, and the report suggests a --simulate command that goes deeper (see docs/model-checking.md).`,
+inconclusive, and the report suggests a --simulate command that goes deeper (see docs/reference/model-checking.md).`,
 
   record: `
 Examples:
@@ -215,5 +215,5 @@ Examples:
   { "mcpServers": { "tla-conformance": { "command": "npx", "args": ["tla-conformance", "mcp"] } } }
 
 The server reads only files inside the project, and runs only programs that the config file
-names (see docs/agents.md).`,
+names (see docs/reference/agents.md).`,
 };

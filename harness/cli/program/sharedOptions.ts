@@ -25,7 +25,7 @@ export const GROUPS = {
 
 const { common, validation, coverage, graph, random, spec, output, execution } = GROUPS;
 
-export const STRICT = common("--strict", "exit with code 1 on any warning (see docs/results.md)");
+export const STRICT = common("--strict", "exit with code 1 on any warning (see docs/reference/results.md)");
 export const MERGE = common(
   "--merge",
   "merge the named files (such as one log per node) into one run; each directory is a separate run",

@@ -72,7 +72,7 @@ const buildRules = (findings: readonly Finding[]) =>
   [...new Set(findings.map(({ ruleId }) => ruleId))].map((id) => {
     const [short, help] = RULES[id] ?? [
       `Invalid input (${id})`,
-      "The message describes the problem and suggests a fix. All codes are listed in docs/codes.md of tla-conformance.",
+      "The message describes the problem and suggests a fix. All codes are listed in docs/reference/codes.md of tla-conformance.",
     ];
     return {
       id,

@@ -113,5 +113,5 @@ const adviceForIds = (
   if (!expected.includes("number")) return "Convert it in the program or in fromLog.";
   return expected.includes("string") || (valueClass && mappings.has(valueClass.root))
     ? 'In the spec, use a model value for "none" in place of a number.'
-    : `If it is an id, add this to the config file (see docs/values.md): "values": { ${describeMapping({ place, rule: suggestRule(valueClass) })} }`;
+    : `If it is an id, add this to the config file (see docs/reference/values.md): "values": { ${describeMapping({ place, rule: suggestRule(valueClass) })} }`;
 };

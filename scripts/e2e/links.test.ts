@@ -5,12 +5,19 @@ import { expect, test } from "vitest";
 import { packageFile, packageRoot } from "../../harness/files.ts";
 import { pageCommands, pageQuotations } from "./fixtures/readmeCommands.ts";
 
+/** Excludes the project of the compatibility cases, which refers to the manual of earlier versions. */
+const SAMPLE_PROJECT = ":!scripts/compatibility/project";
+
 /** Lists the existing files that match the patterns, including untracked files that git does not ignore. */
 const listFiles = (...patterns: readonly string[]): readonly string[] =>
-  execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", ...patterns], {
-    cwd: packageRoot(),
-    encoding: "utf8",
-  })
+  execFileSync(
+    "git",
+    ["ls-files", "--cached", "--others", "--exclude-standard", ...patterns, SAMPLE_PROJECT],
+    {
+      cwd: packageRoot(),
+      encoding: "utf8",
+    },
+  )
     .split("\n")
     .filter((name) => name !== "" && existsSync(packageFile(name)));
 

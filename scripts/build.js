@@ -89,16 +89,17 @@ const REQUIRE_BANNER =
 const STAMP = "dist/systems/built.json";
 
 /**
- * With `--package`, also writes the files that only users need: type declarations and third-party licenses. Does nothing
- * if the sources are unchanged since the last build, because many npm scripts start with a build.
+ * With `--package`, also writes the files that only users need: type declarations, third-party licenses and forwarding
+ * pages. Does not build if the sources are unchanged since the last build, because many npm scripts start with a build.
  */
 const main = async () => {
   process.chdir(ROOT);
   const isPackage = process.argv.includes("--package");
+  if (!existsSync("node_modules/esbuild")) installPackages();
+  if (isPackage) (await importScript("./forwardingPages.ts")).writeForwardingPages();
   const sources = digestOfSources();
   if (isUpToDate(sources, isPackage)) return;
   rmSync(STAMP, { force: true });
-  if (!existsSync("node_modules/esbuild")) installPackages();
   // A development build keeps the files of earlier builds, because a running command may still load them.
   if (isPackage) rmSync("dist", { recursive: true, force: true });
   const { build, transform } = await import("esbuild");
@@ -288,15 +289,17 @@ const installPackages = () => {
   if (status !== 0) throw new Error("npm ci failed: cannot install the build dependencies");
 };
 
+/** @type {(file: string) => Promise<any>} */
+const importScript = async (file) => (await import("jiti")).createJiti(import.meta.url).import(file);
+
 const LICENSE_SEPARATOR = `\n${"-".repeat(72)}\n\n`;
 
 /**
  * Copies the TLC jar into the package, if it is available, so that users need not download it. Returns its license.
  */
 const copyTlc = async () => {
-  const { createJiti } = await import("jiti");
   /** @type {typeof import("./defaultJar.ts")} */
-  const { findDefaultJar } = await createJiti(import.meta.url).import("./defaultJar.ts");
+  const { findDefaultJar } = await importScript("./defaultJar.ts");
   const jar = await findDefaultJar();
   if (jar === undefined) {
     process.stderr.write("TLC is not included in this package; it will be downloaded on first use\n");

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { packageFile, packageRoot } from "../../harness/files.ts";
+import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { pageCommands, pageQuotations } from "./fixtures/readmeCommands.ts";
 
 /** Excludes the project of the compatibility cases, which refers to the manual of earlier versions. */
@@ -21,7 +22,7 @@ const listFiles = (...patterns: readonly string[]): readonly string[] =>
     .split("\n")
     .filter((name) => name !== "" && existsSync(packageFile(name)));
 
-const pages = listFiles("*.md");
+const pages = [...listFiles("*.md"), ...FORWARDING_PAGES.keys()];
 
 const { files: packageEntries } = JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as {
   readonly files: readonly string[];
@@ -37,10 +38,9 @@ const isPublished = (name: string): boolean => {
   );
 };
 
-const read = (file: string): string => readFileSync(packageFile(file), "utf8");
+const read = (file: string): string => FORWARDING_PAGES.get(file) ?? readFileSync(packageFile(file), "utf8");
 
-/** Returns whether a page only forwards a path that an earlier version printed. */
-const isForwarding = (page: string): boolean => read(page).startsWith("This page has moved to [");
+const isForwarding = (page: string): boolean => FORWARDING_PAGES.has(page);
 
 /** Reads a page without its fenced code blocks. */
 const readProse = (page: string): string => read(page).replace(/^```.*?^```$/gmsu, "");
@@ -59,12 +59,16 @@ test.each(pages)("%s has no broken links", (page) => {
     if (/^[a-z]+:/u.test(link)) return [];
     const [file = "", anchor] = link.split("#");
     const target = file === "" ? page : path.posix.join(path.posix.dirname(page), file);
+    if (isForwarding(target)) return [`${link} has moved`];
     if (!existsSync(packageFile(target))) return [link];
     if (anchor !== undefined && !headingAnchors(target).includes(anchor)) return [link];
-    if (pages.includes(target) && isForwarding(target)) return [`${link} has moved`];
     return isPublished(page) && !isPublished(target) ? [`${link} is not in the package`] : [];
   });
   expect(broken).toEqual([]);
+});
+
+test("no forwarding page replaces a page of the repository", () => {
+  expect(listFiles(...FORWARDING_PAGES.keys())).toEqual([]);
 });
 
 test("docs/README.md lists every page", () => {
@@ -154,6 +158,32 @@ const RELEASED_REFERENCES = {
     "docs/results.md",
     "docs/values.md",
     "docs/witnesses.md",
+  ],
+  c5bbaef: [
+    "docs/distributed-logs.md",
+    "docs/installation.md",
+    "docs/linearizability.md",
+    "docs/quint.md#values",
+    "docs/reference/ci.md",
+    "docs/reference/clusters.md",
+    "docs/reference/config.md#acknowledging-warnings",
+    "docs/reference/config.md#composed-events",
+    "docs/reference/config.md#models",
+    "docs/reference/config.md#mutants",
+    "docs/reference/config.md#negative-tests",
+    "docs/reference/config.md#recording-traces",
+    "docs/reference/logs.md#late-events",
+    "docs/reference/logs.md#silent-steps",
+    "docs/reference/logs.md#state-assertions",
+    "docs/reference/replay.md",
+    "docs/reference/specs.md#action-names",
+    "docs/reference/specs.md#liveness",
+    "docs/trace-specs.md#an-init-that-chooses-the-future",
+    "docs/trace-specs.md#one-line-for-several-steps",
+    "docs/trace-specs.md#operators-in-state-and-before",
+    "docs/trace-specs.md#predicates",
+    "docs/tutorial.md",
+    "docs/unlogged-actions.md",
   ],
 };
 

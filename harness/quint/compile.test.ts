@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHost } from "../threads.ts";
 import { compileQuint } from "./compile.ts";
 import { findQuint } from "./findQuint.ts";
@@ -24,7 +24,7 @@ describe("findQuint", () => {
         {
           code: "SPC092",
           message: expect.stringContaining(text) as unknown,
-          repair: "Run npm install --save-dev @informalsystems/quint@latest",
+          repair: "Run npm install --save-dev @informalsystems/quint@0.35",
         },
       ],
     });
@@ -35,6 +35,18 @@ describe("findQuint", () => {
 });
 
 describe("compileQuint", () => {
+  it("names a newer version of Quint as a possible cause of a failure", async () => {
+    const manifest = write("new/node_modules/@informalsystems/quint/package.json", '{"version":"0.36.0"}');
+    const cwd = vi.spyOn(process, "cwd").mockReturnValue(path.dirname(manifest));
+    onTestFinished(() => cwd.mockRestore());
+    expect(await compileQuint(write("new/a.qnt", "module a {}"), {})).toMatchObject({
+      problems: [
+        { code: "SPC094" },
+        { code: "SPC092", message: expect.stringContaining("0.36.0") as unknown },
+      ],
+    });
+  });
+
   it(
     "compiles again only if an imported file changes, and locates the errors that Quint reports or skips",
     { timeout: 120_000 },

@@ -7,7 +7,7 @@ import { errorToString } from "../text.ts";
 import { startHost } from "../threads.ts";
 import { digestOf } from "../tlc/cache/store.ts";
 import type { Toolchain } from "../tlc/toolchain.ts";
-import { findQuint, quintSearchPath } from "./findQuint.ts";
+import { findQuint, quintSearchPath, withVersionProblem } from "./findQuint.ts";
 import type { QuintOptions, QuintOrigin } from "./origin.ts";
 import type { QuintType, Translation } from "./translation.ts";
 
@@ -48,7 +48,7 @@ export const compileQuint = async (
   if (cached !== undefined && isCurrent(cached)) return success(cached);
   const compiled = await runQuint({ file, packageDirectory: quint.value.directory, options }, signal);
   if (compiled.ok) cache?.put(key, compiled.value);
-  return compiled;
+  return withVersionProblem(compiled, quint.value);
 };
 
 /** Translates a spec with an expression. The only invariant of the cfg is then a sequence that holds its value. */

@@ -163,7 +163,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   SPC065: ["the Toolbox's copy of a module differs from the original (warning)", "The message says which one is used. Run the model in the Toolbox again, or pass the original as the spec."],
   SPC090: ["a Quint spec cannot be translated to TLA+", "If a constant has no value, pass a module that sets it to `--main`. Otherwise, rewrite the line that the message names."],
   SPC091: ["the main module of a Quint spec lacks its init, step or an invariant", "Name a definition without parameters, or choose another main module."],
-  SPC092: ["Quint is not installed, or is too old", "Run `npm install --save-dev @informalsystems/quint@latest`."],
+  SPC092: ["Quint is not installed, or has an unsupported version", "Run `npm install --save-dev @informalsystems/quint@0.35`."],
   SPC093: ["Quint rejects the spec or an option", "Correct the line that the message names, or the names in `--main`, `--init`, `--step` and `--invariant`."],
   SPC094: ["Quint crashed or exceeded its time limit", "Check that `quint compile --target json` accepts the spec."],
   SPC095: ["a cfg is given for a Quint spec", "Omit it, and use `--main`, `--init`, `--step` and `--invariant`."],

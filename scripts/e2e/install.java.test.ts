@@ -1,4 +1,5 @@
 // @module-tag nightly
+import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -7,12 +8,15 @@ import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageVersion } from "../../harness/files.ts";
+import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { copySources } from "./fixtures/copySources.ts";
+import { followTutorial } from "./fixtures/followTutorial.ts";
 
-// Runs the installation commands of README.md and docs/reference/installation.md with each supported package manager.
+// Runs the installation commands of README.md and docs/reference/installation.md with each supported package manager,
+// and then the tutorial.
 
 const hasJava = installedToolchain.ok;
-/** The newest package managers do not run on Node 20. */
+/** npm 12 and pnpm 12 do not run on Node 20. */
 const hasCurrentNode = Number.parseInt(process.versions.node) >= 24;
 /** An executable cannot be made from a Node that is built as a shared library. */
 const isSharedNode = Reflect.get(process.config.variables, "node_shared") === true;
@@ -28,24 +32,33 @@ const NPM = {
   git: commandsUnder(README, "Install and run"),
   file: commandsUnder(MANUAL, "From a packed file"),
   reinstall: "npm ci",
+  addVitest: "npm install --save-dev vitest@4",
 };
 const PNPM = {
   git: commandsUnder(MANUAL, "From Git, with pnpm"),
   file: /With pnpm.*?`(.*?)` and `(.*?)`/.exec(README)?.slice(1).join("\n") ?? "false",
   // An empty store makes pnpm build the package again, as on another machine.
   reinstall: "pnpm install --frozen-lockfile --store-dir .store",
+  addVitest: "pnpm add --save-dev --store-dir .store vitest@4",
 };
 
-describe.skipIf(!hasJava || !hasCurrentNode)("installation", { timeout: TIMEOUT_MS }, () => {
+describe.skipIf(!hasJava)("installation", { timeout: TIMEOUT_MS }, () => {
   let root = "";
   let repository = "";
   let commit = "";
 
-  const shell = async (script: string, cwd: string, manager = ""): Promise<string> => {
-    const PATH = [path.join(root, manager, "node_modules", ".bin"), process.env["PATH"]].join(path.delimiter);
-    const env = { PATH, VITEST: undefined, npm_config_audit: "false", npm_config_prefer_offline: "true" };
-    return (await execa("sh", ["-ec", script], { cwd, env, stdin: "ignore" })).stdout;
-  };
+  const environment = (manager: string): NodeJS.ProcessEnv => ({
+    ...process.env,
+    PATH: [path.join(root, manager, "node_modules", ".bin"), process.env["PATH"]].join(path.delimiter),
+    VITEST: undefined,
+    NO_COLOR: "1",
+    FORCE_COLOR: undefined,
+    npm_config_audit: "false",
+    npm_config_prefer_offline: "true",
+  });
+
+  const shell = async (script: string, cwd: string, manager = ""): Promise<string> =>
+    (await execa("sh", ["-ec", script], { cwd, env: environment(manager), stdin: "ignore" })).stdout;
 
   beforeAll(async () => {
     root = mkdtempSync(path.join(os.tmpdir(), "install-"));
@@ -67,41 +80,61 @@ describe.skipIf(!hasJava || !hasCurrentNode)("installation", { timeout: TIMEOUT_
     ["pnpm", 12, PNPM],
   ])("with %s %i", (name, major, commands) => {
     const manager = `${name}${major}`;
+    const canRun = major < 12 || hasCurrentNode;
     beforeAll(async () => {
-      await shell(`npm install --prefix ${manager} ${name}@${major}`, root);
+      if (canRun) await shell(`npm install --prefix ${manager} ${name}@${major}`, root);
     });
 
-    test.each(["git", "file"] as const)("from %s, and again from the lock file", async (source) => {
-      const project = path.join(root, `${manager} from ${source}`);
-      const run = (script: string) => shell(script, project, manager);
-      mkdirSync(project);
-      writeFileSync(path.join(project, "package.json"), '{ "name": "lock", "type": "module" }\n');
-      // An existing file need not end with a line break.
-      writeFileSync(path.join(project, ".npmrc"), "fund=false");
-      for (const file of ["Lock.tla", "Lock.cfg"])
-        cpSync(packageFile("docs", "example", file), path.join(project, file));
-      expect(Number.parseInt(await run(`${name} --version`))).toBe(major);
+    test.runIf(canRun).each(["git", "file"] as const)(
+      "from %s, again from the lock file, and runs the tutorial",
+      async (source) => {
+        const project = path.join(root, `${manager} from ${source}`);
+        const run = (script: string) => shell(script, project, manager);
+        mkdirSync(project);
+        writeFileSync(path.join(project, "package.json"), '{ "name": "lock", "type": "module" }\n');
+        // An existing file need not end with a line break.
+        writeFileSync(path.join(project, ".npmrc"), "fund=false");
+        expect(Number.parseInt(await run(`${name} --version`))).toBe(major);
 
-      await run(
-        commands[source]
-          .replaceAll("COMMIT", commit)
-          .replaceAll("+URL", `+${pathToFileURL(repository).href}`),
-      );
-      await run(`rm -r node_modules; ${commands.reinstall}`);
-      expect(await run("npx --no -- tla-conformance --version")).toContain(packageVersion());
-      expect(await run("ls node_modules/tla-conformance/dist")).toMatch(/^tla.*\.jar$/m);
-      await run("npx tla-conformance init; npx tla-conformance run");
-    });
+        await run(
+          commands[source]
+            .replaceAll("COMMIT", commit)
+            .replaceAll("+URL", `+${pathToFileURL(repository).href}`),
+        );
+        await run(`rm -r node_modules; ${commands.reinstall}`);
+        expect(await run("npx --no -- tla-conformance --version")).toContain(packageVersion());
+        expect(await run("ls node_modules/tla-conformance/dist")).toMatch(/^tla.*\.jar$/m);
+        for (const [page, text] of FORWARDING_PAGES)
+          expect(readFileSync(path.join(project, "node_modules", "tla-conformance", page), "utf8")).toBe(
+            text,
+          );
+
+        await run(commands.addVitest);
+        followTutorial(project, (command) =>
+          spawnSync("sh", ["-c", command], {
+            cwd: project,
+            env: environment(manager),
+            encoding: "utf8",
+            timeout: TIMEOUT_MS,
+          }),
+        );
+      },
+    );
 
     if (manager === "npm12" && !isSharedNode)
-      test("builds a standalone executable that provides the package to a config file", async () => {
-        await shell("node scripts/executable.js", repository, manager);
-        cpSync(packageFile("docs", "example", "register"), path.join(root, "register"), { recursive: true });
-        const check = shell(
-          "../repository/dist/tla-conformance check wrong.edn",
-          path.join(root, "register"),
-        );
-        await expect(check).rejects.toThrow(/exit code 1\b.*diverges/s);
-      });
+      test.runIf(canRun)(
+        "builds a standalone executable that provides the package to a config file",
+        async () => {
+          await shell("node scripts/executable.js", repository, manager);
+          cpSync(packageFile("docs", "example", "register"), path.join(root, "register"), {
+            recursive: true,
+          });
+          const check = shell(
+            "../repository/dist/tla-conformance check wrong.edn",
+            path.join(root, "register"),
+          );
+          await expect(check).rejects.toThrow(/exit code 1\b.*diverges/s);
+        },
+      );
   });
 });

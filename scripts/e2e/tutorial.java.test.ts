@@ -17,12 +17,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../harness/files.ts";
 import { copySources } from "./fixtures/copySources.ts";
+import { followTutorial } from "./fixtures/followTutorial.ts";
 
 // Installs the packed package in a project outside this repository, and runs docs/tutorial.md line by line.
 
 const root = path.join(os.tmpdir(), `tutorial-${process.pid}`);
 const project = path.join(root, "lock-service");
-const PAGE = readFileSync(packageFile("docs/tutorial.md"), "utf8");
 
 const shell = (command: string, directory = project) =>
   spawnSync("sh", ["-c", command], {
@@ -71,18 +71,6 @@ const createProject = (directory: string, type: "module" | "commonjs"): void => 
   );
 };
 
-interface Block {
-  readonly language: string;
-  readonly text: string;
-}
-
-const blocks: readonly Block[] = [...PAGE.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(
-  ([, language = "", text = ""]) => ({
-    language,
-    text,
-  }),
-);
-
 describe.skipIf(!toolchain.ok)("a project that installs the package", () => {
   let tarball = "";
   beforeAll(() => {
@@ -109,23 +97,7 @@ describe.skipIf(!toolchain.ok)("a project that installs the package", () => {
     expect(Object.keys(dependencies)).toEqual(["jiti"]);
   }, 200_000);
 
-  test("can follow docs/tutorial.md", () => {
-    for (const [index, { language, text }] of blocks.entries()) {
-      if (language === "js") {
-        const [, file = ""] = /^\/\/ (\S+)\n/.exec(text) ?? [];
-        writeFileSync(path.join(project, file), text);
-      }
-      if (language !== "sh") continue;
-      for (const line of text.trim().split("\n")) {
-        const [, command = "", exit = "0"] = /^(.*?)(?:\s+# exit (\d+))?$/.exec(line) ?? [];
-        const { status, stdout, stderr } = shell(command);
-        expect(status, `${command}\n${stdout}\n${stderr}`).toBe(Number(exit));
-        const nextBlock = blocks[index + 1];
-        if (line === text.trim().split("\n").at(-1) && nextBlock?.language === "text")
-          expect(stdout).toContain(nextBlock.text);
-      }
-    }
-  }, 300_000);
+  test("can follow docs/tutorial.md", () => followTutorial(project, shell), 300_000);
 
   test("gets one failing test for one bug from a generated suite", () => {
     const file = path.join(project, "src", "lock.js");

@@ -1,39 +1,22 @@
 name: release
 
-# Publishes a version tag such as v1.2.3 to npm, with signed provenance. It uses trusted publishing, so no secret is needed.
-# The package must already exist: publish its first version manually (`npm publish --access public`), then trust this
-# workflow and allow it to publish. Without --allow-publish, the registry answers with 403:
-#   npm trust github tla-conformance --repo OWNER/REPOSITORY --file release.yml --allow-publish
-# A prerelease such as v1.2.3-rc.1 is published under the dist-tag "next".
+# Turns a version tag such as v1.2.3 into a GitHub release with the package and the executables. See CONTRIBUTING.md.
 on:
   push:
     tags: ["v*"]
 
 permissions:
   contents: read
-  id-token: write
 
 env:
   PRERELEASE: ${{ contains(github.ref_name, '-') }}
 
 jobs:
-  # Rejects a tag that is not a version before the long test run.
-  version:
+  # Comes first, so that a wrong tag or a broken package is rejected before the long test run.
+  package:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      - run: npm version --no-git-tag-version --allow-same-version "${GITHUB_REF_NAME#v}"
-
-  everything:
-    needs: version
-    uses: ./.github/workflows/nightly.yml
-
-  publish:
-    needs: everything
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v7
-      # Trusted publishing requires npm 11.5 or newer.
       - uses: actions/setup-node@v7
         with:
           node-version: 24
@@ -41,15 +24,54 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      # This also builds the package.
       - run: npm ci
-      # The version comes from the tag, and provenance requires the URL of the repository that builds the package.
-      - run: npm version --no-git-tag-version --allow-same-version "${GITHUB_REF_NAME#v}"
-      - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
-      - run: npm publish --access public ${{ env.PRERELEASE == 'true' && '--tag next' || '' }}
+      - name: Check the tag against package.json and the changelog
+        run: |
+          mkdir "$RUNNER_TEMP/release"
+          npx tsx scripts/releaseNotes.ts "$GITHUB_REF_NAME" > "$RUNNER_TEMP/release/notes.md"
+      # npm's provenance requires the URL of the repository that builds the package.
+      - name: Pack without scripts, so that nothing is built on installation
+        run: |
+          npm pkg delete scripts devDependencies allowScripts
+          npm pkg set "repository=github:$GITHUB_REPOSITORY"
+          npm pack --pack-destination "$RUNNER_TEMP/release"
+      - name: Install the package, and check that it includes TLC and runs
+        run: |
+          mkdir "$RUNNER_TEMP/project"
+          cd "$RUNNER_TEMP/project"
+          echo '{}' > package.json
+          npm install --ignore-scripts ../release/*.tgz
+          ls node_modules/tla-conformance/dist/tla*.jar
+          cp node_modules/tla-conformance/docs/example/Lock.* .
+          npx --no -- tla-conformance init
+          npx --no -- tla-conformance run
+      - uses: actions/upload-artifact@v7
+        with:
+          name: release
+          path: ${{ runner.temp }}/release
+
+  everything:
+    needs: package
+    uses: ./.github/workflows/nightly.yml
+
+  release:
+    needs: everything
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          name: release
+      - run: gh release create "$GITHUB_REF_NAME" ./*.tgz --verify-tag --notes-file notes.md --prerelease="$PRERELEASE"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
 
   # Attaches an executable for each platform to the GitHub release, for projects that do not use npm.
   executable:
-    needs: publish
+    needs: release
     permissions:
       contents: write
     strategy:
@@ -72,14 +94,33 @@ jobs:
           distribution: temurin
           java-version: 17
       - run: npm ci
-      - run: npm version --no-git-tag-version --allow-same-version "${GITHUB_REF_NAME#v}"
       - run: node scripts/executable.js
       - run: dist/${{ matrix.file }} doctor
       - run: ../../../dist/${{ matrix.file }} replay --spec Desk.tla --cfg Desk.cfg --driver driver.mjs
         working-directory: docs/example/desk
       - run: |
           mv "dist/${{ matrix.file }}" "${{ matrix.name }}"
-          gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" --generate-notes --prerelease="$PRERELEASE" || true
           gh release upload "$GITHUB_REF_NAME" "${{ matrix.name }}" dist/licence-of-node.txt --clobber
         env:
           GH_TOKEN: ${{ github.token }}
+
+  # Publishes the same file to npm with signed provenance, if the repository variable PUBLISH_TO_NPM is "true". It uses
+  # trusted publishing, so no secret is needed. The package must already exist: publish its first version manually, then
+  # trust this workflow and allow it to publish. Without --allow-publish, the registry answers with 403:
+  #   npm trust github tla-conformance --repo OWNER/REPOSITORY --file release.yml --allow-publish
+  # A prerelease such as v1.2.3-rc.1 is published under the dist-tag "next".
+  npm:
+    needs: release
+    if: vars.PUBLISH_TO_NPM == 'true'
+    runs-on: ubuntu-latest
+    permissions:
+      id-token: write
+    steps:
+      # Trusted publishing requires npm 11.5 or newer.
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@v8
+        with:
+          name: release
+      - run: npm publish ./*.tgz --access public ${{ env.PRERELEASE == 'true' && '--tag next' || '' }}

@@ -11,7 +11,7 @@ import { checkTraceNames } from "../check/input/checkNames.ts";
 import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { validateBatch } from "../check/validate/batches.ts";
 import { validateTraces } from "../check/validateTraces.ts";
-import { toEventLevelResult } from "../check/result/traceOutcome.ts";
+import { toEventLevelResult } from "../check/result/eventLevelResult.ts";
 import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { findMember, signatureOf } from "../spec/actions/specSignature.ts";
@@ -355,13 +355,13 @@ const explainMismatch = async (segment: Segment, { spec, session }: QueryContext
     ...session,
     includeLikelyCauses: false,
   });
-  const { divergence, reason } =
-    results[0] === undefined
-      ? { divergence: null, reason: problems[0]?.message }
-      : toEventLevelResult(results[0], spec);
-  return divergence === null
-    ? { states: [], incompleteReason: reason ?? "TLC did not report why the event has no successor state" }
-    : { states: [], divergence };
+  const { divergence, doubt } = (results[0] && toEventLevelResult(results[0], spec)) ?? {};
+  if (divergence != null && doubt === undefined) return { states: [], divergence };
+  const reason = results[0] === undefined ? problems[0]?.message : doubt?.reason;
+  return {
+    states: [],
+    incompleteReason: reason ?? "TLC did not report why the event has no successor state",
+  };
 };
 
 /** Returns the divergence of a report, which includes its possible causes, if it is about just this state. */

@@ -34,10 +34,10 @@ test.runIf(toolchain.ok)("reports find a difference exactly if the search reject
 
     const shape = { variables: ["x"], modelValues: spec.modelValues };
     const disagreements = cases.flatMap(({ before, after, logged, event }, index) => {
-      const { outcome, reason } = results[index] ?? {};
+      const { outcome, doubt } = results[index] ?? {};
       const differences = stateDifferences(event, { before: [before], after: [after] }, shape);
       if (outcome === (differences.length === 0 ? "accepted" : "rejected")) return [];
-      return `${canonicalText(before)} to ${canonicalText(after)}: ${JSON.stringify([logged, outcome, reason])}`;
+      return `${canonicalText(before)} to ${canonicalText(after)}: ${JSON.stringify([logged, outcome, doubt])}`;
     });
     expect(disagreements).toEqual([]);
     const matched = results.filter(({ outcome }) => outcome === "accepted").length;

@@ -1,33 +1,15 @@
-import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type {
-  ActionCount,
-  InconclusiveCause,
-  CheckReport,
-  SearchReport,
-  SilentReport,
-  TraceReport,
-  Divergence,
-} from "../checkReport.ts";
-import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
-import {
-  locateCycles,
-  type LocatedCycle,
-  buildSilentReport,
-  applySilentBound,
-  planSilentStepsOf,
-  withRequiredSteps,
-} from "../module/silentSteps.ts";
-import { invocationLineOf } from "../../../traces/histories/operations.ts";
-import { createUnexplainedDivergence } from "../explain/divergence.ts";
-import { explainUnmetObligations } from "../explain/unmetObligations.ts";
-import type { SegmentResult } from "../search/segmentResult.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../checkReport.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
-import { countCompleteEvents, isStateAssertion, type ExpandedStep } from "../input/composition.ts";
-import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
+import { locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
+import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
+import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
+import { doubtOfGaps, doubtOfImpureSpec, doubtOfLostEvents, doubtOfMapping, withTypeHint } from "./doubts.ts";
+import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
 
 /**
  * The result of validating one trace, including its contribution to the totals. It does not depend on the
@@ -144,13 +126,7 @@ export const createTraceAccumulator = (
     silentSteps += result.silent.length;
     cycles.push(...locateCycles(result));
     hitSilentBound ||= result.hitSilentBound;
-    const { missingPredecessor = result.missingEvent } =
-      result.trace.events[Math.max(0, result.matched)] ?? {};
-    const eventResult = downgradeIfInconclusive(
-      toEventLevelResult({ ...result, hitSilentBound }, spec),
-      { file: source.file, missingPredecessor },
-      spec,
-    );
+    const eventResult = toEventLevelResult({ ...result, hitSilentBound }, spec);
     lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult };
     matched += eventResult.matched;
     stuttering += result.stuttering;
@@ -163,11 +139,10 @@ export const createTraceAccumulator = (
       throw new Error("cannot compute the outcome of a trace without segments");
     const { violated: violatedProperties = [] } = lastSegment.result;
     const { likelyCauseFailure } = lastSegment.result.explanation ?? {};
-    return {
-      report: buildTraceReport(source, lastSegment, { matched, stuttering, silent, search }),
+    const details = toLoggedValues(source, {
       facts: source.stats,
       idle: canAllStutter,
-      ...(lastSegment.result.isStartInitial === true && { isStartInitial: true }),
+      ...(lastSegment.result.isStartInitial === true && { isStartInitial: true as const }),
       expected: source.header.expect !== undefined,
       actions: Object.fromEntries(actions),
       silentSteps,
@@ -175,7 +150,9 @@ export const createTraceAccumulator = (
       ...(coverage && { coverage: coverage.counts() }),
       ...(likelyCauseFailure !== undefined && { untried: likelyCauseFailure }),
       ...(violatedProperties.length > 0 && { violated: violatedProperties }),
-    };
+    });
+    const totals = { matched, stuttering, silent, search };
+    return { report: buildTraceReport(source, lastSegment, totals, spec), ...details };
   };
   return { add, matched: () => matched, outcome };
 };
@@ -184,7 +161,7 @@ export const createTraceAccumulator = (
 const withEarlierCaveats = (result: SegmentResult, earlier: SegmentResult | undefined): SegmentResult => ({
   ...result,
   isStartInitial: (earlier ?? result).isStartInitial,
-  unverified: earlier?.unverified ?? result.unverified,
+  doubt: result.outcome === "accepted" ? (earlier?.doubt ?? result.doubt) : result.doubt,
   untracked: [...new Set([...(earlier?.untracked ?? []), ...(result.untracked ?? [])])],
 });
 
@@ -219,33 +196,6 @@ const countSteps = (
   coverage?.add({ matched: stepsOnPath ?? steps, branches: result.branches ?? [] });
 };
 
-/**
- * Turns a divergence into an inconclusive result if it proves nothing. If the spec depends on randomness,
- * time or TLC's search state, the trace might match on another attempt. If events are missing or may be out
- * of order, the real run might have matched.
- */
-const downgradeIfInconclusive = (
-  eventResult: EventLevelResult,
-  {
-    missingPredecessor,
-    file: runName,
-  }: { readonly file: string; readonly missingPredecessor: string | undefined },
-  { warnings }: LoadedSpec,
-): EventLevelResult => {
-  const { divergence } = eventResult;
-  const explanation = missingPredecessor ?? warnings.find(({ code }) => code === "SPC022")?.message;
-  if (divergence === null || explanation === undefined) return eventResult;
-  const { file = runName, line, summary } = divergence;
-  const reason =
-    missingPredecessor === undefined ? explanation : `${file}:${line}: ${summary}; however, ${explanation}`;
-  return {
-    ...eventResult,
-    divergence: null,
-    reason,
-    cause: missingPredecessor === undefined ? "impure-spec" : "gap",
-  };
-};
-
 const mergeSilentReports = (previous?: SilentReport, next?: SilentReport): SilentReport | undefined =>
   previous === undefined || next === undefined
     ? (next ?? previous)
@@ -262,67 +212,76 @@ interface LastSegment {
 
 interface Totals extends Pick<TraceReport, "matched" | "silent"> {
   readonly stuttering: number;
-  readonly search: Omit<SearchReport, "decidedBy">;
+  readonly search: SearchSummary;
 }
 
-const DECIDED_BY = { conforms: "witness", diverges: "refutation", inconclusive: null } as const;
+/** Puts the logged values in place of those that `values` in the config file gave to TLC. */
+const toLoggedValues = <Part>({ mapping }: TraceSummary, part: Part): Part =>
+  mapping?.restore?.(part) ?? part;
+
+/** Returns the doubts about the witness, about the refutation, or why there is neither. */
+const listDoubts = (
+  source: TraceSummary,
+  { result, eventResult }: LastSegment,
+  spec: LoadedSpec,
+): Finding["doubts"] => {
+  const { divergence, doubt: ofSilentBound } = eventResult;
+  const ofSearch = result.doubt && withTypeHint(result.doubt, result, spec);
+  const doubts =
+    divergence === null
+      ? [result.outcome === "accepted" ? doubtOfGaps(source) : undefined, ofSearch]
+      : [
+          ofSearch,
+          ofSilentBound,
+          doubtOfLostEvents(divergence, result, source.file),
+          doubtOfImpureSpec(spec),
+        ];
+  if (doubts.some(Boolean) || result.outcome === "unknown") return toLoggedValues(source, doubts);
+  // This needs an analysis of the spec, so it comes last. Its reason already has the logged values.
+  return [doubtOfMapping(divergence, source)];
+};
 
 const buildTraceReport = (
-  { header: { expect }, events, gap, midRunStart }: TraceSummary,
-  { result, eventResult }: LastSegment,
+  source: TraceSummary,
+  lastSegment: LastSegment,
   { matched, stuttering, silent, search }: Totals,
+  spec: LoadedSpec,
 ): TraceOutcome["report"] => {
-  const { divergence } = eventResult;
-  const isAccepted = result.outcome === "accepted";
-  const verdict =
-    isAccepted && !gap && !midRunStart && !result.unverified
-      ? "conforms"
-      : divergence === null
-        ? "inconclusive"
-        : "diverges";
-  const gapReason = withClientAdvice(describeGaps({ gap, midRunStart }));
-  const { cause, reason }: Pick<TraceReport, "cause" | "reason"> = isAccepted
-    ? gapReason === null
-      ? (result.unverified ?? {})
-      : { cause: "gap", reason: gapReason }
-    : eventResult.cause === undefined
-      ? result
-      : eventResult;
-  const { waiting: blockedEvents = [] } = result.explanation ?? {};
+  const {
+    header: { expect },
+    events,
+    gap,
+    midRunStart,
+  } = source;
+  const { result, eventResult } = lastSegment;
+  const { verdict, ...decided } = decideTraceVerdict({
+    hasWitness: result.outcome === "accepted",
+    divergence: toLoggedValues(source, eventResult.divergence ?? undefined),
+    doubts: listDoubts(source, lastSegment, spec),
+    search,
+  });
+  const { waiting = [] } = result.explanation ?? {};
   return {
     verdict,
     events: events + (gap?.skipped ?? 0) + (midRunStart?.gap.skipped ?? 0),
     matched,
-    ...(silent && { silent }),
-    ...(stuttering > 0 && { stuttering }),
-    ...(divergence === null
-      ? {}
-      : { divergence, ...(blockedEvents.length > 0 && { waiting: blockedEvents }) }),
-    ...reportPending(result),
-    ...(eventResult.mismatch && { mismatch: eventResult.mismatch }),
-    search: { ...search, decidedBy: DECIDED_BY[verdict] },
-    ...(verdict === "inconclusive" ? { cause, reason, ...locateEvaluationError(result) } : {}),
-    ...(expect && {
-      expected: { line: expect.line, mistake: expect.mistake, met: expect.line === divergence?.line },
+    ...decided,
+    ...toLoggedValues(source, {
+      ...(silent && { silent }),
+      ...(stuttering > 0 && { stuttering }),
+      ...(verdict === "diverges" && waiting.length > 0 && { waiting }),
+      ...reportPending(result),
+      ...(verdict === "inconclusive" && locateEvaluationError(result)),
+      ...(expect && {
+        expected: {
+          line: expect.line,
+          mistake: expect.mistake,
+          met: expect.line === decided.divergence?.line,
+        },
+      }),
     }),
   };
 };
-
-/** Describes the gaps in a log whose other events all match. */
-const describeGaps = ({ gap, midRunStart }: Pick<TraceSource, "gap" | "midRunStart">): string | null => {
-  if (gap !== undefined && isUnsuccessfulHistory({ gap })) return gap.reason;
-  if (midRunStart === undefined && gap !== undefined && isRejectedValue(gap.reason))
-    return `the recorder could not write a value at ${formatGapLocation(gap)}, and all events before it match: ${gap.reason}`;
-  if (midRunStart === undefined)
-    return gap
-      ? `the log has a gap at ${formatGapLocation(gap)}, and all events before the gap match: ${gap.reason}`
-      : null;
-  const end = gap === undefined ? "" : ` up to the gap at ${formatGapLocation(gap)} (${gap.reason})`;
-  return `the log starts mid-run (line ${midRunStart.gap.line}: ${midRunStart.gap.reason}); all events match from the state at line ${midRunStart.line}${end}`;
-};
-
-const formatGapLocation = ({ file, line }: NonNullable<TraceSource["gap"]>): string =>
-  file === undefined ? `line ${line}` : `${file}:${line}`;
 
 const locateEvaluationError = ({ evaluationError, trace }: SegmentResult): Pick<TraceReport, "fault"> => {
   const traceEvent = trace.events[(evaluationError?.event ?? 0) - 1];
@@ -332,61 +291,4 @@ const locateEvaluationError = ({ evaluationError, trace }: SegmentResult): Pick<
   return {
     fault: { ...evaluationError, line, ...(file !== undefined && { file }), event: seq, action, args },
   };
-};
-
-/** The result for a segment in terms of logged events rather than spec steps. */
-interface EventLevelResult extends Pick<TraceReport, "mismatch" | "matched" | "silent"> {
-  readonly divergence: Divergence | null;
-  /** Why the mismatch is inconclusive. */
-  readonly cause?: InconclusiveCause;
-  readonly reason?: string;
-}
-
-/**
- * Converts a segment result from spec steps to logged events. TLC matches the individual steps of composed
- * events and the silent steps between them. In the converted result, an event counts once, when its last step
- * has matched, and a divergence identifies the file and the step. A mismatch is inconclusive if the bound on
- * silent steps excluded further states.
- */
-export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): EventLevelResult => {
-  const { trace, matched, outcome, silent, cycles, hitSilentBound, explanation } = result;
-  // The search determines the verdict, so a failed explanation does not change it.
-  const divergence =
-    (result.unmet && explainUnmetObligations(result, result.unmet, spec)) ??
-    explanation?.divergence ??
-    (outcome === "rejected" ? createUnexplainedDivergence(result) : null);
-  const plan = planSilentStepsOf([trace], spec);
-  // Only the explanation looks beyond a bound that the user specified.
-  const boundReached = plan?.isExplicit === true ? explanation?.boundReached === true : hitSilentBound;
-  // An event that the search left for after a gap has not been matched.
-  const isLeftOut = ({ isOptional, optional }: ExpandedStep): boolean =>
-    outcome === "accepted" && isOptional === true && optional?.isAlwaysSkipped === true;
-  const counts = {
-    matched: countCompleteEvents(
-      trace.events.slice(0, Math.max(0, matched)).filter((step) => !isLeftOut(step)),
-    ),
-    ...(plan && {
-      silent: buildSilentReport({ trace, silent, cycles }, divergence !== null && boundReached),
-    }),
-  };
-  // There is no such event if the trace has no valid initial state.
-  const step = trace.events[matched];
-  const { file, part, checkedEvent, silentRules } = step ?? {};
-  const invoked = step && invocationLineOf(step);
-  const locatedDivergence = divergence && {
-    ...divergence,
-    ...(file !== undefined && { file }),
-    ...(invoked !== undefined && { invoked }),
-    ...(part && { part }),
-    ...(step && isStateAssertion(step) && { assertion: true as const }),
-    ...(checkedEvent && { action: checkedEvent.action ?? null, args: checkedEvent.args ?? {} }),
-  };
-  if (locatedDivergence === null || plan === undefined) return { ...counts, divergence: locatedDivergence };
-  const boundedResult = applySilentBound(withRequiredSteps(locatedDivergence, silentRules), {
-    plan,
-    boundReached,
-  });
-  return "reason" in boundedResult
-    ? { ...counts, divergence: null, cause: "silent-bound", mismatch: locatedDivergence, ...boundedResult }
-    : { ...counts, ...boundedResult };
 };

@@ -45,9 +45,9 @@ export const withObligations = (
   if (result.outcome !== "accepted") return tracked;
   const failure = abandoned.find(({ obligation }) => isEnforced(obligation, spec));
   if (failure !== undefined)
-    return { ...tracked, untracked: [], unverified: { cause: "evaluation", reason: failure.reason } };
+    return { ...tracked, untracked: [], doubt: { cause: "evaluation", reason: failure.reason } };
   const reason = missingTimesReason(result.input, spec);
-  return reason === undefined ? tracked : { ...tracked, unverified: { cause: "missing-times", reason } };
+  return reason === undefined ? tracked : { ...tracked, doubt: { cause: "missing-times", reason } };
 };
 
 /** Converts instances whose events have been replaced by `locationValue`, and sorts them by age. */

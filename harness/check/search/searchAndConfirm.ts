@@ -5,7 +5,7 @@ import { mayOmitInitialStates } from "../module/initialValues.ts";
 import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
-import type { BatchResult, SegmentResult } from "./segmentResult.ts";
+import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
 
 /** Searches a batch of segments. Some rejections are only reported after a second search has confirmed them. */
 export const searchAndConfirm = async (
@@ -65,6 +65,14 @@ interface Confirmation {
   readonly combine: (secondResult: SegmentResult) => SegmentResult;
 }
 
+/** Withdraws the outcome of a search that its confirmation did not support. */
+const undecided = (result: SegmentResult, doubt: Doubt | undefined): SegmentResult => ({
+  ...result,
+  outcome: "unknown",
+  unmet: undefined,
+  doubt,
+});
+
 /** Returns the search that confirms a rejection if the first event may be a step from an omitted initial state. */
 const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): Confirmation | undefined => {
   const { input, outcome } = result;
@@ -75,8 +83,8 @@ const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): C
   return {
     segment: { ...input, needsAllInitialStates: true },
     combine: (second) =>
-      second.outcome === "unknown" && second.matched <= 0 && second.cause !== "interrupted"
-        ? { ...result, outcome: "unknown", unmet: undefined, cause: "open-initial-state", reason }
+      second.outcome === "unknown" && second.matched <= 0 && second.doubt?.cause !== "interrupted"
+        ? undecided(result, { cause: "open-initial-state", reason })
         : { ...second, input },
   };
 };
@@ -86,7 +94,10 @@ const confirmOrder = (result: SegmentResult): Confirmation | undefined =>
     ? confirmInterleaving(result)
     : confirmWithoutUncertainEvents(result);
 
-const UNDETERMINED_STATE = "the logs do not determine the state, so not every interleaving could be checked";
+const UNDETERMINED_STATE: Doubt = {
+  cause: "open-state",
+  reason: "the logs do not determine the state, so not every interleaving could be checked",
+};
 
 /**
  * Returns the search that confirms a mismatching interleaving. The first search stops at one state in which
@@ -99,20 +110,19 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
   );
   return {
     segment: { ...trace, events: orderedSteps },
-    combine: (secondResult) => ({
-      ...secondResult,
-      input,
-      missingEvent: missingEventIn(input),
-      search: { ...secondResult.search, mode: "exhaustive" },
-      order: secondResult.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
+    combine: (second) => {
+      const result: SegmentResult = {
+        ...second,
+        input,
+        missingEvent: missingEventIn(input),
+        search: { ...second.search, mode: "exhaustive" },
+        order: second.order.map((event) => ({ ...event, index: order[event.index]?.index ?? 0 })),
+      };
       // Obligations need to be met in only one interleaving, which may be another.
-      ...((secondResult.outcome === "accepted" || secondResult.unmet !== undefined) && {
-        outcome: "unknown",
-        unmet: undefined,
-        cause: "open-state",
-        reason: UNDETERMINED_STATE,
-      }),
-    }),
+      return second.outcome === "accepted" || second.unmet !== undefined
+        ? undecided(result, UNDETERMINED_STATE)
+        : result;
+    },
   };
 };
 
@@ -120,7 +130,7 @@ const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmati
  * Returns the search that confirms a rejection when events were lost. An event that may have followed a lost
  * event cannot be blamed, so the run is rejected only if it is still rejected when such events are optional.
  */
-const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | undefined => {
+export const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | undefined => {
   const { input, outcome: firstOutcome } = result;
   const missingEvent = missingEventIn(input);
   if (firstOutcome !== "rejected" || input.order === undefined || missingEvent === undefined)
@@ -133,9 +143,8 @@ const confirmWithoutUncertainEvents = (result: SegmentResult): Confirmation | un
   return {
     segment: { ...input, events },
     combine: (second) => {
-      const { outcome, cause, reason } = second;
-      if (outcome === "accepted") return { ...result, missingEvent };
-      if (outcome !== "rejected") return { ...result, outcome: "unknown", cause, reason };
+      if (second.outcome === "accepted") return { ...result, missingEvent };
+      if (second.outcome === "unknown") return undecided(result, second.doubt);
       const blamed = withCertainEventNext(result) ?? { ...second, input, alternatives: [] };
       return { ...blamed, hitSilentBound: result.hitSilentBound || second.hitSilentBound };
     },

@@ -6,11 +6,10 @@ import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
-import type { InconclusiveCause } from "../checkReport.ts";
 import { isSingleProcess, type Segment } from "../input/composition.ts";
 import { runSearch, type SearchSession } from "./runSearch.ts";
 import { toSegmentResult, unfinishedOutput, type SearchOutput } from "./searchOutput.ts";
-import type { BatchResult, SegmentResult } from "./segmentResult.ts";
+import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
 import { slowChoiceAdvice } from "./slowChoice.ts";
 import { NEVER_STALLS, type StallPolicy } from "./stallTimer.ts";
 
@@ -71,7 +70,9 @@ export const searchBatch = async (
         const isStopped = output === undefined || output === limitOutput;
         results.set(
           searchedRun.segment,
-          isStopped ? withStopReason(result, stop, advice) : withAssumptionError(result, assumptionError),
+          isStopped
+            ? { ...result, doubt: withAdvice(stop, result, advice) }
+            : withAssumptionError(result, assumptionError),
         );
       }
     }
@@ -84,8 +85,11 @@ export const searchBatch = async (
 
 /** TLC continues after an ASSUME that it cannot evaluate. That error has a location, and comes first. */
 const withAssumptionError = (result: SegmentResult, error: EvaluationError | undefined): SegmentResult =>
-  error !== undefined && result.cause === "evaluation" && result.evaluationError === undefined
-    ? withStopReason(result, stopReason({ cause: "evaluation", error }))
+  error !== undefined &&
+  result.outcome === "unknown" &&
+  result.doubt?.cause === "evaluation" &&
+  result.evaluationError === undefined
+    ? { ...result, doubt: stopReason({ cause: "evaluation", error }) }
     : result;
 
 /** Returns the session for restarting a stalled search as a long one, with the time that remains. */
@@ -95,42 +99,33 @@ const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession
   timeoutSeconds: session.timeoutSeconds && Math.max(1, session.timeoutSeconds - elapsedMs / 1000),
 });
 
-interface StopReason {
-  readonly cause: InconclusiveCause;
-  readonly reason: string;
-}
-
-const limitReason = ({ end }: SearchOutput, elapsed: number, { memoryMiB }: SearchSession): StopReason =>
+const limitReason = ({ end }: SearchOutput, elapsed: number, { memoryMiB }: SearchSession): Doubt =>
   end === "OutOfTime"
     ? { cause: "timeout", reason: outOfTimeText(elapsed) }
     : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`) };
 
 /** Returns the reason why the search has no result for some segment. */
-const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): StopReason => {
+const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): Doubt => {
   if (stop === undefined) return { cause: "tool-failure", reason: "TLC ended without a result" };
   if (stop.cause !== "evaluation") return stop;
   const reason = `TLC cannot compute the initial states: ${formatEvaluationError(stop.error)}`;
   return { cause: "evaluation", reason };
 };
 
-const withStopReason = (
-  result: SegmentResult,
-  { cause, reason }: StopReason,
+/** Adds to a time or memory limit what would make the search faster. */
+const withAdvice = (
+  { cause, reason }: Doubt,
+  { input, slowSearchWarning }: SegmentResult,
   choiceAdvice?: string,
-): SegmentResult => {
-  const { input, slowSearchWarning } = result;
-  if (cause !== "timeout" && cause !== "memory") return { ...result, cause, reason };
-  if (choiceAdvice !== undefined) return { ...result, cause, reason: `${reason}; ${choiceAdvice}` };
-  if (slowSearchWarning !== undefined)
-    return {
-      ...result,
-      cause,
-      reason: `${reason}; ${slowSearchWarning.message}. ${slowSearchWarning.repair ?? ""}`.trim(),
-    };
-  if (isSingleProcess(input)) return { ...result, cause, reason };
+): Doubt => {
+  if (cause !== "timeout" && cause !== "memory") return { cause, reason };
+  const advice =
+    choiceAdvice ??
+    (slowSearchWarning && `${slowSearchWarning.message}. ${slowSearchWarning.repair ?? ""}`.trim());
+  if (advice !== undefined) return { cause, reason: `${reason}; ${advice}` };
+  if (isSingleProcess(input)) return { cause, reason };
   const timeoutAdvice = cause === "timeout" ? ", or set a longer --timeout" : "";
   return {
-    ...result,
     cause,
     reason: `not all interleavings were explored (${reason}): ${orderingAdvice(input)}${timeoutAdvice}`,
   };

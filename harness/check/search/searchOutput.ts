@@ -198,7 +198,7 @@ const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec)
   if (output.obligations?.unmet !== undefined) return { ...result, outcome: "rejected" };
   if (mismatch !== undefined) return { ...result, outcome: "rejected", hasMismatchingInterleaving: true };
   const reason = unknownInitialStateReason(result.trace, result.matched, spec);
-  if (reason !== undefined) return { ...result, cause: "open-initial-state", reason };
+  if (reason !== undefined) return { ...result, doubt: { cause: "open-initial-state", reason } };
   const alternatives = otherBlocked.slice(0, MAX_ALTERNATIVES).map((candidate) => (): SegmentResult => ({
     ...resultAt(candidate),
     outcome: "rejected",
@@ -313,7 +313,8 @@ const withWitness = (result: SegmentResult, output: SearchOutput, spec: LoadedSp
   const decode = (indexes: readonly number[]): ReturnType<typeof listedStates> =>
     listedStates(indexes.map((index) => elementsOf(valueReaderOf(output)(index))));
   const finalStates = decode(ends);
-  if (finalStates === null) return { ...result, cause: "state-too-large", reason: STATE_TOO_LARGE };
+  if (finalStates === null)
+    return { ...result, doubt: { cause: "state-too-large", reason: STATE_TOO_LARGE } };
   const witness = states && buildWitnessSteps(result, decode(states) ?? [], spec);
   return {
     ...result,
@@ -329,15 +330,13 @@ const withFailure = (result: SegmentResult, failure: SearchFailure, spec: Loaded
   if (failure.event === undefined)
     return {
       ...result,
-      cause: "evaluation",
-      reason: initialStatesFailure(evaluationError, result.input, spec),
+      doubt: { cause: "evaluation", reason: initialStatesFailure(evaluationError, result.input, spec) },
     };
   const position = result.order.findIndex(({ index }) => index === failure.event);
   const event = (groupSteps(result.trace.events)[position]?.offset ?? 0) + (failure.step ?? 0) + 1;
   return {
     ...result,
-    cause: "evaluation",
-    reason: formatEvaluationError(evaluationError),
+    doubt: { cause: "evaluation", reason: formatEvaluationError(evaluationError) },
     evaluationError: { ...evaluationError, event },
   };
 };

@@ -14,6 +14,12 @@ import type { MergedRefutation } from "./mergedRefutation.ts";
 import type { LazyState, State } from "./states.ts";
 import type { WitnessStep } from "./witness.ts";
 
+/** A reason why a search proves nothing about a run. `decideTraceVerdict` turns it into an inconclusive verdict. */
+export interface Doubt {
+  readonly cause: InconclusiveCause;
+  readonly reason: string;
+}
+
 /** The result of the search for a run, or for one segment of a long trace. */
 export interface SegmentResult {
   /** The segment that was passed to the search. */
@@ -29,7 +35,7 @@ export interface SegmentResult {
    * - `accepted`: it found a witness.
    * - `rejected`: it completed without a witness, possibly within a bound on silent steps (see
    *   `hitSilentBound`).
-   * - `unknown`: see `cause`.
+   * - `unknown`: see `doubt`.
    */
   readonly outcome: "accepted" | "rejected" | "unknown";
   /** Whether the default bound on silent steps hid any states from the search. */
@@ -40,8 +46,11 @@ export interface SegmentResult {
   readonly isStartInitial?: boolean;
   /** Describes an event that is missing from all logs and that might make the rejected run match. */
   readonly missingEvent?: string;
-  readonly cause?: InconclusiveCause;
-  readonly reason?: string;
+  /**
+   * Why the outcome is `unknown`. If it is `accepted`, why an obligation that the user enforces could not be
+   * checked.
+   */
+  readonly doubt?: Doubt | undefined;
   /** The error if TLC could not evaluate a step, with the number of that step in `trace`, starting at 1. */
   readonly evaluationError?: EvaluationError & { readonly event: number };
   readonly search: Omit<SearchReport, "decidedBy">;
@@ -71,8 +80,6 @@ export interface SegmentResult {
   readonly pending?: readonly PendingObligation[];
   /** The reasons why `pending` may be incomplete. */
   readonly untracked?: readonly string[];
-  /** Set if the segment is accepted although an obligation that the user enforces could not be checked. */
-  readonly unverified?: { readonly cause: InconclusiveCause; readonly reason: string };
   /** Set if the segment is rejected only because of its obligations. */
   readonly unmet?: UnmetObligations;
 

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { FEW_FAILURES } from "../result/causes.ts";
+import { decideTraceVerdict } from "../result/traceVerdict.ts";
 import { NO_STATS } from "../result/outcomeFolder.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
@@ -63,13 +64,12 @@ export const toSharedDecision = (
 ): Decision => {
   const [part] = run.parts;
   const [rejected] = run.steps ?? [];
-  if (!part || !rejected || !run.monitored || !divergence) throw new Error("the run shares no rejection");
+  if (!part || !rejected || !run.monitored || !divergence || !search)
+    throw new Error("the run shares no rejection");
   const { file, line, event } = part.log.lines.locate(rejected);
   const { actions, coverage, silentSteps } = monitored.monitor.totalsOf([run.monitored]);
-  const report: TraceOutcome["report"] = {
-    verdict: "diverges",
-    events: part.split.steps,
-    matched: run.monitored.matched,
+  const decided = decideTraceVerdict({
+    hasWitness: false,
     divergence: {
       line,
       file,
@@ -83,8 +83,15 @@ export const toSharedDecision = (
       ...(divergence.silent && { silent: divergence.silent }),
       summary: `${event.action ?? "the step"} is not allowed by the spec in this state`,
     },
-    ...(silent && { silent: { ...silent, steps: silentSteps } }),
+    // `groupByRejection` admits no run with a doubt of its own, and the confirmed run had none.
+    doubts: [],
     search,
+  });
+  const report: TraceOutcome["report"] = {
+    ...decided,
+    events: part.split.steps,
+    matched: run.monitored.matched,
+    ...(silent && { silent: { ...silent, steps: silentSteps } }),
     files,
   };
   const facts = { ...NO_STATS, records: part.log.countsOf(part.split) };

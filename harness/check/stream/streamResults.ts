@@ -12,10 +12,13 @@ import { runName } from "../input/mergedRuns.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { listCauses } from "../result/causes.ts";
+import { decideTraceVerdict, type Finding } from "../result/traceVerdict.ts";
+import { doubtOfGaps } from "../result/doubts.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
 import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
 import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
 import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
+import type { Doubt } from "../search/segmentResult.ts";
 import type { MeteredSession } from "../validate/validateInputs.ts";
 import { validateMergedRuns, type ValidatedRuns } from "../validate/validateMergedRuns.ts";
 import { statsOfConforming } from "./conformingStats.ts";
@@ -45,8 +48,10 @@ interface Sources {
   readonly whole: WholeRuns;
 }
 
-const BY_WITNESS = { mode: "default", reductions: [], moves: 0, decidedBy: "witness" } as const;
-const UNDECIDED = { ...BY_WITNESS, decidedBy: null } as const;
+/** The monitor does not count its moves. */
+const NO_SEARCH: Finding["search"] = { mode: "default", reductions: [], moves: 0 };
+/** All runs that the monitor has accepted to their end share this. */
+const WITNESSED = decideTraceVerdict({ hasWitness: true, doubts: [], search: NO_SEARCH });
 
 /** Collects the final verdicts of the runs of some logs. Of a conforming run, it keeps only a few counters. */
 export class StreamResults {
@@ -116,17 +121,15 @@ export class StreamResults {
   /** Adds a run that has not changed since the search found a witness for it. */
   addWitnessed(run: StreamRun): void {
     const { matched } = run;
-    this.#addReport(run, { verdict: "conforms", events: matched, matched, search: BY_WITNESS });
+    this.#addReport(run, { ...WITNESSED, events: matched, matched });
   }
 
   addUndecided(run: StreamRun, reason: string): void {
+    const doubt: Doubt = { cause: "live-order", reason: `${reason}. Check the logs without --follow` };
     this.#addReport(run, {
-      verdict: "inconclusive",
+      ...decideTraceVerdict({ hasWitness: false, doubts: [doubt], search: NO_SEARCH }),
       events: Math.max(run.matched, run.records),
       matched: run.matched,
-      cause: "live-order",
-      reason: `${reason}. Check the logs without --follow`,
-      search: UNDECIDED,
     });
   }
 
@@ -254,20 +257,22 @@ export class StreamResults {
     const matched = monitored?.matched ?? 0;
     const { stuttering = 0, silentSteps = 0 } = counts ?? {};
     const report: Report = {
-      verdict: "conforms",
+      verdict: WITNESSED.verdict,
       events: matched,
       matched,
       ...(isSilent && { silent: { steps: silentSteps, boundReached: false, taken: [] } }),
       ...(stuttering > 0 && { stuttering }),
-      search: BY_WITNESS,
+      search: WITNESSED.search,
       ...((name !== undefined || files.length > 1) && { files }),
     };
     const gap = part?.split.gap && part.log.lines.locate(part.split.gap);
     if (gap !== undefined) {
-      const place = gap.file === undefined ? `line ${gap.line}` : `${gap.file}:${gap.line}`;
-      const reason = `the log has a gap at ${place}, and all events before the gap match: ${gap.reason}`;
-      const events = matched + gap.skipped;
-      return { ...report, verdict: "inconclusive", events, cause: "gap", reason, search: UNDECIDED };
+      const decided = decideTraceVerdict({
+        hasWitness: true,
+        doubts: [doubtOfGaps({ gap })],
+        search: NO_SEARCH,
+      });
+      return { ...report, ...decided, events: matched + gap.skipped };
     }
     const obligations = monitored ? this.#sources.monitored.monitor.pendingOf(monitored) : [];
     return obligations.length === 0 ? report : { ...report, pending: { obligations, hasOtherOrders: false } };

@@ -12,7 +12,6 @@ import type { SearchOptions, SearchSession } from "../search/runSearch.ts";
 import type { BatchResult, SegmentResult } from "../search/segmentResult.ts";
 import type { Witness } from "../search/witness.ts";
 import type { TraceSource } from "../input/traceSource.ts";
-import { toLoggedOutcome, withTypeHint } from "../result/mappedOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTraceAccumulator, type TraceOutcome, type TraceAccumulator } from "../result/traceOutcome.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
@@ -72,7 +71,9 @@ export const validateBatches = async (
     // The search keeps all states of a segment in memory, so shorter segments may succeed for a trace with
     // many states.
     const mayShorten =
-      segmentResult.cause === "memory" && source.order === undefined && session.onWitness === undefined;
+      segmentResult.doubt?.cause === "memory" &&
+      source.order === undefined &&
+      session.onWitness === undefined;
     if (mayShorten && batcher.shorten(segmentResult.input, trace)) return;
     const accumulator = accumulators.get(source) ?? createTraceAccumulator(source, spec, session.coverage);
     accumulators.set(source, accumulator);
@@ -83,7 +84,7 @@ export const validateBatches = async (
       return;
     }
     accumulators.delete(source);
-    const outcome = toLoggedOutcome(withTypeHint(accumulator.outcome(), segmentResult, spec), source);
+    const outcome = accumulator.outcome();
     if (outcome.report.verdict === "conforms") session.onWitness?.(toWitness(source, segmentResult));
     onVerdict(source, outcome, segmentResult);
   };

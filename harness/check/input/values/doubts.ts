@@ -18,7 +18,7 @@ type Mismatch = Pick<Divergence, "file" | "line" | "why">;
  * Returns why a mapping may have caused a verdict, or undefined if the verdict holds for the logged values. The
  * argument is the divergence on the converted values, or null if the run conforms.
  */
-export type Doubt = (divergence: Mismatch | null) => string | undefined;
+export type FindDoubt = (divergence: Mismatch | null) => string | undefined;
 
 interface Verdict {
   readonly divergence: Mismatch | null;
@@ -29,7 +29,7 @@ interface Verdict {
 }
 
 export const createDoubt =
-  (classes: readonly MappedClass[], trace: Trace, plan: MappingPlan, spec: LoadedSpec): Doubt =>
+  (classes: readonly MappedClass[], trace: Trace, plan: MappingPlan, spec: LoadedSpec): FindDoubt =>
   (divergence) => {
     // Later events cannot cause a mismatch, unless they may have happened earlier.
     const isOrdered = trace.order === undefined && trace.afterLeadingGap === undefined;

@@ -6,7 +6,7 @@ import { failure, success, type Problem, type Result } from "../../../../traces/
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { checkAssumptions } from "./assumptions.ts";
 import { convert, createInventor } from "./conversions.ts";
-import { createDoubt, type Doubt } from "./doubts.ts";
+import { createDoubt, type FindDoubt } from "./doubts.ts";
 import { atomText, replaceAtoms, type Atom, type Sample, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type Mapping, type MappingPlan } from "./mappingPlan.ts";
 import {
@@ -28,7 +28,7 @@ export interface MappedTrace {
   /** Absent if TLC sees the logged values, at most with a number in place of its digits or the reverse. */
   readonly restore?: Restorer;
   /** Present together with `restore`. */
-  readonly doubt?: Doubt;
+  readonly doubt?: FindDoubt;
   /** The entries of `values` that changed a value of the run. Absent if there are none. */
   readonly changes?: string;
 }

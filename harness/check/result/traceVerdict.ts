@@ -1,0 +1,39 @@
+import type { Divergence, InconclusiveCause, SearchReport, TraceReport } from "../checkReport.ts";
+import type { Doubt } from "../search/segmentResult.ts";
+
+/** What a search or the monitor has found out about a run. */
+export interface Finding {
+  /** Whether a behaviour of the spec matches all events. */
+  readonly hasWitness: boolean;
+  /** The event at which a search that ran to its end has refuted the run. */
+  readonly divergence?: Divergence | undefined;
+  /** The reasons why this may prove nothing, or undefined for each stage that has none. The report gives the first. */
+  readonly doubts: readonly (Doubt | undefined)[];
+  readonly search: Omit<SearchReport, "decidedBy">;
+}
+
+export type Decided = Pick<
+  TraceReport,
+  "verdict" | "divergence" | "mismatch" | "search" | "cause" | "reason"
+>;
+
+/** With these causes, the report also explains the event that did not match. */
+const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set(["silent-bound", "value-mapping"]);
+
+/**
+ * Decides the verdict of a run. No other function does: `conforms` needs a witness, `diverges` needs a refutation,
+ * and any doubt makes either of them `inconclusive`.
+ */
+export const decideTraceVerdict = ({ hasWitness, divergence, doubts, search }: Finding): Decided => {
+  const doubt = doubts.find((candidate) => candidate !== undefined);
+  if (doubt === undefined && hasWitness)
+    return { verdict: "conforms", search: { ...search, decidedBy: "witness" } };
+  if (doubt === undefined && divergence !== undefined)
+    return { verdict: "diverges", divergence, search: { ...search, decidedBy: "refutation" } };
+  return {
+    verdict: "inconclusive",
+    ...(divergence && SHOWS_MISMATCH.has(doubt?.cause) && { mismatch: divergence }),
+    search: { ...search, decidedBy: null },
+    ...doubt,
+  };
+};

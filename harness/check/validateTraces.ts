@@ -1,18 +1,14 @@
 import path from "node:path";
 import { uncompressedName } from "../../traces/files/compression.ts";
-import type { Trace } from "../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../files.ts";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { MergedRun } from "./input/mergedRuns.ts";
-import { createCostMeter, isDiverging, combineResults } from "./result/validationResult.ts";
+import { inReportOrder, isFile, type Run } from "./input/run.ts";
+import { combineResults } from "./result/validationResult.ts";
 import type { StreamSession } from "./stream/validateStream.ts";
-import { isFile, validateInputs, type ValidationSession } from "./validate/validateInputs.ts";
-import type { ValidatedRuns } from "./validate/validateMergedRuns.ts";
-
-/** A run to validate: the path of a trace or log, several logs to merge, or a trace in memory. */
-export type Run = string | MergedRun | Trace;
+import { validateRuns, type ValidatedRuns } from "./validate/validateRuns.ts";
 
 export interface RunSession extends Omit<StreamSession, "counter"> {
   /**
@@ -34,7 +30,7 @@ export const validateTraces = async (
 ): Promise<ValidatedRuns> => {
   const session = { ...options, counter: showProgress ? { validated: 0, total: runs.length } : undefined };
   const largeLogs = await selectLargeLogs(runs, spec, options.streamLimits?.smallBytes);
-  if (largeLogs.length === 0) return validateTogether(runs, spec, session);
+  if (largeLogs.length === 0) return validateRuns(runs, spec, session);
   const [{ validateStream }, { finishedLogs }] = await Promise.all([
     import("./stream/validateStream.ts"),
     import("./stream/logSource.ts"),
@@ -42,7 +38,7 @@ export const validateTraces = async (
   const started = performance.now();
   const others = runs.filter((run) => !(largeLogs as readonly Run[]).includes(run));
   const results = await withEvaluatorPool(session, async (pooled) => {
-    const parts = others.length === 0 ? [] : [await validateTogether(others, spec, pooled)];
+    const parts = others.length === 0 ? [] : [await validateRuns(others, spec, pooled)];
     for (const [index, run] of largeLogs.entries()) {
       const source = finishedLogs(filesOf(run), session.signal);
       const runDir = path.join(session.runDir, `log-${index + 1}`);
@@ -90,48 +86,4 @@ const selectLargeLogs = async (
     if (converter === undefined || (converter.ok && converter.value !== undefined)) largeLogs.push(run);
   }
   return largeLogs;
-};
-
-/** Validates trace files, which are streamed in segments, and runs that are in memory as a whole. */
-const validateTogether = async (
-  runs: readonly Run[],
-  spec: LoadedSpec,
-  session: ValidationSession,
-): Promise<ValidatedRuns> => {
-  const files = runs.filter(isFile);
-  const otherRuns = runs.filter((run): run is Exclude<Run, string> => !isFile(run));
-  // Import lazily, because most checks do not need to merge logs.
-  const validateMerged = async (
-    mergedRuns: typeof otherRuns,
-    mergedSession: ValidationSession,
-  ): Promise<ValidatedRuns> =>
-    (await import("./validate/validateMergedRuns.ts")).validateMergedRuns(mergedRuns, spec, mergedSession);
-  if (otherRuns.length > 0 && files.length === 0) return validateMerged(otherRuns, session);
-  const result = await validateInputs(files, spec, { ...session, meter: createCostMeter() });
-  const remainingRuns = [...result.unmerged, ...otherRuns];
-  const fileResult = { ...result, reordered: new Map<string, Trace>() };
-  if (remainingRuns.length === 0) return withRestartWarnings(fileResult);
-  const mergedResult = await validateMerged(remainingRuns, {
-    ...session,
-    runDir: path.join(session.runDir, "any-order"),
-  });
-  return {
-    ...combineResults([await withRestartWarnings(fileResult), mergedResult], files),
-    reordered: mergedResult.reordered,
-  };
-};
-
-/** Reports list single files before runs with several files, however they were validated. */
-export const inReportOrder = <Input extends Run>(runs: readonly Input[]): readonly Input[] =>
-  runs.toSorted((left, right) => Number(isFile(right)) - Number(isFile(left)));
-
-const withRestartWarnings = async (result: ValidatedRuns): Promise<ValidatedRuns> => {
-  const diverging = result.traces.filter(isDiverging);
-  if (diverging.length === 0) return result;
-  const { unmergedRestartWarnings } = await import("./validate/runWarnings.ts");
-  const restartWarnings = await unmergedRestartWarnings(diverging.map(({ file }) => file));
-  return {
-    ...result,
-    report: { ...result.report, warnings: [...result.report.warnings, ...restartWarnings] },
-  };
 };

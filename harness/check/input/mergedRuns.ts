@@ -223,7 +223,7 @@ const readAndMerge = async (
   spec: LoadedSpec,
   ownsRun: RunFilter,
 ): Promise<Result<readonly Trace[]>> => {
-  const prefetched = await run.takePrefetched?.();
+  const prefetched = await run.takeLogs?.();
   const runTraces = prefetched ?? (await readRunTraces(run.files, spec));
   if (!runTraces.ok) return runTraces;
   // The logs may have been read before SANY reported the module's name.

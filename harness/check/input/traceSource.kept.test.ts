@@ -33,7 +33,7 @@ const open = async (firstOverlap: number, mayKeepEvents: boolean) => {
   await writeFile(file, `{"format":"tla-trace","version":1,"spec":"S"}\n${lines.join("")}`);
   const source = await openFileSource(file, SPEC, { mayKeepEvents });
   if (!source.ok || !("files" in source.value)) throw new Error("expected a run to merge");
-  return { file, kept: await source.value.takePrefetched?.() };
+  return { file, kept: await source.value.takeLogs?.() };
 };
 
 test("the events that a scan keeps are those of a second read, including their exact times", async () => {

@@ -79,7 +79,7 @@ export interface RunFiles {
    * Returns the logs if they have already been read. They are returned only once, so that their memory can be
    * freed.
    */
-  readonly takePrefetched?: () => Promise<Result<RunTraces>> | undefined;
+  readonly takeLogs?: () => Promise<Result<RunTraces>> | undefined;
 }
 
 /**
@@ -185,7 +185,7 @@ const toLogSource = (file: string, log: RunTraces, spec: LoadedSpec): Result<Tra
 const toRunFiles = (file: string, log: RunTraces | undefined): RunFiles => {
   if (log === undefined) return { files: [file] };
   const prefetchedLogs = [Promise.resolve(success(log))];
-  return { files: [file], takePrefetched: () => prefetchedLogs.pop() };
+  return { files: [file], takeLogs: () => prefetchedLogs.pop() };
 };
 
 /** Prepares a file that was read into memory. Its verdict is not cached if that would lose a warning. */

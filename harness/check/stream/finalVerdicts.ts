@@ -6,8 +6,8 @@ import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
 import { FEW_FAILURES } from "../result/causes.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
-import type { ValidationResult } from "../result/validationResult.ts";
-import { validateInputs, type MeteredSession } from "../validate/validateInputs.ts";
+import type { MeteredSession } from "../validate/session.ts";
+import { validateSource, type Problems } from "../validate/validateSources.ts";
 import { abridge, CauseExamples } from "./causeExamples.ts";
 import { sourceAtRejection, sourceFromJournal } from "./longRuns.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
@@ -145,7 +145,7 @@ export class FinalVerdicts {
     let count = 0;
     for await (const { runs: group, refused, outcomes, result } of whole.validate(runs, spec, session)) {
       progress.update((count += group.length), "searching");
-      this.#addProblems(result, refused);
+      this.#addProblems(result.report, refused);
       for (const [run, trace] of outcomes)
         onDecision({ run, ...trace, reordered: result.reordered.get(trace.file) });
       if (results.errors.length >= MAX_ERRORS) return;
@@ -174,12 +174,12 @@ export class FinalVerdicts {
   }
 
   async #search(source: TraceSource, spec: LoadedSpec): Promise<TraceOutcome | undefined> {
-    const result = await validateInputs([source], spec, { ...this.#nextSession(), counter: undefined });
+    const result = await validateSource(source, spec, this.#nextSession());
     this.#addProblems(result);
-    return result.traces[0]?.outcome;
+    return result.outcome;
   }
 
-  #addProblems({ report: { errors, warnings } }: ValidationResult, refused: readonly StreamRun[] = []): void {
+  #addProblems({ errors, warnings }: Problems, refused: readonly StreamRun[] = []): void {
     const { context, results } = this.#stages;
     const added = (known: readonly Problem[], problems: readonly Problem[]): Problem[] => [
       ...distinctProblems([...known, ...problems]),

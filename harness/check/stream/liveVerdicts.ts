@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
-import type { MeteredSession } from "../validate/validateInputs.ts";
+import type { MeteredSession } from "../validate/session.ts";
 import type { FinalVerdicts, Stages } from "./finalVerdicts.ts";
 import type { Position } from "./journal.ts";
 import type { Delivery } from "./logSource.ts";

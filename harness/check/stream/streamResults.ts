@@ -19,8 +19,8 @@ import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
 import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
 import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
 import type { Doubt } from "../search/segmentResult.ts";
-import type { MeteredSession } from "../validate/validateInputs.ts";
-import { validateMergedRuns, type ValidatedRuns } from "../validate/validateMergedRuns.ts";
+import type { MeteredSession } from "../validate/session.ts";
+import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import { statsOfConforming } from "./conformingStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { StreamRun } from "./runTable.ts";
@@ -137,9 +137,9 @@ export class StreamResults {
   async addEmptyHistories(traces: readonly Trace[], session: MeteredSession): Promise<void> {
     const run = {
       ...this.#sources.context.input(),
-      takePrefetched: () => Promise.resolve(success({ traces })),
+      takeLogs: () => Promise.resolve(success({ traces })),
     };
-    const result = await validateMergedRuns([run], this.#spec, { ...session, counter: undefined });
+    const result = await validateRuns([run], this.#spec, { ...session, counter: undefined });
     this.#emptyHistories = result.traces;
     this.errors = [...this.errors, ...result.report.errors];
   }

@@ -8,8 +8,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName, type MergedRun } from "../input/mergedRuns.ts";
 import { withRunSetup } from "../input/runSetup.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
-import type { MeteredSession } from "../validate/validateInputs.ts";
-import { validateMergedRuns, type ValidatedRuns } from "../validate/validateMergedRuns.ts";
+import type { MeteredSession } from "../validate/session.ts";
+import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
@@ -75,7 +75,7 @@ export class WholeRuns {
       const runDir = path.join(session.runDir, `group-${(count += 1)}`);
       const inputsByRun = group.map((run) => this.#toInput(run, input, spec));
       const inputs = inputsByRun.flat();
-      const result = await validateMergedRuns(inputs, spec, { ...session, runDir, counter: undefined });
+      const result = await validateRuns(inputs, spec, { ...session, runDir, counter: undefined });
       session.meter.runs += result.report.tlc.runs;
       const byName = new Map(result.traces.map((trace) => [trace.file, trace]));
       const isSingle = inputs.some((candidate) => "events" in candidate);
@@ -105,9 +105,7 @@ export class WholeRuns {
       only && isTotallyOrdered(only) ? withRunSetup(only, records?.of(run.name), spec) : undefined;
     if (single?.ok === true) return [single.value];
     const logs = traces.ok ? success({ traces: traces.value, records }) : traces;
-    return [
-      { ...input, takePrefetched: () => Promise.resolve(logs), lossReason: this.#context.lossReason(run) },
-    ];
+    return [{ ...input, takeLogs: () => Promise.resolve(logs), lossReason: this.#context.lossReason(run) }];
   }
 
   #build(run: StreamRun): Result<readonly Trace[]> {

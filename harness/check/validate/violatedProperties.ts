@@ -3,8 +3,10 @@ import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { PropertyViolation } from "../checkReport.ts";
-import type { ValidatedTrace, TraceOutcome } from "../result/traceOutcome.ts";
-import { validateInputs, type InputValidationResult, type MeteredSession } from "./validateInputs.ts";
+import { toTraceSource } from "../input/traceSource.ts";
+import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { MeteredSession } from "./session.ts";
+import { validateSource, type DecidedTrace } from "./validateSources.ts";
 
 /**
  * The time limit for each extra search. These searches only add detail to a report whose verdict is already
@@ -17,27 +19,22 @@ const EXTRA_SEARCH_SECONDS = 30;
  * disallows a later event even without the properties, the report explains that event.
  */
 export const withViolatedProperties = async (
-  result: InputValidationResult,
-  runs: readonly Trace[],
+  searched: readonly DecidedTrace[],
   spec: LoadedSpec,
   session: MeteredSession,
-): Promise<InputValidationResult> => {
-  if (session.everyOrder === true || (session.reasons ?? "all") !== "all") return result;
-  const orders = new Map(result.orders);
-  const traces: ValidatedTrace[] = [];
-  for (const [index, { file, outcome }] of result.traces.entries()) {
-    const run =
-      violatedNames(outcome).length === 0 ? undefined : runs.find((candidate) => candidate.file === file);
-    const runSession = { ...session, runDir: path.join(session.runDir, `properties-${index + 1}`) };
+): Promise<readonly DecidedTrace[]> => {
+  if (session.everyOrder === true || (session.reasons ?? "all") !== "all") return searched;
+  const traces: DecidedTrace[] = [];
+  for (const [index, decided] of searched.entries()) {
+    const { trace, outcome, order } = decided;
+    const runDir = path.join(session.runDir, `properties-${index + 1}`);
     const violations =
-      run?.order === undefined || hasOperations(run.events)
+      violatedNames(outcome).length === 0 || trace?.order === undefined || hasOperations(trace.events)
         ? undefined
-        : await findViolations(run, outcome, spec, runSession);
-    if (run !== undefined && violations?.order !== undefined) orders.set(run, violations.order);
-    traces.push({ file, outcome: violations?.outcome ?? outcome });
+        : await findViolations(trace, outcome, spec, { ...session, runDir });
+    traces.push({ ...decided, outcome: violations?.outcome ?? outcome, order: violations?.order ?? order });
   }
-  const tlc = { ...result.report.tlc, runs: session.meter.runs };
-  return { ...result, orders, traces, report: { ...result.report, tlc } };
+  return traces;
 };
 
 const violatedNames = (outcome: TraceOutcome | undefined): readonly string[] =>
@@ -62,18 +59,22 @@ const findViolations = async (
 ) => {
   const { runDir, timeoutSeconds = Infinity } = session;
   let searchCount = 0;
-  const validateWith = async (isEnabled: (name: string) => boolean, reasons: "all" | "conforms") => {
-    const { traces, orders } = await validateInputs([run], withOnlyProperties(spec, isEnabled), {
+  const validateWith = async (
+    isEnabled: (name: string) => boolean,
+    reasons: "all" | "conforms",
+  ): Promise<Partial<DecidedTrace>> => {
+    const reducedSpec = withOnlyProperties(spec, isEnabled);
+    const source = toTraceSource(run, reducedSpec);
+    if (!source.ok) return {};
+    return validateSource(source.value, reducedSpec, {
       ...session,
       reasons,
       coverage: false,
       onWitness: undefined,
       progress: () => undefined,
-      counter: undefined,
       runDir: path.join(runDir, String((searchCount += 1))),
       timeoutSeconds: Math.min(timeoutSeconds, EXTRA_SEARCH_SECONDS),
     });
-    return { outcome: traces[0]?.outcome, order: orders.get(run) };
   };
   // Disable the properties that reject steps, until no remaining property does.
   const disabledProperties = new Set<string>();

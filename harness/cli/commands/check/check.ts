@@ -10,9 +10,9 @@ import {
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
-import type { ValidatedRuns } from "../../../check/validate/validateMergedRuns.ts";
-import { isFile } from "../../../check/validate/validateInputs.ts";
-import { inReportOrder, validateTraces } from "../../../check/validateTraces.ts";
+import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
+import { inReportOrder, isFile } from "../../../check/input/run.ts";
+import { validateTraces } from "../../../check/validateTraces.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import {
   createRunPrefetcher,
@@ -356,7 +356,7 @@ const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project
   const runPrefetcher = createRunPrefetcher(runs, { fromLog, fromRun });
   return {
     runPrefetcher,
-    runs: runs.map((run) => ({ ...run, takePrefetched: () => runPrefetcher.take(run) })),
+    runs: runs.map((run) => ({ ...run, takeLogs: () => runPrefetcher.take(run) })),
   };
 };
 

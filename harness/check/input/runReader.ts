@@ -1,0 +1,147 @@
+import { setImmediate } from "node:timers/promises";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { success, type Problem, type Result } from "../../../traces/problem.ts";
+import { fileSize } from "../../files.ts";
+import type { RunFilter } from "../../shard.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { MergedRun } from "./mergedRuns.ts";
+import { isFile, type Run } from "./run.ts";
+import { EVENT_BYTES, openFileSource, toTraceSource, type TraceSource } from "./traceSource.ts";
+
+/** Says where a source comes from. */
+export interface Origin {
+  /** The input. If its logs have several runs, each of them has this input. */
+  readonly run: Run;
+  /** The events, unless the source reads them from a file in line order. */
+  readonly trace?: Trace;
+  /** The logs that were merged into `trace`. */
+  readonly logs?: MergedRun;
+  /** If the logs have several runs, the index of this one, counting those of other shards. */
+  readonly position?: number | undefined;
+}
+
+export interface ReadOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the scan of a file that was read while the spec was loading. */
+  readonly takeScan: (file: string) => Promise<Result<TraceSource>> | undefined;
+  /** Selects the runs of this shard. */
+  readonly ownsRun?: RunFilter | undefined;
+}
+
+/** Runs are merged after all files are scanned. Larger files than these are decoded again, one at a time. */
+const MAX_KEPT_BYTES = 64 * 1024 * 1024;
+
+type Entry = readonly [TraceSource, Origin];
+
+/** Sources that are prepared on demand. */
+export interface Sources {
+  readonly entries: AsyncIterable<Entry> | Iterable<Entry>;
+  /** Their approximate total size. */
+  readonly bytes: number;
+}
+
+type MergedOrigin = Origin & { readonly trace: Trace };
+
+/**
+ * Turns runs into sources for the search. Only reading a file shows whether its line order is its step order, so
+ * call `readFiles` first, and `readMerged` when its sources are exhausted.
+ */
+export class RunReader {
+  /** The problems of the runs that have no source. */
+  readonly errors: Problem[] = [];
+  /** The number of traces. It changes when logs are merged, because they can have any number of runs. */
+  count: number;
+  /** The number of traces that were not read because of an interruption. */
+  unreadCount = 0;
+  readonly #runs: readonly Run[];
+  readonly #options: ReadOptions;
+  readonly #concurrentFiles = new Map<string, MergedRun>();
+
+  constructor(runs: readonly Run[], options: ReadOptions) {
+    this.#runs = runs;
+    this.#options = options;
+    this.count = runs.length;
+  }
+
+  /** Reads the files whose line order is their step order. */
+  readFiles(spec: LoadedSpec): Sources {
+    const files = this.#runs.filter(isFile);
+    const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
+    const { signal, takeScan, ownsRun } = this.#options;
+    const mayKeepEvents = files.length === 1 || bytes <= MAX_KEPT_BYTES;
+    const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
+      const opened = await openFileSource(file, spec, { prefetched: takeScan(file), signal, mayKeepEvents });
+      if (!opened.ok) return opened;
+      if ("read" in opened.value)
+        return success(ownsRun?.(undefined, file) === false ? undefined : opened.value);
+      this.#concurrentFiles.set(file, opened.value);
+      return success(undefined);
+    };
+    const origins = files.map((run) => ({ run }));
+    return { bytes, entries: this.#prepare(origins, ({ run }) => open(run)) };
+  }
+
+  /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
+  async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
+    const runs = this.#runs.flatMap((run) => {
+      const content = isFile(run) ? this.#concurrentFiles.get(run) : run;
+      return content === undefined ? [] : { run, content };
+    });
+    if (runs.length === 0) return undefined;
+    // Most checks do not need to merge logs.
+    const { readRuns, withLateOrder } = await import("./mergedRuns.ts");
+    const origins: MergedOrigin[] = [];
+    for (const { run, content } of runs) {
+      if ("events" in content) {
+        const trace = withLateOrder(content, spec);
+        if (trace.ok) origins.push({ run, trace: trace.value });
+        else this.errors.push(...trace.problems);
+        continue;
+      }
+      const { traces, problems, positions } = await readRuns([content], spec, this.#options.ownsRun);
+      for (const trace of traces)
+        origins.push({ run, trace, logs: content, position: positions.get(trace.file) });
+      this.errors.push(...problems);
+    }
+    this.count += origins.length - runs.length;
+    return {
+      bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
+      entries: this.#prepare(origins, ({ trace }) => Promise.resolve(toTraceSource(trace, spec))),
+    };
+  }
+
+  async *#prepare<From extends Origin>(
+    origins: readonly From[],
+    open: (origin: From) => Promise<Result<TraceSource | undefined>>,
+  ): AsyncGenerator<Entry> {
+    const { signal } = this.#options;
+    const yieldToEventLoop = createYielder();
+    for (const [index, origin] of origins.entries()) {
+      const source = await open(origin).catch((error: unknown) => {
+        if (signal?.aborted !== true) throw error;
+      });
+      await yieldToEventLoop();
+      if (source === undefined || signal?.aborted === true) {
+        this.unreadCount += origins.length - index;
+        return;
+      }
+      if (!source.ok) this.errors.push(...source.problems);
+      else if (source.value !== undefined) yield [source.value, origin];
+    }
+  }
+}
+
+const YIELD_INTERVAL_MS = 4;
+
+/**
+ * Creates a function that yields to the event loop every few milliseconds. Small files are read
+ * synchronously, which would otherwise delay TLC's startup, its output and signal handling.
+ */
+const createYielder = (): (() => Promise<void>) => {
+  let lastYield = performance.now();
+  return async () => {
+    if (performance.now() - lastYield < YIELD_INTERVAL_MS) return;
+    await setImmediate();
+    lastYield = performance.now();
+  };
+};

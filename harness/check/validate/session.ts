@@ -1,0 +1,21 @@
+import type { RunFilter } from "../../shard.ts";
+import type { VerdictStore } from "../result/traceOutcome.ts";
+import type { CostMeter } from "../result/validationResult.ts";
+import type { BatchSession } from "./batches.ts";
+import type { Prefetcher } from "./prefetch.ts";
+
+export interface ValidationSession extends Omit<BatchSession, "coverage"> {
+  /** Whether to report which branches of the spec the traces took. */
+  readonly coverage?: boolean;
+  /** The cache of verdicts from earlier checks. */
+  readonly verdicts?: VerdictStore | undefined;
+  /** Trace files that were prefetched while the spec was loading. */
+  readonly prefetcher?: Pick<Prefetcher, "take"> | undefined;
+  /** Selects the runs of this shard. */
+  readonly ownsRun?: RunFilter | undefined;
+}
+
+export interface MeteredSession extends ValidationSession {
+  /** The statistics shared by all validation passes that contribute to one report. */
+  readonly meter: CostMeter;
+}

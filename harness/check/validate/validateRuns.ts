@@ -1,0 +1,146 @@
+import { appendFileSync } from "node:fs";
+import path from "node:path";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
+import { makeDirectory } from "../../files.ts";
+import { planCoverage } from "../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { inReportOrder, isFile, type Run } from "../input/run.ts";
+import { VERDICTS_FILE } from "../result/coverageFiles.ts";
+import {
+  createCostMeter,
+  createReportMetadata,
+  isDiverging,
+  summarizeSpec,
+  type ValidationResult,
+} from "../result/validationResult.ts";
+import type { MeteredSession, ValidationSession } from "./session.ts";
+import type { DecidedTrace } from "./validateSources.ts";
+
+export interface ValidatedRuns extends ValidationResult {
+  /** The runs that were validated in an order other than their line order, by name. */
+  readonly reordered: ReadonlyMap<string, Trace>;
+}
+
+/**
+ * Validates runs without the monitor: looks up cached verdicts, then reads and searches the other runs. A run that
+ * cannot be read is reported as errors. Of files whose line order is their step order, only a few batches, and one
+ * segment of each long trace, are in memory at a time.
+ */
+export const validateRuns = async (
+  runs: readonly Run[],
+  loadedSpec: LoadedSpec,
+  options: ValidationSession,
+): Promise<ValidatedRuns> => {
+  const session = { ...options, meter: createCostMeter() };
+  await makeDirectory(session.runDir);
+  const decided: DecidedTrace[] = [];
+  const record = (trace: DecidedTrace): void => {
+    decided.push(trace);
+    if (session.counter !== undefined) session.counter.validated += 1;
+    // Write each verdict as soon as it is known, so that an interrupted check keeps its results.
+    const line = JSON.stringify({ file: trace.file, ...trace.outcome.report });
+    appendFileSync(path.join(session.runDir, VERDICTS_FILE), `${line}\n`);
+  };
+  await findCached(runs.filter(isFile), loadedSpec, session, record);
+  const cached = new Set(decided.map(({ run }) => run));
+  const uncached = runs.filter((run) => !cached.has(run));
+  const { spec, count, errors, warnings } =
+    uncached.length === 0
+      ? { spec: loadedSpec, count: 0, errors: [], warnings: [] }
+      : await readAndSearch(uncached, loadedSpec, session, record);
+  const { traces, reordered, runWarnings } = await completeReports(
+    inInputOrder(decided, runs),
+    loadedSpec,
+    session,
+  );
+  return {
+    spec: summarizeSpec(spec, session.coverage === true ? planCoverage(spec) : undefined),
+    traces,
+    reordered,
+    report: {
+      ...createReportMetadata({ errors, warnings: [...warnings, ...runWarnings] }, spec, session),
+      ...(session.verdicts && { cache: { hits: cached.size, misses: count } }),
+    },
+  };
+};
+
+const findCached = async (
+  files: readonly string[],
+  spec: LoadedSpec,
+  { verdicts, signal }: ValidationSession,
+  record: (trace: DecidedTrace) => void,
+): Promise<void> => {
+  for (const file of files) {
+    if (signal?.aborted === true) return;
+    const outcome = await verdicts?.find(file);
+    if (outcome !== undefined && !(outcome.isHeaderless && (await convertsLogs(spec))))
+      record({ run: file, file, outcome });
+  }
+};
+
+/** Returns whether a file without a header is a log. The key of a cached verdict cannot cover a function. */
+const convertsLogs = async ({ declarations }: LoadedSpec): Promise<boolean> => {
+  const converter = (await declarations?.findFromLog?.()) ?? success(declarations?.fromLog);
+  return !converter.ok || converter.value !== undefined;
+};
+
+/** The code that reads traces and runs TLC is imported lazily, because cached verdicts do not need it. */
+const readAndSearch = async (
+  runs: readonly Run[],
+  loadedSpec: LoadedSpec,
+  session: MeteredSession,
+  record: (trace: DecidedTrace) => void,
+) => {
+  const [{ withItfChoices }, { RunReader }, { validateSources }] = await Promise.all([
+    import("../input/traceSource.ts"),
+    import("../input/runReader.ts"),
+    import("./validateSources.ts"),
+  ]);
+  const { signal, ownsRun, prefetcher, counter } = session;
+  const reader = new RunReader(runs, { signal, ownsRun, takeScan: (file) => prefetcher?.take(file) });
+  const files = runs.filter(isFile);
+  const spec = await withItfChoices(files, loadedSpec);
+  const results =
+    files.length === 0 ? [] : [await validateSources(reader.readFiles(spec), spec, session, record)];
+  const merged = await reader.readMerged(loadedSpec);
+  if (merged !== undefined) {
+    if (counter !== undefined) counter.total += reader.count - runs.length;
+    const runDir = files.length === 0 ? session.runDir : path.join(session.runDir, "any-order");
+    results.push(await validateSources(merged, loadedSpec, { ...session, runDir }, record));
+  }
+  const { count, unreadCount } = reader;
+  const errors = [
+    ...reader.errors,
+    ...results.flatMap((result) => result.errors),
+    ...(unreadCount > 0 ? [interruptedProblem(unreadCount, count)] : []),
+  ];
+  const warnings = results.flatMap((result) => result.warnings);
+  return { spec, count, errors: distinctProblems(errors), warnings: distinctProblems(warnings) };
+};
+
+const interruptedProblem = (unreadCount: number, total: number): Problem => ({
+  code: "INC061",
+  message: `the check was interrupted with ${unreadCount} of ${total} traces still unread`,
+  repair: "Run it again: the verdicts found so far are cached.",
+});
+
+const inInputOrder = (traces: readonly DecidedTrace[], runs: readonly Run[]): readonly DecidedTrace[] => {
+  const byRun = groupBy(traces, ({ run }) => run);
+  return inReportOrder([...new Set(runs)]).flatMap((run) =>
+    (byRun.get(run) ?? []).toSorted((left, right) => (left.position ?? 0) - (right.position ?? 0)),
+  );
+};
+
+/** Adds what only a merged run has to report, and warns about the grouping of files that diverge. */
+const completeReports = async (
+  decided: readonly DecidedTrace[],
+  spec: LoadedSpec,
+  session: MeteredSession,
+) => {
+  const isPlain = decided.every((trace) => trace.trace === undefined && !isDiverging(trace));
+  if (!isPlain) return (await import("./runReports.ts")).completeRunReports(decided, spec, session);
+  const traces = decided.map(({ file, outcome }) => ({ file, outcome }));
+  return { traces, reordered: new Map<string, Trace>(), runWarnings: [] };
+};

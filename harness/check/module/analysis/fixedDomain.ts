@@ -11,7 +11,7 @@ import {
   variableOf,
   type SpecFacts,
   type Term,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 
 /**
  * Returns whether, in every reachable state, a variable is a function whose domain is the constant set

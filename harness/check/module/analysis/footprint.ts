@@ -15,7 +15,7 @@ import {
   AnalysisError,
   type AbstractValue,
   type SpecFacts,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 import { isImpure, variablesRead } from "../../../spec/syntax/variablesRead.ts";
 
 export type { Access };

@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ValueClass } from "../../input/values/valueClass.ts";
 import { canAnalyzeSteps, footprintsOf } from "./footprint.ts";
 import { RenamingCheck, type ConstantTest } from "./renamingCheck.ts";
-import { AnalysisError, createSpecFacts } from "./terms.ts";
+import { AnalysisError, createSpecFacts } from "../../../spec/syntax/terms.ts";
 
 /** The values that may be merged without disabling a step. docs/maintainers/search.md has the argument. */
 export interface MergePlan {

@@ -11,7 +11,7 @@ import {
   type Scope,
   type SpecFacts,
   type Term,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 
 /** The parts of `\E binders : conditions /\ Action(args)`. */
 export interface OccurrenceTerms {

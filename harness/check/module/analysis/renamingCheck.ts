@@ -32,7 +32,7 @@ import {
   type BoundValue,
   type SpecFacts,
   type Term,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 
 /** A constant set: the integers from `least` on, or the given strings and integers. */
 export type ConstantTest = { readonly least: number } | { readonly elements: readonly TlaValue[] };

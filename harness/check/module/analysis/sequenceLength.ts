@@ -19,7 +19,7 @@ import {
   variableOf,
   type SpecFacts,
   type Term,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 
 /**
  * Returns whether a condition requires a sequence to be empty, although the steps append more elements to it than

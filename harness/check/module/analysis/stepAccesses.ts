@@ -22,7 +22,7 @@ import {
   type BinderGroup,
   type AbstractValue,
   type Term,
-} from "./terms.ts";
+} from "../../../spec/syntax/terms.ts";
 
 // Determines which parts of the state an action reads and writes.
 //

@@ -1,15 +1,15 @@
-import { memoizeByIdentity, memoize } from "../../../collections.ts";
+import { memoizeByIdentity, memoize } from "../../collections.ts";
 import {
   bindArguments,
   isConjunction,
   type Definition,
   type Expression,
   type Substitution,
-} from "../../../spec/syntax/expression.ts";
-import { findOverriddenDefinitions, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { unqualifiedName } from "../../../spec/syntax/scope.ts";
-import { definingModule } from "../../../spec/syntax/specModel.ts";
-import { dependenciesOf } from "../../../spec/syntax/variablesRead.ts";
+} from "./expression.ts";
+import { findOverriddenDefinitions, type LoadedSpec } from "../load/loadSpec.ts";
+import { unqualifiedName } from "./scope.ts";
+import { definingModule } from "./specModel.ts";
+import { dependenciesOf } from "./variablesRead.ts";
 
 // A term is an expression together with the bindings of its symbols, as used by the footprint analysis. Every
 // function in this file either rewrites a term to an equal term or reports that the result is unknown.

@@ -9,6 +9,7 @@ import type { TlcJob } from "./job.ts";
 import { javaOptions } from "./java.ts";
 import type { OutputCache } from "./toolchain.ts";
 import { moduleCode } from "./comments.ts";
+import { findImports } from "./imports.ts";
 import type { TlcBuild } from "./probe.ts";
 import { digestOf, openStore, type StoreLimits } from "./cache/store.ts";
 
@@ -91,8 +92,6 @@ export const IMPURE_OPERATORS: readonly string[] = ["RandomElement", "JavaTime",
 /** The prefix of generated and bundled modules. */
 const GENERATED_PREFIX = "Conf_";
 
-const IMPORTS = /\b(?:EXTENDS|INSTANCE)\s+\w+(?:\s*,\s*\w+)*/g;
-
 /**
  * Returns the impure operators that the user's modules mention, and the impure modules that they import from
  * TLC's jars. The test has false positives but no false negatives, and needs no parser.
@@ -103,7 +102,7 @@ export const findImpureNames = ({ names, texts }: ModuleTexts, jar: TlcBuild): r
   );
   const specTexts = texts.filter((_, index) => names[index]?.startsWith(GENERATED_PREFIX) !== true);
   return specTexts.flatMap((text) => {
-    const imported = moduleCode(text).match(IMPORTS)?.join().split(/\W+/) ?? [];
+    const imported = findImports(moduleCode(text)).map(({ module }) => module);
     return [
       ...IMPURE_OPERATORS.filter((name) => text.includes(name)),
       ...impureModules.filter((name) => imported.includes(name)),

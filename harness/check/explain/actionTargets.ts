@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { encodeList } from "../../evaluator/values.ts";
 import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
-import type { Expression } from "../../spec/syntax/expression.ts";
+import { innerExpression, type Expression } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
 import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
@@ -69,7 +69,7 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
   const targets = occurrencesWith(event.action, Object.keys(event.args ?? {}), spec.shape).map((occurrence) =>
     [
       encodeList(occurrence.route.map(encodeLocation)),
-      encodeLocation(innermost(occurrence.definition.body).at),
+      encodeLocation(innerExpression(occurrence.definition.body).at),
       encodeList(
         occurrence.args.flatMap(({ parameter }) =>
           positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
@@ -80,6 +80,3 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
   );
   return { encoded: encodeList(targets), bindings };
 };
-
-const innermost = (expression: Expression): Expression =>
-  expression.kind === "let" || expression.kind === "substitution" ? innermost(expression.body) : expression;

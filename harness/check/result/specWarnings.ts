@@ -1,6 +1,7 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { Cfg } from "../../spec/load/cfg.ts";
 import {
+  innerExpression,
   isConjunction,
   type Definition,
   type Expression,
@@ -102,9 +103,8 @@ const BOOLEAN_OPERATORS = new Set(
 );
 const COMPARISONS = new Set(["<", ">", "\\leq", "\\geq", "=<", "<=", ">=", "IsFiniteSet"]);
 
-const isBoolean = (expression: Expression, model: SpecModel, visited: ReadonlySet<string>): boolean => {
-  if (expression.kind === "let" || expression.kind === "substitution")
-    return isBoolean(expression.body, model, visited);
+const isBoolean = (body: Expression, model: SpecModel, visited: ReadonlySet<string>): boolean => {
+  const expression = innerExpression(body);
   if (expression.kind !== "apply") return false;
   const { name, uid, kind } = expression.operator;
   if (kind === "builtin" && BOOLEAN_OPERATORS.has(name)) return true;

@@ -1,6 +1,7 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Binder } from "../../spec/actions/actionContext.ts";
 import {
+  innerExpression,
   bindArguments,
   collectReachable,
   type Application,
@@ -53,9 +54,9 @@ export const createSetSizes = (spec: LoadedSpec, { constants = {} }: TraceHeader
     return sizes.get(uid) ?? 1;
   };
   /** Estimates the size of a set or the value of a number. Returns 1 if it is unknown. */
-  const estimate: Estimate = (expression) => {
+  const estimate: Estimate = (part) => {
+    const expression = innerExpression(part);
     if (expression.kind === "number") return Number(expression.text);
-    if (expression.kind === "let" || expression.kind === "substitution") return estimate(expression.body);
     if (expression.kind !== "apply") return 1;
     const { uid, kind, name } = expression.operator;
     const constant = kind === "declared" || kind === "defined" ? estimateConstant(name) : undefined;

@@ -21,6 +21,7 @@ import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { isTraceStart } from "../../../traces/logs/readLog.ts";
 import { notationOf } from "../../notation.ts";
+import { findImports } from "../../tlc/imports.ts";
 
 const VIEWER_TEMPLATE = packageFile("dist", "viewer.html");
 
@@ -336,14 +337,9 @@ const readModules = (specFile: string, read: ReportSources["textOf"]): ReadonlyM
   const texts = new Map([[specFile, read(specFile)]]);
   // The map grows during iteration.
   for (const [, text] of texts)
-    for (const name of text === null ? [] : findImportedModules(text)) {
+    for (const { module: name } of findImports(text ?? "")) {
       const file = ownModuleFile(specFile, name);
       if (!texts.has(file) && texts.size < MAX_MODULES) texts.set(file, read(file));
     }
   return new Map([...texts].flatMap(([file, text]) => (text === null ? [] : [[file, text]])));
 };
-
-const findImportedModules = (text: string): readonly string[] =>
-  [...text.matchAll(/\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)|\bINSTANCE\s+(\w+)/g)].flatMap(
-    ([, extendedModules, instanceModule = ""]) => extendedModules?.split(/\s*,\s*/) ?? [instanceModule],
-  );

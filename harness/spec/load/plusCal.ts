@@ -1,6 +1,7 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoize } from "../../collections.ts";
 import { moduleCode } from "../../tlc/comments.ts";
+import { findImports, type Import } from "../../tlc/imports.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import { parseCfg, type Cfg } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
@@ -61,10 +62,10 @@ export const findMissingTranslations = ({ cfg, modules }: Snapshot) => {
   const codeOf = memoize((name: string) =>
     moduleCode(ownText(name)).replaceAll(/"(?:[^"\\\n]|\\.)*"/g, '""'),
   );
-  const reachedFrom = (start: string, imports: RegExp): readonly string[] => {
+  const reachedFrom = (start: string, kinds: readonly Import["kind"][]): readonly string[] => {
     const names = new Set([start]);
     for (const name of names)
-      for (const imported of codeOf(name).match(imports)?.join().split(/\W+/) ?? []) names.add(imported);
+      for (const { module, kind } of findImports(codeOf(name))) if (kinds.includes(kind)) names.add(module);
     return [...names];
   };
   const used = reachedFrom(modules.extension ?? modules.root, ALL_IMPORTS);
@@ -86,15 +87,14 @@ export const findMissingTranslations = ({ cfg, modules }: Snapshot) => {
   const needed = used
     .filter((module) => TRANSLATED_NAMES.some((name) => lacks(module, name)))
     .flatMap((module) => reachedFrom(module, UNNAMED_IMPORTS));
-  const inRoot = reachedFrom(modules.root, EXTENDS);
+  const inRoot = reachedFrom(modules.root, ["extends"]);
   return untranslated
     .filter(([name]) => needed.includes(name))
     .map(([name, module]) => ({ name, module, isInRoot: inRoot.includes(name) }));
 };
 
-const EXTENDS = /(?<=\bEXTENDS\s+)\w+(?:\s*,\s*\w+)*/g;
-const ALL_IMPORTS = new RegExp(`${EXTENDS.source}|(?<=\\bINSTANCE\\s+)\\w+`, "g");
-const UNNAMED_IMPORTS = new RegExp(`${EXTENDS.source}|(?<=(?<!(?:==|≜)\\s*)\\bINSTANCE\\s+)\\w+`, "g");
+const ALL_IMPORTS = ["extends", "instance", "named"] as const;
+const UNNAMED_IMPORTS = ["extends", "instance"] as const;
 
 const lineAt = (text: string, pattern: RegExp): number =>
   text.slice(0, text.search(pattern)).split("\n").length;

@@ -76,6 +76,15 @@ export const unwrapSubstitutions = (expression: Expression) => {
   return { wrappers, inner };
 };
 
+/**
+ * Returns the expression inside any LETs and INSTANCE substitutions, without resolving its symbols. An analysis that
+ * must know what they stand for uses terms.ts, and code that prints TLA+ uses `substitutionScope`.
+ */
+export const innerExpression = (expression: Expression): Expression =>
+  expression.kind === "let" || expression.kind === "substitution"
+    ? innerExpression(expression.body)
+    : expression;
+
 /** Returns the start of a source range as a string, for use as a key. */
 export const locationKey = ({ module, line, column }: SourceRange): string => `${module}:${line}:${column}`;
 

@@ -1,6 +1,6 @@
 import { memoizeByIdentity } from "../../collections.ts";
 import { conditionalBranches } from "../actions/actionContext.ts";
-import type { Definition, Expression, SpecModel } from "./expression.ts";
+import { innerExpression, type Definition, type Expression, type SpecModel } from "./expression.ts";
 import { parametersOfInstance } from "./printExpression.ts";
 import { definingModule, isStandardModule } from "./specModel.ts";
 
@@ -36,14 +36,14 @@ const NON_BOOLEAN_OPERATORS: ReadonlySet<string> = new Set([
 
 /** Returns whether the form of an expression shows that it has a value other than TRUE and FALSE. */
 export const isNonBoolean = (
-  expression: Expression,
+  formula: Expression,
   model: SpecModel,
   visited = new Set<Expression>(),
 ): boolean => {
+  const expression = innerExpression(formula);
   if (visited.has(expression)) return false;
   visited.add(expression);
   const test = (part: Expression): boolean => isNonBoolean(part, model, visited);
-  if (expression.kind === "let" || expression.kind === "substitution") return test(expression.body);
   if (expression.kind !== "apply") return expression.kind === "number" || expression.kind === "string";
   const { operator, operands } = expression;
   if (operator.name === "'") return operands.some(test);

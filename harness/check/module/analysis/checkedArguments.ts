@@ -1,5 +1,6 @@
 import { conditionalBranches, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import {
+  innerExpression,
   bindArguments,
   isConjunction,
   isDisjunction,
@@ -66,9 +67,8 @@ const sourcesOf = (expression: Expression, { model, sources }: Context): Sources
 ];
 
 /** Returns the sources of each condition that can disable an action. */
-const conditionsOf = (expression: Expression, context: Context): readonly Sources[] => {
-  if (expression.kind === "let" || expression.kind === "substitution")
-    return conditionsOf(expression.body, context);
+const conditionsOf = (formula: Expression, context: Context): readonly Sources[] => {
+  const expression = innerExpression(formula);
   if (expression.kind !== "apply" || ["UNCHANGED", "TRUE"].includes(expression.operator.name)) return [];
   if (isConjunction(expression)) return expression.operands.flatMap((part) => conditionsOf(part, context));
   if (expression.level < 2) return [sourcesOf(expression, context)];

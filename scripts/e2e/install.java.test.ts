@@ -29,7 +29,8 @@ const commandsUnder = (page: string, heading: string): string =>
   new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, "s").exec(page)?.[1] ?? "false";
 
 const NPM = {
-  git: commandsUnder(README, "Install and run"),
+  // The tutorial runs the commands that follow the installation.
+  git: commandsUnder(README, "Install and run").replaceAll(/^npx .*/gmu, ""),
   file: commandsUnder(MANUAL, "From a packed file"),
   reinstall: "npm ci",
   addVitest: "npm install --save-dev vitest@4",

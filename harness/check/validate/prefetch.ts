@@ -29,7 +29,7 @@ export const createTracePrefetcher = (files: readonly string[]): Prefetcher =>
     // Also preload the code that validates the traces.
     const [{ isSmallFile, scanSource }] = await Promise.all([
       import("../input/traceSource.ts"),
-      import("./validateSources.ts"),
+      import("./batches.ts"),
     ]);
     // Longer files would have to be decoded a second time to check their names.
     return {

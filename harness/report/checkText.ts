@@ -178,7 +178,9 @@ export const buildExplainCommand = (
   if (explainCommand === undefined || abridged) return null;
   // The `merge` command may read results from earlier versions, which list a run's files only in its name.
   const paths = files ?? (explainCommand.endsWith(" --merge") ? file.split(" + ") : [file]);
-  return `${explainCommand} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
+  // Reports keep the released command, which the help no longer lists.
+  const command = explainCommand.replace(" explain", " check --verbose");
+  return `${command} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
 };
 
 interface TraceFormatOptions extends Pick<CheckReport, "explain"> {

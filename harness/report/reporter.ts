@@ -22,7 +22,7 @@ const FORMATS = {
     description: "one trace as a sequence diagram for Markdown",
     load: () => import("./exchange/mermaid.ts"),
   },
-  blob: { description: "input for the merge command, always written to a file", load: null },
+  blob: { description: "input for merge-shards, always written to a file", load: null },
 } satisfies Readonly<Record<string, Format>>;
 
 export type ReporterName = keyof typeof FORMATS;

@@ -47,9 +47,13 @@ export const helpToMarkdown = (text: string): string => {
   return `${markdown.charAt(0).toUpperCase()}${markdown.slice(1)}.`;
 };
 
-const optionRow = ({ flags, description, argChoices }: Option): readonly string[] => [
+const HIDDEN_NOTE = " Not shown in the help.";
+
+const optionRow = ({ flags, description, argChoices, hidden }: Option): readonly string[] => [
   code(flags),
-  helpToMarkdown(description) + (argChoices ? ` One of ${argChoices.map(code).join(", ")}.` : ""),
+  helpToMarkdown(description) +
+    (argChoices ? ` One of ${argChoices.map(code).join(", ")}.` : "") +
+    (hidden ? HIDDEN_NOTE : ""),
 ];
 
 const optionTable = (options: readonly Option[]): string =>
@@ -58,9 +62,10 @@ const optionTable = (options: readonly Option[]): string =>
 const withoutColon = (heading = ""): string => heading.replace(/:$/u, "");
 
 const commandSection = (
-  { name, description, argument, options }: CommandDefinition,
+  { name, alias, replacement, description, argument, options }: CommandDefinition,
   sharedOptions: ReadonlySet<Option>,
 ): string => {
+  if (replacement !== undefined) return `### ${code(name)}\n\n${helpToMarkdown(description)}${HIDDEN_NOTE}`;
   const argumentName = `${argument?.name() ?? ""}${argument?.variadic === true ? "..." : ""}`;
   const term = code(argument?.required === true ? `<${argumentName}>` : `[${argumentName}]`);
   const own = options.filter((option) => !sharedOptions.has(option));
@@ -70,7 +75,7 @@ const commandSection = (
     : "";
   return [
     `### ${code(name)}`,
-    helpToMarkdown(description),
+    helpToMarkdown(description) + (alias === undefined ? "" : ` The earlier name ${code(alias)} also works.`),
     ...(argument === undefined ? [] : [`Takes ${term}${meaning}.`]),
     ...(own.length === 0 ? [] : [optionTable(own)]),
     `[Shared options](#shared-options): ${sharedFlags.join(", ")}.`,
@@ -82,11 +87,13 @@ export const commandSections = (): Sections => {
   const uses = commands.flatMap(({ options }) => options);
   const sharedOptions = new Set(uses.filter((option, index) => uses.lastIndexOf(option) > index));
   const overview = Object.entries(COMMAND_GROUPS).flatMap(([heading, definitions]) =>
-    definitions.map(({ name, summary }, index) => [
-      index === 0 ? withoutColon(heading) : "",
-      `[${code(name)}](#${name})`,
-      helpToMarkdown(summary),
-    ]),
+    definitions
+      .filter(({ replacement }) => replacement === undefined)
+      .map(({ name, summary }, index) => [
+        index === 0 ? withoutColon(heading) : "",
+        `[${code(name)}](#${name})`,
+        helpToMarkdown(summary),
+      ]),
   );
   return {
     commands: [

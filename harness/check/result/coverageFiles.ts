@@ -42,7 +42,7 @@ export const readCoverage = async (file: string, maxBytes = MAX_BYTES): Promise<
   return typeof text === "string" ? parseCoverage(file, text) : unreadableFailure(file, text.reason);
 };
 
-const SUGGESTED_FIX = "Pass the coverage.json from a run directory, or a file written by --coverage-out.";
+const SUGGESTED_FIX = "Pass the coverage.json from a run directory, or a file written by coverage --out.";
 
 const unreadableFailure = (file: string, reason: string): Result<never> =>
   failure(createProblem("COV001", file, [`the coverage file cannot be read (${reason})`, SUGGESTED_FIX]));

@@ -23,8 +23,8 @@ import { missingEvidenceProblems, summarizeRun, toRunResult } from "./run/run.ts
 import { unitName } from "./run/workUnits.ts";
 
 /**
- * Runs `tla-conformance merge DIR|FILE ...`, which combines shard results into the report that a single
- * machine would have produced.
+ * Runs `tla-conformance merge-shards DIR|FILE ...`, which combines shard results into the report that a single
+ * machine would have produced. The JSON report of a failure keeps the released name, `merge`.
  */
 export const merge = defineCommand(
   "merge",

@@ -3,7 +3,8 @@ import path from "node:path";
 import { Command } from "commander";
 import { describe, expect, test } from "vitest";
 import { packageFile } from "../../files.ts";
-import { addCommands } from "./commands.ts";
+import { addCommands, EXAMPLES } from "./commands.ts";
+import { COMMAND_EXAMPLES } from "./helpExamples.ts";
 
 const program = new Command();
 addCommands(program, () => () => Promise.resolve());
@@ -24,7 +25,8 @@ const sourceWithImports = (file: string, seen = new Set<string>()): string => {
 /** Returns the path of the module that implements a command. */
 const commandModulePath = (command: string): string => {
   const text = readFileSync(path.join(packageFile("harness", "cli"), "program", "commands.ts"), "utf8");
-  const [, file = ""] = new RegExp(`import\\("\\.\\./([\\w/]+\\.ts)"\\)\\)\\.${command},`).exec(text) ?? [];
+  const [, file = ""] =
+    new RegExp(`name: "${command}",[^]*?import\\("\\.\\./([\\w/]+\\.ts)"`).exec(text) ?? [];
   return path.join(packageFile("harness", "cli"), file);
 };
 
@@ -35,6 +37,22 @@ test("the help lists each command on one line, under a heading, with the main co
   const help = program.helpInformation();
   expect(help).toMatch(/\n\nMain commands:\n {2}init .*\n {2}run .*\n {2}check .*\n {2}replay .*\n\n/);
   expect(help).not.toMatch(/^(?:Commands:| {3})/m);
+});
+
+test("the help shows neither hidden names nor the earlier name of merge-shards", () => {
+  expect(program.helpInformation()).not.toMatch(/^ {2}(?:explain|merge) /m);
+  const help = program.commands.map((command) => command.helpInformation());
+  expect([...help, EXAMPLES, ...Object.values(COMMAND_EXAMPLES)].join("\n")).not.toMatch(
+    /--random|--distributed|--coverage-out|\|merge\b|^ {2}tla-conformance (?:explain|merge) /m,
+  );
+});
+
+test("the help shows the Quint options as one group", () => {
+  const help = program.commands.find((command) => command.name() === "check")?.helpInformation() ?? "";
+  const group = help.split("\n\n").find((paragraph) => paragraph.startsWith("Quint specs:"));
+  expect(group?.match(/(?<=^ {2})--\S+/gm)?.join(" ")).toBe(
+    "--main --init --step --invariant --invariants --no-invariant",
+  );
 });
 
 test("the help of replay starts with the option that every user needs", () => {

@@ -19,8 +19,8 @@ Examples:
   # Validate a trace, or check a history for linearizability, without a config file
   tla-conformance check run.ndjson --spec Queue.tla --cfg Queue.cfg
 
-  # Explain why a trace diverges
-  tla-conformance explain run.ndjson
+  # Explain in full why a trace diverges
+  tla-conformance check run.ndjson --verbose
 
   # Generate tests from the spec's state graph and run them against your code
   tla-conformance replay
@@ -31,6 +31,10 @@ Exit codes: 0 conforms, 1 diverges, 2 inconclusive (see docs/reference/results.m
 
 export interface CommandDefinition {
   readonly name: string;
+  /** An earlier name, which still works but is not shown. */
+  readonly alias?: string;
+  /** The command line to recommend instead. If it is set, the command is not listed in the help. */
+  readonly replacement?: string;
   /** The text in the list of commands. It fits on one line of 80 columns. */
   readonly summary: string;
   readonly description: string;
@@ -42,7 +46,7 @@ export interface CommandDefinition {
   readonly load: () => Promise<(...args: never[]) => Promise<CommandResult>>;
 }
 
-const { common, coverage, graph, random, suite } = shared.GROUPS;
+const { common, coverage, graph, output, random, suite } = shared.GROUPS;
 
 const MAIN_COMMANDS: readonly CommandDefinition[] = [
   {
@@ -62,8 +66,8 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "--agents",
         "write only the files for coding agents: instructions and the MCP server configuration",
       ),
-      ...shared.QUINT_OPTIONS,
       shared.LIBRARY,
+      ...shared.QUINT_OPTIONS,
       shared.JSON_OUTPUT,
       shared.MEMORY,
     ],
@@ -115,14 +119,17 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       ...shared.VALIDATION_OPTIONS,
       shared.EVERY_ORDER,
       coverage("--coverage", "also count how often each action and each branch of the spec is taken"),
-      coverage("--coverage-out <file>", "add the coverage to this file, creating it if necessary"),
+      coverage("--coverage-out <file>", "add the coverage to this file, creating it if necessary").hideHelp(),
       shared.LCOV,
       coverage(
         "--witness <dir>",
         "write a witness behaviour for each conforming run, as ITF and as a module for plain TLC (see docs/reference/witnesses.md)",
       ).conflicts("follow"),
       ...shared.RUN_OPTIONS,
-      shared.VERBOSE,
+      output(
+        "--verbose",
+        "list every trace, and explain each divergence in full, with the spec's state before it",
+      ),
       shared.REPORTER,
       shared.COMPACT,
       shared.SHARD,
@@ -159,7 +166,8 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         .conflicts("random"),
       random("--random <n>", "test n random walks through the graph, and shrink a failing walk")
         .argParser(integerParser())
-        .conflicts("shard"),
+        .conflicts("shard")
+        .hideHelp(),
       shared.DEPTH,
       random(
         "--parallel",
@@ -187,8 +195,8 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "explain",
     summary: "explain why a trace diverges",
-    description:
-      "explain why a trace diverges: the event, the states before it, the false conjunct and its values (see docs/debugging.md)",
+    replacement: "check --verbose",
+    description: "like check --verbose, but ignores the config file's mustReach",
     argument: new Argument("<traces...>"),
     options: [shared.MERGE, shared.STRICT, ...TRACE_OPTIONS, shared.EVERY_ORDER, shared.VERBOSE],
     load: async () => (await import("../commands/check/check.ts")).explain,
@@ -198,7 +206,7 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     summary: "step through a trace",
     description:
       "step through a trace: inspect states, list enabled steps, evaluate expressions and try out edits (see docs/debugging.md)",
-    argument: new Argument("<trace>"),
+    argument: new Argument("<trace>", "a trace or log"),
     options: [common("--terminal", "use a prompt in this terminal instead of the browser"), ...TRACE_OPTIONS],
     load: async () => (await import("../commands/debug.ts")).debug,
   },
@@ -247,8 +255,8 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
       common("--all", "include the models that are marked as slow"),
       common(
         "--distributed [address]",
-        "use TLC's distributed mode; the address is where workers on other machines reach this one",
-      ),
+        "use TLC's distributed mode; the address is where workers on other machines reach this one (see docs/reference/model-checking.md)",
+      ).hideHelp(),
       ...shared.TLC_OPTIONS,
       shared.VERBOSE,
       shared.REPORTER,
@@ -305,7 +313,7 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     name: "coverage",
     summary: "combine the spec coverage of several checks",
     description: "combine the spec coverage of several runs of check --coverage",
-    argument: new Argument("<paths...>"),
+    argument: new Argument("<paths...>", "coverage files, or run directories"),
     options: [
       common("--out <file>", "add the coverage to this file, creating it if necessary"),
       shared.LCOV,
@@ -316,8 +324,9 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "mutate",
     summary: "measure how many trace mutations are detected",
-    description: "mutate conforming traces, and measure how many of the mutations are detected",
-    argument: new Argument("<paths...>"),
+    description:
+      "mutate conforming traces, and measure how many of the mutations are detected (see docs/reference/results.md)",
+    argument: new Argument("<paths...>", "files, or directories of *.ndjson files"),
     options: [
       common("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
       common("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
@@ -370,7 +379,8 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     load: async () => (await import("../commands/record.ts")).record,
   },
   {
-    name: "merge",
+    name: "merge-shards",
+    alias: "merge",
     summary: "combine the results of shards into one report",
     description: "combine the results of --shard into one report and one exit code (see docs/ci.md)",
     argument: new Argument("<paths...>", "files, or directories of *.blob files"),
@@ -415,6 +425,17 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly CommandDefinition[
   "Other commands:": OTHER_COMMANDS,
 };
 
+/** For each name that runs a command, what to suggest to a user who has misspelled it. */
+export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([
+  ...Object.values(COMMAND_GROUPS)
+    .flat()
+    .flatMap(({ name, alias = name, replacement = name }) => [
+      [name, replacement] as const,
+      [alias, replacement] as const,
+    ]),
+  ["help", "help"],
+]);
+
 /**
  * Turns a lazily imported command into a commander action. The command receives its arguments, its options
  * and a `CommandContext`.
@@ -424,17 +445,24 @@ type CreateAction = (load: CommandDefinition["load"]) => (...args: readonly unkn
 /** Registers all subcommands with their options and help texts. */
 export const addCommands = (program: Command, createAction: CreateAction): void => {
   // Arguments are left to the help of each command, so that every summary fits next to its name.
-  program.configureHelp({ subcommandTerm: (command) => command.name() });
+  program.configureHelp({
+    subcommandTerm: (command) => command.name(),
+    // Commander's own line would show the alias.
+    commandUsage: (command) =>
+      [command.parent?.name() ?? [], command.name(), command.usage()].flat().join(" "),
+  });
   for (const [heading, definitions] of Object.entries(COMMAND_GROUPS)) {
     program.commandsGroup(heading);
-    for (const { name, summary, description, argument, options, allowsUnknownOptions, load } of definitions) {
+    for (const definition of definitions) {
+      const { name, alias, summary, description, argument, options, allowsUnknownOptions, load } = definition;
       const command = program
-        .command(name, { isDefault: name === "run" })
+        .command(name, { isDefault: name === "run", hidden: definition.replacement !== undefined })
         .summary(summary)
         .description(description)
         .allowUnknownOption(allowsUnknownOptions === true)
         .addHelpOption(shared.HELP)
         .action(createAction(load));
+      if (alias !== undefined) command.alias(alias);
       if (argument !== undefined) command.addArgument(argument);
       for (const option of options) command.addOption(option);
       const examples = COMMAND_EXAMPLES[name];

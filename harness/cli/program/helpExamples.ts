@@ -19,8 +19,8 @@ Examples:
   # Find the actions and branches of the spec that these traces never take
   tla-conformance check traces/valid --coverage
 
-  # Save the coverage, and fail on any warning
-  tla-conformance check traces/valid --strict --coverage-out all.json --lcov spec.info
+  # Save the coverage for an editor or a CI service, and fail on any warning
+  tla-conformance check traces/valid --strict --lcov spec.info
 
   # Allow up to four unlogged Lose steps before each event
   tla-conformance check run.ndjson --spec Net.tla --cfg Net.cfg --silent Lose --max-silent 4
@@ -34,11 +34,6 @@ Examples:
 A history (a trace of invocations and responses) is checked for linearizability.
 A branch is one alternative of \\/, IF or CASE in an action or in an operator that it calls.`,
 
-  explain: `
-Examples:
-  # Show every reason and possible cause, and the states of the spec before the diverging event
-  tla-conformance explain run.ndjson --spec Queue.tla --cfg Queue.cfg`,
-
   doctor: `
 Examples:
   # Check that Java and TLC work
@@ -47,13 +42,13 @@ Examples:
   # Download Java, if this machine has none
   tla-conformance doctor --install-java`,
 
-  merge: `
+  "merge-shards": `
 Examples:
   # Run the first of five shards (use 2/5 on the second machine, and so on)
   tla-conformance check traces --shard 1/5
 
   # Combine the results of all five shards into one report
-  tla-conformance merge runs/shards --reporter junit=junit.xml
+  tla-conformance merge-shards runs/shards --reporter junit=junit.xml
 
 This command needs neither Java nor the traces. All shards must be present, and must have
 been run on the same input files (see docs/ci.md).`,
@@ -108,11 +103,8 @@ Examples:
   # Model-check one cfg
   tla-conformance model --cfg MC.cfg
 
-  # Use workers on other machines; 192.168.1.5 is the address of this machine
-  tla-conformance model --cfg MC.cfg --distributed 192.168.1.5 --timeout 86400
-
---distributed prints the command to run on the other machines. Workers are not authenticated,
-so pass an address only on a trusted network. See docs/reference/model-checking.md for what this mode cannot check.`,
+  # Model-check every model in the config file, and allow an hour for each
+  tla-conformance model --all --timeout 3600`,
 
   graph: `
 Examples:

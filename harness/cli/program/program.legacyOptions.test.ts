@@ -42,6 +42,14 @@ describe("legacy options", () => {
   });
 
   it.each([
+    ["replay --random 5", { random: 5 }],
+    ["model --distributed", { distributed: true }],
+    ["check a --coverage-out all.json", { coverageOut: "all.json" }],
+  ])("passes on the hidden option of %s", async (line, expected) => {
+    expect((await parseCommandLine(line)).options).toMatchObject(expected);
+  });
+
+  it.each([
     "run --quik",
     "check a --sed 7",
     "check a --quick",

@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from "commander";
 import { existsSync, writeSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import path from "node:path";
-import { addCommands, EXAMPLES } from "./commands.ts";
+import { addCommands, COMMAND_SUGGESTIONS, EXAMPLES } from "./commands.ts";
 import { ignoredConfigMessages } from "../config/findConfig.ts";
 import { INTERRUPTED, isInterrupted } from "../session/command.ts";
 import { adaptToInstallation } from "../session/installation.ts";
@@ -67,9 +67,11 @@ const resolveExamplePath = (arg: string): string =>
 /** Reports an unknown command, which commander would otherwise pass as an argument to the default command. */
 const rejectUnknownCommand = (program: Command): void => {
   const [, , firstArg = ""] = process.argv;
-  const names = [...program.commands.map((command) => command.name()), "help"];
-  if (!/^[a-z]/i.test(firstArg) || names.includes(firstArg)) return;
-  const hint = /^Did you mean .*/.exec(suggestName(firstArg, names))?.[0] ?? "";
+  if (!/^[a-z]/i.test(firstArg) || COMMAND_SUGGESTIONS.has(firstArg)) return;
+  const [, nearest = ""] =
+    /^Did you mean (.*)\?/.exec(suggestName(firstArg, [...COMMAND_SUGGESTIONS.keys()])) ?? [];
+  const suggestion = COMMAND_SUGGESTIONS.get(nearest);
+  const hint = suggestion === undefined ? "" : `Did you mean ${suggestion}?`;
   program.error(`error: unknown command '${firstArg}'. ${hint}`.trimEnd(), { exitCode: EXIT_CODES.usage });
 };
 

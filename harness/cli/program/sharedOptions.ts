@@ -19,11 +19,12 @@ export const GROUPS = {
   random: inGroup("Random testing:"),
   suite: inGroup("Generated test suites:"),
   spec: inGroup("Spec and config file:"),
+  quint: inGroup("Quint specs:"),
   output: inGroup("Output:"),
   execution: inGroup("Execution:"),
 };
 
-const { common, validation, coverage, graph, random, spec, output, execution } = GROUPS;
+const { common, validation, coverage, graph, random, spec, quint, output, execution } = GROUPS;
 
 export const STRICT = common("--strict", "exit with code 1 on any warning (see docs/reference/results.md)");
 export const MERGE = common(
@@ -76,7 +77,7 @@ export const GRAPH_LIMITS = [
 
 export const DEPTH = random(
   "--depth <n>",
-  "number of steps in a random behaviour or walk (default: 100, or 300 with a time)",
+  "number of steps in a random behaviour (default: 100, or 300 with a time)",
 ).argParser(integerParser(MAX_RANDOM_DEPTH));
 
 export const CONFIG = spec(
@@ -112,7 +113,7 @@ export const OUT_DIR = output(
 export const SEED = execution("--seed <n>", "the seed for all random choices (default: 1)");
 export const SHARD = execution(
   "--shard <n/of>",
-  "run only one shard of the work, such as 2/5; the merge command combines the results (see docs/ci.md)",
+  "run only one shard of the work, such as 2/5; merge-shards combines the results (see docs/ci.md)",
 )
   .argParser(parseShard)
   .conflicts("watch");
@@ -121,35 +122,32 @@ export const TLA2TOOLS = execution("--tla2tools <path>", "the tla2tools.jar to u
 
 /** The options that replace the cfg for a Quint spec. */
 export const QUINT_OPTIONS = [
-  spec(
-    "--main <module>",
-    "Quint: the main module (default: the only module, or the one named like the file)",
-  ),
-  spec("--init <action>", "Quint: the initializer (default: init)"),
-  spec("--step <action>", "Quint: the step action (default: step)"),
-  spec(
+  quint("--main <module>", "the main module (default: the only module, or the one named like the file)"),
+  quint("--init <action>", "the initializer (default: init)"),
+  quint("--step <action>", "the step action (default: step)"),
+  quint(
     "--invariant <name>",
-    "Quint: a val or an expression to check in every state (repeatable; default: only those declared with the keyword invariant)",
+    "a val or an expression to check in every state (repeatable; default: only those declared with the keyword invariant)",
   ).argParser((name: string, previous?: readonly string[] | false) => [...(previous || []), name]),
   Object.assign(
-    spec(
+    quint(
       "--invariants <names...>",
-      "Quint: like --invariant, for several space-separated names; put files before it, or after --",
+      "like --invariant, for several space-separated names; put files before it, or after --",
     ).argParser(parseInvariantName),
     // Both options add to one list.
     { attributeName: () => "invariant" },
   ),
-  spec("--no-invariant", "Quint: check no invariants"),
+  quint("--no-invariant", "check no invariants"),
 ];
 
 /** The options that select the spec. */
 export const SPEC_OPTIONS = [
   spec("--spec <file>", "the TLA+ module or Quint file to use instead of a config file"),
   spec("--cfg <file>", "the TLC cfg file; a bare name refers to a cfg next to the project's spec"),
-  ...QUINT_OPTIONS,
   CONFIG,
   PROJECT,
   LIBRARY,
+  ...QUINT_OPTIONS,
 ];
 
 /** The options for the output and the limits of a command that runs TLC. */

@@ -106,8 +106,8 @@ export const blobReporters = (
 export const mergeHintLines = ({ shardResult }: CommandResult): readonly string[] => {
   if (shardResult == null) return [];
   const { shard, file } = shardResult;
-  if (shard.of === 1) return [`result for the merge command: ${file}`];
-  const mergeCommand = quoteCommand(["npx", "tla-conformance", "merge", path.dirname(file)]);
+  if (shard.of === 1) return [`result for merge-shards: ${file}`];
+  const mergeCommand = quoteCommand(["npx", "tla-conformance", "merge-shards", path.dirname(file)]);
   return [
     `shard ${formatShard(shard)}: ${file}`,
     `  when all ${shard.of} shards have finished, run: ${mergeCommand}`,
@@ -405,5 +405,5 @@ const unsupportedFormat = (file: string, tool: unknown): Result<never> =>
     code: "MRG003",
     file,
     message: `this file was written by tla-conformance ${String(tool)} in a format that version ${packageVersion()} cannot read`,
-    repair: `Run merge with version ${String(tool)} or later.`,
+    repair: `Run merge-shards with version ${String(tool)} or later.`,
   });

@@ -32,7 +32,7 @@ export const DEFAULT_RANDOM_DEPTH = 100;
 /** Returns USE090 if `--depth` is given without `--simulate` or `--random`. */
 export const validateDepthOption = ({ simulate, random, depth }: RandomOptions): Problem | null =>
   depth !== undefined && simulate === undefined && random === undefined
-    ? usageProblem("USE090", "--depth sets the length of random behaviours or walks, but none were requested")
+    ? usageProblem("USE090", "--depth sets the length of random behaviours, so it needs --simulate")
     : null;
 
 /** The command-line options of `tla-conformance replay`. */

@@ -54,3 +54,13 @@ export const memoizeByIdentity = <Key extends object, Value>(compute: (key: Key)
 export const groupItems = <T>(items: readonly T[], keyOf: (item: T) => unknown): readonly [T, ...T[]][] => [
   ...groupBy(items, keyOf).values(),
 ];
+
+/** Returns the items of the first list that all lists have, and the other items of each list. */
+export const splitCommon = <T>(lists: readonly (readonly T[])[], keyOf: (item: T) => unknown) => {
+  const keySets = lists.map((list) => new Set(list.map(keyOf)));
+  const isCommon = (item: T): boolean => keySets.every((keys) => keys.has(keyOf(item)));
+  return {
+    common: lists[0]?.filter(isCommon) ?? [],
+    varying: lists.map((list) => list.filter((item) => !isCommon(item))),
+  };
+};

@@ -2,7 +2,7 @@ import type { DivergenceReason } from "../check/checkReport.ts";
 import { formatDifferences } from "../check/explain/differenceText.ts";
 import { MAX_GROUP_SIZE } from "../check/explain/reasonGroups.ts";
 import { comparesLargeValues, isLargeText } from "../check/module/valueDifference.ts";
-import { groupItems } from "../collections.ts";
+import { groupItems, splitCommon } from "../collections.ts";
 import { sortNumerically, sortValueText } from "../numericOrder.ts";
 import { canonicalText } from "../spec/values/value.ts";
 import { tryParseTlaValue } from "../spec/values/valueParser.ts";
@@ -32,12 +32,8 @@ export const formatFalseConditions = (
 ): readonly string[] => {
   const all = conditions.map((condition) => detailsOf(condition, eventText));
   const [first = []] = all;
-  const isCommon = (detail: Detail): boolean =>
-    all.every((details) => details.some((other) => other.name === detail.name && other.text === detail.text));
-  const distinct = groupItems(
-    all.map((details) => details.filter((detail) => !isCommon(detail))),
-    formatDetails,
-  );
+  const { common, varying } = splitCommon(all, ({ name, text }) => JSON.stringify([name, text]));
+  const distinct = groupItems(varying, formatDetails);
   const variants = sortNumerically(
     distinct.map(([details]) => details),
     formatDetails,
@@ -52,20 +48,20 @@ export const formatFalseConditions = (
       : isPartial
         ? ["possibly more"]
         : [];
-  const varying = first.find((detail) => !isCommon(detail));
+  const firstVarying = varying[0]?.[0];
   const isShort = ({ name, text, clause }: Detail): boolean =>
-    name === varying?.name && clause !== "because" && text.length <= MAX_INLINE_LENGTH;
+    name === firstVarying?.name && clause !== "because" && text.length <= MAX_INLINE_LENGTH;
   if (variants.every((details) => details.length === 1 && details.every(isShort))) {
     const text = [...shown.flat().map((detail) => detail.text), ...rest].join(" or ");
     return [
       formatCondition(
         conditions[0],
-        first.map((detail) => (detail === varying ? { ...detail, text } : detail)),
+        first.map((detail) => (detail === firstVarying ? { ...detail, text } : detail)),
       ),
     ];
   }
   return [
-    formatCondition(conditions[0], first.filter(isCommon)),
+    formatCondition(conditions[0], common),
     ...shown.flatMap((details) =>
       details.length === 0 ? [] : `  ${formatDetails(details).slice(", ".length)}`,
     ),

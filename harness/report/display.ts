@@ -1,4 +1,5 @@
 import type { LoggedValue } from "../../traces/format/itf.ts";
+import { isObject } from "../../traces/format/jsonValue.ts";
 import { formatDifferences, showLoggedValue } from "../check/explain/differenceText.ts";
 import { toDifference } from "../check/module/valueDifference.ts";
 import { hasNotations, notationOf, type Place, type Printer } from "../notation.ts";
@@ -9,7 +10,6 @@ import {
   ELEMENT_KEYS,
   FAILURE_KEYS,
   hasLoggedValues,
-  isFields,
   isVerbatim,
   LEAF_KEYS,
   SENTENCE_KEYS,
@@ -80,8 +80,8 @@ const rewrite = (part: unknown, key: string, context: Context): unknown => {
     return mergeVariants(part, context).map((item) =>
       rewrite(item, key, FAILURE_KEYS.has(key) ? { ...context, known: new Map() } : context),
     );
-  if (!isFields(part) || isDisplayed(part)) return part;
-  const specFile = isFields(part["spec"]) ? part["spec"]["file"] : part["spec"];
+  if (!isObject(part) || isDisplayed(part)) return part;
+  const specFile = isObject(part["spec"]) ? part["spec"]["file"] : part["spec"];
   const printer = typeof specFile === "string" ? notationOf(specFile)?.printer : context.printer;
   if (printer !== undefined) return rewriteFields(part, key, { ...context, printer });
   if (specFile !== undefined) return part;
@@ -124,7 +124,7 @@ const rewriteField = (field: Field, context: PrinterContext): unknown => {
   const part = owner[key];
   if (BINDING_KEYS.has(key)) return rewriteBindings(part, field, context);
   if (key === "paths") return mapTexts(part, (path) => rewritePath({ path }, context));
-  if (key === "actions" && isFields(part))
+  if (key === "actions" && isObject(part))
     return Object.fromEntries(Object.entries(part).map(([name, counts]) => [printer.names(name), counts]));
   // Traces use the author's names, whereas drivers and the config file may need the generated ones.
   if (key === "repair" && typeof part === "string")
@@ -175,7 +175,7 @@ const rewriteDifference = (owner: Fields, context: PrinterContext): Fields => {
   return {
     ...rewriteValues(owner),
     path: rewritePath(place, context),
-    sets: isFields(sets) ? rewriteValues(sets) : undefined,
+    sets: isObject(sets) ? rewriteValues(sets) : undefined,
     firstIndex: index,
   };
 };
@@ -184,9 +184,9 @@ const rewriteBindings = (part: unknown, field: Field, context: PrinterContext): 
   const { printer, known } = context;
   if (typeof part === "string") return printer.value(part);
   if (Array.isArray(part)) return part.map((item) => rewriteBindings(item, field, context));
-  if (!isFields(part)) return part;
+  if (!isObject(part)) return part;
   // In the debugger, a state has its variables in a field.
-  if (isFields(part["variables"]) && "history" in part) return rewrite(part, field.key, context);
+  if (isObject(part["variables"]) && "history" in part) return rewrite(part, field.key, context);
   const { owner, key } = field;
   const action = key === "args" && typeof owner["action"] === "string" ? owner["action"] : undefined;
   const isLogged = hasLoggedValues(field);

@@ -2,9 +2,6 @@
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export const isFields = (part: unknown): part is Fields =>
-  typeof part === "object" && part !== null && !Array.isArray(part);
-
 export interface Field {
   readonly owner: Fields;
   readonly ownerKey: string;

@@ -1,9 +1,9 @@
+import { isObject } from "../../traces/format/jsonValue.ts";
 import { inNumericOrder, sortLeaves, sortValueText } from "../numericOrder.ts";
 import {
   BINDING_KEYS,
   ELEMENT_KEYS,
   hasLoggedValues,
-  isFields,
   isVerbatim,
   LEAF_KEYS,
   VERBATIM_KEYS,
@@ -34,9 +34,9 @@ export const withSortedValues = <Part>(report: Part, isDone: (part: object) => b
         items.length > 1 && items.every(isLeaf) && !items.some(isDone) ? sortLeaves(items) : items;
       return sorted.every((item, index) => item === part[index]) ? part : sorted;
     }
-    if (!isFields(part) || isDone(part)) return part;
+    if (!isObject(part) || isDone(part)) return part;
     // In the debugger, a state has its variables in a field.
-    const isTable = hasValues && BINDING_KEYS.has(ownerKey) && !isFields(part["variables"]);
+    const isTable = hasValues && BINDING_KEYS.has(ownerKey) && !isObject(part["variables"]);
     let copy: Fields = part;
     for (const key of Object.keys(part)) {
       const value = isTable ? sortPart(part[key], "", true) : sortField({ owner: part, ownerKey, key });
@@ -63,7 +63,7 @@ export const withSortedValues = <Part>(report: Part, isDone: (part: object) => b
 const isText = (item: unknown): item is string => typeof item === "string";
 
 const isLeaf = (item: unknown): item is { readonly path: string } =>
-  isFields(item) && isText(item["path"]) && ("logged" in item || "after" in item || "model" in item);
+  isObject(item) && isText(item["path"]) && ("logged" in item || "after" in item || "model" in item);
 
 /** Only the debugger's steps, which have `changes`, keep their label in `text`. */
 const isStep = (field: Field): boolean =>

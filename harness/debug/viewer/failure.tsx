@@ -16,6 +16,7 @@ import {
   type FalseCondition,
 } from "../../report/divergenceText.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
+import { splitCommon } from "../../collections.ts";
 import { sortNumerically } from "../../numericOrder.ts";
 import { truncateText } from "../../text.ts";
 import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
@@ -180,16 +181,11 @@ interface ConditionProps {
 
 /** Shows the false condition that rules out a step, as far as it is known. The values that differ are listed last. */
 const Condition = ({ heading, conditions }: ConditionProps) => {
-  const tables = conditions.map(({ args, values }) => ({ ...args, ...values }));
-  const select = (table: Readonly<Record<string, string>> = {}, isCommon = true) =>
-    Object.fromEntries(
-      Object.entries(table).filter(
-        ([name, value]) => tables.every((other) => other[name] === value) === isCommon,
-      ),
-    );
+  const tables = conditions.map(({ args, values }) => Object.entries({ ...args, ...values }));
+  const { common, varying } = splitCommon(tables, (binding) => JSON.stringify(binding));
   const variants = conditions.map(({ comparison }, index) => ({
     comparison,
-    values: select(tables[index], false),
+    values: Object.fromEntries(varying[index] ?? []),
   }));
   const [{ at, conjunct = "", comparison: first } = {}] = conditions;
   return (
@@ -197,7 +193,7 @@ const Condition = ({ heading, conditions }: ConditionProps) => {
       <h3>{heading}</h3>
       {at && <Excerpt at={at} text={conjunct} />}
       {first && conditions.length === 1 && <p>{formatDifferences(first.differences)}</p>}
-      <ValueList values={select(tables[0])} />
+      <ValueList values={Object.fromEntries(common)} />
       {conditions.length > 1 && (
         <LongList
           class="alternatives"

@@ -240,7 +240,18 @@ export default defineConfig({
             "A process cannot observe the network or the fault budgets, and logs its term when it restarts.",
         },
         { code: "VAC003", reason: "The runs are short. The simulated runs cover the other actions." },
-        { code: "VAC004", about: ["quorumSetting"], reason: "Only some random runs change the quorum." },
+        {
+          code: "VAC004",
+          about: ["scoutingRefusals"],
+          reason:
+            "Whether a node refuses a scouting request depends on timing. The simulated runs cover refusals.",
+        },
+        {
+          code: "VAC005",
+          about: ["ApplyHeartbeatResponseEvent.i", "ApplyHeartbeatResponseEvent.j"],
+          reason:
+            "Only a deposed leader gets responses to its heartbeats, and timing decides who sends them. The simulated runs cover other nodes.",
+        },
       ],
     },
     {

@@ -39,9 +39,12 @@ export const recordRuns = async ({
   };
 };
 
-/** Deposes one leader with a partition and the next one with a crash, while its messages are delayed. */
+/**
+ * Sets one node's quorum to the majority that it already needs. Then deposes one leader with a partition, and the
+ * next one with a crash while its messages are delayed.
+ */
 const LEADER_FAULTS = [
-  "await elected; run 100",
+  "await elected; quorum S1 2; run 100",
   `${CAN_CUT_LINKS ? "isolate" : "pause"} leader; await elected; heal`,
   ...(CAN_CUT_LINKS ? ["delay leader 20..120"] : []),
   "run 300; crash leader; await elected; heal; run 1200",

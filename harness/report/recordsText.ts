@@ -12,19 +12,16 @@ export const formatRecordCounts = (traces: readonly TraceReport[], indent = ""):
   return counts === undefined ? [] : [`${indent}records: ${describeRecordCounts(counts)}`];
 };
 
-export const describeRecordCounts = ({
-  read,
-  mapped,
-  skipped,
-  invalid,
-  skippedKinds,
-}: RecordCounts): string => {
+export const describeSkippedKind = (
+  { kind, source, count }: RecordCounts["skippedKinds"][number],
+  prefix = "",
+): string => `${count} ${source === undefined ? prefix + jsonText(kind) : `from ${source}`}`;
+
+const describeRecordCounts = ({ read, mapped, skipped, invalid, skippedKinds }: RecordCounts): string => {
   const listed = skippedKinds.slice(0, MAX_KINDS);
   const otherCount = listed.reduce((rest, { count }) => rest - count, skipped);
   const kinds = [
-    ...listed.map(
-      ({ kind, source, count }) => `${count} ${source === undefined ? jsonText(kind) : `from ${source}`}`,
-    ),
+    ...listed.map((kind) => describeSkippedKind(kind)),
     ...(otherCount > 0 ? [`${otherCount} of other kinds`] : []),
   ];
   const errors = invalid === undefined ? "" : `${invalid} with errors, `;

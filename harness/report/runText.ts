@@ -5,14 +5,14 @@ import type { Tally } from "../check/mutate/mutate.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import { formatSeconds, formatTable, pluralize } from "../text.ts";
 import { flattenLines, formatErrors } from "./lines.ts";
-import { isAcknowledged, warningLines } from "../warnings.ts";
+import { isAcknowledged, warningLine } from "../warnings.ts";
 import { describeRequirement, formatCheckReport } from "./checkText.ts";
 import { formatDriftSummary } from "./driftText.ts";
 import { describeMissingChecks, formatModelReport } from "./modelText.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
 import { overallVerdict } from "../verdict.ts";
 import { costlyHeldRuns, describeHeld } from "./heldRunsText.ts";
-import { describeRecordCounts } from "./recordsText.ts";
+import { describeSkippedKind } from "./recordsText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
 import {
@@ -54,9 +54,11 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
       .filter(({ rows }) => rows.length > 0)
       .map(({ heading, rows, warnings }) => [
         heading,
-        ...[...table.splice(0, rows.length), ...warningLines(warnings, verbose)].map((line) => `  ${line}`),
+        ...[...table.splice(0, rows.length), ...summarizeWarnings(warnings, verbose)].map(
+          (line) => `  ${line}`,
+        ),
       ]),
-    warningLines(otherWarnings, verbose),
+    summarizeWarnings(otherWarnings, verbose),
     undetectedMutationsNote(projects),
     since,
     [toolchainLine(report), verdictLine(report)],
@@ -66,6 +68,17 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
     .map((lines) => lines.join("\n"))
     .join("\n\n");
 });
+
+/** Unlike `warningLines`, does not list the codes of acknowledged warnings, which say nothing without the manual. */
+const summarizeWarnings = (warnings: readonly Problem[], verbose: boolean): readonly string[] => {
+  const shown = warnings.filter((warning) => verbose || !isAcknowledged(warning));
+  const hiddenCount = warnings.length - shown.length;
+  return flattenLines(
+    shown.map(warningLine),
+    hiddenCount > 0 &&
+      `${pluralize(hiddenCount, "warning")} acknowledged in the config file (use --verbose for the reasons)`,
+  );
+};
 
 /** Explains why undetected trace mutations do not fail the run. They do if none at all was detected. */
 const undetectedMutationsNote = (projects: readonly ProjectReport[]): readonly string[] => {
@@ -112,7 +125,13 @@ const driftSection = (drift: DriftReport): Section => {
   const { length } = drift.warnings.filter((warning) => !isAcknowledged(warning));
   return {
     heading: "source code",
-    rows: [["drift", length === 0 ? "none" : pluralize(length, "warning"), formatDriftSummary(drift)]],
+    rows: [
+      [
+        "drift from the spec",
+        length === 0 ? "none" : pluralize(length, "warning"),
+        formatDriftSummary(drift),
+      ],
+    ],
     warnings: drift.warnings,
   };
 };
@@ -161,7 +180,7 @@ const modelRow = ({ models }: ModelReport): Row => {
       maxSteps === undefined ? [] : `${name}: only up to step ${maxSteps}`,
     ),
     ...describeUncheckedModels(models),
-    ...(violations === 0 ? [] : [pluralize(violations, "expected violation")]),
+    ...(violations === 0 ? [] : [`${pluralize(violations, "model")} with an intended property violation`]),
   ];
   return ["model checking", "as expected", details.join("; ")];
 };
@@ -171,7 +190,7 @@ const describeUncheckedModels = (models: ModelReport["models"]): readonly string
     const text = violated === null && checked ? describeMissingChecks(checked) : undefined;
     if (text === undefined) return [];
     const hint = checked?.uncheckedVals?.length ? " (`model` lists candidates)" : "";
-    return `${models.length === 1 ? "" : `${name}: `}${text}${hint}`;
+    return `${models.length === 1 ? "" : `in model ${name}, `}${text}${hint}`;
   });
 
 const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
@@ -197,13 +216,12 @@ const requirementsRow = (requirements: readonly RequirementReport[]): Row => {
 const recordsRows = (traces: CheckReport["traces"]): readonly Row[] => {
   const counts = sumRecordCounts(traces.map(({ records }) => records));
   if (counts === undefined) return [];
-  return [
-    [
-      "log records",
-      counts.skipped === 0 ? "all mapped" : `${counts.skipped} skipped`,
-      describeRecordCounts({ ...counts, skippedKinds: counts.skippedKinds.slice(0, 1) }),
-    ],
+  const { read, mapped, skipped, skippedKinds } = counts;
+  const details = [
+    `${mapped} of ${pluralize(read, "record")} converted to events`,
+    ...skippedKinds.slice(0, 1).map((kind) => `most often skipped: ${describeSkippedKind(kind, "like ")}`),
   ];
+  return [["log records", skipped === 0 ? "all converted" : `${skipped} skipped`, details.join("; ")]];
 };
 
 const heldRow = (held: HeldRuns): Row => [
@@ -225,9 +243,9 @@ const regressionRow = (regressions: readonly PathFileReport[]): Row => {
 const replayRow = (replay: ProjectReport["replays"][number]): Row => {
   const { name, verdict, edgesCovered, edges, outside: outOfBoundsCount, negative, deviations } = replay;
   const details = [
-    `${name}: ${edgesCovered} of ${pluralize(edges, "transition")}, ${pluralize(negative.checked, "negative test")}`,
+    `model ${name}: ${edgesCovered} of ${pluralize(edges, "transition")}, ${pluralize(negative.checked, "test")} of disabled actions`,
     ...(replay.failuresTotal > 0 ? [pluralize(replay.failuresTotal, "failure")] : []),
-    ...(deviations.length === 0 ? [] : [pluralize(deviations.length, "known deviation")]),
+    ...(deviations.length === 0 ? [] : [`${pluralize(deviations.length, "known deviation")} from the spec`]),
     ...(outOfBoundsCount === undefined
       ? []
       : [`${pluralize(outOfBoundsCount, "transition")} outside the model not tested`]),
@@ -236,9 +254,9 @@ const replayRow = (replay: ProjectReport["replays"][number]): Row => {
 };
 
 const witnessRow = ({ accepted, rejected, unevaluated }: WitnessTally): Row => [
-  "witnesses",
+  "independent recheck",
   rejected > 0 ? `${rejected} REJECTED` : accepted > 0 ? "accepted" : "not checked",
-  `plain TLC accepted ${accepted} of ${accepted + rejected + unevaluated} sampled` +
+  `plain TLC accepted ${accepted} of ${pluralize(accepted + rejected + unevaluated, "sampled trace")}` +
     (unevaluated === 0 ? "" : `, and could not evaluate ${unevaluated}`),
 ];
 
@@ -247,10 +265,10 @@ const traceMutationRow = ({ mutants, killed, survived, inconclusive, equivalent 
   const result =
     killed === total ? "detected" : killed === 0 ? `${total} MISSED` : `${total - killed} undetected`;
   const details = [
-    `${killed} of ${total} detected`,
+    `${killed} of ${pluralize(total, "inserted error")} detected`,
     ...(survived === 0 ? [] : [`${survived} allowed by the spec`]),
     ...(inconclusive === 0 ? [] : [`${inconclusive} that TLC could not decide`]),
-    ...(equivalent === 0 ? [] : [`${equivalent} more did not change the meaning`]),
+    ...(equivalent === 0 ? [] : [`${pluralize(equivalent, "harmless edit")} not counted`]),
   ];
   return ["trace mutations", result, details.join("; ")];
 };
@@ -268,17 +286,25 @@ const selfTestRows = (project: ProjectReport): readonly Row[] => {
   if (negativeTraces !== null) {
     const { refused: rejectedCount, total } = negativeTraces;
     const result = rejectedCount === total ? "rejected" : `${total - rejectedCount} MISSED`;
-    rows.push(["negative traces", result, `${rejectedCount} of ${total} rejected as expected`]);
+    rows.push([
+      "negative traces",
+      result,
+      `${rejectedCount} of ${pluralize(total, "deliberately wrong trace")} rejected`,
+    ]);
   }
   if (traceMutations !== null) rows.push(traceMutationRow(traceMutations));
   if (mutants !== null) {
     const survivors = mutants.filter(({ caughtBy: killedBy }) => killedBy === null).length;
     const result =
       survivors === 0
-        ? "killed"
-        : `${survivors} ${survivingMutants(project).length > 0 ? "SURVIVED" : "need --all"}`;
+        ? "detected"
+        : `${survivors} ${survivingMutants(project).length > 0 ? "MISSED" : "need --all"}`;
     const remainder = skippedMutantCount === 0 ? "" : `; ${skippedMutantCount} more with --all`;
-    rows.push(["mutants", result, `${mutants.length - survivors} of ${mutants.length} killed${remainder}`]);
+    rows.push([
+      "mutants",
+      result,
+      `${mutants.length - survivors} of ${pluralize(mutants.length, "seeded bug")} detected${remainder}`,
+    ]);
   }
   return rows;
 };

@@ -32,8 +32,8 @@ test.skipIf(!hasGo)(
   () => {
     const { status, text } = runCli([]);
     expect(status, text).toBe(0);
-    expect(text).toMatch(/conforms +TwoServers: .* 3 known deviations/u);
-    expect(text).toMatch(/conforms +ThreeServers: .* 2 known deviations/u);
+    expect(text).toMatch(/conforms +model TwoServers: .* 3 known deviations/u);
+    expect(text).toMatch(/conforms +model ThreeServers: .* 2 known deviations/u);
     const strict = runCli(["replay", "--cfg", "ThreeServers.cfg"], { STRICT: "1" });
     expect(strict.status, strict.text).toBe(1);
     expect(strict.text).toContain("votedFor[3]: the spec expects 1, the implementation has 0");

@@ -43,8 +43,8 @@ for (const { name, probe, ...example } of EXAMPLES)
         const fullRun = shell(`${CLI} run --out-dir ${path.join(root, "runs", name)}`, directory);
         expect(fullRun.status, fullRun.text).toBe(0);
         expect(fullRun.text).toMatch(/trace validation +conforms +1 trace, [1-9]\d+ of/);
-        expect(fullRun.text).toContain("84 of 84 transitions, 51 negative tests");
-        expect(fullRun.text).toMatch(/mutants +killed +1 of 1/);
+        expect(fullRun.text).toContain("84 of 84 transitions, 51 tests of disabled actions");
+        expect(fullRun.text).toMatch(/mutants +detected +1 of 1/);
         const simulateCommand = `${CLI} replay --simulate 8 --depth 20`;
         const simulation = shell(simulateCommand, directory);
         expect(simulation.status, simulation.text).toBe(0);

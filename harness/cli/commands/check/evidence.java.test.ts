@@ -37,7 +37,11 @@ describe.skipIf(!toolchain.ok)("mustReach and mustReject", () => {
         const merged = execute(keys, `merge ${command}/shards`);
         expect(merged).toMatch(/^exit 2.*INC062: no conforming run.* reaches Down.*inconclusive/s);
         expect(merged).toContain("Two (b.log), Down (not reached)");
-        expect(merged).toContain('4 read, 3 mapped, 1 skipped (1 "tick")');
+        expect(merged).toContain(
+          command === "check"
+            ? '4 read, 3 mapped, 1 skipped (1 "tick")'
+            : '3 of 4 records converted to events; most often skipped: 1 like "tick"',
+        );
       }
       return Promise.resolve();
     }));
@@ -54,7 +58,7 @@ describe.skipIf(!toolchain.ok)("mustReach and mustReject", () => {
       const merged = { file: "bad/b.log", line: 2 };
       const named = { file: "runs.d/all.log", run: "y", line: 7 };
       const keys = { traces: ["good"], merge: true, mustReject: [merged, named] };
-      expect(execute(keys, "run")).toMatch(/^exit 0.*2 of 2 rejected as expected/s);
+      expect(execute(keys, "run")).toMatch(/^exit 0.*2 of 2 deliberately wrong traces rejected/s);
       const mustReject = [{ ...merged, line: 1 }, named, { file: "good/a.log", line: 1 }];
       const failed = execute({ ...keys, mustReject, mustReach: ["Two"] }, "run");
       expect(failed).toMatch(

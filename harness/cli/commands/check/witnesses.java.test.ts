@@ -126,7 +126,7 @@ describe.skipIf(!toolchain.ok)("the `run` command with a sample of witnesses", N
     const { text, exitCode } = await runWithSample();
     expect([exitCode, text]).toEqual([
       0,
-      expect.stringMatching(/witnesses +accepted +plain TLC accepted 1 of 1 sampled/),
+      expect.stringMatching(/recheck +accepted +plain TLC accepted 1 of 1 sampled/),
     ]);
   });
 

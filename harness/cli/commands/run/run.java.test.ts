@@ -99,9 +99,9 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     expect(run.stdout).toMatch(/^conforms in /m);
     expect(run.stdout).toMatch(/^Lamp\n {2}model checking +as expected +2 models/m);
     expect(run.stdout).toMatch(/^ {2}trace validation +conforms +1 trace, 3 of 3 events/m);
-    expect(run.stdout).toMatch(/^ {2}model-based testing +conforms +Lamp: /m);
+    expect(run.stdout).toMatch(/^ {2}model-based testing +conforms +model Lamp: /m);
     expect(run.stdout).toMatch(/^ {2}trace mutations +(detected|\d+ undetected)/m);
-    expect(run.stdout).toMatch(/^ {2}mutants +killed +1 of 1/m);
+    expect(run.stdout).toMatch(/^ {2}mutants +detected +1 of 1/m);
     expect(run.stdout).not.toContain("skipped");
     expect(run.stdout).not.toContain("VAC023");
     expect(run.status).toBe(0);
@@ -158,7 +158,7 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     expect(plain).toMatch(/^plain\n[^]*\n {2}warning VAC002: .*presses/);
     expect(plain).toMatch(/model-based testing +skipped/);
     expect(reviewed).toMatch(
-      /^reviewed: The same lamp\n[^]*\n {2}warning VAC003: [^]*\n {2}1 warning acknowledged .*: VAC002$/,
+      /^reviewed: The same lamp\n[^]*\n {2}warning VAC003: [^]*\n {2}1 warning acknowledged .*reasons\)$/,
     );
     expect(
       stderr

@@ -140,7 +140,15 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
       "press.ndjson":
         '{"format":"tla-trace","version":1,"spec":"Lamp"}\n{"seq":1,"action":"Press","state":{"on":true}}\n',
     });
-    const { stderr } = await conformance(directory, "run", "--verbose", "--reporter", "html=run.html");
+    // A cached verdict has no progress line.
+    const { stderr } = await conformance(
+      directory,
+      "run",
+      "--verbose",
+      "--no-cache",
+      "--reporter",
+      "html=run.html",
+    );
     const [, pageIndex = ""] =
       /id="part0">([^<]*)/.exec(readFileSync(path.join(directory, "run.html"), "utf8")) ?? [];
     expect(JSON.parse(inflateRawSync(Buffer.from(pageIndex, "base64")).toString())).toMatchObject({

@@ -54,7 +54,7 @@ const TLA_FILES = [
 ];
 
 /** Our Java classes are precompiled, because a JRE has no compiler. */
-const OWN_JAR = "harness/tlc/own.jar";
+const OWN_JAR = "harness/java/own.jar";
 
 /** The modules that this repository's config file imports. They import the package by its name, as in a user's project. */
 const SYSTEMS = {

@@ -23,7 +23,9 @@ const STABLE_CLASSES =
   /^(?:tlc2\/value\/|tlc2\/module\/TLC$|tlc2\/util\/FP64$|util\/(?:UniqueString|FileUtil)$)/;
 
 test("only the package conformance.internals uses TLC's evaluator and SANY's syntax tree", () => {
-  const outside = [...(classes ?? [])].filter(([name]) => /^conformance\/[^/]+$/.test(name));
+  const outside = [...(classes ?? [])].filter(([name]) =>
+    /^conformance\/(?!internals|resident|distributed)/.test(name),
+  );
   expect(outside.length).toBeGreaterThan(30);
   const uses = outside.flatMap(([name, bytes]) =>
     parseClassFile(bytes)

@@ -8,10 +8,10 @@ import { DOWNLOADS, downloadToCache, findCachedJar, MAVEN_RELEASE } from "../har
 import { withScratch } from "../harness/tlc/shutdown.ts";
 import { writeZip } from "../harness/tlc/zip.ts";
 
-// Rebuilds own.jar from the Java sources in harness/tlc. Run it with `npm run jar`.
+// Rebuilds own.jar from the Java sources in harness/java/src. Run it with `npm run jar`.
 
-const SOURCE_DIRECTORY = path.join(import.meta.dirname, "..", "harness", "tlc");
-export const OWN_JAR: string = path.join(SOURCE_DIRECTORY, "own.jar");
+const SOURCE_DIRECTORY = path.join(import.meta.dirname, "..", "harness", "java", "src");
+export const OWN_JAR: string = path.join(SOURCE_DIRECTORY, "..", "own.jar");
 
 /**
  * Returns TLC 2.18, whichever build is the default, because another build or compiler produces different class files.

@@ -7,6 +7,6 @@ VARIABLE Conf_label
 \* Marks the formula of an action, so that BranchObserver.java finds it on the stack.
 Conf_Action(Conf_number, Conf_formula) == Conf_formula
 
-\* Answers requests until the client is done. Overridden in harness/tlc/service/Conf_Service.java.
+\* Answers requests until the client is done. Overridden in harness/java/src/Conf_Service.java.
 Conf_Serve(Conf_mark) == FALSE
 =============================================================================

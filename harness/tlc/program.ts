@@ -129,7 +129,7 @@ export const classPathOf = (jar: JarPaths, extraEntries: readonly string[] = [])
 /** The arguments that start Resident.java and allow it to disable the JVM's management beans. */
 export const RESIDENT_ARGUMENTS: readonly string[] = [
   "--add-opens=java.management/java.lang.management=ALL-UNNAMED",
-  "Resident",
+  "conformance.resident.Resident",
 ];
 
 /** Returns the main class and arguments that check one of this tool's own specs. */

@@ -77,7 +77,7 @@ const shortAttemptOf = (job: TlcJob): TlcJob | undefined =>
     : undefined;
 
 /** The main class that runs TLC until its standard input ends. */
-const ATTACHED_TLC = "Conf_Attached";
+const ATTACHED_TLC = "conformance.resident.Conf_Attached";
 
 const runInJvm = async (
   job: TlcJob,

@@ -188,7 +188,7 @@ const checkLinkage = (
   const usedClasses = ownClasses.filter(({ name }) =>
     PATCHES.every(({ issue, filter }) => filter.className !== name || issues.includes(issue)),
   );
-  const residentClasses = new Set(["Resident"]);
+  const residentClasses = new Set(["conformance/resident/Resident"]);
   for (const name of residentClasses)
     for (const { owner } of classes.get(name)?.references() ?? [])
       if (classes.has(owner) && !TLC_PACKAGES.test(owner)) residentClasses.add(owner);

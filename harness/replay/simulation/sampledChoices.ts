@@ -12,7 +12,7 @@ import type { NumberedModel } from "../model/numberedModel.ts";
 import { HIDDEN_CHOICES } from "../replayVerdict.ts";
 import type { BehaviourState, SampledChoice, Transition } from "./behaviour.ts";
 
-// harness/tlc/simulation/README.md explains what may be concluded from a sampled choice.
+// harness/java/src/conformance/simulation/README.md explains what may be concluded from a sampled choice.
 
 /** What Sampler.java says about a choice. The disjunct is -1 for the initial predicate. */
 export type EncodedChoice = readonly [

@@ -45,7 +45,7 @@ const MAIN_SOURCE = [
   "import tlc2.tool.distributed.selector.IBlockSelector;",
   "public class Main {",
   "  public static void main(String[] args) throws Throwable {",
-  '    Constructor<?> make = Class.forName("Distributed").getDeclaredConstructor();',
+  '    Constructor<?> make = Class.forName("conformance.distributed.Distributed").getDeclaredConstructor();',
   "    make.setAccessible(true);",
   "    Object distributed = make.newInstance();",
   "    TLCState state = new TLCState();",

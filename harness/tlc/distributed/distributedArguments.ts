@@ -15,6 +15,7 @@ export interface ServerEndpoint {
 const PROGRESS_MILLISECONDS = 10_000;
 
 const DISTRIBUTED_PACKAGE = "tlc2.tool.distributed";
+const LAUNCHER = "conformance.distributed.Distributed";
 
 /**
  * Returns the JVM arguments that start a server or worker on this machine through Distributed.java. See
@@ -27,8 +28,8 @@ export const distributedArguments = (
   `-Djava.rmi.server.hostname=${address}`,
   portProperty(port),
   `-D${DISTRIBUTED_PACKAGE}.TLCServer.report=${PROGRESS_MILLISECONDS}`,
-  `-D${DISTRIBUTED_PACKAGE}.selector.factory=Distributed`,
-  "Distributed",
+  `-D${DISTRIBUTED_PACKAGE}.selector.factory=${LAUNCHER}`,
+  LAUNCHER,
   `${DISTRIBUTED_PACKAGE}.${name}`,
 ];
 

@@ -1,0 +1,131 @@
+package conformance.graph;
+
+import conformance.internals.SpecState;
+import conformance.protocol.Input;
+import conformance.protocol.Json;
+import conformance.protocol.Model;
+import conformance.protocol.Request;
+import conformance.protocol.ValueTable;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.Value;
+
+/** Answers `explore`, and sends the state graph in the parts that graphPart.ts describes. */
+public final class GraphWriter extends Exploration {
+  /** A part is sent when it has about this many values, states and steps, or is this old. */
+  private static final int PART_SIZE = 100_000;
+  private static final long PART_NANOSECONDS = 1_000_000_000;
+
+  private static final class Part {
+    final long startTime = System.nanoTime();
+    final ValueTable table = new ValueTable();
+    /** Unlike the value of a variable, an argument may be infinite. */
+    final ValueTable arguments = ValueTable.limited();
+    final List<List<Integer>> found = new ArrayList<>();
+    final Map<List<Integer>, Integer> steps = new LinkedHashMap<>();
+    final List<List<Integer>> explored = new ArrayList<>();
+    int size;
+  }
+
+  private final Request request;
+  private Part part = new Part();
+  /** The steps and targets of the state that is being explored. */
+  private List<Integer> edges = new ArrayList<>();
+
+  public GraphWriter(Model model, Request request) {
+    super(model, edgeDefinitions(model), null);
+    this.request = request;
+  }
+
+  private static List<String> edgeDefinitions(Model model) {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < model.actions.length; i++) names.add("Conf_Edge" + i);
+    return names;
+  }
+
+  /** Returns whether the graph is complete. */
+  public Object answer(Input in) {
+    limit(in.number(), in.number());
+    try {
+      boolean isComplete = run();
+      send();
+      return isComplete;
+    } catch (RuntimeException error) {
+      send();
+      throw error;
+    }
+  }
+
+  @Override
+  void onStart() {
+    Input in = request.in;
+    if (in.flag()) resume(((StringValue) in.value()).val.toString(), in.number());
+  }
+
+  /** Reads the states of earlier parts, as `encodeFoundStates` writes them. */
+  private void resume(String file, int exploredCount) {
+    try (BufferedReader lines = Files.newBufferedReader(Paths.get(file))) {
+      for (String line; (line = lines.readLine()) != null;) {
+        Request.checkCancelled();
+        Input in = new Input(line);
+        Map<Integer, Value> table = new HashMap<>();
+        for (int count = in.number(); count > 0; count--) table.put(in.number(), in.value());
+        for (int count = in.number(); count > 0; count--) {
+          int depth = in.number();
+          Value[] values = new Value[spec.variableCount()];
+          for (int i = 0; i < values.length; i++) values[i] = table.get(in.number());
+          restore(spec.stateOf(values, depth), depth, exploredCount);
+        }
+      }
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  @Override
+  void onFound(SpecState state, int depth) {
+    List<Integer> row = part.table.indexes(state.values());
+    row.add(0, depth);
+    part.found.add(row);
+    part.size += row.size();
+    // Later, a part may only end between two explored states, because edges refer to its steps.
+    if (depth == 0) sendIfDue();
+  }
+
+  @Override
+  void onStep(int disjunct, Value[] args, SpecState successor, int target) {
+    List<Integer> step = part.arguments.indexes(args);
+    step.add(0, disjunct);
+    part.steps.putIfAbsent(step, part.steps.size());
+    edges.add(part.steps.get(step));
+    edges.add(target);
+  }
+
+  @Override
+  void onExplored(SpecState state, boolean isInside) {
+    part.explored.add(isInside ? edges : null);
+    part.size += edges.size();
+    edges = new ArrayList<>();
+    sendIfDue();
+  }
+
+  private void sendIfDue() {
+    int size = part.size + part.table.entries.size() + part.arguments.entries.size();
+    if (size > PART_SIZE || System.nanoTime() - part.startTime > PART_NANOSECONDS) send();
+  }
+
+  private void send() {
+    request.sendPart(Json.object("values", part.table.entries, "found", part.found,
+        "arguments", part.arguments.entries, "steps", part.steps.keySet(), "explored", part.explored));
+    part = new Part();
+  }
+}

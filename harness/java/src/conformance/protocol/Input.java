@@ -1,0 +1,151 @@
+package conformance.protocol;
+
+import conformance.internals.Failure;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import tlc2.module.TLC;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Conf_BigInt;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/**
+ * Parses a request: numbers, and values in the subset of TLA+ that values.ts prints. SANY is not used, because it needs
+ * about a millisecond for each record literal, far more than the search needs for an event.
+ */
+public class Input {
+  /** The empty sequence. TLC considers <<>> equal to "", whereas a function with an empty domain only equals <<>>. */
+  private static final Value EMPTY = new FcnRcdValue(new Value[0], new Value[0], true);
+
+  private final String text;
+  private int at;
+
+  public Input(String text) {
+    this.text = text;
+  }
+
+  /** A long history has millions of numbers, so a valid one is read without making a string. */
+  public int number() {
+    skipSpace();
+    int end = at < text.length() && text.charAt(at) == '-' ? at + 1 : at, first = end;
+    long number = 0;
+    char c = ' ';
+    for (; end < text.length() && (c = text.charAt(end)) >= '0' && c <= '9'; end++) number = 10 * number + (c - '0');
+    if (end == first || end - first > 10 || number > Integer.MAX_VALUE || c != ' ') return Integer.parseInt(word());
+    boolean isNegative = first > at;
+    at = end;
+    return (int) (isNegative ? -number : number);
+  }
+
+  /** Reads a floating-point number, which is written in quotes. */
+  public double decimal() {
+    skip("\"");
+    int start = at;
+    at = text.indexOf('"', start) + 1;
+    return Double.parseDouble(text.substring(start, at - 1));
+  }
+
+  public boolean flag() {
+    return number() != 0;
+  }
+
+  /** Reads a count, followed by that many numbers. */
+  public int[] numbers() {
+    int[] numbers = new int[number()];
+    for (int i = 0; i < numbers.length; i++) numbers[i] = number();
+    return numbers;
+  }
+
+  public List<String> words() {
+    List<String> words = new ArrayList<>();
+    for (int count = number(); count > 0; count--) words.add(word());
+    return words;
+  }
+
+  public String word() {
+    skipSpace();
+    int start = at;
+    while (at < text.length() && isWordCharacter(text.charAt(at))) at++;
+    if (start == at) throw new IllegalStateException("the request has no word at offset " + at);
+    return text.substring(start, at);
+  }
+
+  public Value value() {
+    if (skip("<<")) return new TupleValue(values(">>"));
+    if (skip("{")) return new SetEnumValue(values("}"), false);
+    if (skip("[")) return record("|->");
+    if (skip("\"")) return new StringValue(string());
+    if (skip("@\"")) return modelValue(string());
+    String word = word();
+    if (Character.isDigit(word.charAt(0)))
+      return word.length() < 10 ? IntValue.gen(Integer.parseInt(word)) : Conf_BigInt.of(new BigInteger(word));
+    if (word.equals("TRUE")) return BoolValue.ValTrue;
+    if (word.equals("FALSE")) return BoolValue.ValFalse;
+    if (word.equals("Conf_Empty")) return EMPTY;
+    Value[] operands = skip("(") ? values(")") : null;
+    if (word.equals("Conf_Below")) return Conf_BigInt.of(Conf_BigInt.integerOf(operands[0]).not());
+    if (word.equals("Conf_Printed")) return new PrintedValue(((StringValue) operands[0]).val.toString()).value();
+    if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
+    if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
+    throw new IllegalStateException("the request has the unknown name " + word);
+  }
+
+  Value[] values(String end) {
+    List<Value> values = new ArrayList<>();
+    for (; !skip(end); skip(",")) values.add(value());
+    return values.toArray(new Value[0]);
+  }
+
+  /** In an answer, a set that is too large to list looks like a model value. It must not come back as one. */
+  private static Value modelValue(String name) {
+    if (name.indexOf(' ') < 0 && name.indexOf('.') < 0) return ModelValue.make(name);
+    throw Failure.of(new IllegalStateException("The state contains a set that is too large to list: " + name));
+  }
+
+  RecordValue record(String separator) {
+    List<UniqueString> names = new ArrayList<>();
+    List<Value> values = new ArrayList<>();
+    for (; !skip("]"); skip(",")) {
+      names.add(UniqueString.uniqueStringOf(word()));
+      skip(separator);
+      values.add(value());
+    }
+    return new RecordValue(names.toArray(new UniqueString[0]), values.toArray(new Value[0]), false);
+  }
+
+  private String string() {
+    StringBuilder content = new StringBuilder();
+    for (char c; (c = text.charAt(at++)) != '"';)
+      content.append(c == '\\' ? "\"\\\t\n\f\r\0".charAt("\"\\tnfr0".indexOf(text.charAt(at++))) : c);
+    return content.toString();
+  }
+
+  private static boolean isWordCharacter(char c) {
+    return Character.isLetterOrDigit(c) || c == '_' || c == '-';
+  }
+
+  boolean isAt(Pattern pattern) {
+    skipSpace();
+    return pattern.matcher(text).region(at, text.length()).lookingAt();
+  }
+
+  boolean skip(String token) {
+    skipSpace();
+    boolean isThere = text.startsWith(token, at);
+    if (isThere) at += token.length();
+    return isThere;
+  }
+
+  private void skipSpace() {
+    while (at < text.length() && text.charAt(at) <= ' ') at++;
+  }
+}

@@ -1,0 +1,59 @@
+package conformance.protocol;
+
+import conformance.internals.Cells;
+import conformance.internals.Choices;
+import conformance.internals.Failure;
+import conformance.internals.Spec;
+import conformance.simulation.StateSpace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The loaded spec, and what the client knows about it from static analysis (module.ts). All requests share it. */
+public final class Model {
+  public final Spec spec;
+  /** Whether a step depends only on the state, so that it may be cached. */
+  public final boolean isPure;
+  public final List<Property> properties = new ArrayList<>();
+  /** For each disjunct of Next that the module defines, the number of its action. */
+  public final int[] actions;
+  /** The coverage plan of these disjuncts. */
+  public final int[] plan;
+  public final Choices choices = new Choices();
+  /** Whether the spec has expressions that may make open choices. */
+  public final boolean mayChoose;
+  private StateSpace space;
+
+  public Model(Input in) {
+    spec = new Spec(in.number(), in.flag(), in.words());
+    isPure = in.flag();
+    for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
+    actions = in.numbers();
+    plan = in.numbers();
+    mayChoose = in.flag();
+    if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
+  }
+
+  public synchronized StateSpace space() {
+    if (space == null) space = new StateSpace(this);
+    return space;
+  }
+
+  /** Returns the fields of an `EvaluationFailure` (runModule.ts). */
+  public Map<String, Object> describe(Failure failure) {
+    // Otherwise the repetition would end at the first call whose result is open.
+    boolean chooses = mayChoose && failure.isInStep();
+    if (chooses) choices.begin(null, new Choices.Policy(Choices.Mode.FIRST));
+    Failure located;
+    String locations;
+    try {
+      // The module has only a copy of some disjuncts, so the spec's own Next tells where their errors are.
+      located = actions.length == 0 ? failure : spec.repeatWith("Conf_SpecNext", failure);
+      locations = located.location() != null ? located.location() : spec.locationsOf(located);
+    } finally {
+      if (chooses) choices.end();
+    }
+    // An unknown value can only be printed while no choices are being made.
+    return Json.object("message", located.description(), "locations", locations, "values", located.stateTexts());
+  }
+}

@@ -1,0 +1,88 @@
+package conformance.search;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The number of matched events in each process. Cuts are interned, so equal cuts of a search are the same object. */
+final class Cut {
+  /** A list that shares its tail with those of earlier cuts. */
+  static final class Link {
+    final Event event;
+    final Link next;
+
+    Link(Event event, Link next) {
+      this.event = event;
+      this.next = next;
+    }
+  }
+
+  final int[] positions;
+  int id;
+  /** The numbers of matched events, and of their steps. */
+  int events;
+  int steps;
+  /** The detached operations that have been invoked, most recent first. */
+  Link invoked;
+  /** The invoked detached operations that introduced a value which occurs in an unmatched event. */
+  Link observed;
+  /** The events to try here, and the persistent sets, once they have been computed. */
+  Event[] candidates;
+  List<boolean[]> persistentSets;
+  /** The most recent node with this cut. `Node.sibling` links to the other nodes. */
+  Search.Node nodes;
+
+  Cut(int[] positions) {
+    this.positions = positions;
+  }
+
+  static Cut first(Run run) {
+    Cut cut = new Cut(new int[run.processes.size()]);
+    cut.invoke(run.detached);
+    return cut;
+  }
+
+  /** Initializes a cut when it is reached for the first time. */
+  void follow(Cut previous, Event matched) {
+    events = previous.events + 1;
+    steps = previous.steps + matched.kinds.length;
+    invoked = previous.invoked;
+    for (Link link = previous.observed; link != null; link = link.next)
+      if (link.event.firstUse != matched.id) observed = new Link(link.event, observed);
+    invoke(matched.successors);
+  }
+
+  private void invoke(List<Event> some) {
+    for (Event event : some) {
+      if (!event.is(Event.DETACHED) || !event.isReady(positions)) continue;
+      invoked = new Link(event, invoked);
+      if (event.firstUse >= 0) observed = new Link(event, observed);
+    }
+  }
+
+  boolean contains(Event event) {
+    return !event.is(Event.DETACHED) && event.position < positions[event.process];
+  }
+
+  /** Returns the next event of each process, if all events that happen before that event have been matched. */
+  List<Event> ready(Run run) {
+    List<Event> ready = new ArrayList<>();
+    for (int process = 0; process < positions.length; process++) {
+      Event head = run.head(process, positions);
+      if (head != null && head.isReady(positions)) ready.add(head);
+    }
+    return ready;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return Arrays.equals(positions, ((Cut) other).positions);
+  }
+
+  @Override
+  public int hashCode() {
+    int hash = 0;
+    for (int position : positions) hash = (hash + position) * 0x9E3779B1;
+    return hash;
+  }
+}

@@ -1,0 +1,130 @@
+package conformance.search;
+
+import conformance.internals.Failure;
+import conformance.internals.LoggedState;
+import conformance.internals.Observer;
+import conformance.internals.Spec;
+import conformance.internals.SpecState;
+import conformance.protocol.Input;
+import conformance.protocol.Request;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+
+/** The distinct events of a request, and the evaluation of their steps. tables.ts describes the values. */
+final class EventTable {
+  /** The modes of a logged variable. */
+  private static final IntValue UNLOGGED = IntValue.gen(0), ASSIGNED = IntValue.gen(1), MATCHED = IntValue.gen(2);
+  /** The index of the first variable in an event, after the action and its arguments. */
+  private static final int FIRST_VARIABLE = 2;
+
+  /** Events that `add` appends leave unused entries at the end. */
+  Value[] kinds;
+  private int count;
+  /** The picks of the events that have any (itfPicks.ts). */
+  private final Map<Value, Value> picks = new IdentityHashMap<>();
+  private final Spec spec;
+  private final boolean narrows;
+  /** The numbers in the spec of the variables that events have, in their order. */
+  private final int[] variableNumbers;
+  /** The indexes of the variables that some action chooses from an infinite set. */
+  private final List<Integer> infinite = new ArrayList<>();
+  /** The variables that were not assigned in the latest repetition that succeeded. */
+  private List<Integer> lastRepair = List.of();
+
+  EventTable(Spec spec, boolean narrows, Input in) {
+    this.spec = spec;
+    this.narrows = narrows;
+    variableNumbers = in.numbers();
+    for (int variable : in.numbers()) infinite.add(FIRST_VARIABLE + variable);
+    Value[] parts = ((TupleValue) in.value()).elems;
+    kinds = new Value[count = in.number()];
+    for (int kind = 0; kind < kinds.length; kind++) {
+      int[] numbers = in.numbers();
+      Value[] event = new Value[numbers.length - 1];
+      for (int i = 0; i < event.length; i++) event[i] = i == 0 ? IntValue.gen(numbers[i]) : parts[numbers[i] - 1];
+      kinds[kind] = new TupleValue(event);
+      if (numbers[event.length] > 0) picks.put(kinds[kind], parts[numbers[event.length] - 1]);
+    }
+  }
+
+  /** Adds an event that is not in the request, and returns its kind. */
+  int add(Value event) {
+    if (count == kinds.length) kinds = Arrays.copyOf(kinds, 2 * count + 1);
+    kinds[count] = event;
+    return count++;
+  }
+
+  /**
+   * Returns the successors under an action of the trace module that takes an event.
+   *
+   * A complete logged value is assigned before the spec's action, so that TLC need not search for it. The spec's own
+   * `x' = e` then compares the two values, and fails if their types differ. The evaluation is therefore repeated with
+   * some values matched after the action instead. Both ways describe the same steps, so any evaluation that succeeds
+   * is valid. As few values as possible lose their assignment, because TLC may have to enumerate a large set for each.
+   */
+  List<SpecState> successors(String action, SpecState from, Value event, Observer observer, boolean isListing) {
+    LoggedState logged = narrows ? loggedState(event, from) : null;
+    // A listing relies on the limits of its observer, so it only needs the steps of the picks to come first.
+    if (isListing && narrows && logged.isEmpty()) {
+      List<SpecState> states = spec.pickedSuccessors(action, from, event, observer, logged);
+      states.addAll(spec.successors(action, from, event, observer, null));
+      return states;
+    }
+    try {
+      return spec.successors(action, from, event, observer, logged);
+    } catch (Failure failure) {
+      if (failure.getCause() instanceof StackOverflowError) throw failure;
+      Value[] parts = ((TupleValue) event).elems;
+      for (List<Integer> variables : repairsOf(parts)) {
+        Request.checkCancelled();
+        try {
+          List<SpecState> states = spec.successors(action, from, withMatched(parts, variables), observer, logged);
+          lastRepair = variables;
+          return states;
+        } catch (Failure again) {
+          // The cause is another variable, or the spec.
+        }
+      }
+      throw failure;
+    }
+  }
+
+  LoggedState loggedState(Value event, SpecState from) {
+    Value[] patterns = new Value[spec.variableCount()];
+    for (int i = 0; i < variableNumbers.length; i++) {
+      Value[] entry = ((TupleValue) ((TupleValue) event).elems[FIRST_VARIABLE + i]).elems;
+      if (!UNLOGGED.equals(entry[0])) patterns[variableNumbers[i]] = entry[1];
+    }
+    return new LoggedState(spec, patterns, from, picks.get(event));
+  }
+
+  /** Returns the lists of assigned variables to try. */
+  private Set<List<Integer>> repairsOf(Value[] event) {
+    List<Integer> assigned = new ArrayList<>();
+    for (int i = FIRST_VARIABLE; i < event.length; i++)
+      if (ASSIGNED.equals(((TupleValue) event[i]).elems[0])) assigned.add(i);
+    Set<List<Integer>> repairs = new LinkedHashSet<>();
+    if (assigned.containsAll(lastRepair)) repairs.add(lastRepair);
+    for (Integer variable : assigned) repairs.add(List.of(variable));
+    List<Integer> finite = new ArrayList<>(assigned);
+    finite.removeAll(infinite);
+    repairs.add(finite);
+    repairs.add(assigned);
+    repairs.remove(List.<Integer>of());
+    return repairs;
+  }
+
+  private static Value withMatched(Value[] event, List<Integer> variables) {
+    Value[] parts = event.clone();
+    for (int i : variables) parts[i] = new TupleValue(MATCHED, ((TupleValue) event[i]).elems[1]);
+    return new TupleValue(parts);
+  }
+}

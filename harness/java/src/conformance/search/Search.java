@@ -1,0 +1,616 @@
+package conformance.search;
+
+import conformance.search.Evaluator.State;
+import conformance.search.Evaluator.Successors;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+
+/**
+ * A best-first search for a behaviour of the spec that matches a run. docs/maintainers/search.md explains it.
+ * Priorities only decide which move is tried next: the search is refuted only when no move is left.
+ */
+final class Search {
+  enum Status {
+    OPEN,
+    WITNESS,
+    EXHAUSTED,
+  }
+
+  /** A node of the search: the matched events, and the state of the spec after them. */
+  static final class Node implements Comparable<Node> {
+    Cut cut;
+    State state;
+    /** The detached operations that have taken effect, by process. */
+    BitSet used;
+    /**
+     * The event of the latest step, and how many of its steps are done. Null after a silent step between two events.
+     */
+    Event event;
+    int done;
+    /** The silent steps since the latest step of an event. */
+    int silent;
+    /** Whether no silent step may come next, because of the optional steps that have just been skipped. */
+    boolean isDirect;
+    /** If the rules of the event apply here, the number of steps that each rule has taken. Null otherwise. */
+    int[] ruleCounts;
+
+    /** The triggered instances of obligations, sorted. Null if they have not been computed. */
+    List<Obligations.Instance> instances;
+    /** For a root: the given state in which it starts, or null for an initial state of the spec. */
+    Value start;
+
+    Node parent;
+    /** How the node was reached: by this silent step, or without any effect of an indeterminate `event`. */
+    Value label;
+    boolean isSkipped;
+    /** The previous node with the same cut, and with the same cut and state. */
+    Node sibling;
+    Node twin;
+
+    /** The moves that are left: `moves` from `cursor` on, and then those of the later stages. */
+    Event[] moves;
+    int cursor;
+    int stage;
+    boolean isStuck = true;
+    /** Whether a read-only event is the node's only move. */
+    boolean isDecided;
+    /** The persistent set to which the moves are restricted, or null. */
+    boolean[] processes;
+    /** How many events of the guide the path has followed; -1 once it has left the guide. */
+    int guided;
+    /** The accumulated penalties of the unlikely moves since this path last became the furthest one. */
+    int debt;
+    long priority;
+
+    boolean isInsideEvent() {
+      return event != null && done < event.kinds.length;
+    }
+
+    /** Returns the next step of an event, or -1 if the node is in the middle of another event. */
+    int stepOf(Event other) {
+      return !isInsideEvent() ? 0 : event == other ? done : -1;
+    }
+
+    int depth() {
+      return cut.steps + (isInsideEvent() && !event.is(Event.DETACHED) ? done : 0);
+    }
+
+    @Override
+    public int compareTo(Node other) {
+      return Long.compare(other.priority, priority);
+    }
+  }
+
+  /** A step that a property has ruled out, or that TLC could not evaluate. */
+  static final class Obstacle {
+    final Node node;
+    /** Null for a silent step. */
+    final Event event;
+    final Successors successors;
+
+    Obstacle(Node node, Event event, Successors successors) {
+      this.node = node;
+      this.event = event;
+      this.successors = successors;
+    }
+  }
+
+  /** The stages of a node, in their order. */
+  private static final int EVENTS = 0, RELEVANT_SILENT = 1, DETACHED = 2, ANY_SILENT = 3, CLOSED = 4;
+  /** Penalties, in steps: the search backtracks that far before it tries such a move. */
+  private static final int DETACHED_IF_STUCK = 3, DETACHED_OTHERWISE = 8, NEEDLESS_SILENT = 6, LAST_RESORT = 1 << 28;
+  static final int MOVES_PER_STEP = 50;
+  private static final BitSet NONE = new BitSet();
+
+  final Run run;
+  final Evaluator evaluator;
+  private final Batch batch;
+  final Candidates candidates;
+  private final Map<Cut, Cut> cuts = new HashMap<>();
+  private final Map<Long, Node> visited = new HashMap<>();
+  private final PriorityQueue<Node> queue = new PriorityQueue<>();
+  /** Nodes whose silent steps were not all taken, because of the bound. */
+  private final List<Node> bounded = new ArrayList<>();
+  private Cut firstCut;
+  private int ticks;
+
+  /** Whether silent steps that no blocked event needs come after all other moves. */
+  boolean defersSilent = true;
+  /** An order of events to try first. */
+  List<Event> guide = List.of();
+
+  Status status = Status.OPEN;
+  /** The node with the most matched events. */
+  Node best;
+  Successors initial;
+  int nodes;
+  /** The moves so far, less an allowance for each step of progress. */
+  long stalled;
+  /** The largest number of steps that any path has matched. */
+  int deepest;
+  /** If the run continues: the nodes in which it can end. */
+  final List<Node> ends = new ArrayList<>();
+  /** If every order must match: events that were ready and could not take all their steps. */
+  private final List<Obstacle> mismatches = new ArrayList<>();
+  private int movesAfterMismatch;
+  /** The properties that have ruled out any step, and the steps near the furthest cut that they have ruled out. */
+  final Set<Integer> violated = new TreeSet<>();
+  final List<Obstacle> violations = new ArrayList<>();
+  /** The furthest step that TLC could not evaluate. */
+  Obstacle failure;
+  /** The sets of silent actions that form a cycle, with the node at which each was first seen. */
+  final Map<Set<Integer>, Node> cycles = new LinkedHashMap<>();
+
+  Search(Run run, Evaluator evaluator, Candidates candidates) {
+    this.run = run;
+    this.evaluator = evaluator;
+    this.candidates = candidates;
+    batch = evaluator.batch;
+  }
+
+  /** Searches until there is a result, or until the moves exceed the allowance for progress by the given budget. */
+  Status advance(long patience) {
+    if (initial == null) start(evaluator.initial(run.first, run.starts));
+    while (status == Status.OPEN && stalled < patience) {
+      batch.watch(this);
+      Node node = queue.poll();
+      if (!mismatches.isEmpty() && (node == null || ++movesAfterMismatch > Portfolio.TRIAL)) status = Status.EXHAUSTED;
+      else if (node == null) status = ends.isEmpty() || failure != null ? Status.EXHAUSTED : Status.WITNESS;
+      else move(node);
+    }
+    return status;
+  }
+
+  /** After a witness has been found, visits further nodes until their number reaches the limit. */
+  void visitRest(int most) {
+    while (status == Status.WITNESS && nodes < most && !queue.isEmpty()) {
+      batch.watch(this);
+      move(queue.poll());
+    }
+  }
+
+  /**
+   * The earliest mismatch whose event is enabled in no state of its cut, or else the earliest of all, unless only
+   * another order fails. Null if there is no mismatch.
+   */
+  Obstacle mismatch() {
+    Obstacle earliest = null;
+    long least = Long.MAX_VALUE;
+    for (Obstacle mismatch : mismatches) {
+      long rank = mismatch.node.depth();
+      for (Node other = mismatch.node.cut.nodes; other != null && rank < Math.min(least, LAST_RESORT);
+          other = other.sibling)
+        if (!other.isInsideEvent() && !outcomes(other, mismatch.event).isEmpty()) rank += LAST_RESORT;
+      if (rank < least) earliest = mismatch;
+      least = Math.min(least, rank);
+    }
+    return earliest == null ? null : FailingOrder.find(this, earliest);
+  }
+
+  /** The cuts after the first. */
+  Set<Cut> cuts() {
+    return cuts.keySet();
+  }
+
+  /** The events on the path to the best node. */
+  List<Event> order() {
+    List<Event> order = new ArrayList<>();
+    for (Node node : eventNodes()) order.add(node.event);
+    return order;
+  }
+
+  /** The last node of each event on the path to the best node. */
+  List<Node> eventNodes() {
+    List<Node> path = new ArrayList<>();
+    for (Node node = best; node != null; node = node.parent)
+      if (node.label == null && node.event != null && !node.isInsideEvent()) path.add(node);
+    Collections.reverse(path);
+    return path;
+  }
+
+  /** Starts in states that the evaluator has already computed, instead of those of the run. */
+  void startFrom(Set<State> states) {
+    Successors given = new Successors();
+    given.states.addAll(states);
+    start(given);
+  }
+
+  private void start(Successors states) {
+    initial = states;
+    note(null, null, initial);
+    firstCut = Cut.first(run);
+    List<Node> roots = new ArrayList<>();
+    for (State state : initial.states) {
+      Node node = nodeAt(state);
+      if (run.starts.length > 0) node.start = initial.labels.get(roots.size());
+      roots.add(node);
+    }
+    visitAll(roots);
+  }
+
+  /** Returns a node of the first cut, which is not visited. */
+  Node nodeAt(State state) {
+    Node node = new Node();
+    node.cut = firstCut;
+    node.state = state;
+    node.used = NONE;
+    return node;
+  }
+
+  /** Tries the next move of a node. The node goes back into the queue first, so that its children come before it. */
+  private void move(Node node) {
+    stalled++;
+    // The guide is usually right, so the other moves of a node are only listed when they are needed.
+    boolean takesGuide =
+        node.stage == EVENTS && node.cursor == 0 && isGuided(node) && !node.isInsideEvent() && !run.everyOrder;
+    if (node.moves == null && node.stage == EVENTS && !takesGuide) node.moves = firstMoves(node);
+    int stage = node.stage;
+    int debt = node.debt + (penalty(node) == LAST_RESORT ? NEEDLESS_SILENT : penalty(node));
+    List<Node> children = new ArrayList<>();
+    if (takesGuide) {
+      node.cursor = 1;
+      take(node, guide.get(node.guided), children);
+    } else if (stage == ANY_SILENT && node.ruleCounts != null) takeByRules(node, children);
+    else if (stage == RELEVANT_SILENT || stage == ANY_SILENT) takeSilent(node, stage == RELEVANT_SILENT, children);
+    else if (node.cursor < node.moves.length) take(node, node.moves[node.cursor++], children);
+    if (!takesGuide && (node.moves == null || node.cursor == node.moves.length)) nextStage(node);
+    if (node.stage != CLOSED) enqueue(node);
+    for (Node child : children) child.debt = debt;
+    visitAll(children);
+  }
+
+  private Event[] firstMoves(Node node) {
+    if (node.isInsideEvent()) return new Event[] {node.event};
+    Event[] moves = candidates.at(node, this);
+    if (run.everyOrder)
+      for (Event event : moves)
+        if (outcomes(node, event).isEmpty()) mismatches.add(new Obstacle(node, event, null));
+    if (!isGuided(node)) return moves;
+    Event[] guided = new Event[moves.length + 1];
+    guided[0] = guide.get(node.guided);
+    System.arraycopy(moves, 0, guided, 1, moves.length);
+    return guided;
+  }
+
+  private boolean isGuided(Node node) {
+    return node.guided >= 0 && node.guided < guide.size();
+  }
+
+  private void nextStage(Node node) {
+    node.moves = null;
+    node.cursor = 0;
+    while (node.stage != CLOSED && !hasMoves(node, ++node.stage)) continue;
+  }
+
+  private boolean hasMoves(Node node, int stage) {
+    if (stage == CLOSED) return true;
+    if (stage == DETACHED) {
+      node.moves = node.isInsideEvent() || node.cut.invoked == null ? null : candidates.detachedAt(node);
+      return node.moves != null;
+    }
+    if (node.ruleCounts != null) return stage == ANY_SILENT;
+    if (!allowsSilent(node)) return false;
+    if (stage == RELEVANT_SILENT) return node.isStuck && node.silent < batch.maxRelevantSilent;
+    if (node.silent >= batch.maxSilent && !batch.isBoundGiven) bounded.add(node);
+    return node.silent < batch.maxSilent;
+  }
+
+  private boolean allowsSilent(Node node) {
+    if (!batch.hasSilent) return false;
+    if (node.isInsideEvent()) return !node.isDirect && (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
+    boolean awaitsInitial = false;
+    for (Event event : node.cut.ready(run))
+      if (event.is(Event.INITIAL)) awaitsInitial = true;
+      else if ((event.stepFlags[0] & Event.DIRECT) == 0) return true;
+    for (Cut.Link link = node.cut.invoked; link != null && !awaitsInitial; link = link.next)
+      if (!node.used.get(link.event.process) && (link.event.stepFlags[0] & Event.DIRECT) == 0) return true;
+    // A node without events is only expanded if it has obligations to meet.
+    return node.cut.events == run.required;
+  }
+
+  private int penalty(Node node) {
+    if (node.ruleCounts != null && node.isStuck) return 0;
+    if (isGuided(node) && (node.stage != EVENTS || node.cursor > 0)) return LAST_RESORT;
+    if (node.stage == DETACHED) return (node.isStuck ? DETACHED_IF_STUCK : DETACHED_OTHERWISE) + node.cursor;
+    if (node.stage == ANY_SILENT) return defersSilent ? LAST_RESORT : NEEDLESS_SILENT;
+    return node.stage == RELEVANT_SILENT ? 1 : 0;
+  }
+
+  /** With the same score, the latest node tries its events first (depth-first), and the earliest its other moves. */
+  private void enqueue(Node node) {
+    ticks = (ticks + 1) & Integer.MAX_VALUE;
+    node.priority = ((long) (node.depth() - node.debt - penalty(node)) << 32) + (node.stage == EVENTS ? ticks : -ticks);
+    queue.add(node);
+  }
+
+  /** Takes the next step of an event. */
+  private void take(Node node, Event event, List<Node> children) {
+    int step = node.isInsideEvent() ? node.done : 0;
+    if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
+    if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
+    if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0)
+      for (State state : successors(node, event, step)) {
+        Node child = child(node, state, event, step + 1);
+        child.isDirect = child.isInsideEvent() && staysDirect(node, event, step)
+            && !evaluator.step(node.state, Evaluator.TAKE, event.kinds[step]).states.contains(state);
+        children.add(child);
+      }
+    if (step == 0 && event.is(Event.INDETERMINATE) && !event.is(Event.DETACHED)) {
+      // The operation as a whole had no effect.
+      Node child = child(node, node.state, event, event.kinds.length);
+      child.isSkipped = true;
+      child.silent = node.silent;
+      children.add(child);
+    }
+    if (!children.isEmpty() && node.stage == EVENTS)
+      node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
+  }
+
+  /**
+   * Whether skipping an optional step allows no silent step before the next one. Such a step would precede the first
+   * step that is taken, or add to the silent steps before the skip, beyond the user's bound.
+   */
+  private boolean staysDirect(Node node, Event event, int step) {
+    int flags = event.stepFlags[step];
+    if (!batch.hasSilent || (flags & (Event.OPTIONAL | Event.LEFT_OUT)) != Event.OPTIONAL) return false;
+    return node.isDirect || (flags & Event.DIRECT) != 0 || (node.silent > 0 && batch.isBoundGiven);
+  }
+
+  /** Returns the states after all steps of a ready event, including the silent steps of its rules. */
+  Set<State> outcomes(Node before, Event event) {
+    Set<State> states = new LinkedHashSet<>();
+    for (Node node : nodesAfter(before, event)) states.add(node.state);
+    return states;
+  }
+
+  /** The nodes are not visited. */
+  List<Node> nodesAfter(Node before, Event event) {
+    List<Node> after = new ArrayList<>();
+    Set<List<Object>> seen = new HashSet<>();
+    List<Node> open = new ArrayList<>();
+    take(before, event, open);
+    while (!open.isEmpty()) {
+      Node node = open.remove(open.size() - 1);
+      if (!node.isInsideEvent()) after.add(node);
+      else if (seen.add(List.of(node.state, node.done, Arrays.toString(node.ruleCounts)))) {
+        batch.watch(this);
+        take(node, event, open);
+        if (node.ruleCounts != null) takeByRules(node, open);
+      }
+    }
+    return after;
+  }
+
+  private boolean isBlocked(Node node) {
+    return node.isInsideEvent() && successors(node, node.event, node.done).isEmpty();
+  }
+
+  /** The states to which a step of an event leads. An optional step may also leave the state as it is. */
+  List<State> successors(Node node, Event event, int step) {
+    List<State> states = List.of();
+    for (Successors successors : evaluate(node, event, step)) {
+      List<State> more = note(node, event, successors);
+      if (states.isEmpty()) states = more;
+      else (states = new ArrayList<>(states)).addAll(more);
+    }
+    return states;
+  }
+
+  List<Successors> evaluate(Node node, Event event, int step) {
+    int flags = event.stepFlags[step], kind = event.kinds[step];
+    if ((flags & Event.LEFT_OUT) != 0) return List.of(evaluator.step(node.state, Evaluator.STUTTER, kind));
+    Successors taken = evaluator.step(node.state, Evaluator.TAKE, kind);
+    boolean mayStutter =
+        (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
+    return mayStutter ? List.of(taken, evaluator.step(node.state, Evaluator.STUTTER, kind)) : List.of(taken);
+  }
+
+  private Node child(Node parent, State state, Event event, int done) {
+    Node node = new Node();
+    node.parent = parent;
+    node.state = state;
+    node.event = event;
+    node.done = done;
+    node.cut = parent.cut;
+    node.used = parent.used;
+    node.guided = parent.guided;
+    if (event != null && event.rules != null && done == 1) node.ruleCounts = new int[event.rules.size()];
+    if (event == null || node.isInsideEvent()) return node;
+    node.guided = isGuided(parent) && guide.get(parent.guided) == event ? parent.guided + 1 : -1;
+    if (event.is(Event.DETACHED)) {
+      node.used = (BitSet) parent.used.clone();
+      node.used.set(event.process);
+      return node;
+    }
+    Cut cut = new Cut(parent.cut.positions.clone());
+    cut.positions[event.process]++;
+    node.cut = cuts.putIfAbsent(cut, cut);
+    if (node.cut == null) {
+      node.cut = cut;
+      cut.id = cuts.size();
+      cut.follow(parent.cut, event);
+    }
+    return node;
+  }
+
+  private void takeSilent(Node node, boolean onlyRelevant, List<Node> children) {
+    Successors successors = onlyRelevant ? evaluator.relevantSilent(node.state, nextKinds(node)) : allSilent(node);
+    List<State> states = note(node, null, successors);
+    for (int i = 0; i < states.size(); i++) {
+      Node child = silentChild(node, states.get(i));
+      child.label = successors.labels.get(i);
+      noteCycle(child);
+      children.add(child);
+    }
+  }
+
+  private void takeByRules(Node node, List<Node> children) {
+    SilentRules rules = node.event.rules;
+    for (int rule = 0; rule < rules.size(); rule++) {
+      if (!rules.allowsMore(rule, node.ruleCounts)) continue;
+      Successors successors = evaluator.step(node.state, Evaluator.TAKE_LABELLED, rules.kind(rule));
+      List<State> states = note(node, null, successors);
+      for (int i = 0; i < states.size(); i++) {
+        Node child = silentChild(node, states.get(i));
+        child.label = successors.labels.get(i);
+        child.ruleCounts = node.ruleCounts.clone();
+        child.ruleCounts[rule]++;
+        children.add(child);
+      }
+    }
+  }
+
+  /** Returns the evaluation that includes the silent step to a node. */
+  Successors silentStepsTo(Node node) {
+    if (node.ruleCounts == null) return allSilent(node.parent);
+    int rule = Arrays.mismatch(node.ruleCounts, node.parent.ruleCounts);
+    return evaluator.step(node.parent.state, Evaluator.TAKE_LABELLED, node.event.rules.kind(rule));
+  }
+
+  List<State> silentSuccessors(Node node) {
+    return note(node, null, allSilent(node));
+  }
+
+  private Successors allSilent(Node node) {
+    return evaluator.step(node.state, Evaluator.SILENT, 0);
+  }
+
+  private Node silentChild(Node node, State state) {
+    Node child = child(node, state, node.isInsideEvent() ? node.event : null, node.done);
+    child.silent = node.silent + 1;
+    return child;
+  }
+
+  private List<Value> nextKinds(Node node) {
+    List<Value> kinds = new ArrayList<>();
+    if (node.isInsideEvent()) kinds.add(IntValue.gen(node.event.kinds[node.done] + 1));
+    else
+      for (Event event : node.cut.ready(run)) kinds.add(IntValue.gen(event.kinds[0] + 1));
+    return kinds;
+  }
+
+  private void noteCycle(Node child) {
+    Set<Integer> actions = new TreeSet<>();
+    for (Node node = child; node.label != null; node = node.parent) {
+      actions.add(((IntValue) ((TupleValue) node.label).elems[0]).val);
+      if (node.parent.state != child.state) continue;
+      if (!cycles.containsKey(actions) || child.depth() < cycles.get(actions).depth()) cycles.put(actions, child);
+      return;
+    }
+  }
+
+  private List<State> note(Node node, Event event, Successors successors) {
+    int depth = node == null ? -1 : node.depth();
+    batch.largestOrder = Math.max(batch.largestOrder, successors.largestOrder);
+    if (successors.failure != null && (failure == null || failure.node == null || depth > failure.node.depth()))
+      failure = new Obstacle(node, event, successors);
+    if (successors.violated != null) {
+      violated.addAll(successors.violated);
+      if (event != null && node.cut == best.cut) violations.add(new Obstacle(node, event, successors));
+    }
+    return successors.states;
+  }
+
+  /** Of the successors of one step, the first is tried first. */
+  private void visitAll(List<Node> siblings) {
+    List<Node> open = new ArrayList<>();
+    for (Node node : siblings)
+      if (visit(node)) open.add(node);
+    for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
+  }
+
+  /** Returns whether the node is new and has events left to match, or obligations to meet. */
+  private boolean visit(Node node) {
+    if (!isInTime(node)) return false;
+    long key = key(node);
+    node.twin = visited.get(key);
+    if (isCovered(node, node.twin)) return false;
+    visited.put(key, node);
+    node.sibling = node.cut.nodes;
+    node.cut.nodes = node;
+    nodes++;
+    if (node.depth() > deepest) {
+      deepest = node.depth();
+      node.debt = 0;
+      stalled = Math.max(0, stalled - MOVES_PER_STEP);
+      batch.watchdog.noteProgress();
+    }
+    if (best == null || node.cut.events > best.cut.events) {
+      best = node;
+      violations.clear();
+    }
+    if (node.cut.events < run.required) return true;
+    if (run.enforced != null) {
+      if (node.isInsideEvent() || !run.enforced.mayEnd(this, node)) return true;
+      if (status == Status.OPEN && ends.isEmpty()) best = node;
+    }
+    // These silent steps precede a skipped operation. The next segment takes them, if its first event allows them.
+    if (run.continues && node.silent > 0) return false;
+    if (run.continues || run.everyOrder) ends.add(node);
+    else status = Status.WITNESS;
+    return false;
+  }
+
+  private boolean isInTime(Node node) {
+    return run.enforced == null || run.enforced.advance(this, node);
+  }
+
+  private static long key(Node node) {
+    return (((long) node.cut.id << 32) | node.state.id) * 0x9E3779B97F4A7C15L;
+  }
+
+  /**
+   * Whether an earlier node can make every move that this one can. It has the same cut and state, has taken no more
+   * silent steps, and has used the same indeterminate operations or, with subsumption, only some of them: the others
+   * need not take effect.
+   */
+  private boolean isCovered(Node node, Node twins) {
+    for (Node twin = twins; twin != null; twin = twin.twin) {
+      boolean isSameStep =
+          node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
+      if (!isSameStep || twin.silent > node.silent || (twin.isDirect && !node.isDirect)) continue;
+      if (node.ruleCounts != null && !node.event.rules.cover(twin.ruleCounts, node.ruleCounts)) continue;
+      if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
+      if (twin.used.equals(node.used)) return true;
+      if (run.reduces && isSubset(twin.used, node.used)) return candidates.applied(Candidates.SUBSUMPTION);
+    }
+    return false;
+  }
+
+  private static boolean isSubset(BitSet part, BitSet whole) {
+    for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1))
+      if (!whole.get(i)) return false;
+    return true;
+  }
+
+  /**
+   * Returns whether the default bound on silent steps may have hidden any node. It has not if every step beyond the
+   * bound leads to a node that was also reached in another way, because the search has then seen everything that an
+   * unbounded search would.
+   */
+  boolean wasBounded() {
+    for (Node node : bounded) {
+      batch.watch(this);
+      for (State state : silentSuccessors(node)) {
+        Node beyond = silentChild(node, state);
+        beyond.silent = Integer.MAX_VALUE;
+        if (isInTime(beyond) && !isCovered(beyond, visited.get(key(beyond)))) return true;
+      }
+    }
+    return false;
+  }
+}

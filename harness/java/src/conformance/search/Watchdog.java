@@ -1,0 +1,134 @@
+package conformance.search;
+
+import conformance.internals.SlowChoice;
+import conformance.internals.Spec;
+import conformance.protocol.Json;
+import conformance.protocol.Request;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.Map;
+
+/**
+ * Enforces the limits of a search, and sends its progress and results. It runs in its own thread, because a single
+ * evaluation may never return.
+ */
+final class Watchdog extends Thread {
+  /** Ends one of the searches that explain a verdict. The run continues. */
+  static final class OverBudget extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private static final int INTERVAL_MILLISECONDS = 250;
+
+  private final Request request;
+  private final Spec spec;
+  /** How often the run was inspected, how often it was then busy with a choice, and the latest such choice. */
+  private int samples, slowSamples;
+  private SlowChoice slowChoice;
+  /** The number of the run that is being searched, or -1. */
+  private int run = -1;
+  private volatile long moves;
+  private volatile int matched;
+  /** How often any search of the run, or of a part of it, has matched more than it had before. */
+  private volatile long advances;
+  private volatile boolean isOutOfMemory;
+  private long lastMove = Long.MAX_VALUE;
+  private long budgetEnd;
+
+  Watchdog(Request request, Spec spec) {
+    this.request = request;
+    this.spec = spec;
+    setDaemon(true);
+  }
+
+  @Override
+  public void run() {
+    // The measurement may date from an earlier request, whose data is now garbage.
+    if (isHeapFull()) System.gc();
+    try {
+      while (true) {
+        Thread.sleep(INTERVAL_MILLISECONDS);
+        isOutOfMemory = isHeapFull();
+        sample();
+        sendProgress();
+      }
+    } catch (InterruptedException finished) {
+      // The batch is done.
+    } catch (OutOfMemoryError full) {
+      isOutOfMemory = true;
+    }
+  }
+
+  synchronized void begin(int number) {
+    run = number;
+    advances = moves = matched = samples = slowSamples = 0;
+    sendProgress();
+  }
+
+  void noteProgress() {
+    advances++;
+  }
+
+  /** Counts a move, or throws if a limit has been reached. */
+  void move(int matchedEvents) {
+    matched = matchedEvents;
+    if (request.isCancelled) throw new Request.Cancelled();
+    if (isOutOfMemory) throw new OutOfMemoryError();
+    moves++;
+    if (lastMove < Long.MAX_VALUE && (moves > lastMove || hasPassed(budgetEnd))) throw new OverBudget();
+  }
+
+  /** Returns whether a value of System.nanoTime has passed. The answer then depends on the speed of the machine. */
+  boolean hasPassed(long deadline) {
+    if (System.nanoTime() - deadline <= 0) return false;
+    request.sendLimited();
+    return true;
+  }
+
+  void setBudget(long furtherMoves, long milliseconds) {
+    lastMove = moves + furtherMoves;
+    budgetEnd = System.nanoTime() + milliseconds * 1_000_000;
+  }
+
+  void clearBudget() {
+    lastMove = Long.MAX_VALUE;
+  }
+
+  synchronized void end(Result result) {
+    request.sendPart(result.toJson(run, moves));
+    run = -1;
+  }
+
+  private synchronized void sample() {
+    SlowChoice current = spec.slowChoice();
+    samples++;
+    if (current == null) return;
+    slowSamples++;
+    slowChoice = current;
+  }
+
+  private synchronized void sendProgress() {
+    if (run < 0) return;
+    Map<String, Object> progress = Json.object("run", run, "matched", matched, "moves", moves, "advances", advances);
+    if (2 * slowSamples > samples) progress.put("slowChoice", toJson(slowChoice));
+    request.sendProgress(progress);
+  }
+
+  private static Object toJson(SlowChoice choice) {
+    Object at = Json.object("module", choice.module, "line", choice.line, "column", choice.column, "endLine",
+        choice.endLine, "endColumn", choice.endColumn);
+    return Json.object("symbol", choice.symbol, "at", at, "size", choice.size, "isInitial", choice.isInitial);
+  }
+
+  /** Detects a nearly full heap early, because the JVM would collect garbage for minutes before it failed. */
+  private static boolean isHeapFull() {
+    Runtime runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 2) return false;
+    // Only the old generation supports a threshold.
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans())
+      if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null)
+        return pool.getCollectionUsage().getUsed() > 0.95 * pool.getUsage().getMax();
+    return false;
+  }
+}

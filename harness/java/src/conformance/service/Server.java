@@ -1,0 +1,158 @@
+package conformance.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conformance.graph.BranchCensus;
+import conformance.graph.GraphWriter;
+import conformance.graph.Instances;
+import conformance.internals.Failure;
+import conformance.internals.Spec;
+import conformance.internals.SpecState;
+import conformance.protocol.Input;
+import conformance.protocol.Json;
+import conformance.protocol.Model;
+import conformance.protocol.Request;
+import conformance.protocol.ValueTable;
+import conformance.search.Advance;
+import conformance.search.Batch;
+import conformance.search.Corrections;
+import conformance.search.Matches;
+import conformance.search.ShortestPath;
+import conformance.search.Steps;
+import conformance.search.Transitions;
+import conformance.search.WhyNot;
+import conformance.simulation.BehaviourWriter;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import tlc2.value.impl.TupleValue;
+
+/** Reads requests and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
+public final class Server {
+  private final String mark;
+  private final Map<Integer, Request> pending = new ConcurrentHashMap<>();
+  private Model model;
+
+  public Server(String mark) {
+    this.mark = mark;
+  }
+
+  public void run(InputStream requests) throws IOException, InterruptedException {
+    BufferedReader lines = new BufferedReader(new InputStreamReader(requests, UTF_8), 1 << 16);
+    ExecutorService workers = null;
+    reply(0, "ready", true);
+    try {
+      for (String line; (line = lines.readLine()) != null;) {
+        Input in = new Input(line);
+        int id = in.number();
+        String method = in.word();
+        if (method.equals("close")) break;
+        if (method.equals("cancel")) cancel(id);
+        else if (method.equals("load")) {
+          workers = Executors.newFixedThreadPool(in.number());
+          model = new Model(in);
+        } else {
+          Request request = new Request(this, id, method, in);
+          pending.put(id, request);
+          workers.execute(request);
+        }
+      }
+    } finally {
+      if (workers != null) {
+        workers.shutdown();
+        workers.awaitTermination(Long.MAX_VALUE, TimeUnit.SECONDS);
+      }
+      Spec.finish();
+    }
+  }
+
+  /** The methods of the service. Each returns its answer. */
+  private Object dispatch(Request request) throws InterruptedException {
+    switch (request.method) {
+      case "search":
+        return new Batch(model, request).search();
+      case "advance":
+        return new Advance(new Batch(model, request), request.in).answer();
+      case "steps":
+        return Steps.answer(new Batch(model, request), request.in);
+      case "whyNot":
+        return WhyNot.answer(new Batch(model, request), request);
+      case "states":
+      case "path":
+        return new Matches(new Batch(model, request)).answer(request);
+      case "correct":
+        return Corrections.answer(new Batch(model, request), request);
+      case "transitions":
+        return new Transitions(new Batch(model, request)).answer(request);
+      case "shortest":
+        return new ShortestPath(new Batch(model, request)).answer(request.in);
+      case "evaluate":
+        return evaluate(request.in);
+      case "instances":
+        return Instances.answer(model, request.in);
+      case "explore":
+        return new GraphWriter(model, request).answer(request.in);
+      case "branches":
+        return new BranchCensus(model, request.in).answer(request.in);
+      case "walk":
+      case "follow":
+        return new BehaviourWriter(model.space(), request.in).answer(request);
+      default:
+        throw new IllegalArgumentException("unknown method " + request.method);
+    }
+  }
+
+  private Object evaluate(Input in) {
+    String definition = in.word();
+    SpecState state = model.spec.stateOf(((TupleValue) in.value()).elems, 0);
+    ValueTable table = new ValueTable();
+    return Json.object("value", table.index(model.spec.value(definition, state, null, null)), "values", table.entries);
+  }
+
+  /** Ends every request with an answer or an error. */
+  public void answer(Request request) {
+    try {
+      Request.checkCancelled();
+      request.sendAnswer(dispatch(request));
+    } catch (Request.Cancelled cancelled) {
+      reply(request.id, "error", Json.object("cause", "cancelled"));
+    } catch (InterruptedException | RuntimeException | Error error) {
+      reply(request.id, "error", describe(error));
+    } finally {
+      pending.remove(request.id);
+    }
+  }
+
+  private Map<String, Object> describe(Throwable error) {
+    try {
+      if (Failure.isOutOfMemory(error)) return Json.object("cause", "memory");
+      if (error instanceof Failure || Failure.isFromTlc(error))
+        return Json.object("cause", "evaluation", "failure", model.describe(Failure.of(error)));
+    } catch (OutOfMemoryError full) {
+      return Json.object("cause", "memory");
+    } catch (RuntimeException | Error other) {
+      // Without a reply, the client would wait until its time limit.
+      other.printStackTrace();
+    }
+    error.printStackTrace();
+    return Json.object("cause", "bug", "message", error.toString());
+  }
+
+  private void cancel(int id) {
+    Request request = pending.get(id);
+    if (request != null) request.isCancelled = true;
+  }
+
+  /** One call writes the whole line, so that it cannot be mixed with what the spec prints. */
+  public void reply(int id, String kind, Object value) {
+    byte[] line = (mark + ":" + id + " " + kind + " " + Json.text(value) + "\n").getBytes(UTF_8);
+    System.out.write(line, 0, line.length);
+    System.out.flush();
+  }
+}

@@ -38,19 +38,20 @@ const listFiles = (directory: string, extension: string): readonly string[] =>
     .filter((name) => name.endsWith(extension))
     .toSorted();
 
-/** Returns the class files, keyed by their names in the jar. */
+const COMPILER_OPTIONS = [
+  ...["--release", "11"],
+  // Stack traces in bug reports need files and lines.
+  "-g:source,lines",
+  // The default form of concatenation is linked at run time, which slows down a short run.
+  "-XDstringConcat=inline",
+  // Our subclasses of TLC's evaluator inherit Serializable, but none of our classes is ever serialized.
+  ...["-Xlint:all,-serial", "-Werror"],
+];
+
+/** Returns the class files, keyed by their names in the jar. Rejects on any warning of the compiler. */
 export const compileOwnClasses = (tlcJar: string): Promise<ReadonlyMap<string, Buffer>> =>
   withScratch(async (directory) => {
-    const options = [
-      "--release",
-      "11",
-      "-g:source,lines",
-      "-XDstringConcat=inline",
-      "-cp",
-      tlcJar,
-      "-d",
-      directory,
-    ];
+    const options = [...COMPILER_OPTIONS, "-cp", tlcJar, "-d", directory];
     await execa("javac", ["-J-XX:TieredStopAtLevel=1", ...options, ...listFiles(SOURCE_DIRECTORY, ".java")], {
       cwd: SOURCE_DIRECTORY,
     });

@@ -79,6 +79,7 @@ abstract class Exploration implements SearchCounters.Source {
   }
 
   /** Returns false if the search has ended at a limit. */
+  @SuppressWarnings("try") // The counters take effect by being open.
   final boolean run() {
     try (queue; SearchCounters counters = new SearchCounters(spec, this)) {
       onStart();

@@ -4,7 +4,6 @@ import conformance.internals.Cells;
 import conformance.internals.Choices;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
-import conformance.simulation.StateSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ public final class Model {
   public final Choices choices = new Choices();
   /** Whether the spec has expressions that may make open choices. */
   public final boolean mayChoose;
-  private StateSpace space;
 
   public Model(Input in) {
     spec = new Spec(in.number(), in.flag(), in.words());
@@ -32,11 +30,6 @@ public final class Model {
     plan = in.numbers();
     mayChoose = in.flag();
     if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
-  }
-
-  public synchronized StateSpace space() {
-    if (space == null) space = new StateSpace(this);
-    return space;
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

@@ -1,10 +1,9 @@
 package conformance.protocol;
 
 import conformance.internals.Failure;
-import conformance.service.Server;
 
 /** A request that is waiting or being answered. */
-public final class Request implements Runnable {
+public final class Request {
   /** Thrown to end a request that the client has cancelled. */
   public static final class Cancelled extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -17,11 +16,11 @@ public final class Request implements Runnable {
   /** The arguments. */
   public final Input in;
   public volatile boolean isCancelled;
-  private final Server server;
+  private final Replies replies;
   private boolean isLimited;
 
-  public Request(Server server, int id, String method, Input in) {
-    this.server = server;
+  public Request(Replies replies, int id, String method, Input in) {
+    this.replies = replies;
     this.id = id;
     this.method = method;
     this.in = in;
@@ -32,22 +31,21 @@ public final class Request implements Runnable {
     if (CURRENT.get().isCancelled) throw new Cancelled();
   }
 
-  @Override
-  public void run() {
+  /** Makes this the request that the current thread answers. */
+  public void begin() {
     CURRENT.set(this);
     Failure.takeOverflow();
-    server.answer(this);
   }
 
   /** Sends a part of the answer, which stays valid even if the request is never finished. */
   public void sendPart(Object part) {
     if (Failure.takeOverflow()) sendLimited();
-    server.reply(id, "part", part);
+    replies.send(id, "part", part);
   }
 
   public void sendAnswer(Object answer) {
     if (Failure.takeOverflow()) sendLimited();
-    server.reply(id, "answer", answer);
+    replies.send(id, "answer", answer);
   }
 
   /**
@@ -55,11 +53,11 @@ public final class Request implements Runnable {
    * stack has cut some work short. A run that has ended at a limit says so itself.
    */
   public void sendLimited() {
-    if (!isLimited) server.reply(id, "limited", true);
+    if (!isLimited) replies.send(id, "limited", true);
     isLimited = true;
   }
 
   public void sendProgress(Object progress) {
-    server.reply(id, "progress", progress);
+    replies.send(id, "progress", progress);
   }
 }

@@ -11,6 +11,7 @@ import conformance.internals.SpecState;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Model;
+import conformance.protocol.Replies;
 import conformance.protocol.Request;
 import conformance.protocol.ValueTable;
 import conformance.search.Advance;
@@ -22,6 +23,7 @@ import conformance.search.Steps;
 import conformance.search.Transitions;
 import conformance.search.WhyNot;
 import conformance.simulation.BehaviourWriter;
+import conformance.simulation.StateSpace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,18 +37,19 @@ import tlc2.value.impl.TupleValue;
 
 /** Reads requests and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
 public final class Server {
-  private final String mark;
+  private final Replies replies;
   private final Map<Integer, Request> pending = new ConcurrentHashMap<>();
   private Model model;
+  private StateSpace space;
 
   public Server(String mark) {
-    this.mark = mark;
+    replies = new Replies(mark);
   }
 
   public void run(InputStream requests) throws IOException, InterruptedException {
     BufferedReader lines = new BufferedReader(new InputStreamReader(requests, UTF_8), 1 << 16);
     ExecutorService workers = null;
-    reply(0, "ready", true);
+    replies.send(0, "ready", true);
     try {
       for (String line; (line = lines.readLine()) != null;) {
         Input in = new Input(line);
@@ -57,11 +60,7 @@ public final class Server {
         else if (method.equals("load")) {
           workers = Executors.newFixedThreadPool(in.number());
           model = new Model(in);
-        } else {
-          Request request = new Request(this, id, method, in);
-          pending.put(id, request);
-          workers.execute(request);
-        }
+        } else submit(new Request(replies, id, method, in), workers);
       }
     } finally {
       if (workers != null) {
@@ -102,10 +101,15 @@ public final class Server {
         return new BranchCensus(model, request.in).answer(request.in);
       case "walk":
       case "follow":
-        return new BehaviourWriter(model.space(), request.in).answer(request);
+        return new BehaviourWriter(space(), request.in).answer(request);
       default:
         throw new IllegalArgumentException("unknown method " + request.method);
     }
+  }
+
+  private synchronized StateSpace space() {
+    if (space == null) space = new StateSpace(model);
+    return space;
   }
 
   private Object evaluate(Input in) {
@@ -115,15 +119,26 @@ public final class Server {
     return Json.object("value", table.index(model.spec.value(definition, state, null, null)), "values", table.entries);
   }
 
+  private void submit(Request request, ExecutorService workers) {
+    pending.put(request.id, request);
+    workers.execute(new Runnable() {
+      @Override
+      public void run() {
+        answer(request);
+      }
+    });
+  }
+
   /** Ends every request with an answer or an error. */
-  public void answer(Request request) {
+  private void answer(Request request) {
+    request.begin();
     try {
       Request.checkCancelled();
       request.sendAnswer(dispatch(request));
     } catch (Request.Cancelled cancelled) {
-      reply(request.id, "error", Json.object("cause", "cancelled"));
+      replies.send(request.id, "error", Json.object("cause", "cancelled"));
     } catch (InterruptedException | RuntimeException | Error error) {
-      reply(request.id, "error", describe(error));
+      replies.send(request.id, "error", describe(error));
     } finally {
       pending.remove(request.id);
     }
@@ -147,12 +162,5 @@ public final class Server {
   private void cancel(int id) {
     Request request = pending.get(id);
     if (request != null) request.isCancelled = true;
-  }
-
-  /** One call writes the whole line, so that it cannot be mixed with what the spec prints. */
-  public void reply(int id, String kind, Object value) {
-    byte[] line = (mark + ":" + id + " " + kind + " " + Json.text(value) + "\n").getBytes(UTF_8);
-    System.out.write(line, 0, line.length);
-    System.out.flush();
   }
 }

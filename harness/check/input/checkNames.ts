@@ -7,12 +7,12 @@ import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { splitActionNames, NO_DECLARATIONS } from "../../spec/actionContext.ts";
-import { branchPicksOf } from "../../spec/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/loadSpec.ts";
-import { isStandardModule } from "../../spec/specModel.ts";
+import { splitActionNames, NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { branchPicksOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { composedArguments } from "./composition.ts";
-import { loggableOperators } from "../../spec/loggableOperators.ts";
+import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import { checkOperators, operatorProblem } from "./checkOperators.ts";
 import { checkAmbiguousValues } from "./authoredForms.ts";
 
@@ -139,7 +139,7 @@ const checkSilentRule = (
       repair:
         min > max
           ? `Write [min, max] with min <= max <= ${MAX_RULE_STEPS}.`
-          : `A rule allows at most ${MAX_RULE_STEPS} steps. For more, write one action that takes their number as a parameter, in definitions in the config file (docs/trace-specs.md#one-line-for-several-steps).`,
+          : `A rule allows at most ${MAX_RULE_STEPS} steps. For more, write one action that takes their number as a parameter, in definitions in the config file (docs/reference/trace-specs.md#one-line-for-several-steps).`,
     });
   return problems.map((problem) => ({ ...problem, ...location, message: `in silent, ${problem.message}` }));
 };

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { joinNames } from "../../text.ts";
-import type { ActionArgument, ActionOccurrence } from "../../spec/actionContext.ts";
+import type { ActionArgument, ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
@@ -126,7 +126,7 @@ type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
 
 /**
  * Returns the reasons why a pass may be vacuous, with one warning per kind for the whole set of traces
- * (docs/results.md).
+ * (docs/reference/results.md).
  */
 export const collectVacuityWarnings = (input: VacuityInput, spec: SpecShape): readonly Problem[] => {
   const { conformingTraces, unexpectedPasses = [] } = input;

@@ -2,7 +2,6 @@ import type { ActionOccurrence } from "../spec/actions/actionContext.ts";
 import type { Formula } from "../spec/actions/actionStructure.ts";
 import { leafActions, stutteringBranch, type CoveragePlan } from "../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
-import { encodeList } from "./values.ts";
 
 // BranchObserver.java finds the branches of a step on TLC's stack of formulas. The module only marks where each action
 // begins, and the structure of the actions is sent as data.
@@ -33,8 +32,8 @@ const KINDS: readonly Formula["kind"][] = ["atom", "conjunction", "choice", "exi
  * Encodes the branch of a stuttering step and then, for each formula, its kind, its branch or 0, and the number of its
  * parts. The list is empty without a plan.
  */
-export const encodePlan = (plan: CoveragePlan | undefined): string => {
-  if (plan === undefined) return encodeList([]);
+export const encodePlan = (plan: CoveragePlan | undefined): readonly number[] => {
+  if (plan === undefined) return [];
   const branches = plan.actions.flatMap((action) => action.branches);
   const numbers = new Map(branches.map(({ formula }, index) => [formula, index + 1]));
   const encode = (formula: Formula) => [
@@ -42,5 +41,5 @@ export const encodePlan = (plan: CoveragePlan | undefined): string => {
     numbers.get(formula) ?? 0,
     formula.parts.length,
   ];
-  return encodeList([stutteringBranch(plan), ...formulasOf(plan).flatMap(encode)]);
+  return [stutteringBranch(plan), ...formulasOf(plan).flatMap(encode)];
 };

@@ -22,7 +22,7 @@ const isCached = async (
   const loaded = { connection, connect: () => connection, cacheKey: () => "key" } as unknown as LoadedModule;
   const session = { toolchain: { outputCache, onLimitedAnswer } } as unknown as EvaluatorSession;
   const evaluator = new Evaluator(loaded, {} as LoadedSpec, session, true);
-  await evaluator.request("search", "");
+  await evaluator.request("search", {});
   await evaluator.release();
   return cache.size > 0;
 };

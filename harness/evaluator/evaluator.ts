@@ -5,6 +5,7 @@ import { interruptedText, outOfMemoryText, outOfTimeText } from "../tlc/outcome.
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import type { Answer, Stop } from "./answer.ts";
 import type { Connection, Reply } from "./connection.ts";
+import { encodeFields, type Fields } from "./fields.ts";
 import type { LoadedModule } from "./loadedModule.ts";
 import type { EvaluatorModule } from "./module.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "./pool.ts";
@@ -63,8 +64,9 @@ export class Evaluator {
   }
 
   /** The answer depends only on the module and the request. Requests may be open concurrently. */
-  async request<Value>(method: string, args: string, options: RequestOptions = {}): Promise<Answer<Value>> {
+  async request<Value>(method: string, fields: Fields, options: RequestOptions = {}): Promise<Answer<Value>> {
     if (this.#isStopped()) return { ok: false, stop: this.#cancellation() };
+    const args = encodeFields(fields);
     const cache = this.#session.toolchain.outputCache;
     const key = options.isTransient === true ? undefined : this.#loaded.cacheKey(method, args);
     const replies: Reply[] = [];

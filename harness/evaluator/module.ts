@@ -3,8 +3,8 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { stringLiteral, tupleText } from "../spec/generate/moduleText.ts";
 import type { GeneratedModule } from "../spec/generate/writeModule.ts";
 import { encodePlan } from "./branches.ts";
+import { encodeFields, type Fields } from "./fields.ts";
 import type { CheckedProperty } from "./properties.ts";
-import { encodeList } from "./values.ts";
 
 /** What the evaluator loads: a root module that extends the spec, and what static analysis says about it. */
 export interface EvaluatorModule extends Pick<
@@ -50,26 +50,34 @@ export const toGeneratedModule = (module: EvaluatorModule): Omit<GeneratedModule
 
 const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", "step", "monitor"];
 
-/** Returns the arguments of `load`, which Server.java and Model.java read. */
+/** Returns the fields of `load`, which Server.java and Model.java read. */
 export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): string => {
   const variables = spec.model.variables.map(({ name }) => name);
   const encodeProperty = ({ kind, variables: read }: CheckedProperty): string =>
-    `${PROPERTY_KINDS.indexOf(kind)} ${encodeList(read.map((name) => variables.indexOf(name)))}`;
-  return [
-    module.threads ?? 1,
-    module.seed ?? 1,
-    Number(module.countsLevels),
-    encodeList(variables),
-    Number(module.isPure),
-    encodeList(module.properties.map(encodeProperty)),
-    encodeList(module.actions ?? []),
-    encodePlan(module.coverage),
-    module.hasOpenChoices === true ? `1 ${encodeOwnNames(spec)}` : 0,
-  ].join(" ");
+    encodeFields({
+      kind: PROPERTY_KINDS.indexOf(kind),
+      variables: read.map((name) => variables.indexOf(name)),
+    });
+  const { hasOpenChoices = false } = module;
+  return encodeFields({
+    threads: module.threads ?? 1,
+    seed: module.seed ?? 1,
+    countsLevels: module.countsLevels,
+    variables,
+    isPure: module.isPure,
+    properties: module.properties.map(encodeProperty),
+    actions: module.actions ?? [],
+    coverage: encodePlan(module.coverage),
+    hasOpenChoices,
+    ...(hasOpenChoices && ownNameFields(spec)),
+  });
 };
 
 /** Returns what ChoiceSites.java needs: the names in the cfg, and the definitions that the cfg replaces by values. */
-const encodeOwnNames = ({ cfg }: LoadedSpec): string => {
+const ownNameFields = ({ cfg }: LoadedSpec): Fields => {
   const assigned = cfg.constants.flatMap(({ kind, name }) => (kind === "value" ? name : []));
-  return [cfg.names, assigned].map((names) => tupleText(names.map(stringLiteral))).join(" ");
+  return {
+    cfgNames: tupleText(cfg.names.map(stringLiteral)),
+    assignedNames: tupleText(assigned.map(stringLiteral)),
+  };
 };

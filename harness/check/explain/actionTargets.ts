@@ -1,6 +1,6 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { encodeList } from "../../evaluator/values.ts";
+import { encodeFields } from "../../evaluator/fields.ts";
 import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
 import type { Expression } from "../../spec/syntax/expression.ts";
@@ -25,7 +25,7 @@ export interface Binding {
 }
 
 export interface ActionTargets {
-  readonly encoded: string;
+  readonly encoded: readonly string[];
   /** The answer refers to these by index. */
   readonly bindings: readonly Binding[];
 }
@@ -57,28 +57,27 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
           return value !== undefined && isCompleteValue(value) ? [fromItf(value, spec.modelValues)] : [];
         });
         const values = logged.length < pattern.length ? [] : isTuple ? [seq(logged)] : logged;
-        return [
-          bindings.push({ symbol, parameter: parameter ?? symbol, definition: domain?.expression }) - 1,
-          positionOf(parameter),
-          Number(domain !== null),
-          Number(domain === null || isUsed(text, occurrence)),
-          encodeTuple(values.flatMap(interpretationsOf)),
-        ].join(" ");
+        return encodeFields({
+          number:
+            bindings.push({ symbol, parameter: parameter ?? symbol, definition: domain?.expression }) - 1,
+          position: positionOf(parameter),
+          mayBeLarge: domain !== null,
+          isUsed: domain === null || isUsed(text, occurrence),
+          loggedValues: encodeTuple(values.flatMap(interpretationsOf)),
+        });
       });
     });
   const targets = occurrencesWith(event.action, Object.keys(event.args ?? {}), spec.shape).map((occurrence) =>
-    [
-      encodeList(occurrence.route.map(encodeLocation)),
-      encodeLocation(innermost(occurrence.definition.body).at),
-      encodeList(
-        occurrence.args.flatMap(({ parameter }) =>
-          positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
-        ),
+    encodeFields({
+      route: occurrence.route.map(encodeLocation),
+      body: encodeLocation(innermost(occurrence.definition.body).at),
+      positions: occurrence.args.flatMap(({ parameter }) =>
+        positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
       ),
-      encodeList(encodeBindings(occurrence)),
-    ].join(" "),
+      bindings: encodeBindings(occurrence),
+    }),
   );
-  return { encoded: encodeList(targets), bindings };
+  return { encoded: targets, bindings };
 };
 
 const innermost = (expression: Expression): Expression =>

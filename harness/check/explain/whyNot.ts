@@ -1,8 +1,9 @@
 import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
 import { createNumbering } from "../../collections.ts";
 import type { Stop } from "../../evaluator/answer.ts";
+import { encodeFields } from "../../evaluator/fields.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
-import { encodeList, itemAt } from "../../evaluator/values.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import { leafOccurrences, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
@@ -12,7 +13,7 @@ import { loggedPoints, predicateOperands } from "../module/loggedOperators.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { takeStates, type State } from "../search/states.ts";
-import { encodeSources, encodeTuple } from "../search/steps.ts";
+import { encodeTuple, sourceFields } from "../search/steps.ts";
 import { withTraceEvaluator, type TraceEvaluator, type TraceSession } from "../search/traceEvaluator.ts";
 import { actionTargets } from "./actionTargets.ts";
 import { noFindings, type Findings } from "./evidence.ts";
@@ -48,20 +49,20 @@ export const whyNot = (
       const query = createQuery(result, { ...traceEvaluator, index: 2 * index, wantsParts }, spec);
       return query && { ...query, number: distinct.number(query.encoded) };
     });
-    const { evaluator, events } = traceEvaluator;
-    const args = [
-      events,
+    const { evaluator, batchFields } = traceEvaluator;
+    const fields = {
+      ...batchFields,
       limit,
-      leafOccurrences(spec).length,
-      encodeList([...spec.modules.byName.keys()].filter((name) => /^\w+$/.test(name))),
-      quote(spec.cfg.specification ?? spec.cfg.next ?? ""),
-      `<<${checkedProperties(spec)
+      actionCount: leafOccurrences(spec).length,
+      modules: [...spec.modules.byName.keys()].filter((name) => /^\w+$/.test(name)),
+      root: quote(spec.cfg.specification ?? spec.cfg.next ?? ""),
+      propertyNames: `<<${checkedProperties(spec)
         .map(({ name }) => quote(name))
         .join(", ")}>>`,
-      encodeList(distinct.items),
-    ];
+      queries: distinct.items,
+    };
     const parts: EncodedFindings[] = [];
-    const answer = await evaluator.request("whyNot", args.join(" "), {
+    const answer = await evaluator.request("whyNot", fields, {
       onPart: (part) => parts.push(part as EncodedFindings),
     });
     const findings = queries.map((query) => {
@@ -125,17 +126,17 @@ const createQuery = (
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
   const predicates = predicateOperands(event.where, spec);
   const { encoded: targets, bindings } = actionTargets(event, tables, spec);
-  const encoded = [
-    encodeSources({ states, hasOmittedChoices: result.frontier?.hasOmittedChoices }),
+  const encoded = encodeFields({
+    ...sourceFields({ states, hasOmittedChoices: result.frontier?.hasOmittedChoices }),
     first,
-    encodeList(tables.silentRules[index]?.get(0)?.flat() ?? []),
-    silentBound(result, spec),
-    event.action === undefined ? ANY_STEP : ownKind,
-    encodeCalls(definitions.flatMap((definition) => callsOf(definition, spec))),
-    encodeCalls(predicates.map(([name, operands]) => [name, childValues(operands)])),
-    Number(wantsParts),
+    silentRules: tables.silentRules[index]?.get(0)?.flat() ?? [],
+    silentBound: silentBound(result, spec),
+    kind: event.action === undefined ? ANY_STEP : ownKind,
+    definitionCalls: encodeCalls(definitions.flatMap((definition) => callsOf(definition, spec))),
+    predicateCalls: encodeCalls(predicates.map(([name, operands]) => [name, childValues(operands)])),
+    wantsParts,
     targets,
-  ].join(" ");
+  });
   const stateCount = result.frontier?.count ?? 0;
   return { encoded, definitions, predicates: predicates.map(([name]) => name), bindings, stateCount };
 };

@@ -2,7 +2,7 @@ import type { LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
 import { createNumbering, memoize } from "../../collections.ts";
-import { encodeList } from "../../evaluator/values.ts";
+import { encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { eventOfRule, type Segment } from "../input/composition.ts";
@@ -22,7 +22,7 @@ export const MODE = { unlogged: 0, assigned: 1, matched: 2 } as const;
 /** The traces of a batch, in which each distinct event and each distinct part of an event occurs once. */
 export interface BatchTables extends Vocabulary {
   /** The distinct events, as the constructor of EventTable.java reads them. */
-  readonly events: string;
+  readonly eventFields: Fields;
   /** For each distinct event, its first occurrence in the traces. */
   readonly representativeEvents: readonly TraceEvent[];
   /** For each trace, the kind of each step, which is the index of its distinct event. */
@@ -91,7 +91,12 @@ export const buildTables = (
   );
   return {
     ...vocabulary,
-    events: `${encodeList(numbers)} ${encodeList(infinite)} ${tuple(parts.items)} ${encodeList(events.items)}`,
+    eventFields: {
+      stateVariables: numbers,
+      infiniteVariables: infinite,
+      eventParts: tuple(parts.items),
+      distinctEvents: events.items,
+    },
     representativeEvents,
     kinds,
     silentRules,

@@ -1,9 +1,9 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Answer } from "../../evaluator/answer.ts";
+import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
 import {
   containsUnlistedSet,
   createLoggedValueReader,
-  encodeList,
   itemAt,
   LOGGED_VALUES,
   type EncodedValue,
@@ -20,7 +20,7 @@ import type { Vocabulary } from "../module/vocabulary.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTimingSerializer } from "../search/obligationInput.ts";
 import type { SearchOptions } from "../search/runSearch.ts";
-import { serializeSearchInput, stepFlags } from "../search/searchInput.ts";
+import { settingsFields, stepFlags } from "../search/searchInput.ts";
 import { elementsOf } from "../search/states.ts";
 import { withTraceEvaluator, type TraceSession } from "../search/traceEvaluator.ts";
 import type { AnswerCache, Outcome, Refusal, StateSet, Timer } from "./answerCache.ts";
@@ -104,18 +104,18 @@ export class AdvanceClient {
       segments,
       this.#spec,
       session,
-      ({ evaluator, tables, events }) => {
+      ({ evaluator, tables, batchFields }) => {
         const { actions, parameters, variables, stateVariables, predicates, constants, hasStart } = tables;
         this.vocabulary = { actions, parameters, variables, stateVariables, predicates, constants, hasStart };
         session.meter.runs += evaluator.runs;
-        const input = `${events} ${this.#serialize(questions, tables, header)}`;
-        return evaluator.request<AdvanceOutput>("advance", input, { isTransient: true });
+        const fields = { ...batchFields, ...this.#questionFields(questions, tables, header) };
+        return evaluator.request<AdvanceOutput>("advance", fields, { isTransient: true });
       },
     );
     return answer.ok ? { ok: true, value: this.#read(answer.value, questions) } : answer;
   }
 
-  #serialize(questions: readonly Question[], tables: BatchTables, header: TraceHeader): string {
+  #questionFields(questions: readonly Question[], tables: BatchTables, header: TraceHeader): Fields {
     const spec = this.#spec;
     const { coverage, search } = this.#session;
     const serializeTiming = createTimingSerializer({ file: "", header, events: [] }, spec);
@@ -132,10 +132,10 @@ export class AdvanceClient {
         return `${placeholder} ${flags} ${encodeList(kinds)} ${encodeList(steps.map(stepFlags))} ${encodeList(rules.flat())}${serializeTiming(first)}`;
       });
       const first = firstWith.get(itemAt(tables.initialValues, index)) ?? 0;
-      return `${encodeList(eventTexts)} ${first} ${Number(!isEnd)} ${Number(isComplete)} ${states.text}`;
+      return encodeFields({ events: eventTexts, first, continues: !isEnd, isComplete, starts: states.text });
     });
-    const settings = { runs: [], tables, coverage, firstPassBudget: 0, wantsStates: false };
-    return `${serializeSearchInput(settings, spec)} ${Number(search !== "exhaustive")} ${encodeList(texts)}`;
+    const settings = settingsFields({ coverage, firstPassBudget: 0, wantsStates: false }, [], spec);
+    return { ...settings, reduces: search !== "exhaustive", questions: texts };
   }
 
   #read({ answers, facts, values }: AdvanceOutput, questions: readonly Question[]): readonly Outcome[] {

@@ -9,7 +9,7 @@ import type { Segment } from "../input/composition.ts";
 import { parseStep } from "./stepLabels.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
 import { toRunEvents } from "./runEvents.ts";
-import { serializeSearchInput } from "./searchInput.ts";
+import { searchFields } from "./searchInput.ts";
 import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";
@@ -86,13 +86,14 @@ const requestMatches = async (
   const { segment } = request;
   const events = toRunEvents(segment, false);
   const runs = [{ segment, events, mode: "exhaustive", isEveryOrder: false } as const];
-  const answer = await withTraceEvaluator([segment], spec, session, ({ evaluator, tables, events }) => {
-    const input = serializeSearchInput({ runs, tables, firstPassBudget: 0, wantsStates: false }, spec);
-    return evaluator.request<EncodedMatches>(
-      request.method,
-      `${events} ${input} ${request.position} ${MAX_STATES}`,
-    );
-  });
+  const answer = await withTraceEvaluator([segment], spec, session, ({ evaluator, tables, batchFields }) =>
+    evaluator.request<EncodedMatches>(request.method, {
+      ...batchFields,
+      ...searchFields({ runs, tables, firstPassBudget: 0, wantsStates: false }, spec),
+      position: request.position,
+      limit: MAX_STATES,
+    }),
+  );
   return answer.ok ? { ok: true, value: readMatches(answer.value, spec) } : answer;
 };
 

@@ -1,5 +1,6 @@
 import { memoize } from "../../collections.ts";
-import { encodeList, LOGGED_VALUES } from "../../evaluator/values.ts";
+import { encodeFields, type Fields } from "../../evaluator/fields.ts";
+import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { branchPicksOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -13,42 +14,41 @@ import { planSilentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
+const NO_MERGING: Fields = { merges: false };
+
 /** Returns a function that encodes the plan for merging the values of a run, as MergePlan.java reads it. */
-export const createMergeSerializer = (
-  tables: BatchTables,
-  spec: LoadedSpec,
-): ((run: SearchedRun) => string) => {
-  const serializers = memoize(
-    ([actions, { segment }]: readonly [readonly string[], SearchedRun]): string => {
+export const createMergeFields = (tables: BatchTables, spec: LoadedSpec): ((run: SearchedRun) => Fields) => {
+  const planFieldsOf = memoize(
+    ([actions, { segment }]: readonly [readonly string[], SearchedRun]): Fields => {
       // The analysis finds the classes of parameters, but not those of the picks in a branch.
       const logsBranchPick = (action: string): boolean =>
         occurrencesOf(action, spec.shape)
           .flatMap(branchPicksOf)
           .some((name) => tables.parameters[tables.actions.indexOf(action)]?.includes(name));
-      if (actions.some(logsBranchPick)) return "0";
+      if (actions.some(logsBranchPick)) return NO_MERGING;
       const plan = planMerging(actions, spec, segment.header.constants);
-      return plan === undefined ? "0" : `1 ${serializePlan(plan, tables, spec)}`;
+      return plan === undefined ? NO_MERGING : planFields(plan, tables, spec);
     },
     // The runs of a request have the same constants.
     ([actions]) => actions.join(" "),
   );
   return (run) => {
     const { segment, mode, anomaly } = run;
-    if (mode !== "default" || anomaly !== undefined || segment.order === undefined) return "0";
-    if (planSilentSteps(spec) !== undefined || !hasOperations(segment.events)) return "0";
+    if (mode !== "default" || anomaly !== undefined || segment.order === undefined) return NO_MERGING;
+    if (planSilentSteps(spec) !== undefined || !hasOperations(segment.events)) return NO_MERGING;
     const actions = new Set<string>();
     for (const { event, silentRules } of segment.events) {
-      if (event.action === undefined || silentRules !== undefined) return "0";
+      if (event.action === undefined || silentRules !== undefined) return NO_MERGING;
       actions.add(event.action);
     }
     const ofSpec = [...actions].filter(
       (action) => action !== STATE_CHECK && !isInitialStep({ event: { seq: 0, action } }, spec),
     );
-    return serializers([ofSpec.toSorted(), run]);
+    return planFieldsOf([ofSpec.toSorted(), run]);
   };
 };
 
-const serializePlan = (plan: MergePlan, tables: BatchTables, spec: LoadedSpec): string => {
+const planFields = (plan: MergePlan, tables: BatchTables, spec: LoadedSpec): Fields => {
   // Number 0 stands for all rigid classes.
   const numbers = new Map<ValueClass, number>();
   const numberOf = (values: ValueClass | undefined): number => {
@@ -60,20 +60,15 @@ const serializePlan = (plan: MergePlan, tables: BatchTables, spec: LoadedSpec): 
     const parameters = plan.actions.get(action);
     const isStuttering = action === STATE_CHECK || isInitialStep({ event: { seq: 0, action } }, spec);
     const classes = (tables.parameters[index] ?? []).map((name) => numberOf(parameters?.get(name)));
-    return `${Number(parameters === undefined && !isStuttering)} ${encodeList(classes)}`;
+    return encodeFields({ isDropped: parameters === undefined && !isStuttering, parameters: classes });
   });
   const variables = spec.model.variables.map(({ name }) => numberOf(plan.variable(name)));
   const logged = tables.stateVariables.map((name) => numberOf(plan.variable(name)));
   const classes: string[] = [];
   // The map grows during iteration.
   for (const values of numbers.keys()) classes.push(serializeClass(values, plan, numberOf));
-  return [
-    encodeList(classes),
-    encodeList(actions),
-    tables.actions.indexOf(STATE_CHECK) + 1,
-    encodeList(variables),
-    encodeList(logged),
-  ].join(" ");
+  const stateCheck = tables.actions.indexOf(STATE_CHECK) + 1;
+  return { merges: true, classes, actions, stateCheck, variables, loggedVariables: logged };
 };
 
 const toValue = (literal: Literal): TlaValue =>
@@ -89,14 +84,14 @@ const serializeClass = (
   const tests = plan.testsOf(values);
   const sets = tests.flatMap((test) => ("elements" in test ? print(test.elements) : []));
   const boundaries = tests.flatMap((test) => ("least" in test ? test.least : []));
-  return [
+  return encodeFields({
     // TLC's operators on sequences also accept strings.
-    Number(values.parts.length === 0),
-    numberOf(item),
-    print([...fields.keys()].map(toValue)),
-    encodeList([...fields.values()].map(numberOf)),
-    print([...literals].map(toValue)),
-    encodeList([...new Set(boundaries)]),
-    encodeList([...new Set(sets)]),
-  ].join(" ");
+    mergesStrings: values.parts.length === 0,
+    item: numberOf(item),
+    fieldNames: print([...fields.keys()].map(toValue)),
+    fieldClasses: [...fields.values()].map(numberOf),
+    literals: print([...literals].map(toValue)),
+    boundaries: [...new Set(boundaries)],
+    sets: [...new Set(sets)],
+  });
 };

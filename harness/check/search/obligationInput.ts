@@ -1,5 +1,6 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { hasTimestamp, isIndeterminate, stepRangeOf } from "../../../traces/ordering/times.ts";
+import { encodeFields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
@@ -14,23 +15,21 @@ export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>
   ]);
 
 export const serializeObligations = (spec: LoadedSpec): readonly string[] =>
-  obligationsOf(spec).obligations.map(({ deadline = {}, expression, ...obligation }) => {
-    const flags = [
-      obligation.isRecurring,
-      obligation.isPersistent,
-      obligation.isMemoryless,
-      deadline.steps !== undefined,
-    ];
-    const variables = variablesRead(expression, spec).map((variable) =>
-      spec.model.variables.findIndex(({ name }) => name === variable),
-    );
-    return [
-      ...flags.map(Number),
-      `"${deadline.steps ?? deadline.ms ?? Infinity}"`,
-      variables.length,
-      ...variables,
-    ].join(" ");
-  });
+  obligationsOf(spec).obligations.map(
+    ({ deadline = {}, expression, isRecurring, isPersistent, isMemoryless }) => {
+      const variables = variablesRead(expression, spec).map((variable) =>
+        spec.model.variables.findIndex(({ name }) => name === variable),
+      );
+      return encodeFields({
+        isRecurring,
+        isPersistent,
+        isMemoryless,
+        countsSteps: deadline.steps !== undefined,
+        deadline: `"${deadline.steps ?? deadline.ms ?? Infinity}"`,
+        variables,
+      });
+    },
+  );
 
 /** Returns the indexes of the obligations whose goal is false at the end of every order of a complete run. */
 export const findUnreachableGoals = (

@@ -6,7 +6,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import type { Segment } from "../input/composition.ts";
 import { toRunEvents } from "./runEvents.ts";
-import { serializeSearchInput } from "./searchInput.ts";
+import { searchFields } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
 import type { SlowChoice } from "./slowChoice.ts";
 import { NEVER_STALLS, StallTimer, type StallPolicy } from "./stallTimer.ts";
@@ -72,14 +72,17 @@ export const runSearch = (
       anomaly: session.anomalies?.[index],
     };
   });
-  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
+  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, batchFields }) => {
     const { coverage } = session;
     const wantsStates = session.wantsWitness === true;
-    const input = serializeSearchInput({ runs, tables, firstPassBudget, coverage, wantsStates }, spec);
+    const fields = {
+      ...batchFields,
+      ...searchFields({ runs, tables, firstPassBudget, coverage, wantsStates }, spec),
+    };
     const timer = new StallTimer(stallPolicy, () => evaluator.cancel());
     const reader = new OutputReader(runs, session.progress, timer);
     const answer = await evaluator
-      .request("search", `${events} ${input}`, {
+      .request("search", fields, {
         onPart: (part) => reader.addOutput(part as SearchOutput),
         onProgress: (progress) => reader.addProgress(progress as SearchProgress),
       })

@@ -1,6 +1,6 @@
 import { createNumbering } from "../../collections.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
-import { encodeList } from "../../evaluator/values.ts";
+import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
@@ -13,14 +13,13 @@ import {
   type Footprint,
 } from "../module/analysis/footprint.ts";
 import type { BatchTables } from "../module/tables.ts";
-import { createMergeSerializer } from "./mergeInput.ts";
+import { createMergeFields } from "./mergeInput.ts";
 import { createTimingSerializer, findUnreachableGoals, serializeObligations } from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
-// Serializes the input that Batch.java and Run.java read, in the same order: numbers, length-prefixed lists,
-// names and TLA+ values.
+// Builds the fields that Batch.java and Run.java read.
 
 export interface SearchRequest {
   readonly runs: readonly SearchedRun[];
@@ -39,27 +38,35 @@ const LOOK_BACK = 2 * LIKELY_CAUSE_WINDOW;
 const encodeFlags = (...bits: readonly boolean[]): number =>
   bits.reduce((sum, bit, index) => sum + (bit ? 1 << index : 0), 0);
 
-export const serializeSearchInput = (request: SearchRequest, spec: LoadedSpec): string => {
-  const variables = spec.model.variables.map(({ name }) => name);
+export const searchFields = (request: SearchRequest, spec: LoadedSpec): Fields => {
   const footprints = createNumbering(footprintKey);
   const runs = serializeRuns(request, spec, (footprint) => footprints.number(footprint) - 1);
+  return { ...settingsFields(request, footprints.items, spec), runs };
+};
+
+/** Returns the fields that `readSettings` in Batch.java reads. */
+export const settingsFields = (
+  { coverage, wantsStates, firstPassBudget }: Omit<SearchRequest, "runs" | "tables">,
+  footprints: readonly Footprint[],
+  spec: LoadedSpec,
+): Fields => {
+  const variables = spec.model.variables.map(({ name }) => name);
   // Footprint.java expects `read` to be the first mode.
   const modes = createNumbering(({ mode, limit }: Access) => JSON.stringify([mode, limit]));
   modes.number({ variable: "", part: null, mode: "read" });
   const serializeAccess = createAccessSerializer(variables, (access) => modes.number(access) - 1);
-  const footprintTexts = footprints.items.map((footprint) => encodeList(footprint.map(serializeAccess)));
-  return [
-    encodePlan(request.coverage),
-    Number(request.wantsStates),
-    request.firstPassBudget,
-    LOOK_BACK,
-    encodeList(serializeObligations(spec)),
-    encodeList(
-      modes.items.map((left) => encodeList(modes.items.map((right) => Number(modesConflict(left, right))))),
+  const footprintTexts = footprints.map((footprint) => encodeList(footprint.map(serializeAccess)));
+  return {
+    coverage: encodePlan(coverage),
+    wantsStates,
+    firstPassBudget,
+    lookBack: LOOK_BACK,
+    obligations: serializeObligations(spec),
+    modeConflicts: modes.items.map((left) =>
+      encodeList(modes.items.map((right) => Number(modesConflict(left, right)))),
     ),
-    encodeList(footprintTexts),
-    encodeList(runs),
-  ].join(" ");
+    footprints: footprintTexts,
+  };
 };
 
 /**
@@ -108,7 +115,7 @@ const serializeRuns = (
     tables.initialValues.map((initialValues, index) => [initialValues, index + 1]),
   );
   const footprintOf = createFootprintLookup(tables, spec);
-  const serializeMerging = createMergeSerializer(tables, spec);
+  const mergeFields = createMergeFields(tables, spec);
   return runs.map((run, runIndex) => {
     const { segment, events, mode, isEveryOrder, anomaly } = run;
     const usesReductions = mode === "default";
@@ -139,20 +146,21 @@ const serializeRuns = (
       const footprint = numberOf(footprints?.[index] ?? NO_FOOTPRINT);
       return `${eventFlags} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
     };
-    return [
-      countProcesses(events),
-      initialValueNumbers.get(tables.initialValues[runIndex] ?? ""),
-      ...[segment.hasNextSegment === true, usesReductions, isEveryOrder, segment.isComplete === true].map(
-        Number,
-      ),
-      encodeList(usesReductions ? findUnreachableGoals(segment, spec) : []),
-      encodeList(tables.startStates[runIndex] ?? []),
-      encodeList(events.map(serializeEvent)),
-      encodeList(orderings.map(encodeList)),
-      encodeList(anomaly?.path ?? []),
-      Number(anomaly?.shrinks === true),
-      serializeMerging(run),
-    ].join(" ");
+    return encodeFields({
+      processes: countProcesses(events),
+      first: initialValueNumbers.get(tables.initialValues[runIndex] ?? "") ?? 0,
+      continues: segment.hasNextSegment === true,
+      reduces: usesReductions,
+      everyOrder: isEveryOrder,
+      isComplete: segment.isComplete === true,
+      unreachableGoals: usesReductions ? findUnreachableGoals(segment, spec) : [],
+      starts: tables.startStates[runIndex] ?? [],
+      events: events.map(serializeEvent),
+      orderings: orderings.map(encodeList),
+      matched: anomaly?.path ?? [],
+      shrinks: anomaly?.shrinks === true,
+      ...mergeFields(run),
+    });
   });
 };
 

@@ -1,10 +1,10 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Answer } from "../../evaluator/answer.ts";
+import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import {
   containsUnlistedSet,
   createLoggedValueReader,
-  encodeList,
   itemAt,
   LOGGED_VALUES,
 } from "../../evaluator/values.ts";
@@ -79,16 +79,28 @@ export const listSteps = (
   spec: LoadedSpec,
   session: TraceSession,
 ): Promise<Answer<readonly StepList[]> & { readonly runs: number }> =>
-  withTraceEvaluator([{ file: "", header, events: [] }], spec, session, async ({ evaluator, events }) => {
-    const encoded = queries.map((query) => `${encodeSources(query)} ${Number(query.isSummary !== true)}`);
-    const args = [events, limit, leafOccurrences(spec).length, encodeList(encoded)].join(" ");
-    const answer = await evaluator.request<EncodedSteps>("steps", args);
-    const { runs } = evaluator;
-    return answer.ok ? { ok: true, value: readStepLists(answer.value, spec), runs } : { ...answer, runs };
-  });
+  withTraceEvaluator(
+    [{ file: "", header, events: [] }],
+    spec,
+    session,
+    async ({ evaluator, batchFields }) => {
+      const answer = await evaluator.request<EncodedSteps>("steps", {
+        ...batchFields,
+        limit,
+        actionCount: leafOccurrences(spec).length,
+        queries: queries.map((query) =>
+          encodeFields({ ...sourceFields(query), hasStates: query.isSummary !== true }),
+        ),
+      });
+      const { runs } = evaluator;
+      return answer.ok ? { ok: true, value: readStepLists(answer.value, spec), runs } : { ...answer, runs };
+    },
+  );
 
-export const encodeSources = ({ states, hasOmittedChoices = false }: StepQuery): string =>
-  `${Number(hasOmittedChoices)} ${encodeTuple(states.map((state) => seq(state)))}`;
+export const sourceFields = ({ states, hasOmittedChoices = false }: StepQuery): Fields => ({
+  hasOmittedChoices,
+  states: encodeTuple(states.map((state) => seq(state))),
+});
 
 /** A set that is too large to list goes back as the text that TLC has printed, which PrintedValue.java parses. */
 const STYLE: ValueStyle = {

@@ -1,6 +1,6 @@
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
+import type { Fields } from "../../evaluator/fields.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import { encodeList } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { tupleText } from "../../spec/generate/moduleText.ts";
 import type { SearchReport } from "../checkReport.ts";
@@ -24,8 +24,8 @@ export interface TraceSession extends EvaluatorSession {
 export interface TraceEvaluator {
   readonly evaluator: Evaluator;
   readonly tables: BatchTables;
-  /** The start of every request about these events, which the constructor of Batch.java reads. */
-  readonly events: string;
+  /** The first fields of every request about these events, which the constructor of Batch.java reads. */
+  readonly batchFields: Fields;
 }
 
 /**
@@ -47,17 +47,17 @@ export const withTraceEvaluator = <Result>(
   const values = new Map([["Conf_First", tupleText(tables.initialValues)]]);
   if (plan !== undefined)
     values.set("Conf_Relevant", relevantSilentSteps(tables.representativeEvents, plan, spec));
-  const events = [
-    Number(session.search !== "exhaustive"),
-    Number(plan !== undefined),
-    Number(plan?.isExplicit === true),
-    plan?.max ?? 0,
-    plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
-    encodeList([...values].map(([name, text]) => `${name} ${text}`)),
-    tables.events,
-  ].join(" ");
+  const batchFields = {
+    narrows: session.search !== "exhaustive",
+    hasSilent: plan !== undefined,
+    isBoundGiven: plan?.isExplicit === true,
+    maxSilent: plan?.max ?? 0,
+    maxRelevantSilent: plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
+    tables: [...values].map(([name, text]) => `${name} ${text}`),
+    ...tables.eventFields,
+  };
   const module = createTraceModule(segments, spec, { vocabulary, tableNames: [...values.keys()] });
   return withEvaluator({ ...module, isLongRun: session.isLong }, spec, session, (evaluator) =>
-    use({ evaluator, tables, events }),
+    use({ evaluator, tables, batchFields }),
   );
 };

@@ -2,7 +2,6 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import {
   containsUnlistedSet,
   createLoggedValueReader,
-  encodeList,
   itemAt,
   type EncodedValue,
 } from "../../evaluator/values.ts";
@@ -79,12 +78,15 @@ const requestPath = (
 ): Promise<EncodedPath | null> => {
   const timeoutSeconds = Math.min(SEARCH_TIMEOUT_SECONDS, session.timeoutSeconds ?? Infinity);
   const traceSession = { ...session, timeoutSeconds };
-  return withTraceEvaluator([segment], spec, traceSession, async ({ evaluator, tables, events }) => {
+  return withTraceEvaluator([segment], spec, traceSession, async ({ evaluator, tables, batchFields }) => {
     session.total.runs += evaluator.runs;
-    const kinds = encodeList(itemAt(tables.kinds, 0));
-    const targets = encodeList(itemAt(tables.startStates, 0));
-    const args = [events, maxLength, BUDGET_PER_MIB * session.memoryMiB, kinds, targets].join(" ");
-    const answer = await evaluator.request<EncodedPath>("shortest", args);
+    const answer = await evaluator.request<EncodedPath>("shortest", {
+      ...batchFields,
+      maxLength,
+      budget: BUDGET_PER_MIB * session.memoryMiB,
+      kinds: itemAt(tables.kinds, 0),
+      targets: itemAt(tables.startStates, 0),
+    });
     return answer.ok ? answer.value : null;
   });
 };

@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import type { Fields } from "../../evaluator/fields.ts";
 import { mayExposeNameOrder } from "../../spec/syntax/nameOrder.ts";
 import type { Answer } from "../../evaluator/answer.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
@@ -117,7 +118,8 @@ const requestParts = async (
   builder: GraphBuilder,
   { limits, workDirectory, session }: PartsRequest,
 ): Promise<Answer<boolean> | null> => {
-  const start = workDirectory?.isEmpty === false ? tryOrNull(() => restore(builder, workDirectory)) : "0";
+  const start =
+    workDirectory?.isEmpty === false ? tryOrNull(() => restore(builder, workDirectory)) : { resumes: false };
   if (start === null) return null;
   const restored = builder.counts;
   const report = throttleProgress(session.progress);
@@ -127,20 +129,20 @@ const requestParts = async (
     const { found, edges } = builder.counts;
     report(() => `graph: ${pluralize(found, "state")} and ${pluralize(edges, "step")} so far`);
   };
-  const bounds = [limits.states, limits.depth].map((limit) => Math.min(Math.floor(limit), MAX_JAVA_INT));
-  const args = `${bounds.join(" ")} ${start}`;
-  const answer = await evaluator.request<boolean>("explore", args, { onPart, isTransient: true });
+  const toBound = (limit: number): number => Math.min(Math.floor(limit), MAX_JAVA_INT);
+  const fields = { maxStates: toBound(limits.states), maxDepth: toBound(limits.depth), ...start };
+  const answer = await evaluator.request<boolean>("explore", fields, { onPart, isTransient: true });
   const hasFailed =
     !answer.ok && (answer.stop.cause === "tool-failure" || answer.stop.cause === "evaluation");
   return hasFailed && restored.found > 0 && builder.counts.explored === restored.explored ? null : answer;
 };
 
-/** Adds the saved parts to the builder, and returns the arguments that let TLC continue after them. */
-const restore = (builder: GraphBuilder, workDirectory: WorkDirectory): string => {
+/** Adds the saved parts to the builder, and returns the fields that let TLC continue after them. */
+const restore = (builder: GraphBuilder, workDirectory: WorkDirectory): Fields => {
   writeFileSync(workDirectory.scratchFile, "");
   for (const part of workDirectory.parts()) {
     builder.add(part);
     appendFileSync(workDirectory.scratchFile, encodeFoundStates(part));
   }
-  return `1 ${quote(workDirectory.scratchFile)} ${builder.counts.explored}`;
+  return { resumes: true, file: quote(workDirectory.scratchFile), explored: builder.counts.explored };
 };

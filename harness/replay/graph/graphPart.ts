@@ -1,4 +1,5 @@
-import { createValueReader, encodeList, encodeSpecValue, type EncodedValue } from "../../evaluator/values.ts";
+import { encodeList } from "../../evaluator/fields.ts";
+import { createValueReader, encodeSpecValue, type EncodedValue } from "../../evaluator/values.ts";
 
 /**
  * A part of a state graph, as GraphWriter.java sends it. States are numbered across all parts, and are

@@ -30,7 +30,7 @@ export const withModel = async <R>(
     if (stop !== undefined) return failure(...problemsOfStop(stop, spec, session.runDir));
     if (evaluator.assumptionError !== undefined)
       return failure(evaluationProblem(evaluator.assumptionError, spec));
-    const instances = await evaluator.request<EncodedInstances>("instances", String(MAX_INSTANCES + 1));
+    const instances = await evaluator.request<EncodedInstances>("instances", { maxCount: MAX_INSTANCES + 1 });
     if (!instances.ok) return failure(...problemsOfStop(instances.stop, spec, session.runDir));
     return use(createNumberedModel(parts, instances.value), evaluator);
   });

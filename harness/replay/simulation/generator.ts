@@ -2,7 +2,8 @@ import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
-import { encodeList, encodeSpecValue } from "../../evaluator/values.ts";
+import { encodeList, type Fields } from "../../evaluator/fields.ts";
+import { encodeSpecValue } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";
@@ -92,10 +93,10 @@ const createGenerator = (
   const send = async (
     method: "walk" | "follow",
     { expansionRate = 0, openActions = [], number = 0 }: Detail & { readonly number?: number },
-    words: readonly (string | number)[],
+    fields: Fields,
   ): Promise<Behaviour> => {
     const open = actions.flatMap((action, index) => (openActions.includes(action) ? [index] : []));
-    const request = [`"${expansionRate}"`, seed, number, encodeList(open), ...words].join(" ");
+    const request = { expansionRate: `"${expansionRate}"`, seed, number, openActions: open, ...fields };
     const answer = await evaluator.request<EncodedBehaviour>(method, request, { isTransient: true });
     if (answer.ok) return readBehaviour(answer.value, model);
     const [problem] = problemsOfStop(answer.stop, model.spec, runDir);
@@ -110,26 +111,32 @@ const createGenerator = (
   return {
     model,
     walk: (request) => {
-      const { number, length, after } = request;
-      return send("walk", request, [
-        seed,
-        number,
-        after?.transitions.length ?? 0,
+      const { length, after } = request;
+      return send("walk", request, {
+        offset: after?.transitions.length ?? 0,
         length,
-        after ? encodeLastState(after) : 0,
-      ]);
+        ...(after ? lastStateFields(after) : { hasStart: false }),
+      });
     },
     follow: ({ from, initialSamples, steps, listsRanges = false, approximate, ...detail }) =>
-      send("follow", detail, [
-        Number(listsRanges),
-        ...(approximate
-          ? [0, approximate.seed, approximate.tolerance, approximate.maxLength]
-          : [1, 0, 0, steps.length]),
-        "start" in from
-          ? encodeLastState(from)
-          : `0 ${encodeStep({ changes: from, samples: initialSamples, suggested: likelySamples([...from.values()]) })}`,
-        encodeList(steps.map(encodeStep)),
-      ]),
+      send("follow", detail, {
+        listsRanges,
+        isExact: approximate === undefined,
+        distanceSeed: approximate?.seed ?? 0,
+        tolerance: approximate?.tolerance ?? 0,
+        maxLength: approximate?.maxLength ?? steps.length,
+        ...("start" in from
+          ? lastStateFields(from)
+          : {
+              hasStart: false,
+              initialStep: encodeStep({
+                changes: from,
+                samples: initialSamples,
+                suggested: likelySamples([...from.values()]),
+              }),
+            }),
+        steps: steps.map(encodeStep),
+      }),
   };
 };
 
@@ -155,13 +162,13 @@ const encodeOptional = (values: readonly (TlaValue | undefined)[]): string =>
 
 const encodeValues = (values: readonly TlaValue[]): string => encodeList(values.map(encodeSpecValue));
 
-const encodeLastState = (behaviour: Behaviour): string => {
+const lastStateFields = (behaviour: Behaviour): Fields => {
   const { values, samples } = stateAt(behaviour);
-  return [
-    1,
-    behaviour.transitions.length,
-    ...Array.from(values.values(), encodeSpecValue),
-    encodeValues(samples ?? []),
-    Number(samples !== undefined),
-  ].join(" ");
+  return {
+    hasStart: true,
+    position: behaviour.transitions.length,
+    state: Array.from(values.values(), encodeSpecValue),
+    samples: encodeValues(samples ?? []),
+    followsSample: samples !== undefined,
+  };
 };

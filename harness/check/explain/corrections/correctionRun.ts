@@ -1,5 +1,6 @@
 import type { Stop } from "../../../evaluator/answer.ts";
-import { createLoggedValueReader, encodeList, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
+import { encodeFields, encodeList, type Fields } from "../../../evaluator/fields.ts";
+import { createLoggedValueReader, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { seq, type TlaValue } from "../../../spec/values/value.ts";
@@ -55,20 +56,20 @@ export const runCorrections = (
     trace,
     { file: "", header: trace.header, events: itemAt(openSteps, index).flat() },
   ]);
-  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
-    const encodedTasks = tasks.map((task, index) => {
+  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, batchFields }) => {
+    const traces = tasks.map((task, index) => {
       const kinds = [...itemAt(tables.kinds, 2 * index + 1)];
       const variants = itemAt(openSteps, index).map(({ length }, number) =>
         encodeVariant(itemAt(task.variants, number), kinds.splice(0, length)),
       );
-      return `${encodeTrace(task, 2 * index, tables, spec)} ${encodeList(variants)}`;
+      return encodeFields({ ...traceFields(task, 2 * index, tables, spec), variants });
     });
     const correctionsByTask: (readonly Correction[])[] = [];
     const onPart = (part: unknown): void => {
       const task = itemAt(tasks, correctionsByTask.length);
       correctionsByTask.push(readCorrections(part as EncodedCorrections, task));
     };
-    const answer = await evaluator.request("correct", `${events} ${encodeList(encodedTasks)}`, { onPart });
+    const answer = await evaluator.request("correct", { ...batchFields, traces }, { onPart });
     return { correctionsByTask, stop: answer.ok ? undefined : answer.stop, runs: evaluator.runs };
   });
 };
@@ -94,24 +95,24 @@ const openStepsOf = (
   return events.map((fields) => ({ line, event: { seq: event.seq, ...fields } }));
 };
 
-const encodeTrace = (
+const traceFields = (
   { trace: { events }, failedIndex }: CorrectionTask,
   segment: number,
   tables: BatchTables,
   spec: LoadedSpec,
-): string => {
+): Fields => {
   // No silent step may precede an event that logs the initial state.
   const flagsOf = (step: ExpandedStep): number =>
     stepFlags(isInitialStep(step, spec) ? { ...step, followsStateCheck: true } : step);
-  return [
-    segment + 1,
-    failedIndex,
-    encodeList(itemAt(tables.startStates, segment)),
-    encodeList(itemAt(tables.kinds, segment)),
-    encodeList(events.map(flagsOf)),
-    encodeList(events.map(({ hasNextStep }) => Number(hasNextStep === true))),
-    ...events.map((_, index) => encodeList(tables.silentRules[segment]?.get(index)?.flat() ?? [])),
-  ].join(" ");
+  return {
+    first: segment + 1,
+    failed: failedIndex,
+    starts: itemAt(tables.startStates, segment),
+    kinds: itemAt(tables.kinds, segment),
+    flags: events.map(flagsOf),
+    hasNext: events.map(({ hasNextStep }) => Number(hasNextStep === true)),
+    silentRules: events.map((_, index) => encodeList(tables.silentRules[segment]?.get(index)?.flat() ?? [])),
+  };
 };
 
 /** What a variant reports about its open step. */
@@ -125,7 +126,7 @@ const encodeVariant = (
   const keepsLabel = edit.kind === "value" || edit.kind === "predicate";
   const recorded = isReordering ? RECORDED.nothing : keepsLabel ? RECORDED.state : RECORDED.label;
   const reordered = isReordering ? items.map(({ at }) => at) : [];
-  return [start, rejoinIndex, recorded, encodeList(reordered), encodeList(openKinds)].join(" ");
+  return encodeFields({ start, rejoin: rejoinIndex, recorded, reordered, openKinds });
 };
 
 /** A variant that gets this far past the unmatched event is reported even if it does not reach the end. */

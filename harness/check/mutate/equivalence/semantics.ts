@@ -1,5 +1,6 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { encodeList, itemAt } from "../../../evaluator/values.ts";
+import { encodeFields, encodeList, type Fields } from "../../../evaluator/fields.ts";
+import { itemAt } from "../../../evaluator/values.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../input/composition.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
@@ -52,15 +53,18 @@ export const computeSemantics = async (
     .filter(({ segment }) => segment.events.every(isPlainStep));
   if (tasks.length === 0) return { semanticsByTrace, runs: 0 };
   const segments = tasks.map(({ segment }) => segment);
-  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, events }) => {
-    const encodedTasks = tasks.map(
-      ({ segment, from, limit }, index) =>
-        `${from} ${limit} ${encodeEvents(segment.events, itemAt(tables.kinds, index), spec)}`,
+  return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, batchFields }) => {
+    const traces = tasks.map(({ segment, from, limit }, index) =>
+      encodeFields({ from, limit, ...eventFields(segment.events, itemAt(tables.kinds, index), spec) }),
     );
     const parts: (EncodedSemantics | null)[] = [];
-    const answer = await evaluator.request("transitions", `${events} ${encodeList(encodedTasks)}`, {
-      onPart: (part) => parts.push(part as EncodedSemantics | null),
-    });
+    const answer = await evaluator.request(
+      "transitions",
+      { ...batchFields, traces },
+      {
+        onPart: (part) => parts.push(part as EncodedSemantics | null),
+      },
+    );
     if (!answer.ok && answer.stop.cause !== "evaluation") session.toolchain.onLimitedAnswer?.();
     for (const [index, part] of parts.entries())
       if (part !== null) semanticsByTrace.set(itemAt(tasks, index).trace, readSemantics(part));
@@ -73,13 +77,13 @@ const isPlainStep = ({ part, optional, indeterminate, silentRules }: ExpandedSte
   (part ?? optional ?? indeterminate ?? silentRules) === undefined;
 
 /** Encodes whether a silent step may precede each event, and then the kinds of each event's steps. */
-const encodeEvents = (steps: readonly ExpandedStep[], kinds: readonly number[], spec: LoadedSpec): string => {
+const eventFields = (steps: readonly ExpandedStep[], kinds: readonly number[], spec: LoadedSpec): Fields => {
   const events = groupSteps(steps);
   const allowsSilent = events.map(({ steps: [first] }) =>
     Number(first.followsStateCheck !== true && !isInitialStep(first, spec)),
   );
   const kindsByEvent = events.map(({ offset, steps: { length } }) => kinds.slice(offset, offset + length));
-  return [allowsSilent, ...kindsByEvent].map(encodeList).join(" ");
+  return { allowsSilent, events: kindsByEvent.map(encodeList) };
 };
 
 const readSemantics = ({ initial, steps }: EncodedSemantics): TraceSemantics => ({

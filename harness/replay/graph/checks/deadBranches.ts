@@ -2,7 +2,7 @@ import path from "node:path";
 import { failure, success } from "../../../../traces/problem.ts";
 import { toBranchLocation } from "../../../check/result/coverage.ts";
 import { encodePlan, formulasOf } from "../../../evaluator/branches.ts";
-import { encodeList, encodeSpecValue } from "../../../evaluator/values.ts";
+import { encodeSpecValue } from "../../../evaluator/values.ts";
 import type { Formula } from "../../../spec/actions/actionStructure.ts";
 import { branchLabels } from "../../../spec/actions/branchLabels.ts";
 import { planCoverage, type PlannedAction } from "../../../spec/actions/coveragePlan.ts";
@@ -40,10 +40,11 @@ export const checkBranches = async (
   const examine = (states: readonly string[], isLongRun = false) => {
     const runDir = path.join(session.runDir, states.length === 0 ? "branches" : "branches-of-sample");
     return withModel(spec, { ...session, runDir, isLongRun }, async (_model, evaluator) => {
-      const answer = await evaluator.request<Census>(
-        "branches",
-        `${total} ${encodePlan(plan)} ${encodeList(states)}`,
-      );
+      const answer = await evaluator.request<Census>("branches", {
+        branchCount: total,
+        coverage: encodePlan(plan),
+        sample: states,
+      });
       return answer.ok ? success(answer.value) : failure(...problemsOfStop(answer.stop, spec, runDir));
     });
   };

@@ -24,7 +24,7 @@ public final class BranchCensus extends Exploration {
   private int statesLeft = Integer.MAX_VALUE;
 
   public BranchCensus(Model model, Input in) {
-    this(model, in.number(), new ConjunctCounter(model.spec, in.numbers()));
+    this(model, in.number("branchCount"), new ConjunctCounter(model.spec, in.numbers("coverage")));
   }
 
   private BranchCensus(Model model, int branchCount, ConjunctCounter counter) {
@@ -34,7 +34,7 @@ public final class BranchCensus extends Exploration {
   }
 
   public Object answer(Input in) {
-    int sampleSize = in.number();
+    int sampleSize = in.number("sample");
     if (sampleSize > 0) statesLeft = sampleSize;
     for (int i = 0; i < sampleSize; i++) {
       Value[] values = new Value[spec.variableCount()];

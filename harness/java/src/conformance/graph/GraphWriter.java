@@ -54,7 +54,7 @@ public final class GraphWriter extends Exploration {
 
   /** Returns whether the graph is complete. */
   public Object answer(Input in) {
-    limit(in.number(), in.number());
+    limit(in.number("maxStates"), in.number("maxDepth"));
     try {
       boolean isComplete = run();
       send();
@@ -68,7 +68,7 @@ public final class GraphWriter extends Exploration {
   @Override
   void onStart() {
     Input in = request.in;
-    if (in.flag()) resume(((StringValue) in.value()).val.toString(), in.number());
+    if (in.flag("resumes")) resume(((StringValue) in.value("file")).val.toString(), in.number("explored"));
   }
 
   /** Reads the states of earlier parts, as `encodeFoundStates` writes them. */

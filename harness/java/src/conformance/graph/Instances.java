@@ -17,7 +17,7 @@ import tlc2.value.impl.Value;
 /** Answers `instances`: the values that the constant arguments of each disjunct of Next can have (instances.ts). */
 public final class Instances {
   public static Object answer(Model model, Input in) {
-    int maxCount = in.number();
+    int maxCount = in.number("maxCount");
     ValueTable table = ValueTable.limited();
     SpecState anyState = model.spec.stateOf(new Value[model.spec.variableCount()], 0);
     // The sampler only detects the sets that are too large to list.

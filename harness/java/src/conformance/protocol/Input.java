@@ -19,8 +19,12 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /**
- * Parses a request: numbers, and values in the subset of TLA+ that values.ts prints. SANY is not used, because it needs
- * about a millisecond for each record literal, far more than the search needs for an event.
+ * Parses a request, which consists of the fields `name=content` that `encodeFields` (fields.ts) writes. They must be read
+ * in the order in which they were written. A method with a name reads the start of that field, and a method without one
+ * reads on within the field, such as the rows of a table.
+ *
+ * Values are in the subset of TLA+ that values.ts prints. SANY is not used, because it needs about a millisecond for
+ * each record literal, far more than the search needs for an event.
  */
 public class Input {
   /** The empty sequence. TLC considers <<>> equal to "", whereas a function with an empty domain only equals <<>>. */
@@ -31,6 +35,64 @@ public class Input {
 
   public Input(String text) {
     this.text = text;
+  }
+
+  /** Moves to the content of the next field, which must have this name. */
+  public Input field(String name) {
+    skipSpace();
+    if (!text.startsWith(name, at) || !text.startsWith("=", at + name.length()))
+      throw unexpected("the field " + name);
+    at += name.length() + 1;
+    return this;
+  }
+
+  /** Also reads the length of a list, whose items follow. */
+  public int number(String name) {
+    return field(name).number();
+  }
+
+  public double decimal(String name) {
+    return field(name).decimal();
+  }
+
+  public boolean flag(String name) {
+    return field(name).flag();
+  }
+
+  public int[] numbers(String name) {
+    return field(name).numbers();
+  }
+
+  public String word(String name) {
+    return field(name).word();
+  }
+
+  public List<String> words(String name) {
+    return field(name).words();
+  }
+
+  public Value value(String name) {
+    return field(name).value();
+  }
+
+  /** Fails if a field has not been read. */
+  public void end() {
+    skipSpace();
+    if (at < text.length()) throw unexpected("the end of the request");
+  }
+
+  /** For an answer that ends early, and so does not need the remaining fields. */
+  public void skipRest() {
+    at = text.length();
+  }
+
+  private IllegalArgumentException unexpected(String expected) {
+    int end = at;
+    while (end < text.length() && isWordCharacter(text.charAt(end))) end++;
+    String found = "`" + text.substring(at, Math.min(at + 40, text.length())) + "`";
+    if (at == text.length()) found = "the end of the request";
+    else if (text.startsWith("=", end)) found = "the field " + text.substring(at, end);
+    return new IllegalArgumentException("expected " + expected + ", but found " + found);
   }
 
   /** A long history has millions of numbers, so a valid one is read without making a string. */
@@ -65,7 +127,7 @@ public class Input {
     return numbers;
   }
 
-  public List<String> words() {
+  private List<String> words() {
     List<String> words = new ArrayList<>();
     for (int count = number(); count > 0; count--) words.add(word());
     return words;
@@ -75,7 +137,10 @@ public class Input {
     skipSpace();
     int start = at;
     while (at < text.length() && isWordCharacter(text.charAt(at))) at++;
-    if (start == at) throw new IllegalStateException("the request has no word at offset " + at);
+    if (start == at || text.startsWith("=", at)) {
+      at = start;
+      throw unexpected("a number, a word or a value");
+    }
     return text.substring(start, at);
   }
 

@@ -23,13 +23,13 @@ public final class Model {
   public final boolean mayChoose;
 
   public Model(Input in) {
-    spec = new Spec(in.number(), in.flag(), in.words());
-    isPure = in.flag();
-    for (int i = 0, count = in.number(); i < count; i++) properties.add(new Property(i, in));
-    actions = in.numbers();
-    plan = in.numbers();
-    mayChoose = in.flag();
-    if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value()), Cells.namesIn(in.value()));
+    spec = new Spec(in.number("seed"), in.flag("countsLevels"), in.words("variables"));
+    isPure = in.flag("isPure");
+    for (int i = 0, count = in.number("properties"); i < count; i++) properties.add(new Property(i, in));
+    actions = in.numbers("actions");
+    plan = in.numbers("coverage");
+    mayChoose = in.flag("hasOpenChoices");
+    if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

@@ -12,8 +12,8 @@ public final class Property {
 
   Property(int number, Input in) {
     this.number = number;
-    kind = in.number();
-    variables = in.numbers();
+    kind = in.number("kind");
+    variables = in.numbers("variables");
     definition = "Conf_Property" + number;
   }
 }

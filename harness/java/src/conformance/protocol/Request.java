@@ -13,7 +13,7 @@ public final class Request {
 
   public final int id;
   public final String method;
-  /** The arguments. */
+  /** The fields. */
   public final Input in;
   public volatile boolean isCancelled;
   private final Replies replies;

@@ -51,10 +51,9 @@ public final class Advance {
 
   public Object answer() {
     batch.readSettings();
-    if (in.number() != 0) throw new IllegalStateException("the settings must have no runs");
-    boolean reduces = in.flag();
+    boolean reduces = in.flag("reduces");
     List<Object> answers = new ArrayList<>();
-    for (int count = in.number(); count > 0; count--) {
+    for (int count = in.number("questions"); count > 0; count--) {
       if (evaluator == null || evaluator.size() > MOST_KEPT || !evaluator.isComplete())
         evaluator = new Evaluator(batch, batch.model.properties, batch.mayChoose ? Mode.FIRST : Mode.EXACT);
       evaluator.triesAllResults = true;
@@ -67,7 +66,7 @@ public final class Advance {
 
   private void readQuestion() {
     List<Event> events = new ArrayList<>();
-    for (int count = in.number(); count > 0; count--) {
+    for (int count = in.number("events"); count > 0; count--) {
       Event event = new Event(in.number(), in.number(), in.numbers(), in.numbers(), SilentRules.read(in), 0, null, -1);
       events.add(event);
       if (batch.obligations.isEmpty()) continue;
@@ -76,10 +75,10 @@ public final class Advance {
       event.latest = in.decimal();
     }
     run = Run.sequence(events);
-    run.first = in.number();
-    run.continues = in.flag();
-    run.isComplete = in.flag();
-    run.starts = new Value[in.number()];
+    run.first = in.number("first");
+    run.continues = in.flag("continues");
+    run.isComplete = in.flag("isComplete");
+    run.starts = new Value[in.number("starts")];
     isIdle = new boolean[run.starts.length];
     for (int i = 0; i < run.starts.length; i++) {
       isIdle[i] = in.flag();

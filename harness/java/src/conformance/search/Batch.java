@@ -80,12 +80,12 @@ public final class Batch {
     choices = model.choices;
     choices.reset();
     watchdog = new Watchdog(request, model.spec);
-    narrows = in.flag() && isPure;
-    hasSilent = in.flag();
-    isBoundGiven = in.flag();
-    maxSilent = in.number();
-    maxRelevantSilent = in.number();
-    for (int count = in.number(); count > 0; count--) {
+    narrows = in.flag("narrows") && isPure;
+    hasSilent = in.flag("hasSilent");
+    isBoundGiven = in.flag("isBoundGiven");
+    maxSilent = in.number("maxSilent");
+    maxRelevantSilent = in.number("maxRelevantSilent");
+    for (int count = in.number("tables"); count > 0; count--) {
       String name = in.word();
       Value table = in.value();
       model.spec.define(name, table);
@@ -103,18 +103,18 @@ public final class Batch {
 
   /** Reads the settings that precede the runs, and returns the footprints to which their events refer. */
   Footprint[] readSettings() {
-    int[] plan = in.numbers();
+    int[] plan = in.numbers("coverage");
     if (plan.length > 0) {
       coverage = new BranchObserver(model.spec, plan);
       model.spec.define("Conf_HasCoverage", BoolValue.ValTrue);
     }
-    wantsStates = in.flag();
-    firstPassBudget = in.number();
-    lookBack = in.number();
-    for (int i = 0, count = in.number(); i < count; i++) obligations.add(new Obligation(i, in));
-    int[][] modeConflicts = new int[in.number()][];
+    wantsStates = in.flag("wantsStates");
+    firstPassBudget = in.number("firstPassBudget");
+    lookBack = in.number("lookBack");
+    for (int i = 0, count = in.number("obligations"); i < count; i++) obligations.add(new Obligation(i, in));
+    int[][] modeConflicts = new int[in.number("modeConflicts")][];
     for (int i = 0; i < modeConflicts.length; i++) modeConflicts[i] = in.numbers();
-    Footprint[] footprints = new Footprint[in.number()];
+    Footprint[] footprints = new Footprint[in.number("footprints")];
     for (int i = 0; i < footprints.length; i++) footprints[i] = new Footprint(in, modeConflicts);
     return footprints;
   }
@@ -134,7 +134,7 @@ public final class Batch {
   /** Searches the runs in order, and stops after a run that reaches a limit. */
   private boolean searchAll(Footprint[] footprints) {
     Evaluator evaluator = null;
-    for (int number = 0, count = in.number(); number < count; number++) {
+    for (int number = 0, count = in.number("runs"); number < count; number++) {
       if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, Mode.EXACT);
       run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
@@ -147,6 +147,7 @@ public final class Batch {
       } catch (Request.Cancelled | OutOfMemoryError limit) {
         Result reached = unverified == null ? Result.cut(furthest) : unverified;
         watchdog.end(reached.endedBy(limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
+        in.skipRest();
         return false;
       }
     }

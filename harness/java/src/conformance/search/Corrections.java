@@ -65,7 +65,7 @@ public final class Corrections {
   public static boolean answer(Batch batch, Request request) {
     Observer observer = new Observer(batch.model.spec, MOST_SUCCESSORS, MOST_FORMULAS);
     Evaluator evaluator = null;
-    for (int count = request.in.number(); count > 0; count--) {
+    for (int count = request.in.number("traces"); count > 0; count--) {
       if (evaluator == null || evaluator.size() + evaluator.withFirstChoices().size() > MOST_KEPT)
         evaluator = new Evaluator(batch, batch.model.properties, Mode.EXACT);
       evaluator.observer = evaluator.withFirstChoices().observer = observer;
@@ -73,7 +73,7 @@ public final class Corrections {
       Corrections trace = new Corrections(batch, request.in);
       // As for a verdict, other choices than TLC's own are only tried if these do not match.
       if (!trace.matchUnedited(evaluator.withFirstChoices()) && batch.mayChoose) trace.matchUnedited(evaluator);
-      for (int variant = 0, variants = request.in.number(); variant < variants; variant++)
+      for (int variant = 0, variants = request.in.number("variants"); variant < variants; variant++)
         trace.begin(variant, request.in);
       trace.finish();
       request.sendPart(trace.write());
@@ -83,14 +83,14 @@ public final class Corrections {
 
   private Corrections(Batch batch, Input in) {
     this.batch = batch;
-    first = in.number();
-    failed = in.number();
-    starts = new Value[in.number()];
+    first = in.number("first");
+    failed = in.number("failed");
+    starts = new Value[in.number("starts")];
     for (int i = 0; i < starts.length; i++) starts[i] = in.value();
-    kinds = in.numbers();
-    flags = in.numbers();
-    hasNext = in.numbers();
-    rules = new SilentRules[kinds.length];
+    kinds = in.numbers("kinds");
+    flags = in.numbers("flags");
+    hasNext = in.numbers("hasNext");
+    rules = new SilentRules[in.number("silentRules")];
     for (int i = 0; i < rules.length; i++) rules[i] = SilentRules.read(in);
   }
 
@@ -114,8 +114,8 @@ public final class Corrections {
 
   /** Reads a variant, and starts a search for each choice of its open step. */
   private void begin(int variant, Input in) {
-    int start = in.number(), rejoin = in.number(), recorded = in.number();
-    int[] reordered = in.numbers(), openKinds = in.numbers();
+    int start = in.number("start"), rejoin = in.number("rejoin"), recorded = in.number("recorded");
+    int[] reordered = in.numbers("reordered"), openKinds = in.numbers("openKinds");
     if (!hasBudget()) return;
     Map<String, Value> values = new HashMap<>();
     Map<String, Set<State>> statesByValue = new LinkedHashMap<>();

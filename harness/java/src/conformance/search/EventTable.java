@@ -42,10 +42,10 @@ final class EventTable {
   EventTable(Spec spec, boolean narrows, Input in) {
     this.spec = spec;
     this.narrows = narrows;
-    variableNumbers = in.numbers();
-    for (int variable : in.numbers()) infinite.add(FIRST_VARIABLE + variable);
-    Value[] parts = ((TupleValue) in.value()).elems;
-    kinds = new Value[count = in.number()];
+    variableNumbers = in.numbers("stateVariables");
+    for (int variable : in.numbers("infiniteVariables")) infinite.add(FIRST_VARIABLE + variable);
+    Value[] parts = ((TupleValue) in.value("eventParts")).elems;
+    kinds = new Value[count = in.number("distinctEvents")];
     for (int kind = 0; kind < kinds.length; kind++) {
       int[] numbers = in.numbers();
       Value[] event = new Value[numbers.length - 1];

@@ -38,9 +38,9 @@ public final class Matches {
   public Object answer(Request request) throws InterruptedException {
     Input in = request.in;
     Footprint[] footprints = batch.readSettings();
-    if (in.number() != 1) throw new IllegalStateException("the request must have one run");
+    if (in.number("runs") != 1) throw new IllegalStateException("the request must have one run");
     run = Run.read(in, footprints, !batch.obligations.isEmpty());
-    int position = in.number(), limit = in.number();
+    int position = in.number("position"), limit = in.number("limit");
     batch.watchdog.start();
     try {
       List<Object> matches = new ArrayList<>();

@@ -51,23 +51,23 @@ final class MergePlan {
   private final ValueClass[] classes;
 
   private MergePlan(Input in) {
-    classes = new ValueClass[in.number() + 1];
+    classes = new ValueClass[in.number("classes") + 1];
     for (int i = 1; i < classes.length; i++) classes[i] = new ValueClass();
     for (int i = 1; i < classes.length; i++) readClass(in, classes[i]);
-    actions = new ValueClass[in.number() + 1][];
+    actions = new ValueClass[in.number("actions") + 1][];
     for (int i = 1; i < actions.length; i++) {
-      boolean isDropped = in.flag();
-      ValueClass[] parameters = readClasses(in);
+      boolean isDropped = in.flag("isDropped");
+      ValueClass[] parameters = readClasses(in.field("parameters"));
       if (!isDropped) actions[i] = parameters;
     }
-    stateCheck = in.number();
-    variables = readClasses(in);
-    loggedVariables = readClasses(in);
+    stateCheck = in.number("stateCheck");
+    variables = readClasses(in.field("variables"));
+    loggedVariables = readClasses(in.field("loggedVariables"));
   }
 
   /** Returns null if the values of the run must not be merged. */
   static MergePlan read(Input in) {
-    return in.flag() ? new MergePlan(in) : null;
+    return in.flag("merges") ? new MergePlan(in) : null;
   }
 
   /** Returns a BigInteger or a String, or null for any other value. */
@@ -76,14 +76,14 @@ final class MergePlan {
   }
 
   private void readClass(Input in, ValueClass values) {
-    values.mergesStrings = in.flag();
-    values.item = classes[in.number()];
-    Value[] names = Patterns.itemsOf(in.value());
-    ValueClass[] fields = readClasses(in);
+    values.mergesStrings = in.flag("mergesStrings");
+    values.item = classes[in.number("item")];
+    Value[] names = Patterns.itemsOf(in.value("fieldNames"));
+    ValueClass[] fields = readClasses(in.field("fieldClasses"));
     for (int i = 0; i < names.length; i++) values.fields.put(atomOf(names[i]), fields[i]);
-    values.literals = readAtoms(in);
-    for (String least : in.words()) values.boundaries.add(new BigInteger(least));
-    for (int count = in.number(); count > 0; count--) values.sets.add(readAtoms(in));
+    values.literals = readAtoms(in.field("literals"));
+    for (String least : in.words("boundaries")) values.boundaries.add(new BigInteger(least));
+    for (int count = in.number("sets"); count > 0; count--) values.sets.add(readAtoms(in));
   }
 
   private ValueClass[] readClasses(Input in) {

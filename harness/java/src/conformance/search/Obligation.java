@@ -23,12 +23,12 @@ final class Obligation {
 
   Obligation(int number, Input in) {
     this.number = number;
-    isRecurring = in.flag();
-    isPersistent = in.flag();
-    isMemoryless = in.flag();
-    countsSteps = in.flag();
-    deadline = in.decimal();
-    variables = in.numbers();
+    isRecurring = in.flag("isRecurring");
+    isPersistent = in.flag("isPersistent");
+    isMemoryless = in.flag("isMemoryless");
+    countsSteps = in.flag("countsSteps");
+    deadline = in.decimal("deadline");
+    variables = in.numbers("variables");
   }
 
   boolean hasDeadline() {

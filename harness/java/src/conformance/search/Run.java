@@ -50,16 +50,16 @@ final class Run {
   }
 
   static Run read(Input in, Footprint[] footprints, boolean hasTimes) {
-    Run run = new Run(in.number());
-    run.first = in.number();
-    run.continues = in.flag();
-    run.reduces = in.flag();
-    run.everyOrder = in.flag();
-    run.isComplete = in.flag();
-    run.unreachableGoals = in.numbers();
-    run.starts = new Value[in.number()];
+    Run run = new Run(in.number("processes"));
+    run.first = in.number("first");
+    run.continues = in.flag("continues");
+    run.reduces = in.flag("reduces");
+    run.everyOrder = in.flag("everyOrder");
+    run.isComplete = in.flag("isComplete");
+    run.unreachableGoals = in.numbers("unreachableGoals");
+    run.starts = new Value[in.number("starts")];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
-    for (int id = 0, count = in.number(); id < count; id++) {
+    for (int id = 0, count = in.number("events"); id < count; id++) {
       Event event = new Event(id, in.number(), in.numbers(), in.numbers(), SilentRules.read(in), in.number(),
           footprints[in.number()], in.number());
       int process = in.number();
@@ -71,11 +71,11 @@ final class Run {
       event.earliest = in.decimal();
       event.latest = in.decimal();
     }
-    run.orderings = new int[in.number()][];
+    run.orderings = new int[in.number("orderings")][];
     for (int i = 0; i < run.orderings.length; i++) run.orderings[i] = in.numbers();
-    for (int id : in.numbers()) run.matched.add(run.events.get(id));
+    for (int id : in.numbers("matched")) run.matched.add(run.events.get(id));
     if (!run.matched.isEmpty()) run.blocked = run.matched.remove(run.matched.size() - 1);
-    run.shrinks = in.flag();
+    run.shrinks = in.flag("shrinks");
     run.mergePlan = MergePlan.read(in);
     return run;
   }

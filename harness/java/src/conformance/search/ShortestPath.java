@@ -51,9 +51,9 @@ public final class ShortestPath {
   }
 
   public Object answer(Input in) {
-    int maxLength = in.number(), budget = in.number();
-    int[] kinds = in.numbers();
-    for (int count = in.number(); count > 0; count--)
+    int maxLength = in.number("maxLength"), budget = in.number("budget");
+    int[] kinds = in.numbers("kinds");
+    for (int count = in.number("targets"); count > 0; count--)
       targets.add(evaluator.batch.model.spec.stateOf(((TupleValue) in.value()).elems, 0).fingerprints());
     List<Node> level = new ArrayList<>();
     visit(null, -1, evaluator.initial(1, new Value[0]), level);

@@ -66,12 +66,12 @@ public final class Steps {
   }
 
   public static Object answer(Batch batch, Input in) {
-    int limit = in.number(), actionCount = in.number();
+    int limit = in.number("limit"), actionCount = in.number("actionCount");
     ValueTable table = ValueTable.limited();
     List<Object> answers = new ArrayList<>();
-    for (int count = in.number(); count > 0; count--) {
+    for (int count = in.number("queries"); count > 0; count--) {
       Steps steps = new Steps(batch, readMode(in), limit, actionCount);
-      Set<Object> written = steps.list(statesOf(steps.readStates(in)), in.flag(), BUDGET_FACTOR * limit, table);
+      Set<Object> written = steps.list(statesOf(steps.readStates(in)), in.flag("hasStates"), BUDGET_FACTOR * limit, table);
       Map<String, Object> answer = steps.describeOmissions();
       answer.put("steps", written);
       answers.add(answer);
@@ -80,7 +80,7 @@ public final class Steps {
   }
 
   static Mode readMode(Input in) {
-    return in.flag() ? Mode.FIRST : Mode.EXACT;
+    return in.flag("hasOmittedChoices") ? Mode.FIRST : Mode.EXACT;
   }
 
   static List<State> statesOf(List<Step> steps) {
@@ -91,7 +91,7 @@ public final class Steps {
   }
 
   List<Step> readStates(Input in) {
-    Value[] given = ((TupleValue) in.value()).elems;
+    Value[] given = ((TupleValue) in.value("states")).elems;
     return given.length == 0 ? new ArrayList<>() : stepsIn(evaluator.initial(0, given));
   }
 

@@ -32,10 +32,10 @@ public final class Transitions {
   /** Sends a part for each trace, which is null if the list would be incomplete. */
   public boolean answer(Request request) {
     Input in = request.in;
-    for (int trace = 1, count = in.number(); trace <= count; trace++) {
-      int from = in.number(), limit = in.number();
-      int[] allowsSilent = in.numbers();
-      int[][] events = new int[allowsSilent.length][];
+    for (int trace = 1, count = in.number("traces"); trace <= count; trace++) {
+      int from = in.number("from"), limit = in.number("limit");
+      int[] allowsSilent = in.numbers("allowsSilent");
+      int[][] events = new int[in.number("events")][];
       for (int i = 0; i < events.length; i++) events[i] = in.numbers();
       try {
         request.sendPart(list(evaluator.initial(trace, new Value[0]), events, allowsSilent, from, limit));

@@ -53,16 +53,16 @@ public final class WhyNot {
   private WhyNot(Batch batch, Input in) {
     this.batch = batch;
     this.in = in;
-    limit = in.number();
-    actionCount = in.number();
-    definitions = new Definitions(batch.model.spec, in.words());
-    root = textOf(in.value());
-    propertyNames = itemsOf(in.value());
+    limit = in.number("limit");
+    actionCount = in.number("actionCount");
+    definitions = new Definitions(batch.model.spec, in.words("modules"));
+    root = textOf(in.value("root"));
+    propertyNames = itemsOf(in.value("propertyNames"));
   }
 
   public static boolean answer(Batch batch, Request request) {
     WhyNot whyNot = new WhyNot(batch, request.in);
-    for (int count = request.in.number(); count > 0; count--) request.sendPart(whyNot.answerQuery());
+    for (int count = request.in.number("queries"); count > 0; count--) request.sendPart(whyNot.answerQuery());
     return true;
   }
 
@@ -70,17 +70,17 @@ public final class WhyNot {
     steps = new Steps(batch, Steps.readMode(in), limit, actionCount);
     table = ValueTable.limited();
     List<Step> starts = steps.readStates(in);
-    int first = in.number();
+    int first = in.number("first");
     if (first > 0) starts.addAll(steps.stepsIn(steps.evaluator.initial(first, new Value[0])));
     Set<State> roots = new LinkedHashSet<>(Steps.statesOf(starts));
-    Frontier frontier = new Frontier(steps, roots, SilentRules.read(in), in.number());
-    int kind = in.number();
-    definitionCalls = itemsOf(in.value());
-    predicateCalls = itemsOf(in.value());
-    boolean wantsParts = in.flag();
+    Frontier frontier = new Frontier(steps, roots, SilentRules.read(in.field("silentRules")), in.number("silentBound"));
+    int kind = in.number("kind");
+    definitionCalls = itemsOf(in.value("definitionCalls"));
+    predicateCalls = itemsOf(in.value("predicateCalls"));
+    boolean wantsParts = in.flag("wantsParts");
     explainedSteps = wantsParts ? 0 : MAX_EXPLAINED_STEPS;
     List<Target> targets = new ArrayList<>();
-    for (int count = in.number(); count > 0; count--) targets.add(readTarget());
+    for (int count = in.number("targets"); count > 0; count--) targets.add(readTarget());
 
     List<State> states = new ArrayList<>(frontier.states());
     List<Object> written = new ArrayList<>(), invalid = new ArrayList<>();
@@ -229,16 +229,16 @@ public final class WhyNot {
 
   private Target readTarget() {
     Target target = new Target();
-    target.route = new HashSet<>(in.words());
-    target.body = in.word();
-    for (int count = in.number(); count > 0; count--) target.positions.put(in.word(), in.number());
-    for (int count = in.number(); count > 0; count--) {
+    target.route = new HashSet<>(in.words("route"));
+    target.body = in.word("body");
+    for (int count = in.number("positions"); count > 0; count--) target.positions.put(in.word(), in.number());
+    for (int count = in.number("bindings"); count > 0; count--) {
       Binding binding = new Binding();
-      binding.number = in.number();
-      binding.position = in.number();
-      binding.mayBeLarge = in.flag();
-      binding.isUsed = in.flag();
-      binding.loggedValues = itemsOf(in.value());
+      binding.number = in.number("number");
+      binding.position = in.number("position");
+      binding.mayBeLarge = in.flag("mayBeLarge");
+      binding.isUsed = in.flag("isUsed");
+      binding.loggedValues = itemsOf(in.value("loggedValues"));
       target.bindings.add(binding);
     }
     return target;

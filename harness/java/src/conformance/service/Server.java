@@ -58,8 +58,9 @@ public final class Server {
         if (method.equals("close")) break;
         if (method.equals("cancel")) cancel(id);
         else if (method.equals("load")) {
-          workers = Executors.newFixedThreadPool(in.number());
+          workers = Executors.newFixedThreadPool(in.number("threads"));
           model = new Model(in);
+          in.end();
         } else submit(new Request(replies, id, method, in), workers);
       }
     } finally {
@@ -71,7 +72,7 @@ public final class Server {
     }
   }
 
-  /** The methods of the service. Each returns its answer. */
+  /** The methods of the service. Each reads all fields of its request, and returns its answer. */
   private Object dispatch(Request request) throws InterruptedException {
     switch (request.method) {
       case "search":
@@ -113,8 +114,8 @@ public final class Server {
   }
 
   private Object evaluate(Input in) {
-    String definition = in.word();
-    SpecState state = model.spec.stateOf(((TupleValue) in.value()).elems, 0);
+    String definition = in.word("definition");
+    SpecState state = model.spec.stateOf(((TupleValue) in.value("state")).elems, 0);
     ValueTable table = new ValueTable();
     return Json.object("value", table.index(model.spec.value(definition, state, null, null)), "values", table.entries);
   }
@@ -134,7 +135,9 @@ public final class Server {
     request.begin();
     try {
       Request.checkCancelled();
-      request.sendAnswer(dispatch(request));
+      Object answer = dispatch(request);
+      request.in.end();
+      request.sendAnswer(answer);
     } catch (Request.Cancelled cancelled) {
       replies.send(request.id, "error", Json.object("cause", "cancelled"));
     } catch (InterruptedException | RuntimeException | Error error) {

@@ -18,6 +18,8 @@ public final class BehaviourWriter {
   private final StateSpace space;
   /** The fraction of the states for which all transitions are listed. They always are for the last state. */
   private final double expansionRate;
+  /** The seed of the simulation, and the number of this behaviour in it. */
+  private final int seed, number;
   private final SplittableRandom random;
   /** The actions for which all outcomes are listed, because the implementation may choose any of them. */
   private final int[] openActions;
@@ -25,14 +27,16 @@ public final class BehaviourWriter {
 
   public BehaviourWriter(StateSpace space, Input in) {
     this.space = space;
-    expansionRate = in.decimal();
-    random = new SplittableRandom(StateSpace.mix(in.number(), in.number()));
-    openActions = in.numbers();
+    expansionRate = in.decimal("expansionRate");
+    seed = in.number("seed");
+    number = in.number("number");
+    random = new SplittableRandom(StateSpace.mix(seed, number));
+    openActions = in.numbers("openActions");
   }
 
   public Object answer(Request request) {
     boolean isWalk = request.method.equals("walk");
-    return write(isWalk ? new SwarmWalk(space, request.in).run() : new PathFollower(space, request.in).run());
+    return write(isWalk ? new SwarmWalk(space, seed, number, request.in).run() : new PathFollower(space, request.in).run());
   }
 
   private Object write(Behaviour behaviour) {

@@ -61,14 +61,14 @@ final class PathFollower {
 
   PathFollower(StateSpace space, Input in) {
     this.space = space;
-    listsRanges = in.flag();
-    isExact = in.flag();
-    seed = in.number();
-    tolerance = in.number();
-    maxLength = in.number();
+    listsRanges = in.flag("listsRanges");
+    isExact = in.flag("isExact");
+    seed = in.number("distanceSeed");
+    tolerance = in.number("tolerance");
+    maxLength = in.number("maxLength");
     State start = space.readState(in, seed);
-    behaviour = new Behaviour(start != null ? start : nearestInitialState(new Step(in)));
-    for (int count = in.number(); count > 0; count--) steps.add(new Step(in));
+    behaviour = new Behaviour(start != null ? start : nearestInitialState(new Step(in.field("initialStep"))));
+    for (int count = in.number("steps"); count > 0; count--) steps.add(new Step(in));
   }
 
   private static Value[] optionalValues(Input in) {

@@ -82,11 +82,10 @@ public final class StateSpace {
 
   /** Reads an optional state, the number of steps that precede it, and what `State` knows about their samples. */
   State readState(Input in, long seed) {
-    if (!in.flag()) return null;
-    int steps = in.number();
-    Value[] values = new Value[spec.variableCount()];
-    for (int i = 0; i < values.length; i++) values[i] = in.value();
-    State state = new State(spec.stateOf(values, steps), seed, Values.readList(in), in.flag());
+    if (!in.flag("hasStart")) return null;
+    int steps = in.number("position");
+    Value[] values = Values.readList(in.field("state")).toArray(new Value[0]);
+    State state = new State(spec.stateOf(values, steps), seed, Values.readList(in.field("samples")), in.flag("followsSample"));
     state.position = steps;
     return state;
   }

@@ -32,12 +32,10 @@ final class SwarmWalk {
   private final Behaviour behaviour;
   private final Set<Long> deadEnds = new HashSet<>();
 
-  SwarmWalk(StateSpace space, Input in) {
+  SwarmWalk(StateSpace space, int seed, int number, Input in) {
     this.space = space;
-    int seed = in.number();
-    int number = in.number();
-    offset = in.number();
-    length = in.number();
+    offset = in.number("offset");
+    length = in.number("length");
     // The parts of one behaviour have the same strategy, but different choices.
     strategy = new Strategy(space, seed, number, length);
     random = new SplittableRandom(mix(strategy.seed, offset));

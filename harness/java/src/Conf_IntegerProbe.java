@@ -6,6 +6,7 @@ import tlc2.value.impl.Value;
 
 /** Overrides two operators of Conf_IntegerProbe.tla. */
 public final class Conf_IntegerProbe {
+
   /** Returns a tuple as a function whose domain is an IntervalValue. No expression does that in every build. */
   public static Value Conf_OverInterval(Value tuple) {
     return tuple.toFcnRcd();

@@ -7,6 +7,7 @@ import tlc2.value.impl.Value;
 
 /** Overrides the operators of Conf_Lib.tla that look at values of any type. */
 public final class Conf_Lib {
+
   public static Value Conf_Is(Value value, Value pattern) {
     return bool(Patterns.matches(value, pattern));
   }

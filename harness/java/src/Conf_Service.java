@@ -9,6 +9,7 @@ import tlc2.value.impl.Value;
  * version of TLC parses the spec, applies the cfg and loads the user's libraries in its own way.
  */
 public final class Conf_Service {
+
   public static Value Conf_Serve(Value mark) throws IOException, InterruptedException {
     new Server(mark.toString().replace("\"", "")).run(RunInput.requests());
     return BoolValue.ValTrue;

@@ -23,6 +23,7 @@ import tlc2.tool.distributed.selector.IBlockSelector;
  * why they are needed.
  */
 public final class Distributed extends BlockSelectorFactory implements InvocationHandler, Runnable {
+
   private static Remote exportedSet;
 
   private IBlockSelector selector;
@@ -50,7 +51,7 @@ public final class Distributed extends BlockSelectorFactory implements Invocatio
   protected IBlockSelector getSelector(TLCServer server) {
     exportFingerprintSet(server.fpSetManager);
     selector = super.getSelector(server);
-    Class<?>[] type = {IBlockSelector.class};
+    Class<?>[] type = { IBlockSelector.class };
     return (IBlockSelector) Proxy.newProxyInstance(Distributed.class.getClassLoader(), type, this);
   }
 
@@ -96,6 +97,7 @@ public final class Distributed extends BlockSelectorFactory implements Invocatio
 
   /** Binds server sockets to the advertised address. By default, RMI listens on all network interfaces. */
   private static final class Sockets extends RMISocketFactory {
+
     @Override
     public ServerSocket createServerSocket(int port) throws IOException {
       return new ServerSocket(port, 0, InetAddress.getByName(System.getProperty("java.rmi.server.hostname")));

@@ -15,10 +15,12 @@ import tlc2.value.impl.Value;
  * sample of states, only their steps are examined.
  */
 public final class BranchCensus extends Exploration {
+
   private final int branchCount;
   private final ConjunctCounter counter;
   /** The branches of all steps, and those of the steps that satisfy the constraints. */
-  private final Set<Integer> enabled = new TreeSet<>(), taken = new TreeSet<>();
+  private final Set<Integer> enabled = new TreeSet<>(),
+    taken = new TreeSet<>();
   /** The number of steps so far from the state that is being explored. */
   private int stepCount;
   private int statesLeft = Integer.MAX_VALUE;

@@ -24,6 +24,7 @@ import tlc2.value.impl.Value;
  * leaves the constraint would appear to be disabled.
  */
 abstract class Exploration implements SearchCounters.Source {
+
   /** The target of a step that violates the action constraint. */
   static final int CUT = -1;
   private static final int BEYOND_LIMIT = -2;
@@ -72,8 +73,9 @@ abstract class Exploration implements SearchCounters.Source {
   /** Adds the next state that an earlier search has found. */
   final void restore(SpecState state, int depth, int exploredCount) {
     int number = numberByFingerprint.size();
-    if (numberByFingerprint.put(fingerprintOf(state), number) != null)
+    if (numberByFingerprint.put(fingerprintOf(state), number) != null) {
       throw new IllegalStateException("a state was saved twice");
+    }
     if (number >= exploredCount) queue.add(state, depth);
     deepest = depth;
   }
@@ -84,10 +86,10 @@ abstract class Exploration implements SearchCounters.Source {
     try (queue; SearchCounters counters = new SearchCounters(spec, this)) {
       onStart();
       boolean hasInitialStates = deepest > 0 || queue.size() < numberByFingerprint.size();
-      if (!hasInitialStates)
+      if (!hasInitialStates) {
         for (SpecState state : spec.initialStates(IntValue.gen(1))) numberOf(state, 0);
-      while (queue.size() > 0 && !isAnswered())
-        if (!explore(queue.remove())) return false;
+      }
+      while (queue.size() > 0 && !isAnswered()) if (!explore(queue.remove())) return false;
       return true;
     }
   }

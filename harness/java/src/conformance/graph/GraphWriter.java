@@ -21,11 +21,13 @@ import tlc2.value.impl.Value;
 
 /** Answers `explore`, and sends the state graph in the parts that graphPart.ts describes. */
 public final class GraphWriter extends Exploration {
+
   /** A part is sent when it has about this many values, states and steps, or is this old. */
   private static final int PART_SIZE = 100_000;
   private static final long PART_NANOSECONDS = 1_000_000_000;
 
   private static final class Part {
+
     final long startTime = System.nanoTime();
     final ValueTable table = new ValueTable();
     /** Unlike the value of a variable, an argument may be infinite. */
@@ -74,7 +76,7 @@ public final class GraphWriter extends Exploration {
   /** Reads the states of earlier parts, as `encodeFoundStates` writes them. */
   private void resume(String file, int exploredCount) {
     try (BufferedReader lines = Files.newBufferedReader(Paths.get(file))) {
-      for (String line; (line = lines.readLine()) != null;) {
+      for (String line; (line = lines.readLine()) != null; ) {
         Request.checkCancelled();
         Input in = new Input(line);
         Map<Integer, Value> table = new HashMap<>();
@@ -124,8 +126,20 @@ public final class GraphWriter extends Exploration {
   }
 
   private void send() {
-    request.sendPart(Json.object("values", part.table.entries, "found", part.found,
-        "arguments", part.arguments.entries, "steps", part.steps.keySet(), "explored", part.explored));
+    request.sendPart(
+      Json.object(
+        "values",
+        part.table.entries,
+        "found",
+        part.found,
+        "arguments",
+        part.arguments.entries,
+        "steps",
+        part.steps.keySet(),
+        "explored",
+        part.explored
+      )
+    );
     part = new Part();
   }
 }

@@ -16,6 +16,7 @@ import tlc2.value.impl.Value;
 
 /** Answers `instances`: the values that the constant arguments of each disjunct of Next can have (instances.ts). */
 public final class Instances {
+
   public static Object answer(Model model, Input in) {
     int maxCount = in.number("maxCount");
     ValueTable table = ValueTable.limited();
@@ -30,8 +31,9 @@ public final class Instances {
         Sampler.Evaluation evaluation = sampler.successors("Conf_Instances" + disjunct, anyState, sampling);
         List<SpecState> found = evaluation.states;
         List<List<Integer>> instances = new ArrayList<>();
-        for (SpecState instance : found.subList(0, Math.min(found.size(), maxCount)))
+        for (SpecState instance : found.subList(0, Math.min(found.size(), maxCount))) {
           instances.add(table.indexes(((TupleValue) instance.label()).elems));
+        }
         disjuncts.add(evaluation.choices.isEmpty() ? instances : null);
       } catch (Failure failure) {
         disjuncts.add(null);

@@ -33,11 +33,13 @@ import tlc2.value.impl.Value;
  * that are not ASCII.
  */
 final class StateQueue implements AutoCloseable {
+
   private static final int STATES_PER_FILE = 4096;
   /** Writing and reading a state costs a fifth of exploring it, so a large heap holds more of them. */
   private static final long MAX_HEAD = Runtime.getRuntime().maxMemory() / (128 * 1024);
 
   static final class Node {
+
     final SpecState state;
     /** The number of steps from an initial state. */
     final int depth;

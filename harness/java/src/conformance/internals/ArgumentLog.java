@@ -17,6 +17,7 @@ import tlc2.value.impl.Value;
  * in their order.
  */
 public final class ArgumentLog extends OpRcdValue {
+
   private static final long serialVersionUID = 1;
 
   public final transient List<Value[]> tuples = new ArrayList<>();
@@ -27,7 +28,14 @@ public final class ArgumentLog extends OpRcdValue {
 
   @Override
   public Value eval(
-      Tool tool, ExprOrOpArgNode[] args, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    Tool tool,
+    ExprOrOpArgNode[] args,
+    Context context,
+    TLCState from,
+    TLCState to,
+    int control,
+    CostModel costs
+  ) {
     tuples.add(((TupleValue) tool.eval(args[0], context, from, to, control, costs)).elems);
     return BoolValue.ValTrue;
   }

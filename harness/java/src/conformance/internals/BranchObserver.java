@@ -21,10 +21,15 @@ import tlc2.tool.TLCState;
  * branches for each call, and because the module has a printed copy of an action that it cannot call by name.
  */
 public class BranchObserver extends Observer {
-  private static final int ATOM = 0, CONJUNCTION = 1, CHOICE = 2, EXISTS = 3;
+
+  private static final int ATOM = 0,
+    CONJUNCTION = 1,
+    CHOICE = 2,
+    EXISTS = 3;
 
   /** A formula of the plan. */
   static final class Formula {
+
     /** The position in the plan, or -1 for a formula that the plan does not list. */
     final int index;
     final int kind;
@@ -58,7 +63,9 @@ public class BranchObserver extends Observer {
   }
 
   private Formula read(IntBuffer in) {
-    int index = formulaCount++, kind = in.get(), branch = in.get();
+    int index = formulaCount++,
+      kind = in.get(),
+      branch = in.get();
     Formula[] parts = new Formula[in.get()];
     for (int i = 0; i < parts.length; i++) parts[i] = read(in);
     return new Formula(index, kind, branch, parts);
@@ -116,8 +123,11 @@ public class BranchObserver extends Observer {
         return partOf(outer, CHOICE, 2, unwrap(parent.getArgs()[1]) == node ? 0 : 1);
       case "$Case":
         SemanticNode[] arms = parent.getArgs();
-        for (int i = 0; i < arms.length; i++)
-          if (unwrap(((OpApplNode) arms[i]).getArgs()[1]) == node) return partOf(outer, CHOICE, arms.length, i);
+        for (int i = 0; i < arms.length; i++) {
+          if (unwrap(((OpApplNode) arms[i]).getArgs()[1]) == node) {
+            return partOf(outer, CHOICE, arms.length, i);
+          }
+        }
         return null;
       case "$BoundedExists":
         return partOf(outer, EXISTS, 1, 0);
@@ -131,8 +141,9 @@ public class BranchObserver extends Observer {
     int index = 0;
     while (index < items.length && unwrap(items[index]) != node) index++;
     if (index == items.length) return null;
-    if (items.length == 2 && list.withoutLast != null && list.kind == kind)
+    if (items.length == 2 && list.withoutLast != null && list.kind == kind) {
       return index == 0 ? list.withoutLast : list.parts[list.parts.length - 1];
+    }
     return partOf(list, kind, items.length, index);
   }
 

@@ -13,8 +13,11 @@ import tlc2.value.impl.Value;
  * variables. If two evaluations of an expression on one path have the same hash, TLC has merely repeated a call.
  */
 final class CallOrigin {
+
   /** Only some builds of TLC have methods that read these fields. */
-  private static final Field NAME = fieldOf("name"), VALUE = fieldOf("value"), NEXT = fieldOf("next");
+  private static final Field NAME = fieldOf("name"),
+    VALUE = fieldOf("value"),
+    NEXT = fieldOf("next");
 
   private final ChoiceSites sites;
   private final Map<Context, Long> hashes = new IdentityHashMap<>();
@@ -38,15 +41,17 @@ final class CallOrigin {
   }
 
   private long hashOf(SemanticNode name, Object binding) {
-    if (binding instanceof LazyValue)
+    if (binding instanceof LazyValue) {
       return Cells.mix(hashOf(((LazyValue) binding).con)) + ((LazyValue) binding).expr.getUid();
+    }
     if (binding instanceof SemanticNode) return ((SemanticNode) binding).getUid();
     Boolean isBranch = sites.boundVariables.get(name);
     // A path through a step has only one value of a variable that an action chooses.
     if (isBranch != null && isBranch) return 0;
     // Equal values of a bound variable are the same element of its set, which is not true of an argument.
-    return isBranch != null && binding instanceof Value ? Cells.hash((Value) binding)
-                                                        : sites.choices.results.unknownOrigin();
+    return isBranch != null && binding instanceof Value
+      ? Cells.hash((Value) binding)
+      : sites.choices.results.unknownOrigin();
   }
 
   private static Field fieldOf(String name) {

@@ -16,6 +16,7 @@ import tlc2.value.impl.Value;
 
 /** The cells of a value, as stepAccesses.ts defines them: the elements of a set, or the entries of a function. */
 public final class Cells {
+
   final boolean isSet;
   /** An element of a set is both a key and its value. */
   public final Value[] keys, values;
@@ -70,9 +71,11 @@ public final class Cells {
     if (cells == null) {
       String text = nameOf(value) == null ? value.toString() : nameOf(value);
       for (int i = 0; i < text.length(); i++) hash = mix(hash) + text.charAt(i);
-    } else
-      for (int i = 0; i < cells.keys.length; i++)
+    } else {
+      for (int i = 0; i < cells.keys.length; i++) {
         hash += mix(mix(hash(cells.keys[i])) + (cells.isSet ? 0 : hash(cells.values[i])));
+      }
+    }
     return mix(hash);
   }
 
@@ -83,10 +86,15 @@ public final class Cells {
 
   /** Reverts the cells that changed from `before` to `after`. Returns null if `current` has other values in them. */
   public static Value undo(Value current, Value before, Value after) {
-    Cells cells = of(current), first = of(before), second = of(after);
-    if (cells == null || first == null || second == null || first.isSet != cells.isSet || second.isSet != cells.isSet)
+    Cells cells = of(current),
+      first = of(before),
+      second = of(after);
+    if (cells == null || first == null || second == null || first.isSet != cells.isSet || second.isSet != cells.isSet) {
       return null;
-    Map<Long, Value[]> result = cells.byKey(), from = first.byKey(), to = second.byKey();
+    }
+    Map<Long, Value[]> result = cells.byKey(),
+      from = first.byKey(),
+      to = second.byKey();
     Set<Long> keys = new LinkedHashSet<>(from.keySet());
     keys.addAll(to.keySet());
     for (Long key : keys) {
@@ -107,7 +115,9 @@ public final class Cells {
   /** The key and the value of each cell, by the fingerprint of the key. */
   private Map<Long, Value[]> byKey() {
     Map<Long, Value[]> cells = new LinkedHashMap<>();
-    for (int i = 0; i < keys.length; i++) cells.put(keys[i].fingerPrint(FP64.New()), new Value[] {keys[i], values[i]});
+    for (int i = 0; i < keys.length; i++) {
+      cells.put(keys[i].fingerPrint(FP64.New()), new Value[] { keys[i], values[i] });
+    }
     return cells;
   }
 

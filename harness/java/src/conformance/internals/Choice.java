@@ -12,6 +12,7 @@ import tlc2.value.impl.Value;
 
 /** The open choices that a state depends on, as a list that shares its tail with those of earlier states. */
 public final class Choice {
+
   /** The first element of the tuple in which a final state passes its choices to the next segment. */
   private static final String TAG = "Conf_choices";
 
@@ -49,8 +50,9 @@ public final class Choice {
 
   public Value toValue() {
     List<Value> parts = new ArrayList<>(List.of(new StringValue(TAG)));
-    for (Choice choice = this; choice != null; choice = choice.previous)
+    for (Choice choice = this; choice != null; choice = choice.previous) {
       parts.add(new StringValue(choice.key + " " + choice.chosen));
+    }
     return new TupleValue(parts.toArray(new Value[0]));
   }
 
@@ -71,15 +73,18 @@ public final class Choice {
   /** Returns an order of names in which plain TLC makes the same choices, if there is such an order. */
   public Set<String> nameOrder() {
     Map<String, Set<String>> predecessors = new LinkedHashMap<>();
-    for (Choice choice = this; choice != null; choice = choice.previous)
+    for (Choice choice = this; choice != null; choice = choice.previous) {
       for (Value other : choice.candidates) {
-        List<String> left = Cells.namesIn(choice.value), right = Cells.namesIn(other);
-        int at = 0, common = Math.min(left.size(), right.size());
+        List<String> left = Cells.namesIn(choice.value),
+          right = Cells.namesIn(other);
+        int at = 0,
+          common = Math.min(left.size(), right.size());
         while (at < common && left.get(at).equals(right.get(at))) at++;
         if (at == common) continue;
         predecessors.putIfAbsent(right.get(at), new LinkedHashSet<>());
         predecessors.get(right.get(at)).add(left.get(at));
       }
+    }
     Set<String> order = new LinkedHashSet<>();
     for (String name : new ArrayList<>(predecessors.keySet())) append(name, predecessors, order);
     return order;
@@ -87,8 +92,9 @@ public final class Choice {
 
   private static void append(String name, Map<String, Set<String>> predecessors, Set<String> order) {
     Set<String> earlier = predecessors.remove(name);
-    if (earlier != null)
+    if (earlier != null) {
       for (String other : earlier) append(other, predecessors, order);
+    }
     order.add(name);
   }
 }

@@ -32,6 +32,7 @@ import util.UniqueString;
  * operator of the expression's node, so TLC calls it like a Java override.
  */
 final class ChoiceHook extends OpRcdValue {
+
   enum Kind {
     CHOOSE,
     SET_TO_SEQ,
@@ -71,23 +72,31 @@ final class ChoiceHook extends OpRcdValue {
 
   /** Only some builds of TLC have public methods that copy a node or change its operator. Returns the copy. */
   static OpApplNode install(OpApplNode node, Kind kind, ChoiceSites sites, int toolId)
-      throws ReflectiveOperationException {
+    throws ReflectiveOperationException {
     OpApplNode original = new OpApplNode(node.getOperator());
     OpDefNode operator = new OpDefNode(UniqueString.uniqueStringOf("Conf_ChoiceHook"));
     operator.setToolObject(toolId, new ChoiceHook(kind, original, sites));
-    for (Class<?> type = OpApplNode.class; type != Object.class; type = type.getSuperclass())
+    for (Class<?> type = OpApplNode.class; type != Object.class; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if (Modifier.isStatic(field.getModifiers())) continue;
         field.setAccessible(true);
         field.set(original, field.get(node));
         if (field.getName().equals("operator")) field.set(node, operator);
       }
+    }
     return original;
   }
 
   @Override
   public Value eval(
-      Tool tool, ExprOrOpArgNode[] args, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    Tool tool,
+    ExprOrOpArgNode[] args,
+    Context context,
+    TLCState from,
+    TLCState to,
+    int control,
+    CostModel costs
+  ) {
     Call call = new Call(tool, context, from, to, control, costs);
     if (!choices.areMade()) return call.evaluate();
     if (kind == Kind.OPEN_RESULT || kind == Kind.OPEN_ELEMENT || kind == Kind.CONSTANT) {
@@ -138,11 +147,12 @@ final class ChoiceHook extends OpRcdValue {
       open.hasCalls = true;
       return call.valueOf(args[0], call.context);
     }
-    Value name = call.valueOf(args[2], call.context), all;
+    Value name = call.valueOf(args[2], call.context),
+      all;
     SemanticNode literal = sites.literals.get(Cells.nameOf(name));
     List<Value> results;
     try {
-      results = List.of(Cells.of(all = call.valueOf(args[1], call.context)).keys);
+      results = List.of(Cells.of((all = call.valueOf(args[1], call.context))).keys);
     } catch (RuntimeException error) {
       open.gap = Failure.at(literal, error);
       return call.valueOf(args[0], call.context);
@@ -150,7 +160,8 @@ final class ChoiceHook extends OpRcdValue {
     if (results.size() == 1) return results.get(0);
     open.latest = literal;
     long purpose = Cells.hash(name) + (constant == null ? 0 : constant.getLocation().toString().hashCode());
-    long key = Cells.mix(purpose) + Cells.hash(all), origin = new CallOrigin(sites).hashOf(call.context);
+    long key = Cells.mix(purpose) + Cells.hash(all),
+      origin = new CallOrigin(sites).hashOf(call.context);
     if (constant == null) return open.pick(literal, results, key, origin);
     Failure tie = open.tieOf(literal, key, origin);
     if (tie != null) open.lastingGap = tie;
@@ -163,11 +174,15 @@ final class ChoiceHook extends OpRcdValue {
     FormalParamNode set = kind == Kind.JAVA_FOLD ? null : sites.recursionSetOf(original);
     FoldAnalysis analysis = new FoldAnalysis(sites, set == null ? null : sites.recursions.get(set));
     boolean isProved;
-    if (set != null) isProved = analysis.ignoresChoice(original, set, context);
-    else
-      isProved = kind == Kind.JAVA_FOLD && ChoiceSites.nameOf(original).matches("Fold(Set|Function|FunctionOnSet)")
-          && original.getArgs()[0] instanceof OpArgNode
-          && analysis.commutes((OpArgNode) original.getArgs()[0], context);
+    if (set != null) {
+      isProved = analysis.ignoresChoice(original, set, context);
+    } else {
+      isProved =
+        kind == Kind.JAVA_FOLD &&
+        ChoiceSites.nameOf(original).matches("Fold(Set|Function|FunctionOnSet)") &&
+        original.getArgs()[0] instanceof OpArgNode &&
+        analysis.commutes((OpArgNode) original.getArgs()[0], context);
+    }
     if (!analysis.hasReadContext) isIrrelevant = isProved;
     return isProved;
   }
@@ -179,8 +194,11 @@ final class ChoiceHook extends OpRcdValue {
 
   private boolean hasOpenOrderInside(Value value) {
     Cells cells = Cells.of(value);
-    for (int i = 0; cells != null && i < cells.keys.length; i++)
-      if (hasOpenOrderInside(cells.keys[i]) || (!cells.isSet && hasOpenOrderInside(cells.values[i]))) return true;
+    for (int i = 0; cells != null && i < cells.keys.length; i++) {
+      if (hasOpenOrderInside(cells.keys[i]) || (!cells.isSet && hasOpenOrderInside(cells.values[i]))) {
+        return true;
+      }
+    }
     return sites.hasOpenOrder(cells);
   }
 
@@ -202,13 +220,15 @@ final class ChoiceHook extends OpRcdValue {
     if (!sites.hasOpenOrder(set)) return call.evaluate();
     Value comparison = call.valueOf(args[1], call.context);
     TupleValue sorted = (TupleValue) TLC.SortSeq(new TupleValue(set.keys), comparison);
-    for (int i = 0; i < sorted.elems.length; i++)
+    for (int i = 0; i < sorted.elems.length; i++) {
       for (int j = 0; j < i; j++) {
         Value pair = new TupleValue(sorted.elems[j], sorted.elems[i]);
         Value swapped = new TupleValue(sorted.elems[i], sorted.elems[j]);
-        if (!pair.equals(TLC.SortSeq(pair, comparison)) || !pair.equals(TLC.SortSeq(swapped, comparison)))
+        if (!pair.equals(TLC.SortSeq(pair, comparison)) || !pair.equals(TLC.SortSeq(swapped, comparison))) {
           return call.evaluate();
+        }
       }
+    }
     return sorted;
   }
 
@@ -227,6 +247,7 @@ final class ChoiceHook extends OpRcdValue {
 
   /** An expression with everything that is needed to evaluate it. */
   private final class Call {
+
     private final Tool tool;
     private final TLCState from, to;
     private final int control;
@@ -258,13 +279,13 @@ final class ChoiceHook extends OpRcdValue {
     domain.normalize();
     ValueEnumeration elements = ((Enumerable) domain).elements(Enumerable.Ordering.NORMALIZED);
     // TLC has already rejected the elements before the first candidate.
-    for (Value element; (element = elements.nextElement()) != null && element.compareTo(first) != 0;) continue;
+    for (Value element; (element = elements.nextElement()) != null && element.compareTo(first) != 0; ) continue;
     List<Value> candidates = new ArrayList<>(List.of(first));
     ExprOrOpArgNode condition = original.getArgs()[0];
     boolean isUnconditional =
-        condition instanceof OpApplNode && ((OpApplNode) condition).getOperator().getName().equals("TRUE");
+      condition instanceof OpApplNode && ((OpApplNode) condition).getOperator().getName().equals("TRUE");
     boolean isEarly = Cells.nameOf(first) != null && sites.isReadBeforeEvents(Cells.nameOf(first));
-    for (Value element; (element = elements.nextElement()) != null;) {
+    for (Value element; (element = elements.nextElement()) != null; ) {
       if (!isUnconditional && !isCandidate(element, call)) continue;
       // A name of the spec comes first, even if a logged name is also an identifier, which TLC has read earlier.
       if (isEarly && Cells.nameOf(element) != null && !sites.hasLoggedName(element)) return element;
@@ -278,7 +299,9 @@ final class ChoiceHook extends OpRcdValue {
   private boolean isCandidate(Value element, Call call) {
     try {
       FormalParamNode[] symbols = original.getBdedQuantSymbolLists()[0];
-      Value[] values = original.isBdedQuantATuple()[0] ? ((TupleValue) element.toTuple()).elems : new Value[] {element};
+      Value[] values = original.isBdedQuantATuple()[0]
+        ? ((TupleValue) element.toTuple()).elems
+        : new Value[] { element };
       Context scope = call.context;
       for (int i = 0; i < symbols.length; i++) scope = scope.cons(symbols[i], values[i]);
       return ((BoolValue) call.valueOf(original.getArgs()[0], scope)).val;
@@ -293,7 +316,8 @@ final class ChoiceHook extends OpRcdValue {
   private Value reorder(Value value) {
     Cells cells = sites.hasLoggedName(value) ? Cells.of(value) : null;
     if (cells == null) return value;
-    List<Value> keys = Arrays.asList(cells.keys), order = sites.hasOpenOrder(cells) ? choices.permute(keys) : keys;
+    List<Value> keys = Arrays.asList(cells.keys),
+      order = sites.hasOpenOrder(cells) ? choices.permute(keys) : keys;
     Cells copy = new Cells(cells.isSet, new Value[keys.size()], new Value[keys.size()]);
     for (int i = 0; i < keys.size(); i++) {
       copy.keys[i] = reorder(order.get(i));

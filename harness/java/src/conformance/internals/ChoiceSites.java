@@ -30,13 +30,20 @@ import util.UniqueString;
 
 /** Finds the expressions of the spec that can expose TLC's order of logged names, and gives each a ChoiceHook. */
 final class ChoiceSites {
+
   /** TLC overrides the operators of these modules, so their definitions are never evaluated. */
   private static final Set<String> STANDARD_MODULES = Set.of("Sequences", "FiniteSets", "Bags", "TLC");
   private static final Set<String> FOLD_MODULES = Set.of("Folds", "FiniteSetsExt", "Functions", "BagsExt");
   private static final Set<String> PRINTERS = Set.of("Assert", "Print", "PrintT");
   /** The operators with which a generated spec marks what its own language leaves open. */
-  private static final Map<String, Kind> MARKERS = Map.of("Conformance_OpenResult", Kind.OPEN_RESULT,
-      "Conformance_OpenElement", Kind.OPEN_ELEMENT, "Conformance_Constant", Kind.CONSTANT);
+  private static final Map<String, Kind> MARKERS = Map.of(
+    "Conformance_OpenResult",
+    Kind.OPEN_RESULT,
+    "Conformance_OpenElement",
+    Kind.OPEN_ELEMENT,
+    "Conformance_Constant",
+    Kind.CONSTANT
+  );
   private static final int ACTION_LEVEL = 2;
 
   final Choices choices;
@@ -67,27 +74,32 @@ final class ChoiceSites {
       if (node instanceof OpDefNode) noteRecursion((OpDefNode) node);
       if (node instanceof StringNode) {
         lastLiteral = Math.max(lastLiteral, ((StringNode) node).getRep().getTok());
-        if (isFromSpec(node) && !moduleOf(node).equals("Conf_Check"))
+        if (isFromSpec(node) && !moduleOf(node).equals("Conf_Check")) {
           literals.putIfAbsent(((StringNode) node).getRep().toString(), node);
-      } else if (node instanceof OpApplNode && isFromSpec(node)) applications.add((OpApplNode) node);
-      else if (node instanceof OpDefNode && ((OpDefNode) node).getBody() != null && cachedValue(node) != null)
+        }
+      } else if (node instanceof OpApplNode && isFromSpec(node)) {
+        applications.add((OpApplNode) node);
+      } else if (node instanceof OpDefNode && ((OpDefNode) node).getBody() != null && cachedValue(node) != null) {
         constants.add((OpDefNode) node);
+      }
     }
     ownNames.addAll(literals.keySet());
     for (OpApplNode node : applications) noteBoundVariables(node);
     findSites(applications);
     List<OpDefNode> choosing = choosingConstants(constants, assigned);
     try {
-      for (Map.Entry<OpApplNode, Kind> site : sites.entrySet())
+      for (Map.Entry<OpApplNode, Kind> site : sites.entrySet()) {
         originals.put(site.getKey(), ChoiceHook.install(site.getKey(), site.getValue(), this, tool.getId()));
+      }
     } catch (ReflectiveOperationException error) {
       throw new IllegalStateException("this build of TLC represents expressions in an unknown way", error);
     }
-    for (OpDefNode constant : choosing)
-      if (makesOpenChoice(constant)) constant.setToolObject(tool.getId(), null);
-    for (OpDefNode constant : constants)
-      if (sites.get(constant.getBody()) == Kind.CONSTANT && cachedValue(constant) != null)
+    for (OpDefNode constant : choosing) if (makesOpenChoice(constant)) constant.setToolObject(tool.getId(), null);
+    for (OpDefNode constant : constants) {
+      if (sites.get(constant.getBody()) == Kind.CONSTANT && cachedValue(constant) != null) {
         constant.setToolObject(tool.getId(), ChoiceHook.plainValueOf(constant.getBody(), tool));
+      }
+    }
   }
 
   boolean hasLoggedName(Value value) {
@@ -105,59 +117,78 @@ final class ChoiceSites {
 
   /** Whether the order of the cells may depend on logged names. */
   boolean hasOpenOrder(Cells cells) {
-    for (int i = 0; cells != null && cells.keys.length > 1 && i < cells.keys.length; i++)
-      if (hasLoggedName(cells.keys[i])) return true;
+    for (int i = 0; cells != null && cells.keys.length > 1 && i < cells.keys.length; i++) {
+      if (hasLoggedName(cells.keys[i])) {
+        return true;
+      }
+    }
     return false;
   }
 
   private void findSites(List<OpApplNode> applications) {
     Set<SemanticNode> printed = new HashSet<>();
-    for (OpApplNode node : applications)
-      if (PRINTERS.contains(nameOf(node)) && node.getArgs().length > (nameOf(node).equals("Assert") ? 1 : 0))
-        printed.addAll(reachableFrom(node.getArgs()[nameOf(node).equals("Assert") ? 1 : 0]));
     for (OpApplNode node : applications) {
-      String name = nameOf(node), module = definitionOf(node) == null ? "" : moduleOf(definitionOf(node).getBody());
-      if (MARKERS.containsKey(name)) sites.put(node, MARKERS.get(name));
-      else if (name.equals("$BoundedChoose") && !boundNameOf(node).startsWith("Conf_Monitor"))
-        sites.put(node, Kind.CHOOSE);
-      else if (name.equals("SetToSeq") && module.equals("SequencesExt")) sites.put(node, Kind.SET_TO_SEQ);
-      else if (name.equals("ToString") && module.equals("TLC") && !printed.contains(node))
-        sites.put(node, Kind.TO_STRING);
-      else if (name.contains("Fold") && FOLD_MODULES.contains(module) && isOverridden(definitionOf(node)))
-        sites.put(node, Kind.JAVA_FOLD);
-      else if (name.equals("SortSeq") && module.equals("TLC") && sites.get(node.getArgs()[0]) == Kind.SET_TO_SEQ)
-        sites.put(node, Kind.SORT);
+      if (PRINTERS.contains(nameOf(node)) && node.getArgs().length > (nameOf(node).equals("Assert") ? 1 : 0)) {
+        printed.addAll(reachableFrom(node.getArgs()[nameOf(node).equals("Assert") ? 1 : 0]));
+      }
     }
-    for (OpApplNode node : applications)
-      if (!sites.containsKey(node) && recursionSetOf(node) != null && isChoiceCall(node))
+    for (OpApplNode node : applications) {
+      String name = nameOf(node),
+        module = definitionOf(node) == null ? "" : moduleOf(definitionOf(node).getBody());
+      if (MARKERS.containsKey(name)) {
+        sites.put(node, MARKERS.get(name));
+      } else if (name.equals("$BoundedChoose") && !boundNameOf(node).startsWith("Conf_Monitor")) {
+        sites.put(node, Kind.CHOOSE);
+      } else if (name.equals("SetToSeq") && module.equals("SequencesExt")) {
+        sites.put(node, Kind.SET_TO_SEQ);
+      } else if (name.equals("ToString") && module.equals("TLC") && !printed.contains(node)) {
+        sites.put(node, Kind.TO_STRING);
+      } else if (name.contains("Fold") && FOLD_MODULES.contains(module) && isOverridden(definitionOf(node))) {
+        sites.put(node, Kind.JAVA_FOLD);
+      } else if (name.equals("SortSeq") && module.equals("TLC") && sites.get(node.getArgs()[0]) == Kind.SET_TO_SEQ) {
+        sites.put(node, Kind.SORT);
+      }
+    }
+    for (OpApplNode node : applications) {
+      if (!sites.containsKey(node) && recursionSetOf(node) != null && isChoiceCall(node)) {
         sites.put(node, Kind.NEXT_ELEMENT);
+      }
+    }
   }
 
   private boolean isChoiceCall(OpApplNode node) {
     OpDefNode callee = definitionOf(node);
     if (callee != null) return sites.get(callee.getBody()) == Kind.CHOOSE;
     // In a recursive operator, the parameter might be an action, which a hook cannot evaluate.
-    return node.getOperator() instanceof FormalParamNode
-        && !(recursions.get(recursionSetOf(node)).symbol instanceof OpDefNode);
+    return (
+      node.getOperator() instanceof FormalParamNode &&
+      !(recursions.get(recursionSetOf(node)).symbol instanceof OpDefNode)
+    );
   }
 
   private void noteBoundVariables(OpApplNode node) {
     if (node.getBdedQuantSymbolLists() == null) return;
     boolean isBranch = nameOf(node).equals("$BoundedExists") && node.getLevel() == ACTION_LEVEL;
-    for (FormalParamNode[] symbols : node.getBdedQuantSymbolLists())
+    for (FormalParamNode[] symbols : node.getBdedQuantSymbolLists()) {
       for (FormalParamNode symbol : symbols) boundVariables.put(symbol, isBranch);
+    }
   }
 
   private void noteRecursion(OpDefNode definition) {
     Recursion recursion = null;
     OpApplNode body = definition.getBody() instanceof OpApplNode ? (OpApplNode) definition.getBody() : null;
-    if (body != null && nameOf(body).equals("$RecursiveFcnSpec") && body.getBdedQuantSymbolLists().length == 1)
+    if (body != null && nameOf(body).equals("$RecursiveFcnSpec") && body.getBdedQuantSymbolLists().length == 1) {
       recursion = new Recursion(
-          body.getUnbdedQuantSymbols()[0], List.of(body.getBdedQuantSymbolLists()[0]), body.getArgs()[0]);
-    else if (definition.getInRecursive() && definition.getSource() == definition)
+        body.getUnbdedQuantSymbols()[0],
+        List.of(body.getBdedQuantSymbolLists()[0]),
+        body.getArgs()[0]
+      );
+    } else if (definition.getInRecursive() && definition.getSource() == definition) {
       recursion = new Recursion(definition, List.of(definition.getParams()), definition.getBody());
-    if (recursion != null)
+    }
+    if (recursion != null) {
       for (FormalParamNode parameter : recursion.parameters) recursions.put(parameter, recursion);
+    }
   }
 
   /** Returns the domain of a CHOOSE, or the only argument of a call. Null for other nodes. */
@@ -182,39 +213,48 @@ final class ChoiceSites {
     if (uses.containsKey(root)) return uses.get(root);
     List<SemanticNode> nodes = reachableFrom(root);
     Set<SemanticNode> seen = new HashSet<>(nodes);
-    for (int i = 0; i < nodes.size(); i++)
-      if (originals.containsKey(nodes.get(i)))
-        for (SemanticNode node : reachableFrom(originals.get(nodes.get(i)).getOperator()))
+    for (int i = 0; i < nodes.size(); i++) {
+      if (originals.containsKey(nodes.get(i))) {
+        for (SemanticNode node : reachableFrom(originals.get(nodes.get(i)).getOperator())) {
           if (seen.add(node)) nodes.add(node);
+        }
+      }
+    }
     uses.put(root, nodes);
     return nodes;
   }
 
   /** Whether the cfg replaces a definition by another. */
   boolean isReplaced(OpDefNode definition) {
-    return definition.getToolObject(tool.getId()) instanceof OpDefNode
-        || (definition.getBody() != null
-            && definition.getSource().getBody().getToolObject(tool.getId()) instanceof OpDefNode);
+    return (
+      definition.getToolObject(tool.getId()) instanceof OpDefNode ||
+      (definition.getBody() != null &&
+        definition.getSource().getBody().getToolObject(tool.getId()) instanceof OpDefNode)
+    );
   }
 
   /** An operator that is a parameter may be a CHOOSE. */
   private boolean mayChoose(SemanticNode root) {
-    for (SemanticNode node : reachableFrom(root))
-      if (sites.containsKey(node) || (node instanceof FormalParamNode && ((FormalParamNode) node).getArity() > 0))
+    for (SemanticNode node : reachableFrom(root)) {
+      if (sites.containsKey(node) || (node instanceof FormalParamNode && ((FormalParamNode) node).getArity() > 0)) {
         return true;
+      }
+    }
     return false;
   }
 
   /** Returns the definitions that TLC has evaluated in advance, and that may choose among the constants of a trace. */
   private List<OpDefNode> choosingConstants(List<OpDefNode> constants, List<String> assigned) {
     boolean hasLoggedConstant = false;
-    for (OpDefNode constant : constants)
+    for (OpDefNode constant : constants) {
       hasLoggedConstant |= constant.getName().toString().matches("Conf_c\\d+") && hasLoggedName(cachedValue(constant));
+    }
     List<OpDefNode> choosing = new ArrayList<>();
     for (OpDefNode constant : constants) {
       boolean isAssigned = assigned.contains(constant.getName().toString());
-      if (hasLoggedConstant && !isAssigned && isFromSpec(constant.getBody()) && mayChoose(constant))
+      if (hasLoggedConstant && !isAssigned && isFromSpec(constant.getBody()) && mayChoose(constant)) {
         choosing.add(constant);
+      }
     }
     return choosing;
   }
@@ -237,8 +277,10 @@ final class ChoiceSites {
   }
 
   boolean isOverridden(OpDefNode definition) {
-    return definition.getToolObject(tool.getId()) instanceof OpValue
-        || definition.getBody().getToolObject(tool.getId()) instanceof OpValue;
+    return (
+      definition.getToolObject(tool.getId()) instanceof OpValue ||
+      definition.getBody().getToolObject(tool.getId()) instanceof OpValue
+    );
   }
 
   /** The root module counts, because parts of the spec are copied into it. */
@@ -273,8 +315,9 @@ final class ChoiceSites {
     Hashtable<Integer, ExploreNode> table = new Hashtable<>();
     ((ExploreNode) root).walkGraph(table, ExplorerVisitor.NoopVisitor);
     List<SemanticNode> nodes = new ArrayList<>();
-    for (ExploreNode node : new TreeMap<>(table).values())
+    for (ExploreNode node : new TreeMap<>(table).values()) {
       if (node instanceof SemanticNode) nodes.add((SemanticNode) node);
+    }
     return nodes;
   }
 }

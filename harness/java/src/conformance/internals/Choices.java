@@ -15,8 +15,10 @@ import util.UniqueString;
  * it has seen every combination. docs/maintainers/search.md explains why.
  */
 public final class Choices {
+
   /** A choice that has been made in the current evaluation. */
   private static final class Pick {
+
     final List<Value> candidates;
     int index;
 
@@ -41,6 +43,7 @@ public final class Choices {
 
   /** The mode of a search, and whether any of its evaluations has omitted choices. */
   public static class Policy {
+
     public final Mode mode;
     public boolean hasOmittedChoices;
 
@@ -65,9 +68,11 @@ public final class Choices {
   public boolean haveMattered;
 
   public static RuntimeException tooMany() {
-    return new IllegalStateException("The result depends on the order of logged strings, which TLA+ leaves "
-        + "unspecified, and there are too many orders to try. Replace CHOOSE or SetToSeq by \\E, or make the choice "
-        + "unique");
+    return new IllegalStateException(
+      "The result depends on the order of logged strings, which TLA+ leaves " +
+        "unspecified, and there are too many orders to try. Replace CHOOSE or SetToSeq by \\E, or make the choice " +
+        "unique"
+    );
   }
 
   /** Returns the failure of an evaluation that has had too many combinations. */
@@ -98,7 +103,7 @@ public final class Choices {
     List<Long> keys = new ArrayList<>(picks.keySet());
     for (int i = keys.size() - 1; i >= 0; i--) {
       Pick pick = picks.get(keys.get(i));
-      if (++pick.index < pick.candidates.size()) return haveMattered = true;
+      if (++pick.index < pick.candidates.size()) return (haveMattered = true);
       picks.remove(keys.get(i));
     }
     return false;
@@ -118,8 +123,9 @@ public final class Choices {
   /** Returns the earlier choices, together with those of the current combination. */
   public Choice all() {
     Choice all = earlier;
-    for (Map.Entry<Long, Pick> entry : picks.entrySet())
+    for (Map.Entry<Long, Pick> entry : picks.entrySet()) {
       all = new Choice(entry.getKey(), entry.getValue().candidates, entry.getValue().index, all);
+    }
     return all;
   }
 
@@ -128,10 +134,11 @@ public final class Choices {
     if (candidates.size() == 1) return candidates.get(0);
     long key = purpose;
     for (Value candidate : candidates) key += hashOf(candidate);
-    for (Choice choice = earlier; choice != null; choice = choice.previous)
-      if (choice.key == key)
-        for (Value candidate : candidates)
-          if (hashOf(candidate) == choice.chosen) return candidate;
+    for (Choice choice = earlier; choice != null; choice = choice.previous) {
+      if (choice.key == key) {
+        for (Value candidate : candidates) if (hashOf(candidate) == choice.chosen) return candidate;
+      }
+    }
     if (mode == Mode.FIRST) return omit(candidates).get(0);
     if (mode == Mode.FIXED_ORDER && purpose != 0) {
       Value least = candidates.get(0);
@@ -149,7 +156,8 @@ public final class Choices {
     if (mode == Mode.FIRST && earlier == null) return omit(elements);
     long purpose = 0;
     for (Value element : elements) purpose += Cells.mix(hashOf(element));
-    List<Value> rest = new ArrayList<>(elements), order = new ArrayList<>();
+    List<Value> rest = new ArrayList<>(elements),
+      order = new ArrayList<>();
     while (!rest.isEmpty()) {
       Value next = pick(List.copyOf(rest), purpose);
       order.add(next);
@@ -160,8 +168,9 @@ public final class Choices {
 
   private List<Value> omit(List<Value> candidates) {
     policy.hasOmittedChoices = true;
-    for (Value candidate : candidates)
+    for (Value candidate : candidates) {
       for (String name : Cells.namesIn(candidate)) orderedNames.put(UniqueString.uniqueStringOf(name).getTok(), name);
+    }
     return candidates;
   }
 

@@ -8,8 +8,10 @@ import java.util.TreeMap;
 
 /** Also counts how often TLC begins each formula of the plan, and how often the formula holds. */
 public final class ConjunctCounter extends BranchObserver {
+
   /** The counts of one formula. */
   private static final class Counts {
+
     long entered;
     long held;
     /** By branch: how often the formula held after that branch had been taken. */
@@ -18,6 +20,7 @@ public final class ConjunctCounter extends BranchObserver {
 
   /** A list of branches, latest first. */
   private static final class Taken {
+
     final int branch;
     final Taken earlier;
 
@@ -41,8 +44,9 @@ public final class ConjunctCounter extends BranchObserver {
     List<Object> all = new ArrayList<>();
     for (Counts formula : counts) {
       Map<Integer, Long> heldAfter = new TreeMap<>();
-      for (Map.Entry<Integer, long[]> entry : formula.heldAfter.entrySet())
+      for (Map.Entry<Integer, long[]> entry : formula.heldAfter.entrySet()) {
         heldAfter.put(entry.getKey(), entry.getValue()[0]);
+      }
       all.add(Map.of("entered", formula.entered, "held", formula.held, "heldAfter", heldAfter));
     }
     return all;
@@ -52,8 +56,11 @@ public final class ConjunctCounter extends BranchObserver {
   @Override
   void onEnter(Frame frame) {
     super.onEnter(frame);
-    if (frame.depth > 0)
-      for (Frame done = stack.get(frame.depth - 1); done != frame.parent; done = done.parent) countHeld(done);
+    if (frame.depth > 0) {
+      for (Frame done = stack.get(frame.depth - 1); done != frame.parent; done = done.parent) {
+        countHeld(done);
+      }
+    }
     if (frame.depth + 1 == taken.length) taken = Arrays.copyOf(taken, 2 * taken.length);
     taken[frame.depth + 1] = taken[frame.depth];
     Formula formula = formulaBegunBy(frame);
@@ -67,7 +74,8 @@ public final class ConjunctCounter extends BranchObserver {
     if (formula == null || formula.index < 0) return;
     Counts own = counts[formula.index];
     own.held++;
-    for (Taken earlier = taken[frame.depth]; earlier != null; earlier = earlier.earlier)
+    for (Taken earlier = taken[frame.depth]; earlier != null; earlier = earlier.earlier) {
       own.heldAfter.computeIfAbsent(earlier.branch, branch -> new long[1])[0]++;
+    }
   }
 }

@@ -9,6 +9,7 @@ import tlc2.tool.TLCState;
  * take precedence, because a false guard may belong to an instance with other arguments.
  */
 public final class DeadEnds extends Observer {
+
   private static final int MAX_PARTS = 20;
 
   private final Definitions definitions;

@@ -13,6 +13,7 @@ import util.UniqueString;
 
 /** The definitions of the loaded spec, as formulas that can be evaluated in parts. */
 public final class Definitions {
+
   final Tool tool;
   /** The modules whose operators are expanded, because the client can quote their source text. Null for all. */
   final Set<String> modules;
@@ -42,7 +43,9 @@ public final class Definitions {
     try {
       Object meaning = tool.lookup(find(name), Context.Empty, false);
       if (operands.length == 0 && meaning instanceof Value) return (Value) meaning;
-      return body(name, operands).in(from.tlc, to == null ? null : to.tlc).value();
+      return body(name, operands)
+        .in(from.tlc, to == null ? null : to.tlc)
+        .value();
     } catch (RuntimeException | StackOverflowError error) {
       Failure.rethrowIfOutOfMemory(error);
       return null;

@@ -23,8 +23,10 @@ import tlc2.value.impl.ValueEnumeration;
  * to each instance of the action, so every reason has a location in the spec.
  */
 public final class DisabledAction {
+
   /** An occurrence of the action in Next. actionTargets.ts describes the fields. */
   public static final class Target {
+
     public Set<String> route;
     public String body;
     public final List<Binding> bindings = new ArrayList<>();
@@ -33,6 +35,7 @@ public final class DisabledAction {
 
   /** A symbol, or a tuple of symbols, that a quantifier on the route binds. */
   public static final class Binding {
+
     public int number, position;
     public boolean mayBeLarge, isUsed;
     public Value[] loggedValues;
@@ -41,7 +44,8 @@ public final class DisabledAction {
   private static final int MAX_LISTED = 1_000;
 
   /** The domains that provide no argument, and the arguments of the instances that do not match the event. */
-  public final Set<Object> domains = new LinkedHashSet<>(), otherInstances = new LinkedHashSet<>();
+  public final Set<Object> domains = new LinkedHashSet<>(),
+    otherInstances = new LinkedHashSet<>();
   /** Whether some instance is known to have the event's arguments, and whether all guards of some instance hold. */
   public boolean hasInstance, passesGuards;
   /** If this is set, reasons may be missing. */
@@ -53,7 +57,8 @@ public final class DisabledAction {
   private final FalseParts falseParts = new FalseParts();
   private final List<FalsePart> guards = new ArrayList<>();
   /** The current position in Next: the conjuncts around it, and the symbols that have been bound. */
-  private final List<Condition> before = new ArrayList<>(), after = new ArrayList<>();
+  private final List<Condition> before = new ArrayList<>(),
+    after = new ArrayList<>();
   private final List<FormalParamNode> symbols = new ArrayList<>();
   private Target target;
 
@@ -80,13 +85,14 @@ public final class DisabledAction {
 
   /** `bound` is the number of the target's bindings that enclose the formula. */
   private void descend(Formula formula, int bound) {
-    int beforeSize = before.size(), afterSize = after.size(), symbolCount = symbols.size();
+    int beforeSize = before.size(),
+      afterSize = after.size(),
+      symbolCount = symbols.size();
     if (formula.location().equals(target.body)) visitInstance(formula);
     else if (formula.is(Formula.EXISTS)) bind(formula, 0, 0, formula.context, bound);
     else if (formula.isConjunction()) descendConjunction(formula.operands(), bound);
     else if (formula.isDisjunction()) {
-      for (Formula disjunct : formula.operands())
-        if (isOnRoute(disjunct)) descend(disjunct, bound);
+      for (Formula disjunct : formula.operands()) if (isOnRoute(disjunct)) descend(disjunct, bound);
     } else if (formula.isConditional()) descendBranch(formula, bound);
     else if (formula.expansion() != null) {
       if (formula.callee() != null) symbols.addAll(Arrays.asList(formula.callee().getParams()));
@@ -100,10 +106,11 @@ public final class DisabledAction {
   private void descendConjunction(List<Formula> conjuncts, int bound) {
     Formula inner = null;
     int later = 0;
-    for (Formula conjunct : conjuncts)
+    for (Formula conjunct : conjuncts) {
       if (inner != null) after.add(later++, new Condition(conjunct, true));
       else if (isOnRoute(conjunct)) inner = conjunct;
       else before.add(new Condition(conjunct, true));
+    }
     if (inner != null) descend(inner, bound);
   }
 
@@ -120,11 +127,17 @@ public final class DisabledAction {
   /** The route omits the inside of an operator that wraps the action, or whose quantifiers provide its arguments. */
   private boolean isOnRoute(Formula formula) {
     if (formula.location().equals(target.body) || target.route.contains(formula.location())) return true;
-    if (formula.isConjunction() || formula.is(Formula.EXISTS))
-      for (Formula operand : formula.operands())
+    if (formula.isConjunction() || formula.is(Formula.EXISTS)) {
+      for (Formula operand : formula.operands()) {
         if (isOnRoute(operand)) return true;
-    return formula.isApplication() && formula.application().getOperator() instanceof FormalParamNode
-        && formula.expansion() != null && isOnRoute(formula.expansion());
+      }
+    }
+    return (
+      formula.isApplication() &&
+      formula.application().getOperator() instanceof FormalParamNode &&
+      formula.expansion() != null &&
+      isOnRoute(formula.expansion())
+    );
   }
 
   /** Binds one symbol of a group of a quantifier, or the whole group if it is a tuple. */
@@ -138,8 +151,9 @@ public final class DisabledAction {
       symbols.addAll(pattern);
       for (Value element : elements(quantifier.domains().get(group), pattern.get(0), target.bindings.get(bound))) {
         Context inner = context;
-        for (int i = 0; element != null && i < pattern.size(); i++)
+        for (int i = 0; element != null && i < pattern.size(); i++) {
           inner = inner.cons(pattern.get(i), isTuple ? ((TupleValue) element.toTuple()).elems[i] : element);
+        }
         bind(quantifier, group, index + pattern.size(), inner, bound + 1);
       }
       symbols.subList(symbols.size() - pattern.size(), symbols.size()).clear();
@@ -151,11 +165,11 @@ public final class DisabledAction {
     List<Value> elements = new ArrayList<>();
     try {
       Value domain = binding.mayBeLarge ? set.symbolicValue() : null;
-      boolean isLarge = domain != null && Domain.isLarge(domain), isEmpty = !isLarge;
+      boolean isLarge = domain != null && Domain.isLarge(domain),
+        isEmpty = !isLarge;
       if (isLarge && !binding.isUsed) elements.add(null);
       else if (isLarge && binding.loggedValues.length > 0) {
-        for (Value value : binding.loggedValues)
-          if (Sets.contains(domain, value)) elements.add(value);
+        for (Value value : binding.loggedValues) if (Sets.contains(domain, value)) elements.add(value);
       } else if (isLarge && Double.isInfinite(Sets.sizeOf(domain))) {
         throw new IllegalStateException(Quantifiers.unlistedMessage(symbol, set.node));
       } else {
@@ -199,7 +213,7 @@ public final class DisabledAction {
     for (FormalParamNode symbol : symbols) innermost.put(symbol.getName().toString(), symbol);
     Map<String, Object> args = new LinkedHashMap<>();
     boolean isOther = false;
-    for (Map.Entry<String, Integer> parameter : target.positions.entrySet())
+    for (Map.Entry<String, Integer> parameter : target.positions.entrySet()) {
       try {
         Value value = body.valueOf(innermost.get(parameter.getKey()));
         args.put(parameter.getKey(), value.toString());
@@ -208,6 +222,7 @@ public final class DisabledAction {
         // An argument such as Head(queue) may only be defined where the guards hold.
         Failure.rethrowIfOutOfMemory(undefined);
       }
+    }
     if (isOther && otherInstances.size() < MAX_LISTED) otherInstances.add(args);
     hasInstance |= !isOther && args.size() == target.positions.size();
     return isOther;
@@ -216,7 +231,7 @@ public final class DisabledAction {
   /** Position 0 means that the event does not log the value. */
   private boolean isArgument(Value value, int position) {
     if (position == 0) return true;
-    Value[] operands = {value, event, IntValue.gen(position)};
+    Value[] operands = { value, event, IntValue.gen(position) };
     Value matches = definitions.apply("Conf_IsArgument", operands, state, null);
     return matches != null && ((BoolValue) matches).val;
   }

@@ -10,6 +10,7 @@ import tlc2.value.impl.Value;
  * these methods through Conf_Lib.tla, in every kind of search. See "Large choices" in docs/maintainers/search.md.
  */
 public final class Domain {
+
   private static final int MANY = 1_000;
 
   private Domain() {}
@@ -23,14 +24,13 @@ public final class Domain {
     Value[] parts = Patterns.itemsOf(argument);
     if (parts.length == 2) return parts[1];
     Value value = parts.length == 0 ? null : Patterns.valueOf(parts[0]);
-    return new SetEnumValue(value == null ? new Value[0] : new Value[] {value}, false);
+    return new SetEnumValue(value == null ? new Value[0] : new Value[] { value }, false);
   }
 
   /** Returns the intersection of a set with a small set of logged values. */
   public static Value members(Value set, Value values) {
     List<Value> members = new ArrayList<>(1);
-    for (Value value : Sets.firstElements(values, Integer.MAX_VALUE))
-      if (Sets.contains(set, value)) members.add(value);
+    for (Value value : Sets.firstElements(values, Integer.MAX_VALUE)) if (Sets.contains(set, value)) members.add(value);
     return setOf(members);
   }
 
@@ -40,8 +40,9 @@ public final class Domain {
     if (values.size() > 0) return members(set, values);
     if (!(set instanceof SetEnumValue) && isLarge(set)) return set;
     List<Value> matches = new ArrayList<>();
-    for (Value element : Sets.firstElements(set, Integer.MAX_VALUE))
+    for (Value element : Sets.firstElements(set, Integer.MAX_VALUE)) {
       if (Patterns.matches(element, Patterns.itemsOf(argument)[0])) matches.add(element);
+    }
     return setOf(matches);
   }
 

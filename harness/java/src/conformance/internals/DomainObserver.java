@@ -9,6 +9,7 @@ import util.UniqueString;
 
 /** Notices if a list of steps skips a domain, which the trace module does by replacing it with Conf_Unlisted. */
 public final class DomainObserver extends Observer {
+
   private final UniqueString unlisted = UniqueString.uniqueStringOf("Conf_Unlisted");
   public boolean hasSkippedDomain;
 

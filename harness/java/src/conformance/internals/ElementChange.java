@@ -16,8 +16,10 @@ import tlc2.value.impl.Value;
  * element: of the new value if it is added, and of the old value if it is removed.
  */
 final class ElementChange {
+
   /** A logged element. */
   private static final class Item {
+
     final Value pattern;
     final boolean isComplete;
 
@@ -37,6 +39,7 @@ final class ElementChange {
 
   /** An element of a bag, with its numbers of copies. */
   private static final class Count {
+
     final Value element;
     final BigInteger before, after;
 
@@ -47,9 +50,11 @@ final class ElementChange {
     }
   }
 
-  private final List<Item> added = new ArrayList<>(), removed = new ArrayList<>();
+  private final List<Item> added = new ArrayList<>(),
+    removed = new ArrayList<>();
   /** The elements, or copies of elements, that are only in the new value and only in the old value. */
-  private final List<Value> gained = new ArrayList<>(), lost = new ArrayList<>();
+  private final List<Value> gained = new ArrayList<>(),
+    lost = new ArrayList<>();
 
   ElementChange(Value[] added, Value[] removed) {
     for (Value item : added) this.added.add(new Item(item));
@@ -61,7 +66,8 @@ final class ElementChange {
     Type type = typeOf(old);
     if (type != typeOf(value) || (type != Type.SET && type != Type.FUNCTION)) return false;
     if (added.isEmpty() && removed.isEmpty() && Equality.areEqual(value, old)) return true;
-    Cells after = Cells.of(value), before = Cells.of(old);
+    Cells after = Cells.of(value),
+      before = Cells.of(old);
     return type == Type.SET ? changesSet(before.keys, after.keys) : changesBag(before, after);
   }
 
@@ -78,15 +84,14 @@ final class ElementChange {
       hasStayed[index] = true;
       next = index + 1;
     }
-    for (int i = 0; i < before.length; i++)
-      if (!hasStayed[i]) lost.add(before[i]);
+    for (int i = 0; i < before.length; i++) if (!hasStayed[i]) lost.add(before[i]);
     if (!accountFor(removed, lost)) return false;
-    for (Item item : added)
-      if (!item.isIn(gained) && !item.isIn(stayed)) return false;
+    for (Item item : added) if (!item.isIn(gained) && !item.isIn(stayed)) return false;
     // A complete element may be removed without having been there.
     List<Item> kept = new ArrayList<>();
-    for (Item item : removed)
+    for (Item item : removed) {
       if (!item.isIn(lost) && (!item.isComplete || item.isIn(stayed) || item.isIn(gained))) kept.add(item);
+    }
     return addsBack(kept, gained, stayed);
   }
 
@@ -111,9 +116,11 @@ final class ElementChange {
   private static boolean accountFor(List<Item> items, List<Value> elements) {
     if (elements.size() > items.size()) return false;
     boolean[][] fits = new boolean[elements.size()][items.size()];
-    for (int row = 0; row < fits.length; row++)
-      for (int column = 0; column < items.size(); column++)
+    for (int row = 0; row < fits.length; row++) {
+      for (int column = 0; column < items.size(); column++) {
         fits[row][column] = items.get(column).matches(elements.get(row));
+      }
+    }
     return canAssign(fits, items.size());
   }
 
@@ -132,7 +139,7 @@ final class ElementChange {
     int size = added.size() + lost.size();
     if (size != removed.size() + gained.size()) return false;
     boolean[][] fits = new boolean[size][size];
-    for (int row = 0; row < size; row++)
+    for (int row = 0; row < size; row++) {
       for (int column = 0; column < size; column++) {
         Item plus = row < added.size() ? added.get(row) : null;
         Item minus = column < removed.size() ? removed.get(column) : null;
@@ -140,14 +147,15 @@ final class ElementChange {
         else if (plus != null) fits[row][column] = plus.matches(gained.get(column - removed.size()));
         else if (minus != null) fits[row][column] = minus.matches(lost.get(row - added.size()));
       }
+    }
     return canAssign(fits, size);
   }
 
   /** Returns null unless both functions are bags. */
   private static List<Count> countsOf(Cells before, Cells after) {
-    for (Cells bag : List.of(before, after))
-      for (Value count : bag.values)
-        if (typeOf(count) != Type.NUMBER) return null;
+    for (Cells bag : List.of(before, after)) {
+      for (Value count : bag.values) if (typeOf(count) != Type.NUMBER) return null;
+    }
     List<Count> counts = new ArrayList<>();
     boolean[] isCounted = new boolean[before.keys.length];
     for (int i = 0, next = 0; i < after.keys.length; i++) {
@@ -157,18 +165,27 @@ final class ElementChange {
       isCounted[index] = true;
       next = index + 1;
     }
-    for (int i = 0; i < isCounted.length; i++)
-      if (!isCounted[i]) counts.add(new Count(before.keys[i], before.values[i], null));
+    for (int i = 0; i < isCounted.length; i++) {
+      if (!isCounted[i]) {
+        counts.add(new Count(before.keys[i], before.values[i], null));
+      }
+    }
     return counts;
   }
 
   /** Whether an added and a removed item can be the same element of a bag. */
   private static boolean cancel(Item plus, Item minus, List<Count> counts) {
     if (plus.isComplete && minus.isComplete) return Equality.areEqual(plus.pattern, minus.pattern);
-    for (Count count : counts)
-      if ((plus.isComplete || count.after.signum() > 0) && (minus.isComplete || count.before.signum() > 0)
-          && plus.matches(count.element) && minus.matches(count.element))
+    for (Count count : counts) {
+      if (
+        (plus.isComplete || count.after.signum() > 0) &&
+        (minus.isComplete || count.before.signum() > 0) &&
+        plus.matches(count.element) &&
+        minus.matches(count.element)
+      ) {
         return true;
+      }
+    }
     return false;
   }
 
@@ -176,8 +193,7 @@ final class ElementChange {
   private static boolean canAssign(boolean[][] fits, int columns) {
     int[] owners = new int[columns];
     Arrays.fill(owners, -1);
-    for (int row = 0; row < fits.length; row++)
-      if (!assign(row, fits, owners, new boolean[columns])) return false;
+    for (int row = 0; row < fits.length; row++) if (!assign(row, fits, owners, new boolean[columns])) return false;
     return true;
   }
 

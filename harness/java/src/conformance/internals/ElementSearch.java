@@ -20,6 +20,7 @@ import tlc2.value.impl.Value;
  * the test of membership. Finding none does not prove that the set is empty.
  */
 final class ElementSearch {
+
   /** The number of consecutive candidates, if the simplest ones are not elements. */
   private static final int WIDTH = 100;
   private static final int MOST_COMBINATIONS = 10_000;
@@ -47,25 +48,35 @@ final class ElementSearch {
     if (set instanceof SetPredValue) return withHintsOf((SetPredValue) set).candidatesFor(((SetPredValue) set).inVal);
     if (set instanceof SetDiffValue) return near(((SetDiffValue) set).set2).candidatesFor(((SetDiffValue) set).set1);
     List<Value> candidates = new ArrayList<>();
-    Value[] parts = set instanceof SetCapValue ? new Value[] {((SetCapValue) set).set1, ((SetCapValue) set).set2}
-                                               : Sets.unitedSetsOf(set);
-    if (parts != null)
+    Value[] parts =
+      set instanceof SetCapValue
+        ? new Value[] { ((SetCapValue) set).set1, ((SetCapValue) set).set2 }
+        : Sets.unitedSetsOf(set);
+    if (parts != null) {
       for (Value part : parts) candidates.addAll(candidatesFor(part));
-    else if (set instanceof SetEnumValue) candidates.addAll(Sets.firstElements(set, WIDTH * width));
-    else if (set instanceof SubsetValue) addSubsets(membersOf(((SubsetValue) set).set), candidates);
-    else if (Sets.itemsOfSequences(set) != null) addSequences(membersOf(Sets.itemsOfSequences(set)), candidates);
-    else if (Pick.split(set) != null) addProducts(Pick.split(set), candidates);
-    else addScalars(set, candidates);
+    } else if (set instanceof SetEnumValue) {
+      candidates.addAll(Sets.firstElements(set, WIDTH * width));
+    } else if (set instanceof SubsetValue) {
+      addSubsets(membersOf(((SubsetValue) set).set), candidates);
+    } else if (Sets.itemsOfSequences(set) != null) {
+      addSequences(membersOf(Sets.itemsOfSequences(set)), candidates);
+    } else if (Pick.split(set) != null) {
+      addProducts(Pick.split(set), candidates);
+    } else {
+      addScalars(set, candidates);
+    }
     candidates.addAll(hints);
     return candidates;
   }
 
   private void addScalars(Value set, List<Value> candidates) {
     BigInteger[] bounds = Sets.boundsOf(set);
-    for (BigInteger center : bounds == null ? new BigInteger[] {BigInteger.ZERO} : bounds)
+    for (BigInteger center : bounds == null ? new BigInteger[] { BigInteger.ZERO } : bounds) {
       addAround(center, width, candidates);
-    for (Value hint : hints)
+    }
+    for (Value hint : hints) {
       if (Conf_BigInt.integerOf(hint) != null) addAround(Conf_BigInt.integerOf(hint), 1, candidates);
+    }
     if (bounds != null) return;
     addAround(BigInteger.TEN.pow(9), 0, candidates);
     addAround(BigInteger.TEN.pow(9).negate(), 0, candidates);
@@ -79,23 +90,25 @@ final class ElementSearch {
 
   private static void addSubsets(List<Value> elements, List<Value> candidates) {
     candidates.add(SetEnumValue.EmptySet);
-    for (Value element : elements) candidates.add(new SetEnumValue(new Value[] {element}, true));
+    for (Value element : elements) candidates.add(new SetEnumValue(new Value[] { element }, true));
     candidates.add(new SetEnumValue(elements.toArray(new Value[0]), false));
   }
 
   private static void addSequences(List<Value> items, List<Value> candidates) {
     candidates.add(new TupleValue(new Value[0]));
-    for (Value item : items)
+    for (Value item : items) {
       for (int length = 1; length <= LONGEST_SEQUENCE; length++) {
         Value[] repeated = new Value[length];
         Arrays.fill(repeated, item);
         candidates.add(new TupleValue(repeated));
       }
+    }
   }
 
   /** Adds the products in which every cell has its n-th option, and then other combinations. */
   private void addProducts(Pick pick, List<Value> candidates) {
-    int cells = pick.cells.length, mostOptions = 1;
+    int cells = pick.cells.length,
+      mostOptions = 1;
     ElementSearch narrower = new ElementSearch((int) Math.max(1, Math.pow(width, 1.0 / Math.min(cells, 2))), hints);
     List<List<Value>> options = new ArrayList<>();
     double combinations = 1;
@@ -110,8 +123,9 @@ final class ElementSearch {
       candidates.add(pick.value());
     }
     for (int n = 0; width > 1 && n < Math.min(combinations, MOST_COMBINATIONS / Math.max(1, cells)); n++) {
-      for (int cell = 0, rest = n; cell < cells; rest /= options.get(cell++).size())
+      for (int cell = 0, rest = n; cell < cells; rest /= options.get(cell++).size()) {
         pick.cells[cell] = options.get(cell).get(rest % options.get(cell).size());
+      }
       candidates.add(pick.value());
     }
   }
@@ -146,8 +160,11 @@ final class ElementSearch {
     Formula body = part.finiteExpansion();
     if (body != null) return withHintsOf(body);
     ElementSearch search = this;
-    for (int i = 0; part.isApplication() && i < part.application().getArgs().length; i++)
-      if (part.application().getArgs()[i] != null) search = search.withHintsOf(part.operand(i));
+    for (int i = 0; part.isApplication() && i < part.application().getArgs().length; i++) {
+      if (part.application().getArgs()[i] != null) {
+        search = search.withHintsOf(part.operand(i));
+      }
+    }
     return search;
   }
 }

@@ -18,16 +18,30 @@ import tlc2.value.impl.Value;
  * TLC cannot enumerate, if it is compared with another set or function, and for an unknown value.
  */
 public final class Equality {
-  public enum Type { NUMBER, BOOLEAN, STRING, MODEL_VALUE, SET, FUNCTION, OTHER }
+
+  public enum Type {
+    NUMBER,
+    BOOLEAN,
+    STRING,
+    MODEL_VALUE,
+    SET,
+    FUNCTION,
+    OTHER,
+  }
 
   /** Sets such as Nat and Seq(S) have the type OTHER, because no logged value equals them. */
   public static Type typeOf(Value value) {
     if (value instanceof IntValue || value instanceof Conf_BigInt) return Type.NUMBER;
     if (value instanceof StringValue) return Type.STRING;
     if (value instanceof ModelValue) return Type.MODEL_VALUE;
-    if (value instanceof RecordValue || value instanceof TupleValue || value instanceof FcnRcdValue
-        || value instanceof FcnLambdaValue)
+    if (
+      value instanceof RecordValue ||
+      value instanceof TupleValue ||
+      value instanceof FcnRcdValue ||
+      value instanceof FcnLambdaValue
+    ) {
       return Type.FUNCTION;
+    }
     if (value instanceof BoolValue) return Type.BOOLEAN;
     if (value instanceof UnknownValue) throw Choices.tooMany();
     return value instanceof Enumerable ? Type.SET : Type.OTHER;
@@ -41,11 +55,14 @@ public final class Equality {
     if (type == Type.MODEL_VALUE) return ((ModelValue) left).val.equals(((ModelValue) right).val);
     if (type != Type.SET && type != Type.FUNCTION) return left.equals(right);
     if (left.size() != right.size()) return false;
-    if (left instanceof TupleValue && right instanceof TupleValue)
+    if (left instanceof TupleValue && right instanceof TupleValue) {
       return areEqual(((TupleValue) left).elems, ((TupleValue) right).elems);
-    if (left instanceof RecordValue && right instanceof RecordValue)
+    }
+    if (left instanceof RecordValue && right instanceof RecordValue) {
       return haveEqualFields((RecordValue) left, (RecordValue) right);
-    Cells first = Cells.of(left), second = Cells.of(right);
+    }
+    Cells first = Cells.of(left),
+      second = Cells.of(right);
     for (int i = 0, at = -1; i < first.keys.length; i++) {
       at = indexOf(first.keys[i], second.keys, at + 1);
       if (at < 0 || (type == Type.FUNCTION && !areEqual(first.values[i], second.values[at]))) return false;
@@ -58,8 +75,11 @@ public final class Equality {
     if (value instanceof TupleValue) return ((TupleValue) value).elems;
     if (typeOf(value) != Type.FUNCTION) return null;
     Cells cells = Cells.of(value);
-    for (int i = 0; i < cells.keys.length; i++)
-      if (!(cells.keys[i] instanceof IntValue) || ((IntValue) cells.keys[i]).val != i + 1) return null;
+    for (int i = 0; i < cells.keys.length; i++) {
+      if (!(cells.keys[i] instanceof IntValue) || ((IntValue) cells.keys[i]).val != i + 1) {
+        return null;
+      }
+    }
     return cells.values;
   }
 
@@ -68,22 +88,23 @@ public final class Equality {
    * find all elements of one sorted array in another.
    */
   static int indexOf(Value value, Value[] values, int start) {
-    for (int i = start; i < start + values.length; i++)
-      if (areEqual(value, values[i % values.length])) return i % values.length;
+    for (int i = start; i < start + values.length; i++) {
+      if (areEqual(value, values[i % values.length])) {
+        return i % values.length;
+      }
+    }
     return -1;
   }
 
   private static boolean areEqual(Value[] left, Value[] right) {
-    for (int i = 0; i < left.length; i++)
-      if (!areEqual(left[i], right[i])) return false;
+    for (int i = 0; i < left.length; i++) if (!areEqual(left[i], right[i])) return false;
     return true;
   }
 
   private static boolean haveEqualFields(RecordValue left, RecordValue right) {
     left.normalize();
     right.normalize();
-    for (int i = 0; i < left.names.length; i++)
-      if (!left.names[i].equals(right.names[i])) return false;
+    for (int i = 0; i < left.names.length; i++) if (!left.names[i].equals(right.names[i])) return false;
     return areEqual(left.values, right.values);
   }
 }

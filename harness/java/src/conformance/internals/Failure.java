@@ -7,20 +7,24 @@ import tlc2.tool.FingerprintException;
 
 /** Thrown if TLC fails to evaluate an expression or action. */
 public final class Failure extends RuntimeException {
+
   private static final long serialVersionUID = 1;
 
   /** The lines by which TLC reports an OutOfMemoryError in a Java operator, such as Append. It drops the cause. */
   private static final List<String> MEMORY_MESSAGES = List.of(
-      "following error:\nJava heap space",
-      "following error:\nGC overhead limit exceeded",
-      "following error:\nRequested array size exceeds VM limit",
-      "following error:\nRequired array length",
-      "following error:\nMetaspace",
-      "following error:\nunable to create native thread",
-      "following error:\njava.lang.OutOfMemoryError",
-      "\nCaused by: java.lang.OutOfMemoryError");
-  private static final List<String> STACK_MESSAGES =
-      List.of("following error:\njava.lang.StackOverflowError", "\nCaused by: java.lang.StackOverflowError");
+    "following error:\nJava heap space",
+    "following error:\nGC overhead limit exceeded",
+    "following error:\nRequested array size exceeds VM limit",
+    "following error:\nRequired array length",
+    "following error:\nMetaspace",
+    "following error:\nunable to create native thread",
+    "following error:\njava.lang.OutOfMemoryError",
+    "\nCaused by: java.lang.OutOfMemoryError"
+  );
+  private static final List<String> STACK_MESSAGES = List.of(
+    "following error:\njava.lang.StackOverflowError",
+    "\nCaused by: java.lang.StackOverflowError"
+  );
 
   /** Whether the stack of a thread has overflowed since `takeOverflow` was last called. */
   private static final ThreadLocal<Boolean> HAS_OVERFLOWED = new ThreadLocal<>();
@@ -110,7 +114,7 @@ public final class Failure extends RuntimeException {
 
   private static Throwable rootOf(Throwable error) {
     Throwable cause =
-        error instanceof FingerprintException ? ((FingerprintException) error).getRootCause() : error.getCause();
+      error instanceof FingerprintException ? ((FingerprintException) error).getRootCause() : error.getCause();
     return cause == null ? error : rootOf(cause);
   }
 

@@ -13,11 +13,28 @@ import tla2sany.semantic.SymbolNode;
 
 /** A formula that does not have the required truth value, and the values that show why. */
 final class FalsePart {
-  static final Set<String> COMPARISONS =
-      Set.of("=", "/=", "#", "\\in", "\\notin", "<", ">", "\\leq", "\\geq", "\\subseteq");
+
+  static final Set<String> COMPARISONS = Set.of(
+    "=",
+    "/=",
+    "#",
+    "\\in",
+    "\\notin",
+    "<",
+    ">",
+    "\\leq",
+    "\\geq",
+    "\\subseteq"
+  );
   /** The operators whose applications are shown without their operands. */
-  private static final Set<String> ATOMIC =
-      Set.of("$IfThenElse", "$Case", "$Except", "$RcdConstructor", "$SetOfRcds", "ENABLED");
+  private static final Set<String> ATOMIC = Set.of(
+    "$IfThenElse",
+    "$Case",
+    "$Except",
+    "$RcdConstructor",
+    "$SetOfRcds",
+    "ENABLED"
+  );
   private static final int MAX_TERMS = 8;
 
   private final Formula formula;
@@ -37,7 +54,8 @@ final class FalsePart {
     part.put("isNegated", !required);
     part.put("isStepLevel", formula.isOfStep());
     part.put("held", held);
-    Map<String, String> args = new LinkedHashMap<>(), values = new LinkedHashMap<>();
+    Map<String, String> args = new LinkedHashMap<>(),
+      values = new LinkedHashMap<>();
     for (SymbolNode symbol : boundSymbols(formula)) put(args, symbol.getName().toString(), formula, symbol);
     for (Formula term : shownTerms()) put(values, term.location(), term, null);
     part.put("args", args);
@@ -58,15 +76,19 @@ final class FalsePart {
   /** Returns the parameters and bound symbols that a term uses, outermost first. */
   private static List<SymbolNode> boundSymbols(Formula term) {
     Map<Integer, SymbolNode> symbols = new TreeMap<>();
-    for (SymbolNode symbol : ((LevelNode) term.node).getAllParams())
-      if (symbol instanceof FormalParamNode && symbol.getArity() == 0 && term.context.lookup(symbol) != null)
+    for (SymbolNode symbol : ((LevelNode) term.node).getAllParams()) {
+      if (symbol instanceof FormalParamNode && symbol.getArity() == 0 && term.context.lookup(symbol) != null) {
         symbols.put(symbol.getUid(), symbol);
+      }
+    }
     return new ArrayList<>(symbols.values());
   }
 
   /** Returns the operands of comparisons, and then their parts that are not constant, outermost first. */
   private List<Formula> shownTerms() {
-    List<Formula> terms = new ArrayList<>(), operands = new ArrayList<>(), shown = new ArrayList<>();
+    List<Formula> terms = new ArrayList<>(),
+      operands = new ArrayList<>(),
+      shown = new ArrayList<>();
     addTerms(formula, !required, terms, operands);
     for (int i = 0; i < terms.size() && shown.size() < MAX_TERMS; i++) {
       Formula term = terms.get(i);
@@ -80,27 +102,32 @@ final class FalsePart {
   }
 
   private static boolean isInformative(Formula term, boolean isOperand) {
-    return term.isApplication() && term.isEvaluable()
-        && (isOperand || term.level() > 0 || !boundSymbols(term).isEmpty());
+    return (
+      term.isApplication() && term.isEvaluable() && (isOperand || term.level() > 0 || !boundSymbols(term).isEmpty())
+    );
   }
 
   /** Adds the terms that decide a formula's truth value. If that is null, only its first operand is known to matter. */
   private static void addTerms(Formula formula, Boolean truth, List<Formula> terms, List<Formula> operands) {
     boolean isFalse = Boolean.FALSE.equals(truth);
-    if (formula.is(Formula.NOT)) addTerms(formula.operand(0), truth == null ? null : isFalse, terms, operands);
-    else if (truth != null && (truth ? formula.isConjunction() : formula.isDisjunction()))
+    if (formula.is(Formula.NOT)) {
+      addTerms(formula.operand(0), truth == null ? null : isFalse, terms, operands);
+    } else if (truth != null && (truth ? formula.isConjunction() : formula.isDisjunction())) {
       for (Formula operand : formula.operands()) addTerms(operand, truth, terms, operands);
-    else if (isFalse && formula.is(Formula.IMPLIES)) {
+    } else if (isFalse && formula.is(Formula.IMPLIES)) {
       addTerms(formula.operand(0), true, terms, operands);
       addTerms(formula.operand(1), false, terms, operands);
-    } else if (formula.isConjunction() || formula.isDisjunction() || formula.is(Formula.IMPLIES)
-        || formula.is("$IfThenElse"))
+    } else if (
+      formula.isConjunction() || formula.isDisjunction() || formula.is(Formula.IMPLIES) || formula.is("$IfThenElse")
+    ) {
       addTerms(formula.operand(0), null, terms, operands);
-    else if (COMPARISONS.contains(formula.operator()) || !formula.domains().isEmpty()) {
+    } else if (COMPARISONS.contains(formula.operator()) || !formula.domains().isEmpty()) {
       List<Formula> added = formula.domains().isEmpty() ? formula.operands() : formula.domains();
       terms.addAll(added);
       operands.addAll(added);
-    } else terms.addAll(truth == null ? List.of(formula) : innerTerms(formula));
+    } else {
+      terms.addAll(truth == null ? List.of(formula) : innerTerms(formula));
+    }
   }
 
   /** A function may be large, so only its selected entry is shown. The user's operators may ignore their arguments. */
@@ -123,12 +150,16 @@ final class FalsePart {
    */
   private static List<String> comparison(Formula formula, boolean truth) {
     if (formula.is(Formula.NOT)) return comparison(formula.operand(0), !truth);
-    if (!truth && (formula.is(Formula.IMPLIES) || formula.isDisjunction()))
+    if (!truth && (formula.is(Formula.IMPLIES) || formula.isDisjunction())) {
       return comparison(formula.operand(formula.operands().size() - 1), false);
+    }
     if (!(truth ? Set.of("/=", "#") : Set.of("=", "\\subseteq")).contains(formula.operator())) return null;
-    Formula left = formula.operand(0), right = formula.operand(1);
-    boolean isSwapped = ((LevelNode) left.node).getLevel() > 0 && ((LevelNode) right.node).getLevel() == 0
-        && !boundSymbols(right).isEmpty();
+    Formula left = formula.operand(0),
+      right = formula.operand(1);
+    boolean isSwapped =
+      ((LevelNode) left.node).getLevel() > 0 &&
+      ((LevelNode) right.node).getLevel() == 0 &&
+      !boundSymbols(right).isEmpty();
     String relation = !formula.is("\\subseteq") ? "equal" : isSwapped ? "superset" : "subset";
     return List.of((isSwapped ? right : left).location(), (isSwapped ? left : right).location(), relation);
   }

@@ -15,8 +15,10 @@ import tlc2.util.Context;
  * later ones may be undefined. If the next state is unknown, the conjuncts about it count as true.
  */
 final class FalseParts {
+
   /** A formula, and the truth value that it must have. */
   static final class Condition {
+
     final Formula formula;
     final boolean required;
 
@@ -63,9 +65,11 @@ final class FalseParts {
       byHeld.get(part.held).add(part);
     }
     Set<Object> described = new LinkedHashSet<>();
-    for (List<FalsePart> group : byHeld.values())
-      for (int i = 0; i < Math.min(group.size(), ENOUGH_PARTS) && described.size() < limit; i++)
+    for (List<FalsePart> group : byHeld.values()) {
+      for (int i = 0; i < Math.min(group.size(), ENOUGH_PARTS) && described.size() < limit; i++) {
         described.add(group.get(i).describe());
+      }
+    }
     return new ArrayList<>(described);
   }
 
@@ -77,8 +81,9 @@ final class FalseParts {
       return ofFirst(conditions);
     }
     if (formula.isDisjunction() && !isEvaluable) return ofDisjuncts(formula);
-    if (formula.is(Formula.EXISTS) || (required && formula.is(Formula.FORALL)))
+    if (formula.is(Formula.EXISTS) || (required && formula.is(Formula.FORALL))) {
       return ofInstances(formula, required, isEvaluable);
+    }
     if (required && formula.isConditional()) return ofBranch(formula);
     Formula body = divisibleBody(formula, required);
     return body == null ? List.of() : of(body, required);
@@ -86,18 +91,20 @@ final class FalseParts {
 
   private List<FalsePart> ofDisjuncts(Formula action) {
     List<FalsePart> all = new ArrayList<>();
-    for (Formula disjunct : action.operands())
-      if (!all.addAll(of(disjunct, true))) return List.of();
+    for (Formula disjunct : action.operands()) if (!all.addAll(of(disjunct, true))) return List.of();
     return all;
   }
 
   private List<FalsePart> ofInstances(Formula quantifier, boolean required, boolean isEvaluable) {
-    for (Formula domain : quantifier.domains())
-      if (!domain.isEvaluable()) return List.of();
+    for (Formula domain : quantifier.domains()) if (!domain.isEvaluable()) return List.of();
     boolean mayBeEnabled = !isEvaluable && quantifier.is(Formula.EXISTS);
     List<FalsePart> all = new ArrayList<>();
     IContextEnumerator instances = quantifier.instances();
-    for (Context context; (mayBeEnabled || all.size() < ENOUGH_PARTS) && (context = instances.nextElement()) != null;) {
+    for (
+      Context context;
+      (mayBeEnabled || all.size() < ENOUGH_PARTS) && (context = instances.nextElement()) != null;
+
+    ) {
       countInstance();
       boolean isFalse = all.addAll(of(quantifier.part(quantifier.application().getArgs()[0], context), required));
       if (mayBeEnabled && !isFalse) return List.of();
@@ -131,8 +138,11 @@ final class FalseParts {
     if (body == null || !formula.isEvaluable()) return body;
     Formula atom = body;
     while (atom.is(Formula.NOT)) atom = atom.operand(0);
-    boolean isDivisible = body.isConjunction() || body.is(Formula.EXISTS) || body.is(Formula.FORALL)
-        || (!required && (body.isDisjunction() || body.is(Formula.NOT)));
+    boolean isDivisible =
+      body.isConjunction() ||
+      body.is(Formula.EXISTS) ||
+      body.is(Formula.FORALL) ||
+      (!required && (body.isDisjunction() || body.is(Formula.NOT)));
     return isDivisible || FalsePart.COMPARISONS.contains(atom.operator()) ? body : null;
   }
 
@@ -140,11 +150,14 @@ final class FalseParts {
   private static int conjunctCount(Formula formula) {
     if (formula.is(Formula.EXISTS) || formula.is(Formula.FORALL)) return conjunctCount(formula.operand(0));
     List<Integer> counts = new ArrayList<>();
-    if (formula.isConjunction() || (formula.isDisjunction() && !formula.isEvaluable()))
+    if (formula.isConjunction() || (formula.isDisjunction() && !formula.isEvaluable())) {
       for (Formula operand : formula.operands()) counts.add(conjunctCount(operand));
-    if (formula.isConditional())
-      for (Formula[] branch : formula.branches())
+    }
+    if (formula.isConditional()) {
+      for (Formula[] branch : formula.branches()) {
         if (!branch[1].is("FALSE")) counts.add(1 + conjunctCount(branch[1]));
+      }
+    }
     int sum = 0;
     for (int count : counts) sum += count;
     if (!counts.isEmpty()) return formula.isConjunction() ? sum : Collections.min(counts);

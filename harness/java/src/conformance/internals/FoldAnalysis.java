@@ -27,8 +27,10 @@ import tlc2.value.impl.OpLambdaValue;
  * The analysis works on terms, in which definitions are inlined. A term is a list of an operator and its arguments.
  */
 final class FoldAnalysis {
+
   /** A recursive operator or function. */
   static final class Recursion {
+
     final SymbolNode symbol;
     final List<FormalParamNode> parameters;
     final SemanticNode body;
@@ -40,11 +42,19 @@ final class FoldAnalysis {
     }
   }
 
-  private static final List<?> ELEMENT = List.of("element"), RESULT = List.of("result");
+  private static final List<?> ELEMENT = List.of("element"),
+    RESULT = List.of("result");
   private static final List<?> EMPTY = List.of("$SetEnumerate");
   private static final Set<String> STANDARD_MODULES = Set.of("Naturals", "Integers", "FiniteSets", "Bags", "TLC");
-  private static final Set<String> COMMUTATIVE =
-      Set.of("+", "*", "\\union", "\\intersect", "\\land", "\\lor", "\\oplus");
+  private static final Set<String> COMMUTATIVE = Set.of(
+    "+",
+    "*",
+    "\\union",
+    "\\intersect",
+    "\\land",
+    "\\lor",
+    "\\oplus"
+  );
   private static final Map<String, String> EXTREMA = Map.of(">", "max", "\\geq", "max", "<", "min", "\\leq", "min");
   /** The kind of the update that changes nothing, and so commutes with every other kind. */
   private static final String IDENTITY = "";
@@ -73,7 +83,8 @@ final class FoldAnalysis {
 
   /** Whether `site` is `CHOOSE x \in set : TRUE`, and the value of the recursion does not depend on it. */
   boolean ignoresChoice(OpApplNode site, FormalParamNode set, Context context) {
-    List<?> all = List.of(set), rest = List.of("\\", all, List.of("$SetEnumerate", ELEMENT));
+    List<?> all = List.of(set),
+      rest = List.of("\\", all, List.of("$SetEnumerate", ELEMENT));
     this.site = site;
     this.set = set;
     chosen = List.of("any", all);
@@ -83,16 +94,18 @@ final class FoldAnalysis {
     List<?> test = part(body, 1);
     boolean isNegated = is(test, "/=");
     if (!isNegated && !is(test, "=")) return false;
-    List<?> base = part(body, isNegated ? 3 : 2), step = part(body, isNegated ? 2 : 3);
+    List<?> base = part(body, isNegated ? 3 : 2),
+      step = part(body, isNegated ? 2 : 3);
     List<?> size = List.of("Cardinality", all);
     boolean endsEmpty = compares(test, all, EMPTY) || compares(test, size, List.of("0"));
-    boolean endsWithOne = compares(test, rest, EMPTY) || compares(test, size, List.of("1"))
-        || compares(test, all, List.of("$SetEnumerate", ELEMENT));
+    boolean endsWithOne =
+      compares(test, rest, EMPTY) ||
+      compares(test, size, List.of("1")) ||
+      compares(test, all, List.of("$SetEnumerate", ELEMENT));
     List<Object> call = new ArrayList<>(List.of(recursion.symbol));
     for (FormalParamNode parameter : recursion.parameters) call.add(parameter == set ? rest : List.of(parameter));
     List<?> update = replace(step, call, RESULT);
-    if (isCommutative(update))
-      return endsEmpty || (endsWithOne && isSymmetric(update, base));
+    if (isCommutative(update)) return endsEmpty || (endsWithOne && isSymmetric(update, base));
     for (int i = 1; endsEmpty && i < call.size(); i++) {
       List<?> accumulated = call.get(i) == rest ? null : accumulated(step, call, i);
       if (accumulated != null && isCommutative(replace(accumulated, part(call, i), RESULT))) return true;
@@ -107,14 +120,17 @@ final class FoldAnalysis {
   /** Whether the last element contributes the same operand as the other elements do. */
   private static boolean isSymmetric(List<?> update, List<?> base) {
     List<?> operands = is(update, "$IfThenElse") ? part(update, 1) : update;
-    return (COMMUTATIVE.contains(operands.get(0)) || EXTREMA.containsKey(operands.get(0)))
-        && compares(operands, base, RESULT);
+    return (
+      (COMMUTATIVE.contains(operands.get(0)) || EXTREMA.containsKey(operands.get(0))) &&
+      compares(operands, base, RESULT)
+    );
   }
 
   /** Returns the new value of an accumulator, if each branch is `call` with only that argument changed. */
   private static List<?> accumulated(List<?> step, List<Object> call, int index) {
     if (is(step, "$IfThenElse")) {
-      List<?> first = accumulated(part(step, 2), call, index), second = accumulated(part(step, 3), call, index);
+      List<?> first = accumulated(part(step, 2), call, index),
+        second = accumulated(part(step, 3), call, index);
       return first == null || second == null ? null : List.of(step.get(0), step.get(1), first, second);
     }
     if (step.size() != call.size()) return null;
@@ -127,7 +143,9 @@ final class FoldAnalysis {
   private static String kindOf(List<?> update) {
     if (update.equals(RESULT)) return IDENTITY;
     if (is(update, "$IfThenElse")) {
-      List<?> test = part(update, 1), first = part(update, 2), second = part(update, 3);
+      List<?> test = part(update, 1),
+        first = part(update, 2),
+        second = part(update, 3);
       if (!hasResult(test)) return common(kindOf(first), kindOf(second));
       if (!EXTREMA.containsKey(test.get(0)) || !compares(test, first, second)) return null;
       if (!(first.equals(RESULT) && !hasResult(second)) && !(second.equals(RESULT) && !hasResult(first))) return null;
@@ -151,23 +169,28 @@ final class FoldAnalysis {
 
   private List<?> termOf(SemanticNode node, Map<SymbolNode, List<?>> bindings, Context context) {
     if (node instanceof LetInNode) return termOf(((LetInNode) node).getBody(), bindings, context);
-    if (node instanceof SubstInNode && ((SubstInNode) node).getSubsts().length == 0)
+    if (node instanceof SubstInNode && ((SubstInNode) node).getSubsts().length == 0) {
       return termOf(((SubstInNode) node).getBody(), bindings, context);
+    }
     if (node instanceof NumeralNode) return List.of(node.toString());
     if (node instanceof StringNode) return List.of("\"" + ((StringNode) node).getRep());
     if (node instanceof OpArgNode) return opaque(((OpArgNode) node).getOp(), List.of(), bindings);
     if (!(node instanceof OpApplNode)) return opaque(node, List.of(), bindings);
     OpApplNode application = sites.originalOf((OpApplNode) node);
     List<List<?>> args = new ArrayList<>();
-    if (application.getBdedQuantBounds() != null)
-      for (SemanticNode bound : application.getBdedQuantBounds()) args.add(termOf(bound, bindings, context));
+    if (application.getBdedQuantBounds() != null) {
+      for (SemanticNode bound : application.getBdedQuantBounds()) {
+        args.add(termOf(bound, bindings, context));
+      }
+    }
     // The condition of a CASE's OTHER is null.
     for (ExprOrOpArgNode arg : application.getArgs()) args.add(arg == null ? EMPTY : termOf(arg, bindings, context));
     List<?> term = apply(application.getOperator(), args, bindings, context);
     if (is(term, "$BoundedChoose") && term.get(2).equals(List.of("TRUE"))) term = List.of("any", term.get(1));
     if (is(term, "$BoundedChoose")) term = asExtremum(term, application);
-    if (is(term, "$FcnApply") && recursion != null && term.get(1).equals(List.of(recursion.symbol)))
+    if (is(term, "$FcnApply") && recursion != null && term.get(1).equals(List.of(recursion.symbol))) {
       return List.of(recursion.symbol, term.get(2));
+    }
     // Only a node with a hook is sure to yield the same element as the other such nodes.
     boolean isHooked = application != node || node == site;
     return isHooked && term.equals(chosen) && sites.recursionSetOf(application) == set ? ELEMENT : term;
@@ -175,14 +198,18 @@ final class FoldAnalysis {
 
   /** Rewrites `CHOOSE x \in {a, b} : \A y \in {a, b} : x >= y` and the like as `IF a >= b THEN a ELSE b`. */
   private static List<?> asExtremum(List<?> term, OpApplNode choice) {
-    List<?> pair = part(term, 1), all = part(term, 2);
-    if (!is(pair, "$SetEnumerate") || pair.size() != 3 || !is(all, "$BoundedForall") || !all.get(1).equals(pair))
+    List<?> pair = part(term, 1),
+      all = part(term, 2);
+    if (!is(pair, "$SetEnumerate") || pair.size() != 3 || !is(all, "$BoundedForall") || !all.get(1).equals(pair)) {
       return term;
+    }
     FormalParamNode[][] bound =
-        choice.getArgs()[0] instanceof OpApplNode ? ((OpApplNode) choice.getArgs()[0]).getBdedQuantSymbolLists() : null;
-    List<?> test = part(all, 2), x = List.of(choice.getBdedQuantSymbolLists()[0][0]);
-    if (bound == null || !(is(test, "\\geq") || is(test, "\\leq")) || !compares(test, x, List.of(bound[0][0])))
+      choice.getArgs()[0] instanceof OpApplNode ? ((OpApplNode) choice.getArgs()[0]).getBdedQuantSymbolLists() : null;
+    List<?> test = part(all, 2),
+      x = List.of(choice.getBdedQuantSymbolLists()[0][0]);
+    if (bound == null || !(is(test, "\\geq") || is(test, "\\leq")) || !compares(test, x, List.of(bound[0][0]))) {
       return term;
+    }
     int first = test.get(1).equals(x) ? 1 : 2;
     return List.of("$IfThenElse", List.of(test.get(0), pair.get(1), pair.get(2)), pair.get(first), pair.get(3 - first));
   }
@@ -193,21 +220,25 @@ final class FoldAnalysis {
     if (symbol instanceof FormalParamNode && !args.isEmpty() && !bindings.containsKey(symbol)) {
       hasReadContext = true;
       Object operator = context.lookup(symbol);
-      if (operator instanceof OpLambdaValue)
+      if (operator instanceof OpLambdaValue) {
         return apply(((OpLambdaValue) operator).opDef, args, bindings, ((OpLambdaValue) operator).con);
+      }
       if (operator instanceof OpDefNode) return apply((OpDefNode) operator, args, bindings, context);
       String method = operator instanceof MethodValue ? operator.toString() : "";
-      if (method.matches(".* tlc2\\.module\\.(Naturals|Integers)\\.(Plus|Times)\\(.*"))
+      if (method.matches(".* tlc2\\.module\\.(Naturals|Integers)\\.(Plus|Times)\\(.*")) {
         return term(method.contains("Plus") ? "+" : "*", args);
+      }
     }
     if (!(symbol instanceof OpDefNode)) return opaque(symbol, args, bindings);
     OpDefNode definition = (OpDefNode) symbol;
     if (sites.isReplaced(definition)) return opaque(symbol, args, bindings);
     OpDefNode source = definition.getSource();
-    if (definition.getBody() == null || STANDARD_MODULES.contains(ChoiceSites.moduleOf(source.getBody())))
+    if (definition.getBody() == null || STANDARD_MODULES.contains(ChoiceSites.moduleOf(source.getBody()))) {
       return term(source.getName().toString(), args);
-    if (source.getInRecursive() || sites.isOverridden(source) || ++inlined > MOST_INLINED)
+    }
+    if (source.getInRecursive() || sites.isOverridden(source) || ++inlined > MOST_INLINED) {
       return opaque(symbol, args, bindings);
+    }
     Map<SymbolNode, List<?>> inner = new HashMap<>(bindings);
     for (int i = 0; i < args.size(); i++) inner.put(definition.getParams()[i], args.get(i));
     return termOf(definition.getBody(), inner, context);
@@ -216,9 +247,10 @@ final class FoldAnalysis {
   /** Returns the term of something that is not inlined. It lists what the definition uses, as further arguments. */
   private List<?> opaque(SemanticNode node, List<List<?>> args, Map<SymbolNode, List<?>> bindings) {
     List<List<?>> inputs = new ArrayList<>(args);
-    for (SemanticNode used : sites.usedBy(node))
+    for (SemanticNode used : sites.usedBy(node)) {
       if (bindings.containsKey(used)) inputs.add(bindings.get(used));
       else if (used != node && recursion != null && recursion.parameters.contains(used)) inputs.add(List.of(used));
+    }
     return term(node, inputs);
   }
 
@@ -236,8 +268,7 @@ final class FoldAnalysis {
   }
 
   private static boolean mentions(List<?> term, Object operator) {
-    for (int i = 1; i < term.size(); i++)
-      if (mentions(part(term, i), operator)) return true;
+    for (int i = 1; i < term.size(); i++) if (mentions(part(term, i), operator)) return true;
     return is(term, operator);
   }
 

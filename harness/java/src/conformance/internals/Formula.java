@@ -23,7 +23,11 @@ import tlc2.value.impl.Value;
 
 /** An expression of the unchanged spec, with everything that TLC needs to evaluate it. */
 final class Formula {
-  static final String NOT = "\\lnot", IMPLIES = "=>", EXISTS = "$BoundedExists", FORALL = "$BoundedForall";
+
+  static final String NOT = "\\lnot",
+    IMPLIES = "=>",
+    EXISTS = "$BoundedExists",
+    FORALL = "$BoundedForall";
   private static final List<String> STANDARD_MODULES = List.of("Naturals", "Sequences", "TLC");
 
   final SemanticNode node;
@@ -37,15 +41,18 @@ final class Formula {
     while (true) {
       if (node instanceof LetInNode) {
         // Without a binding, the `@` in a definition would mean that of the EXCEPT in which the definition is used.
-        for (OpDefNode definition : ((LetInNode) node).getLets())
-          if (definitions.keepsValues && definition.getArity() == 0)
+        for (OpDefNode definition : ((LetInNode) node).getLets()) {
+          if (definitions.keepsValues && definition.getArity() == 0) {
             context = context.cons(definition, definitions.tool.getVal(definition.getBody(), context, true));
+          }
+        }
         node = ((LetInNode) node).getBody();
       } else if (node instanceof LabelNode) node = ((LabelNode) node).getBody();
       else if (node instanceof SubstInNode) {
         Context outer = context;
-        for (Subst substitution : ((SubstInNode) node).getSubsts())
+        for (Subst substitution : ((SubstInNode) node).getSubsts()) {
           context = context.cons(substitution.getOp(), definitions.tool.getVal(substitution.getExpr(), outer, false));
+        }
         node = ((SubstInNode) node).getBody();
       } else break;
     }
@@ -127,8 +134,12 @@ final class Formula {
 
   /** Whether the formula applies an operator of a standard module, and not one of the same name. */
   boolean isStandard(String operator) {
-    return is(operator) && callee() == null && application().getOperator() instanceof OpDefNode
-        && STANDARD_MODULES.contains(((OpDefNode) application().getOperator()).getSource().getLocation().source());
+    return (
+      is(operator) &&
+      callee() == null &&
+      application().getOperator() instanceof OpDefNode &&
+      STANDARD_MODULES.contains(((OpDefNode) application().getOperator()).getSource().getLocation().source())
+    );
   }
 
   boolean isConjunction() {
@@ -171,8 +182,11 @@ final class Formula {
   /** Returns the set over which a bound symbol ranges, or null if the symbol is part of a tuple. */
   Formula domainOf(FormalParamNode symbol) {
     FormalParamNode[][] groups = application().getBdedQuantSymbolLists();
-    for (int i = 0; i < groups.length; i++)
-      if (List.of(groups[i]).contains(symbol) && !application().isBdedQuantATuple()[i]) return domains().get(i);
+    for (int i = 0; i < groups.length; i++) {
+      if (List.of(groups[i]).contains(symbol) && !application().isBdedQuantATuple()[i]) {
+        return domains().get(i);
+      }
+    }
     return null;
   }
 
@@ -189,10 +203,11 @@ final class Formula {
 
   /** Returns the test and the body of each branch of an IF or CASE. The test of ELSE and OTHER is null. */
   List<Formula[]> branches() {
-    if (is("$IfThenElse")) return List.of(new Formula[] {operand(0), operand(1)}, new Formula[] {null, operand(2)});
+    if (is("$IfThenElse")) return List.of(new Formula[] { operand(0), operand(1) }, new Formula[] { null, operand(2) });
     List<Formula[]> branches = new ArrayList<>();
-    for (Formula arm : operands())
-      branches.add(new Formula[] {arm.application().getArgs()[0] == null ? null : arm.operand(0), arm.operand(1)});
+    for (Formula arm : operands()) {
+      branches.add(new Formula[] { arm.application().getArgs()[0] == null ? null : arm.operand(0), arm.operand(1) });
+    }
     return branches;
   }
 

@@ -24,6 +24,7 @@ import util.UniqueString;
 
 /** Collects the integers near which a simulation samples, in ascending order. It enumerates no symbolic value. */
 final class KnownIntegers {
+
   private final Spec spec;
   private final Set<BigInteger> integers = new TreeSet<>();
   private final Set<SemanticNode> visited = Collections.newSetFromMap(new IdentityHashMap<>());

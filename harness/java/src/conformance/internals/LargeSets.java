@@ -22,6 +22,7 @@ import tlc2.value.impl.Value;
  * and the sets of functions, records and tuples over them.
  */
 final class LargeSets {
+
   private static final Pattern RANGE = Pattern.compile("(-?\\d+)\\.\\.(-?\\d+)");
 
   /** A range is large if it has at least this many elements. */
@@ -49,8 +50,7 @@ final class LargeSets {
   }
 
   private boolean isAnyLarge(Value[] sets) {
-    for (Value set : sets)
-      if (isLarge(set)) return true;
+    for (Value set : sets) if (isLarge(set)) return true;
     return false;
   }
 
@@ -64,15 +64,18 @@ final class LargeSets {
     BigInteger[] bounds = boundsOf(set);
     if (bounds != null) return Conf_BigInt.of(integers.between(bounds[0], bounds[1]));
     if (set instanceof SetCupValue) {
-      Value[] parts = {((SetCupValue) set).set1, ((SetCupValue) set).set2};
+      Value[] parts = { ((SetCupValue) set).set1, ((SetCupValue) set).set2 };
       int first = integers.random.nextInt(2);
       Value element = draw(parts[first], integers);
       return element != null ? element : draw(parts[1 - first], integers);
     }
     Pick product = Pick.split(set);
     if (product != null) {
-      for (int cell = 0; cell < product.cells.length; cell++)
-        if ((product.cells[cell] = draw(product.ranges[cell], integers)) == null) return null;
+      for (int cell = 0; cell < product.cells.length; cell++) {
+        if ((product.cells[cell] = draw(product.ranges[cell], integers)) == null) {
+          return null;
+        }
+      }
       return product.value();
     }
     Value element = draw(supersetOf(set, integers), integers);
@@ -87,8 +90,9 @@ final class LargeSets {
 
   /** Returns false also if TLC cannot tell, which is usual for a value of another type. */
   static boolean isKnownMember(Value value, Value set) {
-    if (set instanceof SetCupValue)
+    if (set instanceof SetCupValue) {
       return isKnownMember(value, ((SetCupValue) set).set1) || isKnownMember(value, ((SetCupValue) set).set2);
+    }
     try {
       return set.member(value);
     } catch (RuntimeException incomparable) {
@@ -99,18 +103,21 @@ final class LargeSets {
 
   /** Returns the least and the greatest element of a range, each null if there is none. Null for any other set. */
   private BigInteger[] boundsOf(Value set) {
-    if (set instanceof IntervalValue)
+    if (set instanceof IntervalValue) {
       return new BigInteger[] {
-          BigInteger.valueOf(((IntervalValue) set).low), BigInteger.valueOf(((IntervalValue) set).high)};
+        BigInteger.valueOf(((IntervalValue) set).low),
+        BigInteger.valueOf(((IntervalValue) set).high),
+      };
+    }
     if (!(set instanceof UserValue || set instanceof Conf_BigRange)) return null;
     if (set != latestRange) latestBounds = parseBounds((latestRange = set).toString());
     return latestBounds;
   }
 
   private static BigInteger[] parseBounds(String text) {
-    if (text.equals("Nat")) return new BigInteger[] {BigInteger.ZERO, null};
-    if (text.equals("Int")) return new BigInteger[] {null, null};
+    if (text.equals("Nat")) return new BigInteger[] { BigInteger.ZERO, null };
+    if (text.equals("Int")) return new BigInteger[] { null, null };
     Matcher range = RANGE.matcher(text);
-    return range.matches() ? new BigInteger[] {new BigInteger(range.group(1)), new BigInteger(range.group(2))} : null;
+    return range.matches() ? new BigInteger[] { new BigInteger(range.group(1)), new BigInteger(range.group(2)) } : null;
   }
 }

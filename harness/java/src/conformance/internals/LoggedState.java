@@ -8,6 +8,7 @@ import util.UniqueString;
 
 /** What an event says about the state that an evaluation has to find. Other states may be omitted. */
 public final class LoggedState {
+
   private final UniqueString[] variables;
   /** The pattern of each variable, or null if it is not logged. */
   private final Value[] patterns;
@@ -21,13 +22,13 @@ public final class LoggedState {
     variables = spec.variables;
     this.patterns = patterns;
     this.before = before;
-    if (picks != null)
+    if (picks != null) {
       for (Value pick : Patterns.itemsOf(picks)) this.picks.add(Patterns.valueOf(pick));
+    }
   }
 
   int numberOf(UniqueString name) {
-    for (int i = 0; i < variables.length; i++)
-      if (variables[i].equals(name)) return i;
+    for (int i = 0; i < variables.length; i++) if (variables[i].equals(name)) return i;
     return -1;
   }
 
@@ -37,15 +38,13 @@ public final class LoggedState {
   }
 
   public boolean isEmpty() {
-    for (int i = 0; i < patterns.length; i++)
-      if (patternOf(i) != null) return false;
+    for (int i = 0; i < patterns.length; i++) if (patternOf(i) != null) return false;
     return true;
   }
 
   /** Whether at most one state matches. */
   public boolean isComplete() {
-    for (Value pattern : patterns)
-      if (pattern == null || Patterns.valueOf(pattern) == null) return false;
+    for (Value pattern : patterns) if (pattern == null || Patterns.valueOf(pattern) == null) return false;
     return true;
   }
 

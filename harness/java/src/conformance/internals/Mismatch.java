@@ -19,6 +19,7 @@ import tlc2.value.impl.Value;
  * A result is SETTLED, OPEN, or at least EXCLUDED. Among the latter, a larger number means more differences.
  */
 final class Mismatch {
+
   /** The outcome does not depend on the open cells. */
   static final int SETTLED = 0;
   static final int OPEN = 1;
@@ -55,8 +56,13 @@ final class Mismatch {
 
   /** Replaces calls by their bodies, and conditionals by the branches that are known to apply. */
   static Formula simplify(Formula formula, PickTool tool) {
-    for (Formula next; (next = formula.isConditional() ? branchOf(formula, tool) : formula.finiteExpansion()) != null;)
+    for (
+      Formula next;
+      (next = formula.isConditional() ? branchOf(formula, tool) : formula.finiteExpansion()) != null;
+
+    ) {
       formula = next;
+    }
     return formula;
   }
 
@@ -86,14 +92,14 @@ final class Mismatch {
     action = simplify(action, tool);
     int result = SETTLED;
     if (action.isConjunction()) {
-      for (Formula conjunct : action.operands())
+      for (Formula conjunct : action.operands()) {
         if (!isDecided(result)) result = both(result, ofAction(conjunct, cases));
+      }
       return result;
     }
     if (action.isDisjunction()) {
       result = WORST;
-      for (Formula disjunct : action.operands())
-        if (result != OPEN) result = either(result, ofAction(disjunct, cases));
+      for (Formula disjunct : action.operands()) if (result != OPEN) result = either(result, ofAction(disjunct, cases));
       return result;
     }
     if (action.isConditional()) {
@@ -153,8 +159,10 @@ final class Mismatch {
   }
 
   private int variableOf(Formula name) {
-    boolean isDeclared = name.isApplication() && name.application().getOperator() instanceof OpDeclNode
-        && name.context.lookup(name.application().getOperator()) == null;
+    boolean isDeclared =
+      name.isApplication() &&
+      name.application().getOperator() instanceof OpDeclNode &&
+      name.context.lookup(name.application().getOperator()) == null;
     return isDeclared ? logged.numberOf(name.application().getOperator().getName()) : -1;
   }
 
@@ -167,12 +175,14 @@ final class Mismatch {
       if (pattern != null) result = ofValue(guard.operand(0), pattern);
     } else if (guard.is("=")) {
       // If both sides are known, TLC cannot compare them, and has to report that.
-      Value left = tool.valueOf(guard.operand(0)), right = tool.valueOf(guard.operand(1));
+      Value left = tool.valueOf(guard.operand(0)),
+        right = tool.valueOf(guard.operand(1));
       if (left == null && right != null) result = ofValue(guard.operand(0), Patterns.of(right));
       if (right == null && left != null) result = ofValue(guard.operand(1), Patterns.of(left));
     } else if (guard.is(Formula.FORALL) && guard.onlySymbol() != null) {
-      for (Value element : SetBounds.of(guard.domains().get(0), tool).certain.values())
+      for (Value element : SetBounds.of(guard.domains().get(0), tool).certain.values()) {
         if (result < EXCLUDED) result = ofAction(guard.bodyWith(element), cases);
+      }
     }
     return result < EXCLUDED ? OPEN : DISABLED;
   }
@@ -197,8 +207,9 @@ final class Mismatch {
     if (whole != null && Equality.typeOf(whole) == Type.SET) return ofSet(expression, Cells.of(whole).keys);
     Cells entries = Patterns.entriesOf(pattern);
     int result = OPEN;
-    for (int i = 0; entries != null && i < entries.keys.length && !isDecided(result); i++)
+    for (int i = 0; entries != null && i < entries.keys.length && !isDecided(result); i++) {
       result = both(result, ofEntry(expression, entries.keys[i], entries.values[i]));
+    }
     return result;
   }
 
@@ -224,7 +235,11 @@ final class Mismatch {
       BigInteger known = Conf_BigInt.integerOf(tool.lazyValueOf(expression.operand(side)));
       if (known == null) continue;
       BigInteger total = Conf_BigInt.integerOf(whole);
-      BigInteger other = expression.is("+") ? total.subtract(known) : side == 0 ? known.subtract(total) : total.add(known);
+      BigInteger other = expression.is("+")
+        ? total.subtract(known)
+        : side == 0
+          ? known.subtract(total)
+          : total.add(known);
       return ofValue(expression.operand(1 - side), Patterns.of(Conf_BigInt.of(other)));
     }
     return OPEN;
@@ -244,8 +259,9 @@ final class Mismatch {
       else if (tool.valueOf(operand) == null) {
         Formula item = simplify(operand, tool);
         int closest = WORST;
-        for (int i = 0; i < elements.length && closest >= EXCLUDED; i++)
+        for (int i = 0; i < elements.length && closest >= EXCLUDED; i++) {
           closest = Math.min(closest, ofParts(item, Patterns.of(elements[i])));
+        }
         result = both(result, closest);
       }
     }
@@ -261,8 +277,9 @@ final class Mismatch {
       return pick.cells[cell] == null || Patterns.matches(pick.cells[cell], pattern) ? OPEN : EXCLUDED;
     }
     if (function.is("$RcdConstructor")) {
-      for (Formula field : function.operands())
+      for (Formula field : function.operands()) {
         if (Equality.areEqual(key, field.operand(0).value())) return ofValue(field.operand(1), pattern);
+      }
       return EXCLUDED;
     }
     if (function.is("$Tuple")) {
@@ -282,8 +299,9 @@ final class Mismatch {
     }
     if (function.isStandard("Append")) {
       Value prefix = tool.valueOf(function.operand(0));
-      if (prefix != null && key instanceof IntValue && ((IntValue) key).val == prefix.size() + 1)
+      if (prefix != null && key instanceof IntValue && ((IntValue) key).val == prefix.size() + 1) {
         return ofValue(function.operand(1), pattern);
+      }
     }
     return OPEN;
   }

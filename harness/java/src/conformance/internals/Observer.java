@@ -19,8 +19,10 @@ import tlc2.util.Context;
  * does not happen within an action of the spec, because Conf_label is assigned last, if at all.
  */
 public class Observer extends ToolCopy {
+
   /** A formula on the stack. */
   static final class Frame {
+
     final OpApplNode node;
     final Context context;
     /** The formula of which this one is a part. Earlier conjuncts are also on the stack, but are not ancestors. */
@@ -33,7 +35,15 @@ public class Observer extends ToolCopy {
     private final long formulas;
     private final int successors;
 
-    private Frame(OpApplNode node, Context context, Frame parent, int depth, int pending, long formulas, int successors) {
+    private Frame(
+      OpApplNode node,
+      Context context,
+      Frame parent,
+      int depth,
+      int pending,
+      long formulas,
+      int successors
+    ) {
       this.node = node;
       this.context = context;
       this.parent = parent;
@@ -45,6 +55,7 @@ public class Observer extends ToolCopy {
   }
 
   private static final class LimitReached extends RuntimeException {
+
     private static final long serialVersionUID = 1;
 
     LimitReached() {

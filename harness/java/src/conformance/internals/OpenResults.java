@@ -13,6 +13,7 @@ import tlc2.value.impl.Value;
  * has seen every combination. See "Open results" in docs/maintainers/search.md.
  */
 public final class OpenResults {
+
   public enum Pass {
     /** Each call has the one result that is cheap to compute. */
     ONE,
@@ -24,11 +25,13 @@ public final class OpenResults {
 
   /** The position in the results of the calls that have the same origin, each in another branch of the step. */
   private static final class Digit {
+
     int index, size;
   }
 
-  private static final String TIED = "the step may depend on whether several evaluations of this expression, "
-      + "whose result is left open, have the same result";
+  private static final String TIED =
+    "the step may depend on whether several evaluations of this expression, " +
+    "whose result is left open, have the same result";
 
   /** While this is set, a marked call has its plain definition, which fails if it has several results. */
   public boolean isSuspended;

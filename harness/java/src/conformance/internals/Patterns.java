@@ -14,8 +14,17 @@ import tlc2.value.impl.Value;
 
 /** Matches a value of the spec against a logged value. patterns.ts documents the kinds of patterns. */
 public final class Patterns {
-  private static final int VALUE = 1, NAME = 2, SET = 3, ENTRIES = 4, SIZE = 5, NONE_OF = 6;
-  private static final int ENTRIES_WITH_CHANGE = 7, APPENDED = 8, CHANGED = 9, ADDED_AND_REMOVED = 10;
+
+  private static final int VALUE = 1,
+    NAME = 2,
+    SET = 3,
+    ENTRIES = 4,
+    SIZE = 5,
+    NONE_OF = 6;
+  private static final int ENTRIES_WITH_CHANGE = 7,
+    APPENDED = 8,
+    CHANGED = 9,
+    ADDED_AND_REMOVED = 10;
 
   public static boolean matches(Value value, Value pattern) {
     return matches(value, null, pattern);
@@ -70,17 +79,19 @@ public final class Patterns {
   /** Returns keys that every match has, each with the pattern of its image. Null for other kinds of pattern. */
   static Cells entriesOf(Value pattern) {
     Value[] parts = itemsOf(pattern);
-    List<Value> keys = new ArrayList<>(), images = new ArrayList<>();
+    List<Value> keys = new ArrayList<>(),
+      images = new ArrayList<>();
     if (valueOf(pattern) != null && typeOf(parts[1]) == Type.FUNCTION) {
       Cells cells = Cells.of(parts[1]);
       keys.addAll(List.of(cells.keys));
       for (Value image : cells.values) images.add(of(image));
     } else if (((IntValue) parts[0]).val == ENTRIES) {
-      for (Value entry : itemsOf(parts[1]))
+      for (Value entry : itemsOf(parts[1])) {
         if (valueOf(itemsOf(entry)[0]) != null) {
           keys.add(valueOf(itemsOf(entry)[0]));
           images.add(itemsOf(entry)[1]);
         }
+      }
     } else return null;
     return new Cells(false, keys.toArray(new Value[0]), images.toArray(new Value[0]));
   }
@@ -90,36 +101,33 @@ public final class Patterns {
   }
 
   static boolean isMatchedByAny(Value pattern, Value[] values) {
-    for (Value value : values)
-      if (matches(value, pattern)) return true;
+    for (Value value : values) if (matches(value, pattern)) return true;
     return false;
   }
 
   private static boolean matchesAny(Value value, Value[] patterns) {
-    for (Value pattern : patterns)
-      if (matches(value, pattern)) return true;
+    for (Value pattern : patterns) if (matches(value, pattern)) return true;
     return false;
   }
 
   /** The sizes may differ, because a name matches both a model value and a string. */
   private static boolean hasElements(Value[] elements, Value[] patterns) {
-    for (Value element : elements)
-      if (!matchesAny(element, patterns)) return false;
-    for (Value pattern : patterns)
-      if (!isMatchedByAny(pattern, elements)) return false;
+    for (Value element : elements) if (!matchesAny(element, patterns)) return false;
+    for (Value pattern : patterns) if (!isMatchedByAny(pattern, elements)) return false;
     return true;
   }
 
   private static boolean hasEntries(Value function, Value old, Value[] entries, boolean isComplete) {
     if (entries.length == 0) return true;
     if (typeOf(function) != Type.FUNCTION || (old != null && typeOf(old) != Type.FUNCTION)) return false;
-    Entries after = new Entries(function), before = old == null ? null : new Entries(old);
+    Entries after = new Entries(function),
+      before = old == null ? null : new Entries(old);
     int count = after.keys.length;
     boolean[] isMatched = new boolean[count];
     int at = -1;
     for (Value entry : entries) {
       int last = at + count;
-      for (at++; at <= last && !after.matches(at % count, before, entry);) at++;
+      for (at++; at <= last && !after.matches(at % count, before, entry); ) at++;
       if (at > last) return false;
       at %= count;
       isMatched[at] = true;
@@ -133,10 +141,8 @@ public final class Patterns {
 
   private static boolean isAppended(Value[] elements, Value[] old, Value[] patterns) {
     if (elements == null || old == null || elements.length != old.length + patterns.length) return false;
-    for (int i = 0; i < patterns.length; i++)
-      if (!matches(elements[old.length + i], patterns[i])) return false;
-    for (int i = 0; i < old.length; i++)
-      if (!areEqual(elements[i], old[i])) return false;
+    for (int i = 0; i < patterns.length; i++) if (!matches(elements[old.length + i], patterns[i])) return false;
+    for (int i = 0; i < old.length; i++) if (!areEqual(elements[i], old[i])) return false;
     return true;
   }
 
@@ -148,7 +154,8 @@ public final class Patterns {
   }
 
   private static Value without(Cells function, Value[] keyPatterns) {
-    List<Value> keys = new ArrayList<>(), images = new ArrayList<>();
+    List<Value> keys = new ArrayList<>(),
+      images = new ArrayList<>();
     for (int i = 0; i < function.keys.length; i++) {
       if (matchesAny(function.keys[i], keyPatterns)) continue;
       keys.add(function.keys[i]);
@@ -159,6 +166,7 @@ public final class Patterns {
 
   /** A function, which is only evaluated at the logged keys if TLC has not evaluated it yet. */
   private static final class Entries {
+
     final Value[] keys;
     private final Value[] images;
     private final FcnLambdaValue lazy;

@@ -18,7 +18,12 @@ import tlc2.value.impl.Value;
  * record or a tuple, the presence of an element in a subset, or the whole value.
  */
 final class Pick {
-  enum Kind { WHOLE, FUNCTION, SUBSET }
+
+  enum Kind {
+    WHOLE,
+    FUNCTION,
+    SUBSET,
+  }
 
   static final int MOST_CELLS = 10_000;
 
@@ -45,14 +50,15 @@ final class Pick {
 
   /** Returns a pick with one cell. Without a set, it can only stand for an unknown value. */
   static Pick whole(Value set) {
-    return new Pick(Kind.WHOLE, set, null, new Value[] {set});
+    return new Pick(Kind.WHOLE, set, null, new Value[] { set });
   }
 
   /** Returns a pick whose combinations of cells are the elements of a set, or null if the set has no such form. */
   static Pick split(Value set) {
     if (set instanceof SubsetValue && Sets.sizeOf(((SubsetValue) set).set) <= MOST_CELLS) {
-      Value[] elements = Cells.of(((SubsetValue) set).set).keys, ranges = new Value[elements.length];
-      Arrays.fill(ranges, new SetEnumValue(new Value[] {BoolValue.ValFalse, BoolValue.ValTrue}, true));
+      Value[] elements = Cells.of(((SubsetValue) set).set).keys,
+        ranges = new Value[elements.length];
+      Arrays.fill(ranges, new SetEnumValue(new Value[] { BoolValue.ValFalse, BoolValue.ValTrue }, true));
       return new Pick(Kind.SUBSET, set, elements, ranges);
     }
     Cells factors = Sets.factorsOf(set);
@@ -61,8 +67,7 @@ final class Pick {
 
   /** Returns the first open cell, or -1. */
   int firstOpen() {
-    for (int cell = 0; cell < cells.length; cell++)
-      if (cells[cell] == null) return cell;
+    for (int cell = 0; cell < cells.length; cell++) if (cells[cell] == null) return cell;
     return -1;
   }
 
@@ -73,8 +78,7 @@ final class Pick {
     if (set instanceof SetOfRcdsValue) return new FcnRcdValue(keys.clone(), cells.clone(), false).toRcd();
     if (kind == Kind.FUNCTION) return new FcnRcdValue(keys.clone(), cells.clone(), false);
     List<Value> elements = new ArrayList<>();
-    for (int cell = 0; cell < cells.length; cell++)
-      if (((BoolValue) cells[cell]).val) elements.add(keys[cell]);
+    for (int cell = 0; cell < cells.length; cell++) if (((BoolValue) cells[cell]).val) elements.add(keys[cell]);
     return new SetEnumValue(elements.toArray(new Value[0]), false);
   }
 }

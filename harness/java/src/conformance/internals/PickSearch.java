@@ -10,6 +10,7 @@ import tlc2.value.impl.ValueEnumeration;
 
 /** Finds the elements of a set that a quantifier has to try, cell by cell. */
 final class PickSearch {
+
   /** The quantifier. */
   interface Body {
     /** Returns the result of Mismatch if the symbol is bound to the pick. */
@@ -48,8 +49,7 @@ final class PickSearch {
     options = pick.ranges.clone();
     if (required != null) options[0] = listOf(required);
     else if (pick.kind != Pick.Kind.WHOLE && !narrowCells()) return true;
-    for (Value option : options)
-      if (Double.isInfinite(Sets.sizeOf(option))) return takeUnread();
+    for (Value option : options) if (Double.isInfinite(Sets.sizeOf(option))) return takeUnread();
     descend();
     return true;
   }
@@ -64,7 +64,7 @@ final class PickSearch {
   /** Takes those of the given elements that may match. */
   void takeAmong(List<Value> elements) {
     pick = Pick.whole(set);
-    options = new Value[] {listOf(elements)};
+    options = new Value[] { listOf(elements) };
     if (elements.size() == 1) body.take(elements.get(0));
     else descend();
   }
@@ -77,7 +77,7 @@ final class PickSearch {
     for (int cell = 0; hasValues && cell < pick.cells.length; cell++) hasValues = setClosest(cell);
     if ((hasValues && !takeIfMember()) || Double.isInfinite(Sets.sizeOf(set))) return;
     ValueEnumeration elements = ((Enumerable) set).elements();
-    for (Value element; (element = elements.nextElement()) != null && body.take(element);) continue;
+    for (Value element; (element = elements.nextElement()) != null && body.take(element); ) continue;
   }
 
   private void split() {
@@ -122,8 +122,7 @@ final class PickSearch {
   private List<Value> comparedMembers(int cell) {
     List<Value> members = new ArrayList<>();
     try {
-      for (Value value : pick.compared.values())
-        if (Sets.contains(pick.ranges[cell], value)) members.add(value);
+      for (Value value : pick.compared.values()) if (Sets.contains(pick.ranges[cell], value)) members.add(value);
     } catch (RuntimeException incomparable) {
       Failure.rethrowIfOutOfMemory(incomparable);
       return null;
@@ -156,16 +155,18 @@ final class PickSearch {
 
   private double openCombinations() {
     double count = 1;
-    for (int cell = 0; cell < options.length; cell++)
-      if (pick.cells[cell] == null) count *= Sets.sizeOf(options[cell]);
+    for (int cell = 0; cell < options.length; cell++) if (pick.cells[cell] == null) count *= Sets.sizeOf(options[cell]);
     return count;
   }
 
   /** Takes one element for all values of the open cells. */
   private boolean takeAny() {
     Value[] known = pick.cells.clone();
-    for (int cell = 0; cell < known.length; cell++)
-      if (known[cell] == null) pick.cells[cell] = ((Enumerable) options[cell]).elements().nextElement();
+    for (int cell = 0; cell < known.length; cell++) {
+      if (known[cell] == null) {
+        pick.cells[cell] = ((Enumerable) options[cell]).elements().nextElement();
+      }
+    }
     boolean needsMore = pick.firstOpen() >= 0 || takeIfMember();
     System.arraycopy(known, 0, pick.cells, 0, known.length);
     return needsMore;
@@ -190,7 +191,9 @@ final class PickSearch {
     List<Value> values = comparedMembers(cell);
     if (values == null) values = new ArrayList<>();
     Value range = pick.ranges[cell];
-    values.addAll(Double.isInfinite(Sets.sizeOf(range)) ? ElementSearch.elementsOf(range) : Sets.firstElements(range, LARGE));
+    values.addAll(
+      Double.isInfinite(Sets.sizeOf(range)) ? ElementSearch.elementsOf(range) : Sets.firstElements(range, LARGE)
+    );
     Value closest = null;
     int fewest = Integer.MAX_VALUE;
     for (int i = 0; i < values.size() && fewest >= Mismatch.EXCLUDED; i++) {

@@ -18,8 +18,10 @@ import tlc2.value.impl.Value;
  * result is the same for all values of the open cells.
  */
 final class PickTool extends ToolCopy {
+
   /** It is no RuntimeException, because TLC would wrap it at every level. */
   private static final class OpenCell extends Error {
+
     private static final long serialVersionUID = 1;
 
     OpenCell() {

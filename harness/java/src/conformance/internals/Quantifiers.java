@@ -20,6 +20,7 @@ import tlc2.value.impl.ValueEnumeration;
  * choices, it skips those that cannot lead to the logged state. See "Large choices" in docs/maintainers/search.md.
  */
 final class Quantifiers implements ToolCopy.Enumerator {
+
   enum Goal {
     /** All states that match. */
     MATCHING,
@@ -76,8 +77,10 @@ final class Quantifiers implements ToolCopy.Enumerator {
     for (int group = 0; group < domains.length; group++) {
       if (exists.node.isBdedQuantATuple()[group]) return false;
       Value set = exists.valueOf(domains[group]);
-      isListed &= set instanceof SetEnumValue || set instanceof IntervalValue
-          || (set instanceof Conf_BigRange && Double.isFinite(Sets.sizeOf(set)));
+      isListed &=
+        set instanceof SetEnumValue ||
+        set instanceof IntervalValue ||
+        (set instanceof Conf_BigRange && Double.isFinite(Sets.sizeOf(set)));
       // As in TLC, the first symbol changes fastest.
       for (FormalParamNode symbol : exists.node.getBdedQuantSymbolLists()[group]) {
         bindings.add(0, new Binding(exists, symbol, domains[group], set, bindings.isEmpty() ? null : bindings.get(0)));
@@ -85,16 +88,22 @@ final class Quantifiers implements ToolCopy.Enumerator {
       }
     }
     if (logged != null && size >= smallestNarrowed()) return narrow(bindings.get(0), size);
-    if (isListed) bindings.get(0).takeAll(exists.context);
-    else
+    if (isListed) {
+      bindings.get(0).takeAll(exists.context);
+    } else {
       for (Binding binding : bindings) binding.count(binding.size);
+    }
     return isListed;
   }
 
   /** `readEvaluationFailure` in runModule.ts finds the symbol and the location in this text. */
   static String unlistedMessage(FormalParamNode symbol, SemanticNode domain) {
-    return "TLC cannot list this set, and the trace does not determine the value of " + symbol.getName()
-        + ". Pass it to the action and log the argument, or make the set smaller\n" + domain.getLocation();
+    return (
+      "TLC cannot list this set, and the trace does not determine the value of " +
+      symbol.getName() +
+      ". Pass it to the action and log the argument, or make the set smaller\n" +
+      domain.getLocation()
+    );
   }
 
   /** Narrowing costs more than it saves if there are few values. */
@@ -105,7 +114,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
   private boolean narrow(Binding outermost, double size) {
     double outer = combinations;
-    narrowedCombinations = Math.max(narrowedCombinations, combinations *= size);
+    narrowedCombinations = Math.max(narrowedCombinations, (combinations *= size));
     boolean isDone = outermost.narrow(outermost.exists.context);
     combinations = outer;
     return isDone;
@@ -113,6 +122,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
   /** A bound symbol, while its quantifier is being evaluated. */
   private final class Binding implements PickSearch.Body {
+
     final Exists exists;
     final FormalParamNode symbol;
     final ExprNode domain;
@@ -147,7 +157,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
     void takeAll(Context outer) {
       ValueEnumeration elements = ((Enumerable) set).elements();
-      for (Value element; (element = elements.nextElement()) != null;) {
+      for (Value element; (element = elements.nextElement()) != null; ) {
         count(1);
         if (inner == null) exists.take(outer.cons(symbol, element));
         else inner.takeAll(outer.cons(symbol, element));
@@ -177,8 +187,9 @@ final class Quantifiers implements ToolCopy.Enumerator {
       count(1);
       if (observer != null) observer.spend(FORMULAS_PER_TEST);
       Context scope = context.cons(symbol, pick);
-      for (Binding other = inner; other != null; other = other.inner)
+      for (Binding other = inner; other != null; other = other.inner) {
         scope = scope.cons(other.symbol, Pick.whole(null));
+      }
       PickTool tool = spec.pickTool();
       Formula body = tool.formulaOf(exists.node.getArgs()[0], scope, exists.from, exists.to);
       Mismatch mismatch = new Mismatch(tool, logged, goal == Goal.CLOSEST);
@@ -207,8 +218,9 @@ final class Quantifiers implements ToolCopy.Enumerator {
     private boolean needsMore() {
       if (goal == Goal.CLOSEST) return exists.states.size() == 0 && values < MOST_FOR_CLOSEST;
       if (!logged.isComplete()) return true;
-      while (!hasMatch && nextState < exists.states.size())
+      while (!hasMatch && nextState < exists.states.size()) {
         hasMatch = logged.matches(exists.states.elementAt(nextState++));
+      }
       return !hasMatch;
     }
   }

@@ -36,8 +36,9 @@ import util.UniqueString;
  * A thread needs its own sampler.
  */
 public final class Sampler extends BranchObserver {
+
   /** The number of random values for the first of several nested choices, the second, and so on. */
-  private static final int[] SAMPLE_SIZES = {8, 5, 4, 3, 2, 2, 1};
+  private static final int[] SAMPLE_SIZES = { 8, 5, 4, 3, 2, 2, 1 };
   /** A filter may reject most of the values that are drawn. */
   private static final int DRAWS_PER_VALUE = 10;
 
@@ -61,6 +62,7 @@ public final class Sampler extends BranchObserver {
 
   /** The result of an evaluation. Most evaluations sample nothing, so its collections are created on demand. */
   public static final class Evaluation {
+
     public List<SpecState> states;
     /** The choices that were sampled, as `EncodedChoice` in sampledChoices.ts. If there are any, states may be missing. */
     public Set<List<Object>> choices = Set.of();
@@ -125,7 +127,7 @@ public final class Sampler extends BranchObserver {
     Evaluation evaluation = begin(sampling, from == null);
     try {
       evaluation.states =
-          from == null ? spec.initialStatesWith(IntValue.gen(1), this) : spec.successors(name, from, null, this);
+        from == null ? spec.initialStatesWith(IntValue.gen(1), this) : spec.successors(name, from, null, this);
       return evaluation;
     } catch (Failure failure) {
       locate(failure, evaluation, from);
@@ -137,7 +139,7 @@ public final class Sampler extends BranchObserver {
     pendingSet = null;
     whole = null;
     depth = 0;
-    return current = new Evaluation(sampling, isInitial);
+    return (current = new Evaluation(sampling, isInitial));
   }
 
   /** The usual way to locate an error is to evaluate Next again, which would fail at the first large set. */
@@ -169,17 +171,19 @@ public final class Sampler extends BranchObserver {
     if (out != current.found) return null;
     UniqueString operator = node instanceof OpApplNode ? ((OpApplNode) node).getOperator().getName() : null;
     UniqueString variable =
-        operator == in ? assignments().targetOf(((OpApplNode) node).getArgs()[0], context, assigned) : null;
+      operator == in ? assignments().targetOf(((OpApplNode) node).getArgs()[0], context, assigned) : null;
     boolean mayChoose = operator == exists || variable != null;
     boolean isSampledBody = current.random != null && current.sampledSymbols.containsKey(node);
     if (!mayChoose && !isSampledBody) return null;
     if (mayChoose) expectSet((OpApplNode) node, 0);
     if (depth == 0 && variable == null && !isSampledBody) return resetDepth;
-    int outerDepth = depth, first = current.found.size();
+    int outerDepth = depth,
+      first = current.found.size();
     return () -> {
       depth = outerDepth;
-      if (variable != null && current.random != null && current.sampledAssignments.contains(node))
+      if (variable != null && current.random != null && current.sampledAssignments.contains(node)) {
         recordVariable(variable, first);
+      }
       if (isSampledBody) recordSymbols(node, context, first);
     };
   }
@@ -220,15 +224,23 @@ public final class Sampler extends BranchObserver {
       // One element proves that the set of an unused pick is not empty, so nothing is missing then.
       if (!isUnused || set.size() == 0) addChoice(choice, group, node.getLocation(), context, assigned);
     }
-    if (isUnused && set instanceof Enumerable)
+    if (isUnused && set instanceof Enumerable) {
       set = ((Enumerable) set).elements().nextElement() == null ? SetEnumValue.EmptySet : new IntervalValue(0, 0);
+    }
     expectSet(choice, group + 1);
     return set;
   }
 
   /** TLC lists an interval in order to filter it or to combine it with a set, so it receives an equal symbolic set. */
   private Value evalPart(
-      SemanticNode node, boolean isSet, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    SemanticNode node,
+    boolean isSet,
+    Context context,
+    TLCState from,
+    TLCState to,
+    int control,
+    CostModel costs
+  ) {
     OpApplNode outer = whole;
     Context outerContext = contextOfWhole;
     whole = isSet && node instanceof OpApplNode ? (OpApplNode) node : null;
@@ -252,8 +264,9 @@ public final class Sampler extends BranchObserver {
     if (current.random == null) current.beginSampling();
     Sampling sampling = current.sampling;
     Map<Long, Value> elements = new LinkedHashMap<>();
-    for (Value value : sampling.suggested)
+    for (Value value : sampling.suggested) {
       if (LargeSets.isKnownMember(value, set)) elements.put(value.fingerPrint(FP64.New()), value);
+    }
     current.errorLocations = "";
     boolean isOneValue = choice.getOperator().getName() == in || choice.isBdedQuantATuple()[group];
     int symbols = isOneValue ? 1 : choice.getBdedQuantSymbolLists()[group].length;
@@ -276,7 +289,9 @@ public final class Sampler extends BranchObserver {
   private RandomIntegers randomIntegers(TLCState state) {
     // In the initial predicate, ever more variables have a value.
     if (current.inState == null || current.isInitial) current.inState = KnownIntegers.inState(spec, state);
-    List<BigInteger> inSpec = integersByFormula.computeIfAbsent(current.root, root -> KnownIntegers.inFormula(spec, root));
+    List<BigInteger> inSpec = integersByFormula.computeIfAbsent(current.root, root ->
+      KnownIntegers.inFormula(spec, root)
+    );
     return new RandomIntegers(current.random, current.sampling.behaviourSeed, current.inState, inSpec);
   }
 
@@ -287,29 +302,35 @@ public final class Sampler extends BranchObserver {
       if (!current.sampledAssignments.contains(choice)) current.sampledAssignments.add(choice);
     } else {
       List<FormalParamNode> symbols = List.of(choice.getBdedQuantSymbolLists()[group]);
-      Set<List<FormalParamNode>> sampled =
-          current.sampledSymbols.computeIfAbsent(choice.getArgs()[0], body -> new LinkedHashSet<>());
+      Set<List<FormalParamNode>> sampled = current.sampledSymbols.computeIfAbsent(choice.getArgs()[0], body ->
+        new LinkedHashSet<>()
+      );
       for (FormalParamNode symbol : symbols) {
         names.add(symbol.getName().toString());
         sampled.add(choice.isBdedQuantATuple()[group] ? symbols : List.of(symbol));
       }
     }
-    for (String name : names)
+    for (String name : names) {
       current.choices.add(List.of(name, at.source(), at.beginLine(), at.beginColumn(), at.endLine(), at.endColumn()));
+    }
   }
 
   /** Attributes the values of a quantifier's sampled symbols to the states from `first` on. */
   private void recordSymbols(SemanticNode body, Context context, int first) {
     List<Value> values = new ArrayList<>();
     for (List<FormalParamNode> symbols : current.sampledSymbols.get(body)) {
-      Value[] parts = symbols.stream().map(context::lookup).toArray(Value[]::new);
+      Value[] parts = symbols
+        .stream()
+        .map(context::lookup)
+        .toArray(Value[]::new);
       values.add(parts.length == 1 ? parts[0] : new TupleValue(parts));
     }
     for (int state = first; state < current.found.size(); state++) current.addSamples(state, values);
   }
 
   private void recordVariable(UniqueString variable, int first) {
-    for (int state = first; state < current.found.size(); state++)
+    for (int state = first; state < current.found.size(); state++) {
       current.addSamples(state, List.of((Value) current.found.elementAt(state).lookup(variable)));
+    }
   }
 }

@@ -5,6 +5,7 @@ import tlc2.value.impl.Value;
 
 /** Determines which ranges an evaluation samples, and which values it tries for them. */
 public final class Sampling {
+
   /** A range is sampled if it has at least this many elements. */
   public static final int LARGE = 100_000;
   /** The same after a sampled choice, which would otherwise often make a range such as 1..balance almost large. */

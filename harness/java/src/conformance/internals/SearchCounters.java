@@ -19,6 +19,7 @@ import util.UniqueString;
  * checker, which is not running.
  */
 public final class SearchCounters extends OpRcdValue implements AutoCloseable {
+
   public interface Source {
     /** Returns -1 for a name that is no counter. */
     int counter(String name);
@@ -43,7 +44,14 @@ public final class SearchCounters extends OpRcdValue implements AutoCloseable {
 
   @Override
   public Value eval(
-      Tool tool, ExprOrOpArgNode[] args, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    Tool tool,
+    ExprOrOpArgNode[] args,
+    Context context,
+    TLCState from,
+    TLCState to,
+    int control,
+    CostModel costs
+  ) {
     int count = args[0] instanceof StringNode ? source.counter(((StringNode) args[0]).getRep().toString()) : -1;
     return count >= 0 ? IntValue.gen(count) : ((OpValue) original).eval(tool, args, context, from, to, control, costs);
   }

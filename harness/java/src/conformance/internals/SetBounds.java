@@ -8,6 +8,7 @@ import tlc2.value.impl.Value;
 
 /** What is known about a set that depends on open cells. The elements are stored by their hashes. */
 final class SetBounds {
+
   /** The elements that the set has for all values of the open cells. */
   final Map<Long, Value> certain = new LinkedHashMap<>();
   /** A superset for all values of the open cells, or null if none is known. */
@@ -33,9 +34,11 @@ final class SetBounds {
     set = Mismatch.simplify(set, tool);
     Pick pick = tool.pickOf(set);
     if (pick != null && pick.kind == Pick.Kind.SUBSET) {
-      for (int cell = 0; cell < pick.cells.length; cell++)
-        if (pick.cells[cell] == null || ((BoolValue) pick.cells[cell]).val)
+      for (int cell = 0; cell < pick.cells.length; cell++) {
+        if (pick.cells[cell] == null || ((BoolValue) pick.cells[cell]).val) {
           add(pick.keys[cell], pick.cells[cell] != null);
+        }
+      }
     } else if (set.is("\\union")) {
       for (Formula operand : set.operands()) add(operand, tool);
     } else if (set.is("$SetEnumerate")) {
@@ -52,8 +55,9 @@ final class SetBounds {
     for (Map.Entry<Long, Value> element : left.candidatesFor(this).entrySet()) {
       boolean isIn = right.certain.containsKey(element.getKey());
       boolean isOut = right.possible != null && !right.possible.containsKey(element.getKey());
-      if (areInRight ? !isOut : !isIn)
+      if (areInRight ? !isOut : !isIn) {
         add(element.getValue(), left.certain.containsKey(element.getKey()) && (isIn || isOut));
+      }
     }
   }
 

@@ -36,6 +36,7 @@ import tlc2.value.impl.ValueEnumeration;
 
 /** Questions about the sets that TLC keeps in symbolic form, such as SUBSET S, which do not enumerate them. */
 final class Sets {
+
   /** The size that is assumed for a set of an unknown kind. */
   private static final double UNKNOWN_SIZE = 1_000;
 
@@ -44,8 +45,9 @@ final class Sets {
   /** Estimates the size. It is infinite only if TLC cannot enumerate the set. */
   static double sizeOf(Value set) {
     if (set instanceof SetEnumValue) return ((SetEnumValue) set).elems.size();
-    if (set instanceof IntervalValue)
+    if (set instanceof IntervalValue) {
       return Math.max(0, (double) ((IntervalValue) set).high - ((IntervalValue) set).low + 1);
+    }
     if (!(set instanceof Enumerable)) return Double.POSITIVE_INFINITY;
     if (set instanceof Conf_BigRange) {
       BigInteger[] bounds = boundsOf(set);
@@ -54,11 +56,15 @@ final class Sets {
     }
     if (unfiltered(set) != set) return sizeOf(unfiltered(set));
     // TLC enumerates the first operand of an intersection if it can.
-    if (set instanceof SetCapValue)
-      return sizeOf(((SetCapValue) set).set1 instanceof Enumerable ? ((SetCapValue) set).set1 : ((SetCapValue) set).set2);
+    if (set instanceof SetCapValue) {
+      return sizeOf(
+        ((SetCapValue) set).set1 instanceof Enumerable ? ((SetCapValue) set).set1 : ((SetCapValue) set).set2
+      );
+    }
     if (set instanceof SubsetValue) return power(2, sizeOf(((SubsetValue) set).set));
-    if (set instanceof SetOfFcnsValue)
+    if (set instanceof SetOfFcnsValue) {
       return power(sizeOf(((SetOfFcnsValue) set).range), sizeOf(((SetOfFcnsValue) set).domain));
+    }
     if (set instanceof SetOfRcdsValue) return productOf(((SetOfRcdsValue) set).values);
     if (set instanceof SetOfTuplesValue) return productOf(((SetOfTuplesValue) set).sets);
     return unitedSetsOf(set) == null ? UNKNOWN_SIZE : sumOf(unitedSetsOf(set));
@@ -66,7 +72,7 @@ final class Sets {
 
   /** Returns the operands of a union, or null for another set. */
   static Value[] unitedSetsOf(Value set) {
-    if (set instanceof SetCupValue) return new Value[] {((SetCupValue) set).set1, ((SetCupValue) set).set2};
+    if (set instanceof SetCupValue) return new Value[] { ((SetCupValue) set).set1, ((SetCupValue) set).set2 };
     Value sets = set instanceof UnionValue ? ((UnionValue) set).set : null;
     return sets instanceof SetEnumValue ? ((SetEnumValue) sets).elems.toArray() : null;
   }
@@ -76,7 +82,7 @@ final class Sets {
     boolean mayBeRange = set instanceof IntervalValue || set instanceof Conf_BigRange || set instanceof UserValue;
     String text = mayBeRange ? set.toString() : "";
     if (!text.matches("-?\\d+\\.\\.-?\\d+")) return null;
-    return new BigInteger[] {new BigInteger(text.split("\\.")[0]), new BigInteger(text.split("\\.")[2])};
+    return new BigInteger[] { new BigInteger(text.split("\\.")[0]), new BigInteger(text.split("\\.")[2]) };
   }
 
   /** Returns S for Seq(S), and null for another set. */
@@ -106,7 +112,7 @@ final class Sets {
     Value[] keys, ranges;
     if (set instanceof SetOfFcnsValue && sizeOf(((SetOfFcnsValue) set).domain) <= Pick.MOST_CELLS) {
       keys = Cells.of(((SetOfFcnsValue) set).domain).keys;
-      Arrays.fill(ranges = new Value[keys.length], ((SetOfFcnsValue) set).range);
+      Arrays.fill((ranges = new Value[keys.length]), ((SetOfFcnsValue) set).range);
     } else if (set instanceof SetOfRcdsValue) {
       keys = new Value[(ranges = ((SetOfRcdsValue) set).values.clone()).length];
       for (int i = 0; i < keys.length; i++) keys[i] = new StringValue(((SetOfRcdsValue) set).names[i]);
@@ -125,17 +131,24 @@ final class Sets {
     Type type = Equality.typeOf(value);
     if (set instanceof SetEnumValue) return isListedIn((SetEnumValue) set, value);
     if (unitedSetsOf(set) != null) {
-      for (Value part : unitedSetsOf(set))
-        if (contains(part, value)) return true;
+      for (Value part : unitedSetsOf(set)) if (contains(part, value)) return true;
       return false;
     }
-    if (set instanceof SetCapValue)
+    if (set instanceof SetCapValue) {
       return contains(((SetCapValue) set).set1, value) && contains(((SetCapValue) set).set2, value);
-    if (set instanceof SetDiffValue)
+    }
+    if (set instanceof SetDiffValue) {
       return contains(((SetDiffValue) set).set1, value) && !contains(((SetDiffValue) set).set2, value);
-    if (set instanceof SetPredValue) return contains(((SetPredValue) set).inVal, value) && passes((SetPredValue) set, value);
-    if (set instanceof SubsetValue) return type == Type.SET && containsAll(((SubsetValue) set).set, Cells.of(value).keys);
-    if (set instanceof SetOfFcnsValue) return type == Type.FUNCTION && hasFunction((SetOfFcnsValue) set, Cells.of(value));
+    }
+    if (set instanceof SetPredValue) {
+      return contains(((SetPredValue) set).inVal, value) && passes((SetPredValue) set, value);
+    }
+    if (set instanceof SubsetValue) {
+      return type == Type.SET && containsAll(((SubsetValue) set).set, Cells.of(value).keys);
+    }
+    if (set instanceof SetOfFcnsValue) {
+      return type == Type.FUNCTION && hasFunction((SetOfFcnsValue) set, Cells.of(value));
+    }
     Cells factors = factorsOf(set);
     if (factors != null) return type == Type.FUNCTION && hasFactors(factors, Cells.of(value));
     UserObj definition = definitionOf(set);
@@ -148,18 +161,26 @@ final class Sets {
   }
 
   private static boolean hasOnlyNumbers(Value set) {
-    return set instanceof IntervalValue || definitionOf(set) instanceof Naturals || definitionOf(set) instanceof Integers
-        || boundsOf(set) != null;
+    return (
+      set instanceof IntervalValue ||
+      definitionOf(set) instanceof Naturals ||
+      definitionOf(set) instanceof Integers ||
+      boundsOf(set) != null
+    );
   }
 
   private static boolean isListedIn(SetEnumValue set, Value value) {
     int size = set.elems.size();
     // TLC can search a sorted set of numbers faster.
-    if (size > 0 && set.isNormalized() && Equality.typeOf(value) == Type.NUMBER
-        && Equality.typeOf(set.elems.elementAt(size / 2)) == Type.NUMBER)
+    if (
+      size > 0 &&
+      set.isNormalized() &&
+      Equality.typeOf(value) == Type.NUMBER &&
+      Equality.typeOf(set.elems.elementAt(size / 2)) == Type.NUMBER
+    ) {
       return set.member(value);
-    for (int i = 0; i < size; i++)
-      if (Equality.areEqual(value, set.elems.elementAt(i))) return true;
+    }
+    for (int i = 0; i < size; i++) if (Equality.areEqual(value, set.elems.elementAt(i))) return true;
     return false;
   }
 
@@ -179,8 +200,7 @@ final class Sets {
   }
 
   private static boolean containsAll(Value set, Value[] values) {
-    for (Value value : values)
-      if (!contains(set, value)) return false;
+    for (Value value : values) if (!contains(set, value)) return false;
     return true;
   }
 
@@ -202,19 +222,20 @@ final class Sets {
   static List<Value> firstElements(Value set, int most) {
     List<Value> list = new ArrayList<>();
     ValueEnumeration elements = ((Enumerable) set).elements();
-    for (Value element; list.size() < most && (element = elements.nextElement()) != null;) list.add(element);
+    for (Value element; list.size() < most && (element = elements.nextElement()) != null; ) list.add(element);
     return list;
   }
 
   /** Returns the values that are known to be elements. */
   static List<Value> knownMembers(Value set, List<Value> values) {
     List<Value> members = new ArrayList<>();
-    for (Value value : values)
+    for (Value value : values) {
       try {
         if (contains(set, value)) members.add(value);
       } catch (RuntimeException incomparable) {
         Failure.rethrowIfOutOfMemory(incomparable);
       }
+    }
     return members;
   }
 

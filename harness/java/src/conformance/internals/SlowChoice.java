@@ -6,6 +6,7 @@ import tla2sany.st.Location;
 
 /** A quantifier that has many values to try. SlowChoice in slowChoice.ts describes the fields. */
 public final class SlowChoice {
+
   public final String symbol, module;
   public final int line, column, endLine, endColumn;
   public final double size;

@@ -27,8 +27,10 @@ import util.UniqueString;
  * evaluate something. Threads may evaluate concurrently, as long as none of them defines or passes a value.
  */
 public final class Spec {
+
   /** An evaluation, with everything that is needed to repeat it. */
   static final class Query {
+
     /** The name of a definition, or null for the initial states. */
     final String name;
     final boolean isAction;
@@ -146,7 +148,12 @@ public final class Spec {
 
   /** Returns successors that the logged picks lead to, if there are too many choices to list all successors. */
   public List<SpecState> pickedSuccessors(
-      String name, SpecState from, Value given, Observer observer, LoggedState logged) {
+    String name,
+    SpecState from,
+    Value given,
+    Observer observer,
+    LoggedState logged
+  ) {
     if (logged.picks.isEmpty()) return new ArrayList<>();
     Quantifiers picked = new Quantifiers(this, logged, Goal.PICKED);
     List<SpecState> states = narrowedStates(new Query(name, true, from, null, given), observer, picked);
@@ -193,8 +200,7 @@ public final class Spec {
 
   private static boolean hasMatch(List<SpecState> states, LoggedState logged) {
     try {
-      for (SpecState state : states)
-        if (logged.matches(state.tlc)) return true;
+      for (SpecState state : states) if (logged.matches(state.tlc)) return true;
     } catch (RuntimeException | StackOverflowError error) {
       throw Failure.of(error);
     }
@@ -217,8 +223,9 @@ public final class Spec {
   public Failure repeatWith(String name, Failure failure) {
     Query query = failure.query;
     try {
-      if (query != null && query.isAction && query.from != null && failure.locations == null)
+      if (query != null && query.isAction && query.from != null && failure.locations == null) {
         successors(name, query.from, null, null);
+      }
     } catch (Failure other) {
       return other;
     }

@@ -7,6 +7,7 @@ import tlc2.value.impl.Value;
 
 /** A state of the spec, with what the step that led to it has recorded. Threads must not share an unread state. */
 public final class SpecState {
+
   private static final Value NO_LABEL = new TupleValue(new Value[0]);
 
   final TLCState tlc;
@@ -57,9 +58,11 @@ public final class SpecState {
     try {
       for (int i = 0; i < found.length; i++) {
         found[i] = (Value) tlc.lookup(spec.variables[i]);
-        if (found[i] == null)
+        if (found[i] == null) {
           throw new IllegalStateException(
-              "The state is not completely specified: the variable " + spec.variables[i] + " is not assigned");
+            "The state is not completely specified: the variable " + spec.variables[i] + " is not assigned"
+          );
+        }
         boolean isSame = similar != null && similar.values()[i] == found[i];
         fingerprints[i] = isSame ? similar.fingerprints[i] : found[i].fingerPrint(FP64.New());
       }

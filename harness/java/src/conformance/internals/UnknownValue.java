@@ -11,33 +11,36 @@ import tlc2.value.impl.Value;
  * value must not be a model value.
  */
 final class UnknownValue extends UserValue {
+
   private static final long serialVersionUID = 1;
   private final long identity;
 
   /** Values with the same identity must be equal, whatever the choice. */
   UnknownValue(long identity, Choices choices) {
-    super(new UserObj() {
-      @Override
-      public int compareTo(Value other) {
-        throw Choices.tooMany();
-      }
+    super(
+      new UserObj() {
+        @Override
+        public int compareTo(Value other) {
+          throw Choices.tooMany();
+        }
 
-      @Override
-      public boolean member(Value element) {
-        throw Choices.tooMany();
-      }
+        @Override
+        public boolean member(Value element) {
+          throw Choices.tooMany();
+        }
 
-      @Override
-      public boolean isFinite() {
-        throw Choices.tooMany();
-      }
+        @Override
+        public boolean isFinite() {
+          throw Choices.tooMany();
+        }
 
-      @Override
-      public StringBuffer toString(StringBuffer text, int offset, boolean swallowsErrors) {
-        if (choices.areMade()) throw Choices.tooMany();
-        return text.append('?');
+        @Override
+        public StringBuffer toString(StringBuffer text, int offset, boolean swallowsErrors) {
+          if (choices.areMade()) throw Choices.tooMany();
+          return text.append('?');
+        }
       }
-    });
+    );
     this.identity = identity;
   }
 

@@ -27,6 +27,7 @@ import util.UniqueString;
  * each record literal, far more than the search needs for an event.
  */
 public class Input {
+
   /** The empty sequence. TLC considers <<>> equal to "", whereas a function with an empty domain only equals <<>>. */
   private static final Value EMPTY = new FcnRcdValue(new Value[0], new Value[0], true);
 
@@ -40,8 +41,7 @@ public class Input {
   /** Moves to the content of the next field, which must have this name. */
   public Input field(String name) {
     skipSpace();
-    if (!text.startsWith(name, at) || !text.startsWith("=", at + name.length()))
-      throw unexpected("the field " + name);
+    if (!text.startsWith(name, at) || !text.startsWith("=", at + name.length())) throw unexpected("the field " + name);
     at += name.length() + 1;
     return this;
   }
@@ -98,7 +98,8 @@ public class Input {
   /** A long history has millions of numbers, so a valid one is read without making a string. */
   public int number() {
     skipSpace();
-    int end = at < text.length() && text.charAt(at) == '-' ? at + 1 : at, first = end;
+    int end = at < text.length() && text.charAt(at) == '-' ? at + 1 : at,
+      first = end;
     long number = 0;
     char c = ' ';
     for (; end < text.length() && (c = text.charAt(end)) >= '0' && c <= '9'; end++) number = 10 * number + (c - '0');
@@ -151,8 +152,9 @@ public class Input {
     if (skip("\"")) return new StringValue(string());
     if (skip("@\"")) return modelValue(string());
     String word = word();
-    if (Character.isDigit(word.charAt(0)))
+    if (Character.isDigit(word.charAt(0))) {
       return word.length() < 10 ? IntValue.gen(Integer.parseInt(word)) : Conf_BigInt.of(new BigInteger(word));
+    }
     if (word.equals("TRUE")) return BoolValue.ValTrue;
     if (word.equals("FALSE")) return BoolValue.ValFalse;
     if (word.equals("Conf_Empty")) return EMPTY;
@@ -189,8 +191,9 @@ public class Input {
 
   private String string() {
     StringBuilder content = new StringBuilder();
-    for (char c; (c = text.charAt(at++)) != '"';)
+    for (char c; (c = text.charAt(at++)) != '"'; ) {
       content.append(c == '\\' ? "\"\\\t\n\f\r\0".charAt("\"\\tnfr0".indexOf(text.charAt(at++))) : c);
+    }
     return content.toString();
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 
 /** Writes maps, collections, numbers and Booleans as JSON in ASCII. Any other object becomes a string. */
 public final class Json {
+
   public static Map<String, Object> object(Object... keysAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < keysAndValues.length; i += 2) object.put((String) keysAndValues[i], keysAndValues[i + 1]);
@@ -32,10 +33,11 @@ public final class Json {
       text.append(isMap ? '}' : ']');
     } else {
       text.append('"');
-      for (char c : value.toString().toCharArray())
+      for (char c : value.toString().toCharArray()) {
         if (c == '"' || c == '\\') text.append('\\').append(c);
         else if (c < ' ' || c > '~') text.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5);
         else text.append(c);
+      }
       text.append('"');
     }
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 
 /** The loaded spec, and what the client knows about it from static analysis (module.ts). All requests share it. */
 public final class Model {
+
   public final Spec spec;
   /** Whether a step depends only on the state, so that it may be cached. */
   public final boolean isPure;
@@ -29,7 +30,9 @@ public final class Model {
     actions = in.numbers("actions");
     plan = in.numbers("coverage");
     mayChoose = in.flag("hasOpenChoices");
-    if (mayChoose) spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
+    if (mayChoose) {
+      spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
+    }
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

@@ -17,8 +17,10 @@ import tlc2.value.impl.Value;
 
 /** Parses a value as TLC prints it. In this form, a set that was too large to list in an answer can come back. */
 final class PrintedValue extends Input {
+
   private static final Pattern MODEL_VALUE = Pattern.compile("(?!(TRUE|FALSE)\\b)\\d*[A-Za-z_]"),
-                               RECORD_SET = Pattern.compile("\\[\\w+:"), RECORD = Pattern.compile("\\[[^ \\[{(<]+ \\|->");
+    RECORD_SET = Pattern.compile("\\[\\w+:"),
+    RECORD = Pattern.compile("\\[[^ \\[{(<]+ \\|->");
 
   PrintedValue(String text) {
     super(text);

@@ -2,7 +2,11 @@ package conformance.protocol;
 
 /** A property of the cfg, or a part of one (properties.ts). */
 public final class Property {
-  public static final int INITIAL = 0, STATE = 1, STEP = 2, MONITOR = 3;
+
+  public static final int INITIAL = 0,
+    STATE = 1,
+    STEP = 2,
+    MONITOR = 3;
 
   public final int number;
   public final int kind;

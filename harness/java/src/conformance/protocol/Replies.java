@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Writes the replies to stdout, each after a mark that the spec cannot print. */
 public final class Replies {
+
   private final String mark;
 
   public Replies(String mark) {

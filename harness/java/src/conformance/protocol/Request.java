@@ -4,8 +4,10 @@ import conformance.internals.Failure;
 
 /** A request that is waiting or being answered. */
 public final class Request {
+
   /** Thrown to end a request that the client has cancelled. */
   public static final class Cancelled extends RuntimeException {
+
     private static final long serialVersionUID = 1;
   }
 

@@ -25,8 +25,10 @@ import tlc2.value.impl.Value;
  * once, and referred to by its index.
  */
 public final class ValueTable {
+
   /** The largest interval that is listed, and the largest set such as SUBSET S or [S -> T]. */
-  private static final int MAX_INTERVAL = 100_000, MAX_CONSTRUCTED = 5_000;
+  private static final int MAX_INTERVAL = 100_000,
+    MAX_CONSTRUCTED = 5_000;
 
   public final List<Object> entries = new ArrayList<>();
   private final Map<Object, Integer> indexByEntry = new HashMap<>();
@@ -61,10 +63,11 @@ public final class ValueTable {
 
   private Object limitedEntry(Value value) {
     boolean isConstructed =
-        value instanceof SubsetValue || value instanceof SetOfFcnsOrRcdsValue || value instanceof SetOfTuplesValue;
+      value instanceof SubsetValue || value instanceof SetOfFcnsOrRcdsValue || value instanceof SetOfTuplesValue;
     try {
-      boolean isTooLarge =
-          isConstructed ? value.size() > MAX_CONSTRUCTED : Conf_BigRange.isRange(value) && value.size() > MAX_INTERVAL;
+      boolean isTooLarge = isConstructed
+        ? value.size() > MAX_CONSTRUCTED
+        : Conf_BigRange.isRange(value) && value.size() > MAX_INTERVAL;
       if (!isTooLarge) return entry(value);
     } catch (RuntimeException notEnumerable) {
       Failure.rethrowIfOutOfMemory(notEnumerable);

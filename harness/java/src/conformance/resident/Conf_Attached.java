@@ -8,6 +8,7 @@ import tlc2.TLC;
 
 /** Runs TLC once, and exits as soon as the standard input ends, even if TLC is still loading the spec. */
 public final class Conf_Attached extends Thread {
+
   private final InputStream source = takeStandardInput();
   private final RunInput input = RunInput.open();
 

@@ -17,6 +17,7 @@ import util.UniqueString;
  * remain the same object, but receive its number only when the run encounters it.
  */
 final class Names implements InternRMI {
+
   private final Map<String, UniqueString> heldNames = new HashMap<>();
   private final Map<String, Integer> opCodes = new HashMap<>();
   /** The names that SANY's classes intern when they are loaded, in that order. */

@@ -16,6 +16,7 @@ import tlc2.util.BufferedRandomAccessFile;
 
 /** The state of TLC and SANY before their first run. */
 final class Pristine {
+
   private final Snapshot snapshot = new Snapshot();
   private final Names names = new Names();
   private final Field lastCheckpoint = Snapshot.field(TLCGlobals.class, "lastChkpt");

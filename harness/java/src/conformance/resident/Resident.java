@@ -33,9 +33,11 @@ import util.ToolIO;
  * lambdas, because bootstrapping the first one would add 10% to a short run.
  */
 public final class Resident {
+
   /** The byte that ends the output of a run. It never occurs in UTF-8. */
   private static final int END = 0xff;
-  private static final String CHECKER = "tlc2.TLC", PARSER = "tla2sany.SANY";
+  private static final String CHECKER = "tlc2.TLC",
+    PARSER = "tla2sany.SANY";
   /** The first word of a request whose second word is for the RunInput of the current run. */
   private static final String INPUT = "\1";
   private static final int FLUSH_MILLISECONDS = 5;
@@ -60,12 +62,14 @@ public final class Resident {
   public static void main(String[] args) throws Exception {
     System.setOut(OUT);
     System.setErr(ERR);
-    Runtime.getRuntime().addShutdownHook(new Thread() {
-      @Override
-      public void run() {
-        flush();
+    Runtime.getRuntime().addShutdownHook(
+      new Thread() {
+        @Override
+        public void run() {
+          flush();
+        }
       }
-    });
+    );
     spareMonitors();
     Pristine pristine = new Pristine();
     boolean isTraining = args.length > 0;
@@ -122,6 +126,7 @@ public final class Resident {
 
   /** Supervises one run, forwarding its output and reporting its exit status. */
   private static final class Serving extends Thread {
+
     private final List<String> request;
     private final Pristine pristine;
     private final boolean isFirst;
@@ -138,8 +143,11 @@ public final class Resident {
         Run run = new Run(request, false);
         synchronized (pristine) {
           finish(run);
-          if (run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown(WIND_DOWN_MILLISECONDS))
+          if (
+            run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown(WIND_DOWN_MILLISECONDS)
+          ) {
             System.exit(run.status);
+          }
           removeDirectories();
         }
         OUT.write(END);
@@ -159,7 +167,9 @@ public final class Resident {
       if (spec == null) return;
       Thread.sleep(IDLE_MILLISECONDS);
       String states = new File(SCRATCH, "training").getPath();
-      List<String> training = new ArrayList<>(List.of(SCRATCH, CHECKER, "-tool", "-deadlock", "-metadir", states, spec));
+      List<String> training = new ArrayList<>(
+        List.of(SCRATCH, CHECKER, "-tool", "-deadlock", "-metadir", states, spec)
+      );
       if (Boolean.getBoolean("noGenerateSpecTE")) training.add("-noGenerateSpecTE");
       Run run = new Run(training, true);
       synchronized (pristine) {
@@ -173,7 +183,9 @@ public final class Resident {
     /** Removes what runs have left in this JVM's directory. A file that is still open on Windows is tried again later. */
     private static void removeDirectories() {
       File[] files = SCRATCH == null ? null : new File(SCRATCH).listFiles();
-      if (files != null) for (File file : files) if (file.isDirectory()) FileUtil.deleteDir(file, true);
+      if (files != null) {
+        for (File file : files) if (file.isDirectory()) FileUtil.deleteDir(file, true);
+      }
     }
 
     private void finish(Run run) throws ReflectiveOperationException, InterruptedException {
@@ -191,6 +203,7 @@ public final class Resident {
    * Each run has its own thread, so that it does not see the thread-local values of an earlier run.
    */
   private static final class Run extends Thread {
+
     private final List<String> request;
     private final boolean isSilent;
     private final ThreadGroup threads = getThreadGroup();
@@ -251,8 +264,9 @@ public final class Resident {
      * output of the next run.
      */
     boolean windDown(int milliseconds) throws InterruptedException {
-      if (TLCGlobals.mainChecker instanceof ModelChecker)
+      if (TLCGlobals.mainChecker instanceof ModelChecker) {
         ((ModelChecker) TLCGlobals.mainChecker).theStateQueue.finishAll();
+      }
       Thread[] left = new Thread[threads.activeCount() + 8];
       for (int index = threads.enumerate(left) - 1; index >= 0; index--) {
         // Skip idle pool threads, which the JVM terminates by itself.
@@ -270,6 +284,10 @@ public final class Resident {
   }
 
   private static PrintStream stream(FileDescriptor file) {
-    return new PrintStream(new BufferedOutputStream(new FileOutputStream(file), 1 << 16), false, StandardCharsets.UTF_8);
+    return new PrintStream(
+      new BufferedOutputStream(new FileOutputStream(file), 1 << 16),
+      false,
+      StandardCharsets.UTF_8
+    );
   }
 }

@@ -10,6 +10,7 @@ import util.FileUtil;
 
 /** The requests for one TLC run. The stream has no end, because the JVM exits with its own input. */
 public final class RunInput extends InputStream {
+
   private static volatile RunInput latest;
 
   private final BlockingQueue<byte[]> chunks = new LinkedBlockingQueue<>();
@@ -18,7 +19,7 @@ public final class RunInput extends InputStream {
   /** Starts the input of a run. System.in is empty, because TLC evaluates constants before it starts the service. */
   static RunInput open() {
     System.setIn(InputStream.nullInputStream());
-    return latest = new RunInput();
+    return (latest = new RunInput());
   }
 
   /** Returns the requests of the current run. The command in command.txt runs plain TLC, with the requests on stdin. */

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * JDK's maps, collections and atomic variables.
  */
 final class Snapshot {
+
   private final Map<Object, Object> seen = new IdentityHashMap<>();
   private final Map<Class<?>, List<Field>> instanceFields = new HashMap<>();
   /** The saved fields, each as a triple of the field, its owner and its value. */
@@ -42,7 +43,7 @@ final class Snapshot {
 
   private void add(Field field, Object owner) throws ReflectiveOperationException {
     Object value = field.get(owner);
-    if (!Modifier.isFinal(field.getModifiers())) fields.add(new Object[] {field, owner, value});
+    if (!Modifier.isFinal(field.getModifiers())) fields.add(new Object[] { field, owner, value });
     if (!field.getType().isPrimitive()) add(value);
   }
 
@@ -50,8 +51,10 @@ final class Snapshot {
     if (value == null || value instanceof String || seen.put(value, value) != null) return;
     Class<?> type = value.getClass();
     Object contents = type.isArray() ? copyOfArray(value) : contentsOf(value);
-    if (contents != null) containers.add(new Object[] {value, contents});
-    if (contents instanceof Object[]) for (Object element : (Object[]) contents) add(element);
+    if (contents != null) containers.add(new Object[] { value, contents });
+    if (contents instanceof Object[]) {
+      for (Object element : (Object[]) contents) add(element);
+    }
     for (; type.getClassLoader() == Snapshot.class.getClassLoader(); type = type.getSuperclass()) {
       if (!instanceFields.containsKey(type)) instanceFields.put(type, declaredFields(type, false));
       for (Field field : instanceFields.get(type)) add(field, value);
@@ -66,9 +69,11 @@ final class Snapshot {
 
   /** Returns the contents of a container, or null for any other object. The keys and values of a map alternate. */
   private static Object[] contentsOf(Object value) {
-    if (value instanceof AtomicInteger || value instanceof AtomicLong) return new Object[] {((Number) value).longValue()};
-    if (value instanceof AtomicBoolean) return new Object[] {((AtomicBoolean) value).get()};
-    if (value instanceof AtomicReference) return new Object[] {((AtomicReference<?>) value).get()};
+    if (value instanceof AtomicInteger || value instanceof AtomicLong) {
+      return new Object[] { ((Number) value).longValue() };
+    }
+    if (value instanceof AtomicBoolean) return new Object[] { ((AtomicBoolean) value).get() };
+    if (value instanceof AtomicReference) return new Object[] { ((AtomicReference<?>) value).get() };
     if (value instanceof Collection) return ((Collection<?>) value).toArray();
     if (!(value instanceof Map)) return null;
     List<Object> contents = new ArrayList<>();
@@ -112,7 +117,8 @@ final class Snapshot {
     List<Field> declared = new ArrayList<>();
     for (Field field : type.getDeclaredFields()) {
       int modifiers = field.getModifiers();
-      boolean isConstant = Modifier.isFinal(modifiers) && (field.getType().isPrimitive() || field.getType() == String.class);
+      boolean isConstant =
+        Modifier.isFinal(modifiers) && (field.getType().isPrimitive() || field.getType() == String.class);
       if (isConstant || Modifier.isStatic(modifiers) != isStatic) continue;
       field.setAccessible(true);
       declared.add(field);

@@ -26,10 +26,12 @@ import tlc2.value.impl.Value;
  * an ordinary search of a segment, with a much shorter result. advanceRequest.ts documents the input and the answer.
  */
 public final class Advance {
+
   /** The maximum number of states and steps that stay cached from one question to the next. */
   private static final int MOST_KEPT = 5_000;
   /** A search that needs more moves has too many states for the monitor. */
-  private static final int MOVES = 20_000, MOVES_PER_EVENT = 100;
+  private static final int MOVES = 20_000,
+    MOVES_PER_EVENT = 100;
 
   private final Batch batch;
   private final Input in;
@@ -54,8 +56,9 @@ public final class Advance {
     boolean reduces = in.flag("reduces");
     List<Object> answers = new ArrayList<>();
     for (int count = in.number("questions"); count > 0; count--) {
-      if (evaluator == null || evaluator.size() > MOST_KEPT || !evaluator.isComplete())
+      if (evaluator == null || evaluator.size() > MOST_KEPT || !evaluator.isComplete()) {
         evaluator = new Evaluator(batch, batch.model.properties, batch.mayChoose ? Mode.FIRST : Mode.EXACT);
+      }
       evaluator.triesAllResults = true;
       readQuestion();
       run.reduces = reduces;
@@ -91,12 +94,13 @@ public final class Advance {
     search = new Search(run, evaluator, new Candidates(run, batch, 0, null));
     factsByNode = null;
     Status status = search.advance(MOVES + (long) MOVES_PER_EVENT * run.required);
-    if (status == Status.OPEN || search.ends.size() > Result.MOST_STATES)
+    if (status == Status.OPEN || search.ends.size() > Result.MOST_STATES) {
       return object("stop", "unsure", "retry", run.required / 8);
+    }
     boolean isBounded = search.wasBounded();
     int matched = search.best == null ? 0 : search.best.cut.events;
-    boolean isExact = search.failure == null && evaluator.isComplete()
-        && (run.enforced == null || run.enforced.abandoned.isEmpty());
+    boolean isExact =
+      search.failure == null && evaluator.isComplete() && (run.enforced == null || run.enforced.abandoned.isEmpty());
     if (!isExact) return object("stop", "unsure");
     if (status != Status.WITNESS) return object("stop", isBounded ? "unsure" : "rejected", "retry", matched);
     List<Object> ends = new ArrayList<>();
@@ -112,8 +116,11 @@ public final class Advance {
   private List<Integer> describe(Node end) {
     Map<Integer, Integer> counts = new TreeMap<>();
     Node root = end;
-    for (; root.parent != null; root = root.parent)
-      for (Integer fact : factsOf(root)) counts.put(fact, counts.getOrDefault(fact, 0) + 1);
+    for (; root.parent != null; root = root.parent) {
+      for (Integer fact : factsOf(root)) {
+        counts.put(fact, counts.getOrDefault(fact, 0) + 1);
+      }
+    }
     int start = 0;
     while (start < run.starts.length && run.starts[start] != root.start) start++;
     List<Integer> items = new ArrayList<>(3 + 2 * counts.size());
@@ -130,8 +137,9 @@ public final class Advance {
   private boolean isStillIdle(State state) {
     List<State> starts = search.initial.states;
     boolean wasIdle = false;
-    for (int i = 0; i < starts.size(); i++)
+    for (int i = 0; i < starts.size(); i++) {
       wasIdle |= starts.get(i) == state && (run.starts.length == 0 ? i < Result.SAMPLE : isIdle[i]);
+    }
     return wasIdle && Result.isIdleIn(state, search);
   }
 
@@ -142,8 +150,9 @@ public final class Advance {
     for (int i = 0; i < values.length; i++) {
       Instance instance = instances.get(i);
       // A silent step before the first event has triggered it. Reports locate such a step at that event.
-      if (isWithoutEvent(instance) && run.required > 0 && run.starts.length > 0 && !isCarried(instance, root))
+      if (isWithoutEvent(instance) && run.required > 0 && run.starts.length > 0 && !isCarried(instance, root)) {
         instance = new Instance(instance.obligation, instance.value, IntValue.gen(run.events.get(0).id), instance.due);
+      }
       values[i] = instance.toValue();
     }
     Value[] parts = Arrays.copyOf(end.state.values, end.state.values.length + 1);
@@ -156,8 +165,7 @@ public final class Advance {
   }
 
   private static boolean isCarried(Instance instance, Node root) {
-    for (Instance other : root.instances)
-      if (other.compareTo(instance) == 0 && isWithoutEvent(other)) return true;
+    for (Instance other : root.instances) if (other.compareTo(instance) == 0 && isWithoutEvent(other)) return true;
     return false;
   }
 
@@ -165,8 +173,9 @@ public final class Advance {
   private List<Integer> factsOf(Node node) {
     if (factsByNode != null && factsByNode.containsKey(node)) return factsByNode.get(node);
     List<Integer> numbers = new ArrayList<>(0);
-    if (node.label instanceof TupleValue)
+    if (node.label instanceof TupleValue) {
       numbers.add(number(object("silent", ((IntValue) ((TupleValue) node.label).elems[0]).val)));
+    }
     // A first event without an action may log the initial state, which is not a step.
     boolean isFirst = run.starts.length == 0 && node.parent.cut.events == 0;
     if (!isFirst && Result.mayStutter(node, search)) numbers.add(number(object("isStuttering", true)));
@@ -184,8 +193,9 @@ public final class Advance {
 
   private List<Object> cycles() {
     List<Object> cycles = new ArrayList<>();
-    for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet())
+    for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet()) {
       cycles.add(List.of(Result.nextEvent(cycle.getValue(), search).position, cycle.getKey()));
+    }
     return cycles;
   }
 }

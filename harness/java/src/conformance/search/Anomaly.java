@@ -9,6 +9,7 @@ import java.util.Map;
 
 /** Describes why a history is not linearizable. mergedRefutation.ts documents the fields. */
 final class Anomaly {
+
   private static final int MOST_CONCURRENT = 3;
 
   private final Conflict conflict;
@@ -29,8 +30,9 @@ final class Anomaly {
     List<Event> part = batch.hasSilent ? null : new Partition(run, plain.evaluator).partOf(run.blocked);
     Conflict conflict = part == null ? null : Conflict.find(plain, part);
     if (conflict == null) conflict = Conflict.find(plain, run.events);
-    if (conflict == null && plain.evaluator != evaluator)
+    if (conflict == null && plain.evaluator != evaluator) {
       conflict = Conflict.find(new Subhistories(run, evaluator), run.events);
+    }
     return Result.anomaly(conflict == null ? null : describe(conflict));
   }
 
@@ -40,38 +42,54 @@ final class Anomaly {
 
   private Map<String, Object> describe() {
     List<Event> operations = new ArrayList<>(conflict.witnesses.keySet());
-    List<Event> interfering = new ArrayList<>(), concurrent = new ArrayList<>();
+    List<Event> interfering = new ArrayList<>(),
+      concurrent = new ArrayList<>();
     for (Event event : histories.eventsOf(conflict.present)) {
       if (event.is(Event.READ_ONLY) || operations.contains(event) || !conflict.interferes(event, operations)) continue;
       interfering.add(event);
-      if (operations.size() == 1 && !event.happensBefore(conflict.blocked) && !conflict.blocked.happensBefore(event))
+      if (operations.size() == 1 && !event.happensBefore(conflict.blocked) && !conflict.blocked.happensBefore(event)) {
         concurrent.add(event);
+      }
     }
     if (concurrent.size() > MOST_CONCURRENT) concurrent.clear();
     findEnablers();
     findObstacles();
     if (operations.size() == 1) findLastChance();
     if (operations.size() == 1 && obstacles.isEmpty() && !conflict.assumed().isEmpty()) findEarlierRead();
-    Map<String, Object> fields = Json.object("conflict", ids(operations), "assumed", conflict.assumed().size(),
-        "enablers", enablers, "obstacles", obstacles, "writers", ids(interfering), "concurrent", ids(concurrent));
+    Map<String, Object> fields = Json.object(
+      "conflict",
+      ids(operations),
+      "assumed",
+      conflict.assumed().size(),
+      "enablers",
+      enablers,
+      "obstacles",
+      obstacles,
+      "writers",
+      ids(interfering),
+      "concurrent",
+      ids(concurrent)
+    );
     if (histories.run.shrinks) fields.put("kept", ids(new Shrinker(conflict, concurrent).shrink()));
     return fields;
   }
 
   private void findEnablers() {
-    for (List<Node> path : conflict.witnesses.values())
+    for (List<Node> path : conflict.witnesses.values()) {
       for (int position = 0; position < path.size(); position++) {
         Event event = histories.eventOf(path.get(position));
         if (!path.get(position).isSkipped && conflict.witnesses.containsKey(event)) findEnabler(event, path, position);
       }
+    }
   }
 
   /** Finds the operation on a path since which an event has been enabled up to a position. */
   private void findEnabler(Event event, List<Node> path, int position) {
     int first = position;
     while (first > 0 && isEnabledAfter(path.get(first - 1), event)) first--;
-    if (first < position && (first > 0 || !isEnabledAfter(rootOf(path), event)))
+    if (first < position && (first > 0 || !isEnabledAfter(rootOf(path), event))) {
       enablers.putIfAbsent(event.id, path.get(first).event.id);
+    }
   }
 
   /**
@@ -98,9 +116,14 @@ final class Anomaly {
     for (int position = path.size() - 1; position >= 0 && blocked.is(Event.READ_ONLY); position--) {
       Node node = path.get(position);
       Event event = histories.eventOf(node);
-      if (!node.isSkipped && event.footprint == blocked.footprint && event.happensBefore(blocked)
-          && addObstacle(blocked, node, node))
+      if (
+        !node.isSkipped &&
+        event.footprint == blocked.footprint &&
+        event.happensBefore(blocked) &&
+        addObstacle(blocked, node, node)
+      ) {
         return;
+      }
     }
   }
 
@@ -114,7 +137,8 @@ final class Anomaly {
   private void findObstacles() {
     for (Map.Entry<Event, List<Node>> entry : conflict.witnesses.entrySet()) {
       Event event = entry.getKey();
-      Node last = null, position = null;
+      Node last = null,
+        position = null;
       boolean mayBeLast = true;
       for (Node node : entry.getValue()) {
         Event other = histories.eventOf(node);
@@ -129,8 +153,10 @@ final class Anomaly {
   }
 
   private boolean addObstacle(Event event, Node cause, Node node) {
-    return !isEnabledAfter(node, event)
-        && obstacles.add(Json.object("event", event.id, "after", cause.event.id, "state", node.state.toStart()));
+    return (
+      !isEnabledAfter(node, event) &&
+      obstacles.add(Json.object("event", event.id, "after", cause.event.id, "state", node.state.toStart()))
+    );
   }
 
   private boolean isEnabledAfter(Node node, Event event) {

@@ -20,6 +20,7 @@ import tlc2.value.impl.Value;
 
 /** The events and settings of a request about traces. `search` decides its runs, and sends a result for each. */
 public final class Batch {
+
   /** The maximum number of states and steps that stay cached from one run to the next. */
   private static final int MOST_KEPT = 200_000;
   private static final int MOST_FOR_COVERAGE = 1_000_000;
@@ -74,8 +75,7 @@ public final class Batch {
     variableCount = model.spec.variableCount();
     isPure = model.isPure;
     properties = model.properties;
-    for (Property property : properties)
-      if (property.kind == Property.MONITOR) monitors++;
+    for (Property property : properties) if (property.kind == Property.MONITOR) monitors++;
     mayChoose = model.mayChoose;
     choices = model.choices;
     choices.reset();
@@ -160,13 +160,15 @@ public final class Batch {
     if (obligations.isEmpty() || result.witness == null) return result;
     Obligations tracked = new Obligations(this, run);
     boolean areMet = tracked.follow(result.witness, result.witness.best);
-    if (run.continues)
+    if (run.continues) {
       for (Search.Node end : result.witness.ends) tracked.follow(result.witness, end);
+    }
     unverified = result.withPending(tracked);
     // The next segment also needs the other paths to each final state, because they may have fewer obligations.
     if (areMet && !(run.continues && tracked.areEnforced())) return unverified;
-    if (result.witness.evaluator.mode != Mode.FIXED_ORDER && tracked.cannotBeMet(result.witness))
+    if (result.witness.evaluator.mode != Mode.FIXED_ORDER && tracked.cannotBeMet(result.witness)) {
       return result.endedBy("exhausted").withViolation(tracked);
+    }
     run.enforced = tracked;
     run.everyOrder = false;
     result = decide(evaluator);
@@ -176,9 +178,11 @@ public final class Batch {
   /** Other choices than TLC's own are only tried if these do not match. */
   private Result decide(Evaluator evaluator) {
     if (!mayChoose) return search(evaluator);
-    if (run.starts.length > 0
-        && Choice.hasFixedOrder(Choice.findIn(((TupleValue) run.starts[0]).elems, variableCount)))
+    if (
+      run.starts.length > 0 && Choice.hasFixedOrder(Choice.findIn(((TupleValue) run.starts[0]).elems, variableCount))
+    ) {
       return search(new Evaluator(this, properties, Mode.FIXED_ORDER));
+    }
     largestOrder = 0;
     Result result = search(evaluator.withFirstChoices());
     if ((result.witness != null && !run.continues) || evaluator.withFirstChoices().isComplete()) return result;
@@ -198,8 +202,14 @@ public final class Batch {
   private Result search(Evaluator evaluator) {
     Search first = new Search(run, evaluator, new Candidates(run, this, 0, null));
     boolean hasAlternatives = !run.continues && !run.everyOrder && (hasSilent || !run.hasOneOrder());
-    if (mayChoose && evaluator.mode == Mode.EXACT && !run.continues && !run.everyOrder
-        && first.advance(firstPassBudget) == Status.OPEN && choices.haveMattered) {
+    if (
+      mayChoose &&
+      evaluator.mode == Mode.EXACT &&
+      !run.continues &&
+      !run.everyOrder &&
+      first.advance(firstPassBudget) == Status.OPEN &&
+      choices.haveMattered
+    ) {
       // States that differ only in their choices coincide in this relaxation, and its refutation is valid.
       Result relaxed = search(new Evaluator(this, properties, Mode.RELAXED));
       if (relaxed.isRefutation) return relaxed;
@@ -218,7 +228,7 @@ public final class Batch {
     if (run.reduces && !hasSilent && run.enforced == null) {
       // Undoing an event would inspect unknown values.
       Search eager =
-          evaluator.mode == Mode.ABSTRACT ? null : new EagerEvents(run, evaluator).decide(first.best.cut.events);
+        evaluator.mode == Mode.ABSTRACT ? null : new EagerEvents(run, evaluator).decide(first.best.cut.events);
       if (eager != null) return Result.of(eager, eager);
       Partition partition = new Partition(run, evaluator.withoutProperties());
       if (partition.search()) {
@@ -251,7 +261,9 @@ public final class Batch {
       request.sendLimited();
     }
     return Result.of(
-        portfolio.decisive(), shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first);
+      portfolio.decisive(),
+      shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first
+    );
   }
 
   /** Called before each move. Ends the search if a limit has been reached. */

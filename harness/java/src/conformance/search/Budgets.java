@@ -21,7 +21,9 @@ import tlc2.value.impl.Value;
  * and two add up the increases and the decreases of each integer in the state.
  */
 final class Budgets {
-  private static final int MOST_BUDGETS = 64, MOST_SAMPLES = 200;
+
+  private static final int MOST_BUDGETS = 64,
+    MOST_SAMPLES = 200;
   /** Larger costs are scaled down, so that a long holds the sum over all operations. */
   private static final int MOST_COST_BITS = 32;
 
@@ -31,23 +33,30 @@ final class Budgets {
   /** `probe` is a search of the run, in whose states the effects of the operations are measured. */
   Budgets(List<Event> operations, Search probe) {
     Map<Integer, Map<Object, BigInteger>> named = new LinkedHashMap<>();
-    for (Event operation : operations)
+    for (Event operation : operations) {
       if (!named.containsKey(operation.shape)) named.put(operation.shape, effectsOf(operation, probe));
+    }
     add("all");
     Map<Object, Integer> shifts = new HashMap<>();
-    for (Map<Object, BigInteger> effects : named.values())
+    for (Map<Object, BigInteger> effects : named.values()) {
       for (Object name : effects.keySet()) {
         add(name);
         shifts.put(name, Math.max(shifts.getOrDefault(name, 0), effects.get(name).bitLength() - MOST_COST_BITS));
       }
+    }
     for (Integer shape : named.keySet()) add(shape);
     for (Map.Entry<Integer, Map<Object, BigInteger>> entry : named.entrySet()) {
       entry.getValue().put("all", BigInteger.ONE);
       entry.getValue().put(entry.getKey(), BigInteger.ONE);
       long[] costs = new long[size()];
-      for (Map.Entry<Object, BigInteger> cost : entry.getValue().entrySet())
-        if (numbers.containsKey(cost.getKey()))
-          costs[numbers.get(cost.getKey())] = cost.getValue().shiftRight(shifts.getOrDefault(cost.getKey(), 0)).longValue();
+      for (Map.Entry<Object, BigInteger> cost : entry.getValue().entrySet()) {
+        if (numbers.containsKey(cost.getKey())) {
+          costs[numbers.get(cost.getKey())] = cost
+            .getValue()
+            .shiftRight(shifts.getOrDefault(cost.getKey(), 0))
+            .longValue();
+        }
+      }
       costsByShape.put(entry.getKey(), costs);
     }
   }
@@ -71,21 +80,24 @@ final class Budgets {
     for (int i = 0; i < MOST_SAMPLES && node != null; i++, node = node.parent) {
       List<State> states = probe.evaluator.step(node.state, Evaluator.TAKE, operation.kinds[0]).states;
       if (states.isEmpty()) continue;
-      for (int variable = 0; variable < probe.evaluator.batch.variableCount; variable++)
+      for (int variable = 0; variable < probe.evaluator.batch.variableCount; variable++) {
         compare(node.state.values[variable], states.get(0).values[variable], List.of(variable), effects);
+      }
       break;
     }
     return effects;
   }
 
   private static void compare(Value before, Value after, List<Integer> path, Map<Object, BigInteger> effects) {
-    BigInteger from = Conf_BigInt.integerOf(before), to = Conf_BigInt.integerOf(after);
+    BigInteger from = Conf_BigInt.integerOf(before),
+      to = Conf_BigInt.integerOf(after);
     if (from != null && to != null) {
       BigInteger change = to.subtract(from);
       if (change.signum() != 0) effects.put(List.of(path, change.signum() > 0), change.abs());
       return;
     }
-    Value[] oldParts = partsOf(before), newParts = partsOf(after);
+    Value[] oldParts = partsOf(before),
+      newParts = partsOf(after);
     for (int i = 0; i < oldParts.length && oldParts.length == newParts.length; i++) {
       if (oldParts[i] == newParts[i]) continue;
       List<Integer> longer = new ArrayList<>(path);

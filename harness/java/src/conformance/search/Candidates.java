@@ -11,9 +11,15 @@ import java.util.List;
  * reduction.
  */
 final class Candidates {
-  static final String READ_ONLY = "read-only", SYMMETRY = "symmetry", SUBSUMPTION = "subsumption";
-  static final String PARTIAL_ORDER = "partial-order", PARTITIONING = "partitioning", RELAXATION = "relaxation";
-  static final String COUNTING = "counting", EAGER = "eager";
+
+  static final String READ_ONLY = "read-only",
+    SYMMETRY = "symmetry",
+    SUBSUMPTION = "subsumption";
+  static final String PARTIAL_ORDER = "partial-order",
+    PARTITIONING = "partitioning",
+    RELAXATION = "relaxation";
+  static final String COUNTING = "counting",
+    EAGER = "eager";
   /** A key of a detached operation; see orderings.ts. */
   private static final int FALLBACK = Integer.MAX_VALUE;
 
@@ -52,16 +58,16 @@ final class Candidates {
     if (cut.candidates == null) cut.candidates = sort(cut);
     if (!run.mayMoveEvents() || run.hasOneOrder() || cut.candidates.length == 0) return cut.candidates;
     if (eagerEvents != null) return eagerEvents.movesAt(node, cut.candidates, search);
-    for (Event event : cut.candidates)
+    for (Event event : cut.candidates) {
       if (isMovableRead(event) && search.successors(node, event, 0).contains(node.state)) {
         if (cut.candidates.length > 1 || cut.invoked != null) applied(READ_ONLY);
         node.isDecided = true;
-        return new Event[] {event};
+        return new Event[] { event };
       }
+    }
     if (persistentSets != null) node.processes = persistentSet(node, search);
     List<Event> moves = new ArrayList<>();
-    for (Event event : cut.candidates)
-      if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
+    for (Event event : cut.candidates) if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
     return moves.size() == cut.candidates.length ? cut.candidates : moves.toArray(new Event[0]);
   }
 
@@ -85,9 +91,11 @@ final class Candidates {
     Cut cut = node.cut;
     if (cut.persistentSets == null) cut.persistentSets = persistentSets.at(cut, cut.candidates);
     if (!passesDeadEnds) return cut.persistentSets.get(0);
-    for (boolean[] set : cut.persistentSets)
-      for (Event event : cut.candidates)
+    for (boolean[] set : cut.persistentSets) {
+      for (Event event : cut.candidates) {
         if (set[event.process] && !event.is(Event.DETACHED) && !search.successors(node, event, 0).isEmpty()) return set;
+      }
+    }
     return null;
   }
 
@@ -103,11 +111,9 @@ final class Candidates {
    * also wait for it. In a witness that begins with the other event, the two can be swapped.
    */
   boolean isReplaced(Event event, List<Event> moves) {
-  others:
-    for (Event other : moves) {
+    others: for (Event other : moves) {
       if (!run.mayMoveEvents() || other.shape != event.shape || other.flags != event.flags) continue;
-      for (Event successor : event.successors)
-        if (!other.happensBefore(successor)) continue others;
+      for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
     }
     return false;
@@ -120,12 +126,14 @@ final class Candidates {
   Event[] detachedAt(Node node) {
     if (node.isDecided) return null;
     List<Event> invoked = new ArrayList<>();
-    for (Cut.Link link = node.cut.invoked; link != null; link = link.next)
-      if (isAllowed(link.event, node)) invoked.add(link.event);
+    for (Cut.Link link = node.cut.invoked; link != null; link = link.next) {
+      if (isAllowed(link.event, node)) {
+        invoked.add(link.event);
+      }
+    }
     // Equal operations are always used in the same order, so that subsumption can compare the sets of used operations.
     List<Event> moves = new ArrayList<>();
-    for (Event event : inMergedOrder(invoked))
-      if (!isReplaced(event, moves)) moves.add(event);
+    for (Event event : inMergedOrder(invoked)) if (!isReplaced(event, moves)) moves.add(event);
     int now = node.cut.candidates.length == 0 ? run.events.size() : urgent(Arrays.asList(node.cut.candidates)).id;
     int[] ranks = new int[moves.size()];
     for (int i = 0; i < ranks.length; i++) {
@@ -162,8 +170,11 @@ final class Candidates {
   /** Returns the invoked detached operations that are tried as soon as the urgent event is blocked. */
   private List<Event> fallbacksAt(Cut cut) {
     List<Event> fallbacks = new ArrayList<>();
-    for (Cut.Link link = cut.invoked; link != null; link = link.next)
-      if (isFallback(link.event)) fallbacks.add(link.event);
+    for (Cut.Link link = cut.invoked; link != null; link = link.next) {
+      if (isFallback(link.event)) {
+        fallbacks.add(link.event);
+      }
+    }
     return Arrays.asList(inMergedOrder(fallbacks));
   }
 
@@ -193,8 +204,9 @@ final class Candidates {
    */
   private static Event urgent(List<Event> events) {
     Event urgent = null;
-    for (Event event : events)
+    for (Event event : events) {
       if (!event.is(Event.DETACHED) && (urgent == null || event.id < urgent.id)) urgent = event;
+    }
     return urgent;
   }
 

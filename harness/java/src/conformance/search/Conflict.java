@@ -16,10 +16,14 @@ import java.util.Map;
  * docs/maintainers/search.md has the details.
  */
 final class Conflict {
-  private static final int MOST_OPERATIONS = 8, MOST_UNDECIDED = 3;
+
+  private static final int MOST_OPERATIONS = 8,
+    MOST_UNDECIDED = 3;
   /** The number of operations before a window whose order is searched again. */
   private static final int MARGIN = 20;
-  private static final long MOVES_PER_SEARCH = 100_000, MILLISECONDS_PER_SEARCH = 1_000, MILLISECONDS = 4_000;
+  private static final long MOVES_PER_SEARCH = 100_000,
+    MILLISECONDS_PER_SEARCH = 1_000,
+    MILLISECONDS = 4_000;
 
   final Subhistories histories;
   final Event blocked;
@@ -52,8 +56,7 @@ final class Conflict {
   static Conflict find(Subhistories histories, List<Event> operations) {
     BitSet present = Subhistories.idsOf(operations);
     List<Event> order = new ArrayList<>();
-    for (Event event : histories.run.matched)
-      if (present.get(event.id)) order.add(event);
+    for (Event event : histories.run.matched) if (present.get(event.id)) order.add(event);
     histories.evaluator.batch.watchdog.clearBudget();
     Outcome matched = histories.follow(order);
     if (matched.status != Status.WITNESS) return null;
@@ -64,8 +67,7 @@ final class Conflict {
   /** Makes ever larger windows of the latest operations optional. Returns whether the required ones still conflict. */
   private boolean minimize(int margin) {
     required.set(blocked.id);
-    for (Node node : path)
-      if (!node.event.is(Event.INDETERMINATE)) required.set(node.event.id);
+    for (Node node : path) if (!node.event.is(Event.INDETERMINATE)) required.set(node.event.id);
     witnesses.clear();
     witnesses.put(blocked, path);
     undecided = 0;
@@ -102,7 +104,8 @@ final class Conflict {
    * first, so that the conflict keeps a write instead of a read that has seen the write.
    */
   private List<Event> candidatesFrom(int from) {
-    List<Event> relevant = new ArrayList<>(witnesses.keySet()), candidates = new ArrayList<>();
+    List<Event> relevant = new ArrayList<>(witnesses.keySet()),
+      candidates = new ArrayList<>();
     for (Node node : path.subList(from, path.size())) {
       Event event = histories.eventOf(node);
       if (!event.is(Event.READ_ONLY) && !interferes(event, relevant)) continue;
@@ -115,8 +118,7 @@ final class Conflict {
 
   /** Silent steps and properties can connect operations whose footprints are disjoint. */
   boolean interferes(Event event, Iterable<Event> others) {
-    for (Event other : others)
-      if (event.footprint.conflictsWith(other.footprint)) return true;
+    for (Event other : others) if (event.footprint.conflictsWith(other.footprint)) return true;
     return histories.evaluator.batch.hasSilent || !histories.evaluator.properties.isEmpty();
   }
 
@@ -139,8 +141,9 @@ final class Conflict {
   /** Returns the required operations that were not shown to be part of the conflict, nor to be irrelevant to it. */
   List<Event> assumed() {
     List<Event> assumed = new ArrayList<>();
-    for (Event event : histories.eventsOf(required))
+    for (Event event : histories.eventsOf(required)) {
       if (!witnesses.containsKey(event) && !event.is(Event.INITIAL)) assumed.add(event);
+    }
     return assumed;
   }
 }

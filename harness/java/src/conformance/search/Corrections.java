@@ -28,12 +28,17 @@ import tlc2.value.impl.Value;
  * of each variant starts from the states after them. correctionRun.ts describes the request and the answer.
  */
 public final class Corrections {
+
   /** What a variant reports about the step that it leaves open. */
-  private static final int NOTHING = 0, STATE = 1, LABEL = 2;
+  private static final int NOTHING = 0,
+    STATE = 1,
+    LABEL = 2;
   /** The limits of one evaluation. An action that reaches them has too many steps to suggest one. */
-  private static final int MOST_SUCCESSORS = 1_000, MOST_FORMULAS = 200_000;
+  private static final int MOST_SUCCESSORS = 1_000,
+    MOST_FORMULAS = 200_000;
   /** The budgets of a trace: the nodes that its searches reach, and their attempts from the states before an edit. */
-  private static final int MOST_NODES = 10_000, MOST_ATTEMPTS = 100_000;
+  private static final int MOST_NODES = 10_000,
+    MOST_ATTEMPTS = 100_000;
   /** A further budget, for actions that enumerate large sets. */
   private static final int MOST_EXCESS_FORMULAS = 2_000_000;
   private static final int FIRST_PATIENCE = 8;
@@ -42,6 +47,7 @@ public final class Corrections {
 
   /** A variant with one choice for its open step. */
   private static final class Trial {
+
     int variant;
     Value recorded;
     Search search;
@@ -59,22 +65,25 @@ public final class Corrections {
   private final List<List<Node>> nodesBefore = new ArrayList<>();
   private final List<Trial> trials = new ArrayList<>();
   private final Set<String> largeActions = new HashSet<>();
-  private int nodesLeft = MOST_NODES, attemptsLeft = MOST_ATTEMPTS;
+  private int nodesLeft = MOST_NODES,
+    attemptsLeft = MOST_ATTEMPTS;
 
   /** Sends a part for each trace. */
   public static boolean answer(Batch batch, Request request) {
     Observer observer = new Observer(batch.model.spec, MOST_SUCCESSORS, MOST_FORMULAS);
     Evaluator evaluator = null;
     for (int count = request.in.number("traces"); count > 0; count--) {
-      if (evaluator == null || evaluator.size() + evaluator.withFirstChoices().size() > MOST_KEPT)
+      if (evaluator == null || evaluator.size() + evaluator.withFirstChoices().size() > MOST_KEPT) {
         evaluator = new Evaluator(batch, batch.model.properties, Mode.EXACT);
+      }
       evaluator.observer = evaluator.withFirstChoices().observer = observer;
       observer.excessFormulas = 0;
       Corrections trace = new Corrections(batch, request.in);
       // As for a verdict, other choices than TLC's own are only tried if these do not match.
       if (!trace.matchUnedited(evaluator.withFirstChoices()) && batch.mayChoose) trace.matchUnedited(evaluator);
-      for (int variant = 0, variants = request.in.number("variants"); variant < variants; variant++)
+      for (int variant = 0, variants = request.in.number("variants"); variant < variants; variant++) {
         trace.begin(variant, request.in);
+      }
       trace.finish();
       request.sendPart(trace.write());
     }
@@ -105,17 +114,24 @@ public final class Corrections {
     nodesBefore.clear();
     for (int step = 0; step <= failed + 1; step++) nodesBefore.add(new ArrayList<>());
     Set<Cut> cuts = new HashSet<>();
-    for (Node last = unedited.best; last != null; last = last.parent)
-      if (cuts.add(last.cut))
-        for (Node node = last.cut.nodes; node != null; node = node.sibling) nodesBefore.get(node.depth()).add(node);
+    for (Node last = unedited.best; last != null; last = last.parent) {
+      if (cuts.add(last.cut)) {
+        for (Node node = last.cut.nodes; node != null; node = node.sibling) {
+          nodesBefore.get(node.depth()).add(node);
+        }
+      }
+    }
     for (List<Node> nodes : nodesBefore) Collections.reverse(nodes);
     return !nodesBefore.get(failed).isEmpty();
   }
 
   /** Reads a variant, and starts a search for each choice of its open step. */
   private void begin(int variant, Input in) {
-    int start = in.number("start"), rejoin = in.number("rejoin"), recorded = in.number("recorded");
-    int[] reordered = in.numbers("reordered"), openKinds = in.numbers("openKinds");
+    int start = in.number("start"),
+      rejoin = in.number("rejoin"),
+      recorded = in.number("recorded");
+    int[] reordered = in.numbers("reordered"),
+      openKinds = in.numbers("openKinds");
     if (!hasBudget()) return;
     Map<String, Value> values = new HashMap<>();
     Map<String, Set<State>> statesByValue = new LinkedHashMap<>();
@@ -123,8 +139,8 @@ public final class Corrections {
       // The search of the variant takes the silent steps before its first step, but not those before an open step.
       if (recorded == NOTHING && node.silent == 0) group(statesByValue, "").add(node.state);
       if (node.ruleCounts != null && !node.event.rules.areSatisfied(node.ruleCounts)) continue;
-      for (int i = 0; i < openKinds.length && hasBudget(); i++)
-        for (Successors next : openSteps(node, openKinds[i], flags[start], recorded))
+      for (int i = 0; i < openKinds.length && hasBudget(); i++) {
+        for (Successors next : openSteps(node, openKinds[i], flags[start], recorded)) {
           for (int j = 0; j < next.states.size(); j++) {
             State state = next.states.get(j);
             Value value = recorded == LABEL ? next.labels.get(j) : new TupleValue(state.source.values());
@@ -133,6 +149,8 @@ public final class Corrections {
             values.putIfAbsent(key, value);
             if (group(statesByValue, key).add(state)) attemptsLeft--;
           }
+        }
+      }
     }
     Run run = statesByValue.isEmpty() ? null : runOf(reordered, rejoin, kinds.length);
     for (Map.Entry<String, Set<State>> entry : statesByValue.entrySet()) {
@@ -153,8 +171,13 @@ public final class Corrections {
   private List<Successors> openSteps(Node node, int kind, int stepFlags, int recorded) {
     attemptsLeft--;
     Request.checkCancelled();
-    if (recorded == STATE)
-      return unedited.evaluate(node, new Event(0, 0, new int[] {kind}, new int[] {stepFlags}, null, 0, null, -1), 0);
+    if (recorded == STATE) {
+      return unedited.evaluate(
+        node,
+        new Event(0, 0, new int[] { kind }, new int[] { stepFlags }, null, 0, null, -1),
+        0
+      );
+    }
     String action = ((TupleValue) batch.events.kinds[kind]).elems[0].toString();
     if (largeActions.contains(action)) return List.of();
     Successors next = unedited.evaluator.step(node.state, Evaluator.TAKE_LABELLED, kind);
@@ -164,7 +187,7 @@ public final class Corrections {
 
   /** The searches that have no result yet take turns, so that a hard one cannot use up the budget of the others. */
   private void finish() {
-    for (boolean isOpen = true; isOpen;) {
+    for (boolean isOpen = true; isOpen; ) {
       isOpen = false;
       for (Trial trial : trials) {
         if (trial.search.status != Status.OPEN || nodesLeft <= 0 || isTooCostly()) continue;
@@ -194,9 +217,11 @@ public final class Corrections {
     List<Object> results = new ArrayList<>();
     for (Trial trial : trials) {
       int matched = trial.search.deepest - trial.reordered;
-      if (matched >= 0 && trial.rejoin + matched > failed)
+      if (matched >= 0 && trial.rejoin + matched > failed) {
         results.add(
-            List.of(trial.variant, trial.rejoin + matched, trial.recorded == null ? -1 : table.index(trial.recorded)));
+          List.of(trial.variant, trial.rejoin + matched, trial.recorded == null ? -1 : table.index(trial.recorded))
+        );
+      }
     }
     return Json.object("results", results, "values", table.entries);
   }

@@ -6,8 +6,10 @@ import java.util.List;
 
 /** The number of matched events in each process. Cuts are interned, so equal cuts of a search are the same object. */
 final class Cut {
+
   /** A list that shares its tail with those of earlier cuts. */
   static final class Link {
+
     final Event event;
     final Link next;
 
@@ -47,8 +49,11 @@ final class Cut {
     events = previous.events + 1;
     steps = previous.steps + matched.kinds.length;
     invoked = previous.invoked;
-    for (Link link = previous.observed; link != null; link = link.next)
-      if (link.event.firstUse != matched.id) observed = new Link(link.event, observed);
+    for (Link link = previous.observed; link != null; link = link.next) {
+      if (link.event.firstUse != matched.id) {
+        observed = new Link(link.event, observed);
+      }
+    }
     invoke(matched.successors);
   }
 

@@ -19,6 +19,7 @@ import tlc2.value.impl.Value;
  * before a refutation counts. docs/maintainers/search.md has the argument.
  */
 final class EagerEvents {
+
   private enum Kind {
     /** The event is never taken eagerly. */
     SHARED,
@@ -73,9 +74,9 @@ final class EagerEvents {
         if (outcomes.isEmpty()) continue;
         if (outcomes.size() == 1 && outcomes.iterator().next().hasChoicesOf(node.state)) {
           effects.putIfAbsent(event, new ArrayList<>());
-          effects.get(event).add(new State[] {node.state, outcomes.iterator().next()});
+          effects.get(event).add(new State[] { node.state, outcomes.iterator().next() });
           node.isDecided = search.candidates.applied(Candidates.EAGER);
-          return new Event[] {event};
+          return new Event[] { event };
         }
       }
       moves.add(event);
@@ -84,8 +85,11 @@ final class EagerEvents {
   }
 
   private boolean hasContestedEventNear(int matched) {
-    for (int id = Math.max(0, matched - NEARBY); id < Math.min(kinds.length, matched + NEARBY); id++)
-      if (kindOf(run.events.get(id)) == Kind.CONTESTED) return true;
+    for (int id = Math.max(0, matched - NEARBY); id < Math.min(kinds.length, matched + NEARBY); id++) {
+      if (kindOf(run.events.get(id)) == Kind.CONTESTED) {
+        return true;
+      }
+    }
     return false;
   }
 
@@ -107,34 +111,34 @@ final class EagerEvents {
 
   /** Whether a witness may still have a matched event ahead of it, because no successor has been matched. */
   private static boolean isOpen(Event event, Cut cut) {
-    for (Event successor : event.successors)
-      if (cut.contains(successor)) return false;
+    for (Event successor : event.successors) if (cut.contains(successor)) return false;
     return cut.contains(event);
   }
 
   private boolean followsOpenEvent(Event event, Cut cut) {
     List<Event> predecessors = new ArrayList<>(Arrays.asList(event.predecessors));
     if (event.position > 0) predecessors.add(run.processes.get(event.process).get(event.position - 1));
-    for (Event predecessor : predecessors)
+    for (Event predecessor : predecessors) {
       if (kindOf(predecessor) == Kind.CONTESTED && isOpen(predecessor, cut)) return true;
+    }
     return false;
   }
 
   /** Whether an event writes a variable of a property that has ruled out a step. */
   private boolean isVisible(Event event, Search search) {
     boolean[] visible = new boolean[evaluator.batch.variableCount];
-    for (int property : search.violated)
+    for (int property : search.violated) {
       for (int variable : evaluator.properties.get(property).variables) visible[variable] = true;
+    }
     return event.footprint.writesAny(visible);
   }
 
   /** Whether undoing the event and taking it again restores the state, in every node in which the event is open. */
   private boolean hasOneEffect(Event event, Search search) {
     State[] effect = effects.get(event).get(0);
-    for (State[] other : effects.get(event))
-      if (!isSame(undo(other[1], effect), other[0])) return false;
+    for (State[] other : effects.get(event)) if (!isSame(undo(other[1], effect), other[0])) return false;
     Search scratch = new Search(run, evaluator.withoutProperties(), search.candidates);
-    for (Cut cut : search.cuts())
+    for (Cut cut : search.cuts()) {
       for (Node node = isOpen(event, cut) ? cut.nodes : null; node != null; node = node.sibling) {
         if (node.isInsideEvent() || !mayAffect(node, event)) continue;
         evaluator.batch.watch(search);
@@ -142,9 +146,9 @@ final class EagerEvents {
         undone.cut = Cut.first(run);
         undone.state = undo(node.state, effect);
         if (undone.state == null) return false;
-        for (State outcome : scratch.outcomes(undone, event))
-          if (!isSame(outcome, node.state)) return false;
+        for (State outcome : scratch.outcomes(undone, event)) if (!isSame(outcome, node.state)) return false;
       }
+    }
     return scratch.failure == null;
   }
 
@@ -166,7 +170,7 @@ final class EagerEvents {
       else values[i] = Cells.undo(state.values[i], effect[0].values[i], effect[1].values[i]);
       if (values[i] == null) return null;
     }
-    List<State> states = evaluator.withoutProperties().initial(0, new Value[] {new TupleValue(values)}).states;
+    List<State> states = evaluator.withoutProperties().initial(0, new Value[] { new TupleValue(values) }).states;
     return states.isEmpty() ? null : states.get(0);
   }
 

@@ -27,8 +27,10 @@ import tlc2.value.impl.Value;
 
 /** The step function: computes the successor states of a step, excluding those that violate a property. */
 final class Evaluator extends Choices.Policy {
+
   /** A state of the spec, with the values of the monitors. States are interned, so equal states are the same object. */
   static final class State {
+
     Evaluator evaluator;
     int id;
     SpecState source;
@@ -54,6 +56,7 @@ final class Evaluator extends Choices.Policy {
 
   /** A successor that properties rule out. */
   static final class Rejected {
+
     final SpecState state;
     final List<Integer> violated = new ArrayList<>();
 
@@ -64,6 +67,7 @@ final class Evaluator extends Choices.Policy {
 
   /** The result of one evaluation. */
   static final class Successors {
+
     final List<State> states = new ArrayList<>(1);
     /** For silent steps: the action and arguments that lead to each state. For given states: their input. */
     List<Value> labels;
@@ -100,9 +104,21 @@ final class Evaluator extends Choices.Policy {
   }
 
   /** The actions of the generated module. */
-  static final int TAKE = 0, STUTTER = 1, SILENT = 2, TAKE_LABELLED = 3, RELEVANT_SILENT = 4, ACTION = 5, INITIAL = -1;
+  static final int TAKE = 0,
+    STUTTER = 1,
+    SILENT = 2,
+    TAKE_LABELLED = 3,
+    RELEVANT_SILENT = 4,
+    ACTION = 5,
+    INITIAL = -1;
   private static final String[] ACTIONS = {
-      "Conf_Take", "Conf_Stay", "Conf_AnySilent", "Conf_Take", "Conf_RelevantSilent", "Conf_Listed"};
+    "Conf_Take",
+    "Conf_Stay",
+    "Conf_AnySilent",
+    "Conf_Take",
+    "Conf_RelevantSilent",
+    "Conf_Listed",
+  };
 
   /** The combinations of open choices that one evaluation may have: the orders of seven elements. */
   static final int MOST_ORDERED = 7;
@@ -131,8 +147,9 @@ final class Evaluator extends Choices.Policy {
   }
 
   Evaluator withoutProperties() {
-    if (withoutProperties == null)
+    if (withoutProperties == null) {
       withoutProperties = properties.isEmpty() ? this : new Evaluator(batch, List.of(), mode);
+    }
     return withoutProperties;
   }
 
@@ -147,8 +164,12 @@ final class Evaluator extends Choices.Policy {
 
   int size() {
     boolean hasCopy = withoutProperties != null && withoutProperties != this;
-    return states.size() + cache.size() + (hasCopy ? withoutProperties.size() : 0)
-        + (withFirstChoices == null ? 0 : withFirstChoices.size());
+    return (
+      states.size() +
+      cache.size() +
+      (hasCopy ? withoutProperties.size() : 0) +
+      (withFirstChoices == null ? 0 : withFirstChoices.size())
+    );
   }
 
   /** Returns the spec's initial states, or the states in which a segment of a run begins. */
@@ -200,8 +221,11 @@ final class Evaluator extends Choices.Policy {
     batch.choices.begin(earlier, this);
     try {
       do {
-        results.add(start != null ? evaluateOnce(action, from, given, start, earlier)
-                                  : new ResultSearch(this, action, from, given, earlier).successors());
+        results.add(
+          start != null
+            ? evaluateOnce(action, from, given, start, earlier)
+            : new ResultSearch(this, action, from, given, earlier).successors()
+        );
         results.get(results.size() - 1).largestOrder = batch.choices.largestOrder;
         combinations.add(batch.choices.all());
       } while (results.size() <= MOST_COMBINATIONS && batch.choices.advance());
@@ -290,9 +314,9 @@ final class Evaluator extends Choices.Policy {
     if (from != null) return takesEvent(action) ? batch.events.loggedState(given, from.source) : null;
     Value[] first = firstEventOf((IntValue) given);
     if (first.length <= 3) return null;
-    Value[] values = Patterns.itemsOf(first[2]), patterns = new Value[variableCount];
-    for (int i = 0; i < values.length; i++)
-      if (values[i].size() > 0) patterns[i] = Patterns.itemsOf(values[i])[0];
+    Value[] values = Patterns.itemsOf(first[2]),
+      patterns = new Value[variableCount];
+    for (int i = 0; i < values.length; i++) if (values[i].size() > 0) patterns[i] = Patterns.itemsOf(values[i])[0];
     LoggedState logged = new LoggedState(spec, patterns, null, first[3]);
     return logged.isEmpty() ? null : logged;
   }
@@ -303,8 +327,9 @@ final class Evaluator extends Choices.Policy {
 
   private List<SpecState> successors(int action, SpecState from, Value given) {
     Observer active = batch.coverage == null ? observer : batch.coverage;
-    return takesEvent(action) ? batch.events.successors(ACTIONS[action], from, given, active, observer != null)
-                              : spec.successors(ACTIONS[action], from, given, active, null);
+    return takesEvent(action)
+      ? batch.events.successors(ACTIONS[action], from, given, active, observer != null)
+      : spec.successors(ACTIONS[action], from, given, active, null);
   }
 
   /**
@@ -324,21 +349,28 @@ final class Evaluator extends Choices.Policy {
         to.fingerprints = Arrays.copyOf(to.fingerprints, to.values.length);
       }
       // A state that has been seen before satisfies the invariants, but perhaps only with other choices.
-      boolean isKnown = batch.isPure && !batch.choices.haveMattered
-          && to.values.length == variableCount && states.containsKey(fingerprint(to));
+      boolean isKnown =
+        batch.isPure &&
+        !batch.choices.haveMattered &&
+        to.values.length == variableCount &&
+        states.containsKey(fingerprint(to));
       int monitor = variableCount;
       // A property must neither hold nor fail because of our choice.
       batch.choices.results.isSuspended = true;
       for (Property property : properties) {
         if (property.kind == Property.STATE && isKnown) continue;
-        if (property.kind == Property.MONITOR ? advance(property, monitor++, from, to, start)
-                                              : mayHold(property, from, to, start))
+        if (
+          property.kind == Property.MONITOR
+            ? advance(property, monitor++, from, to, start)
+            : mayHold(property, from, to, start)
+        ) {
           continue;
+        }
         if (result.violated == null) result.violated = new LinkedHashSet<>();
         result.violated.add(property.number);
         if (observer == null) return false;
         if (result.rejected == null) result.rejected = new ArrayList<>();
-        if (rejected == null) result.rejected.add(rejected = new Rejected(source));
+        if (rejected == null) result.rejected.add((rejected = new Rejected(source)));
         rejected.violated.add(property.number);
       }
       return rejected == null && result.states.add(intern(to));
@@ -378,8 +410,9 @@ final class Evaluator extends Choices.Policy {
     if (property.kind == Property.STEP) return from == null || spec.holds(property.definition, from.source, to.source);
     // An invariant held in the previous state, so it still holds if its variables have not changed.
     boolean isUnchanged = from != null && batch.isPure;
-    for (int variable : property.variables)
+    for (int variable : property.variables) {
       isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
+    }
     return isUnchanged || spec.holds(property.definition, to.source, null);
   }
 

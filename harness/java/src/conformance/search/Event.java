@@ -5,10 +5,18 @@ import java.util.List;
 
 /** An event of a run, and its position in the happens-before relation. */
 final class Event {
+
   /** The flags of an event. searchInput.ts explains them. */
-  static final int INDETERMINATE = 1, DETACHED = 2, READ_ONLY = 4, INITIAL = 8;
+  static final int INDETERMINATE = 1,
+    DETACHED = 2,
+    READ_ONLY = 4,
+    INITIAL = 8;
   /** The flags of a step. */
-  static final int OPTIONAL = 1, OPTIONAL_AFTER_SILENT = 2, LEFT_OUT = 4, DIRECT = 8, UNNAMED = 16;
+  static final int OPTIONAL = 1,
+    OPTIONAL_AFTER_SILENT = 2,
+    LEFT_OUT = 4,
+    DIRECT = 8,
+    UNNAMED = 16;
 
   /** The index of the event in the whole run. Events that happen before it have lower indexes. */
   final int id;
@@ -42,8 +50,16 @@ final class Event {
   /** PersistentSets computes this on demand. */
   int[] lastConflicts;
 
-  Event(int id, int flags, int[] kinds, int[] stepFlags, SilentRules rules, int shape, Footprint footprint,
-      int firstUse) {
+  Event(
+    int id,
+    int flags,
+    int[] kinds,
+    int[] stepFlags,
+    SilentRules rules,
+    int shape,
+    Footprint footprint,
+    int firstUse
+  ) {
     this.id = id;
     this.flags = flags;
     this.kinds = kinds;
@@ -57,7 +73,15 @@ final class Event {
   /** Returns a copy of the event without its position in a run. */
   Event copy(boolean isOptional) {
     return new Event(
-        id, isOptional ? flags | INDETERMINATE : flags, kinds, stepFlags, rules, shape, footprint, firstUse);
+      id,
+      isOptional ? flags | INDETERMINATE : flags,
+      kinds,
+      stepFlags,
+      rules,
+      shape,
+      footprint,
+      firstUse
+    );
   }
 
   boolean is(int flag) {
@@ -75,8 +99,7 @@ final class Event {
 
   /** Returns whether all predecessors are among the first `positions` events of each process. */
   boolean isReady(int[] positions) {
-    for (Event predecessor : predecessors)
-      if (positions[predecessor.process] <= predecessor.position) return false;
+    for (Event predecessor : predecessors) if (positions[predecessor.process] <= predecessor.position) return false;
     return true;
   }
 }

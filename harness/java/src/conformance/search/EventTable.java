@@ -20,8 +20,11 @@ import tlc2.value.impl.Value;
 
 /** The distinct events of a request, and the evaluation of their steps. tables.ts describes the values. */
 final class EventTable {
+
   /** The modes of a logged variable. */
-  private static final IntValue UNLOGGED = IntValue.gen(0), ASSIGNED = IntValue.gen(1), MATCHED = IntValue.gen(2);
+  private static final IntValue UNLOGGED = IntValue.gen(0),
+    ASSIGNED = IntValue.gen(1),
+    MATCHED = IntValue.gen(2);
   /** The index of the first variable in an event, after the action and its arguments. */
   private static final int FIRST_VARIABLE = 2;
 
@@ -45,7 +48,7 @@ final class EventTable {
     variableNumbers = in.numbers("stateVariables");
     for (int variable : in.numbers("infiniteVariables")) infinite.add(FIRST_VARIABLE + variable);
     Value[] parts = ((TupleValue) in.value("eventParts")).elems;
-    kinds = new Value[count = in.number("distinctEvents")];
+    kinds = new Value[(count = in.number("distinctEvents"))];
     for (int kind = 0; kind < kinds.length; kind++) {
       int[] numbers = in.numbers();
       Value[] event = new Value[numbers.length - 1];
@@ -109,8 +112,11 @@ final class EventTable {
   /** Returns the lists of assigned variables to try. */
   private Set<List<Integer>> repairsOf(Value[] event) {
     List<Integer> assigned = new ArrayList<>();
-    for (int i = FIRST_VARIABLE; i < event.length; i++)
-      if (ASSIGNED.equals(((TupleValue) event[i]).elems[0])) assigned.add(i);
+    for (int i = FIRST_VARIABLE; i < event.length; i++) {
+      if (ASSIGNED.equals(((TupleValue) event[i]).elems[0])) {
+        assigned.add(i);
+      }
+    }
     Set<List<Integer>> repairs = new LinkedHashSet<>();
     if (assigned.containsAll(lastRepair)) repairs.add(lastRepair);
     for (Integer variable : assigned) repairs.add(List.of(variable));

@@ -13,6 +13,7 @@ import java.util.Set;
 
 /** Finds an order of events whose last event is enabled in none of the states to which the others lead. */
 final class FailingOrder {
+
   private static final int MOST_STEPS = 200_000;
 
   private final Search search;
@@ -27,11 +28,17 @@ final class FailingOrder {
     if (known.node.cut.invoked != null) return known;
     Deque<Event> order = new ArrayDeque<>(List.of(known.event));
     Node root = known.node;
-    for (; root.parent != null; root = root.parent)
-      if (root.label == null && !root.isInsideEvent()) order.push(root.event);
+    for (; root.parent != null; root = root.parent) {
+      if (root.label == null && !root.isInsideEvent()) {
+        order.push(root.event);
+      }
+    }
     Map<State, Node> roots = new LinkedHashMap<>();
-    for (Node node = root.cut.nodes; node != null; node = node.sibling)
-      if (node.parent == null) roots.put(node.state, node);
+    for (Node node = root.cut.nodes; node != null; node = node.sibling) {
+      if (node.parent == null) {
+        roots.put(node.state, node);
+      }
+    }
     FailingOrder finder = new FailingOrder(search);
     Map<State, Node> nodes = roots;
     for (Event event : order) nodes = finder.after(nodes, event);

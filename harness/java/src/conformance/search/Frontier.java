@@ -9,9 +9,12 @@ import java.util.Map;
 
 /** The states in which the search may try an event: given states, and those that silent steps lead to from there. */
 final class Frontier {
-  private static final int MAX_STATES = 5_000, MAX_NODES = 50_000;
+
+  private static final int MAX_STATES = 5_000,
+    MAX_NODES = 50_000;
 
   private static final class Node {
+
     final State state;
     /** The number of steps that each rule has taken. Without rules, the number of silent steps. */
     final int[] counts;
@@ -39,15 +42,19 @@ final class Frontier {
     List<State> atBound = new ArrayList<>();
     for (int i = 0; i < queue.size() && !isFull(); i++) {
       Node node = queue.get(i);
-      for (int rule = 0; rule < node.counts.length; rule++)
-        if (rules == null ? node.counts[0] < maxSilent : rules.allowsMore(rule, node.counts)) expand(node, rule);
+      for (int rule = 0; rule < node.counts.length; rule++) {
+        if (rules == null ? node.counts[0] < maxSilent : rules.allowsMore(rule, node.counts)) {
+          expand(node, rule);
+        }
+      }
       if (rules == null && node.counts[0] == maxSilent) atBound.add(node.state);
     }
     steps.isTruncated |= isFull();
     boolean mayReachMore = isIncomplete();
     omissions = steps.describeOmissions();
-    for (int i = 0; i < atBound.size() && !mayReachMore; i++)
+    for (int i = 0; i < atBound.size() && !mayReachMore; i++) {
       mayReachMore = !states().containsAll(Steps.statesOf(steps.from(atBound.get(i), Steps.SILENT)));
+    }
     isBoundReached = rules == null && maxSilent >= 0 && (mayReachMore || isIncomplete());
     steps.describeOmissions();
   }
@@ -59,16 +66,16 @@ final class Frontier {
   private void expand(Node node, int rule) {
     int[] counts = node.counts.clone();
     counts[rule]++;
-    for (State state : Steps.statesOf(steps.from(node.state, rules == null ? Steps.SILENT : rules.kind(rule))))
+    for (State state : Steps.statesOf(steps.from(node.state, rules == null ? Steps.SILENT : rules.kind(rule)))) {
       visit(state, counts);
+    }
   }
 
   /** The search is breadth-first, so without rules the first visit of a state has taken the fewest steps. */
   private void visit(State state, int[] counts) {
     if (isFull()) return;
     visited.putIfAbsent(state, new ArrayList<>());
-    for (int[] earlier : visited.get(state))
-      if (rules == null || rules.cover(earlier, counts)) return;
+    for (int[] earlier : visited.get(state)) if (rules == null || rules.cover(earlier, counts)) return;
     visited.get(state).add(counts);
     queue.add(new Node(state, counts));
   }

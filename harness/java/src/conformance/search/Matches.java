@@ -18,8 +18,10 @@ import tlc2.value.impl.Value;
 
 /** Lists the nodes of the search for a single trace. matches.ts describes the requests and the answer. */
 public final class Matches {
+
   /** The budget for visiting all nodes up to a position, in moves and in time. */
-  private static final long MOST_MOVES = 500_000, MOST_MILLISECONDS = 10_000;
+  private static final long MOST_MOVES = 500_000,
+    MOST_MILLISECONDS = 10_000;
   /** The number of moves after which that search counts its states. */
   private static final int TURN = 200;
 
@@ -40,19 +42,30 @@ public final class Matches {
     Footprint[] footprints = batch.readSettings();
     if (in.number("runs") != 1) throw new IllegalStateException("the request must have one run");
     run = Run.read(in, footprints, !batch.obligations.isEmpty());
-    int position = in.number("position"), limit = in.number("limit");
+    int position = in.number("position"),
+      limit = in.number("limit");
     batch.watchdog.start();
     try {
       List<Object> matches = new ArrayList<>();
       for (Mode mode : List.of(Mode.EXACT, Mode.FIXED_ORDER)) {
         evaluator = new Evaluator(batch, batch.model.properties, mode);
         matches.clear();
-        for (Node node : request.method.equals("path") ? witness() : statesAt(position, limit)) matches.add(write(node));
+        for (Node node : request.method.equals("path") ? witness() : statesAt(position, limit)) {
+          matches.add(write(node));
+        }
         // Like `Batch.decide`, this uses one order of a set that has too many to try.
         if (batch.largestOrder <= Evaluator.MOST_ORDERED) break;
       }
-      return Json.object("matches", matches, "isTruncated", isTruncated || !evaluator.isComplete(), "failure",
-          failure == null ? null : batch.model.describe(failure.successors.failure), "values", table.entries);
+      return Json.object(
+        "matches",
+        matches,
+        "isTruncated",
+        isTruncated || !evaluator.isComplete(),
+        "failure",
+        failure == null ? null : batch.model.describe(failure.successors.failure),
+        "values",
+        table.entries
+      );
     } finally {
       batch.watchdog.interrupt();
       batch.watchdog.join();
@@ -76,8 +89,7 @@ public final class Matches {
     Map<State, Node> nodes = new LinkedHashMap<>();
     // Silent steps before an operation without effect belong to the next event.
     if (path.get(position).silent == 0) nodes.put(path.get(position).state, path.get(position));
-    for (Node node : allEnds(position, limit))
-      if (nodes.size() < limit) nodes.putIfAbsent(node.state, node);
+    for (Node node : allEnds(position, limit)) if (nodes.size() < limit) nodes.putIfAbsent(node.state, node);
     return new ArrayList<>(nodes.values());
   }
 
@@ -120,8 +132,11 @@ public final class Matches {
   /** Writes the state after an event, and the labels of the steps since the previous event. */
   private Object write(Node last) {
     LinkedList<Integer> labels = new LinkedList<>();
-    for (Node node = last; node.parent != null && (node == last || node.label != null || node.isInsideEvent());
-        node = node.parent) {
+    for (
+      Node node = last;
+      node.parent != null && (node == last || node.label != null || node.isInsideEvent());
+      node = node.parent
+    ) {
       Value label = node.label != null ? node.label : labelOfEventStep(node);
       if (label != null) labels.addFirst(table.index(label));
     }
@@ -133,11 +148,15 @@ public final class Matches {
    * stuttering step, which is a better reading than an action that changes nothing.
    */
   private Value labelOfEventStep(Node node) {
-    int flags = node.event.stepFlags[node.done - 1], kind = node.event.kinds[node.done - 1];
+    int flags = node.event.stepFlags[node.done - 1],
+      kind = node.event.kinds[node.done - 1];
     if (node.isSkipped || (flags & Event.LEFT_OUT) != 0) return null;
-    if ((flags & (Event.UNNAMED | Event.OPTIONAL)) != 0
-        && evaluator.step(node.parent.state, Evaluator.STUTTER, kind).states.contains(node.state))
+    if (
+      (flags & (Event.UNNAMED | Event.OPTIONAL)) != 0 &&
+      evaluator.step(node.parent.state, Evaluator.STUTTER, kind).states.contains(node.state)
+    ) {
       return null;
+    }
     Successors successors = evaluator.step(node.parent.state, Evaluator.TAKE_LABELLED, kind);
     int index = successors.states.indexOf(node.state);
     return index < 0 ? null : successors.labels.get(index);

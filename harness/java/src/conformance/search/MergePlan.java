@@ -15,8 +15,10 @@ import tlc2.value.impl.Value;
 
 /** The values that may be merged without disabling a step. merging.ts computes the plan, and mergeInput.ts sends it. */
 final class MergePlan {
+
   /** The values that can meet in the spec. A null class is rigid: its values and their parts are never renamed. */
   static final class ValueClass {
+
     private boolean mergesStrings;
     private ValueClass item;
     private final Map<Object, ValueClass> fields = new HashMap<>();
@@ -36,8 +38,9 @@ final class MergePlan {
       // TLC equates a sequence of characters with a string.
       if (atom instanceof String && (!mergesStrings || ((String) atom).length() < 2)) return null;
       StringBuilder signature = new StringBuilder(atom instanceof String ? "s" : "i");
-      for (BigInteger least : boundaries)
+      for (BigInteger least : boundaries) {
         signature.append(atom instanceof BigInteger && least.compareTo((BigInteger) atom) <= 0 ? '1' : '0');
+      }
       for (Set<Object> set : sets) signature.append(set.contains(atom) ? '1' : '0');
       return signature.toString();
     }

@@ -15,7 +15,9 @@ import tlc2.value.impl.Value;
  * fields.
  */
 final class MergedConflict {
-  private static final int MOVES = 5_000, MOST_OPERATIONS = 8;
+
+  private static final int MOVES = 5_000,
+    MOST_OPERATIONS = 8;
 
   private final Merging merging;
   private final Merging.Attempt attempt;
@@ -47,27 +49,51 @@ final class MergedConflict {
     List<Value> values = new ArrayList<>();
     for (int atom : conflict.attempt.kept) values.add(merging.renaming.valueOf(atom));
     Event blocked = conflict.operations.get(0);
-    return Json.object("event", blocked.id, "isReached", isBlockedAtEnd(blocked, shown), "values", values,
-        "anomaly", conflict.anomaly);
+    return Json.object(
+      "event",
+      blocked.id,
+      "isReached",
+      isBlockedAtEnd(blocked, shown),
+      "values",
+      values,
+      "anomaly",
+      conflict.anomaly
+    );
   }
 
   /** Blames an operation at the dead end of the abstraction, together with the others that have its kept values. */
   private void blameDeadEnd() {
     Event blocked = firstBlocked(attempt.search);
-    for (Event event : attempt.search.best.cut.ready(attempt.search.run))
+    for (Event event : attempt.search.best.cut.ready(attempt.search.run)) {
       if (!event.is(Event.INDETERMINATE) && hasKeptAtom(event) && !hasKeptAtom(blocked)) blocked = event;
+    }
     operations = new ArrayList<>(List.of(whole.events.get(blocked.id)));
-    for (Event event : merging.events)
-      if (event.id != blocked.id && hasKeptAtom(event) && !operations.get(0).happensBefore(event))
+    for (Event event : merging.events) {
+      if (event.id != blocked.id && hasKeptAtom(event) && !operations.get(0).happensBefore(event)) {
         operations.add(event);
+      }
+    }
     if (operations.size() > MOST_OPERATIONS) operations = operations.subList(0, 1);
-    anomaly = Json.object("conflict", Anomaly.ids(operations), "assumed", countOthers(), "enablers", Map.of(),
-        "obstacles", List.of(), "writers", List.of(), "concurrent", List.of(), "kept", Anomaly.ids(merging.events));
+    anomaly = Json.object(
+      "conflict",
+      Anomaly.ids(operations),
+      "assumed",
+      countOthers(),
+      "enablers",
+      Map.of(),
+      "obstacles",
+      List.of(),
+      "writers",
+      List.of(),
+      "concurrent",
+      List.of(),
+      "kept",
+      Anomaly.ids(merging.events)
+    );
   }
 
   private boolean hasKeptAtom(Event event) {
-    for (int atom : attempt.kept)
-      if (merging.suspects.atomsOf(event).get(atom)) return true;
+    for (int atom : attempt.kept) if (merging.suspects.atomsOf(event).get(atom)) return true;
     return false;
   }
 
@@ -79,11 +105,14 @@ final class MergedConflict {
     // Deleting the other operations may have created a conflict that the abstraction does not have.
     if (conflict != null && isMatched(conflict.witnesses.keySet())) conflict = null;
     if (conflict != null) adopt(conflict, isOriginal);
-    BitSet ids = Subhistories.idsOf(operations), present = withWriters(ids);
+    BitSet ids = Subhistories.idsOf(operations),
+      present = withWriters(ids);
     if (isRefuted(present, ids)) anomaly.put("assumed", 0);
-    if (conflict != null && isOriginal) anomaly.put("kept", Anomaly.ids(new Shrinker(conflict, List.of()).shrink()));
-    else if (isRefuted(present, present))
+    if (conflict != null && isOriginal) {
+      anomaly.put("kept", Anomaly.ids(new Shrinker(conflict, List.of()).shrink()));
+    } else if (isRefuted(present, present)) {
       anomaly.put("kept", Anomaly.ids(new Subhistories(whole, merging.real).eventsOf(present)));
+    }
   }
 
   private void adopt(Conflict conflict, boolean isOriginal) {
@@ -124,18 +153,20 @@ final class MergedConflict {
   }
 
   private boolean isMatched(Iterable<Event> events) {
-    for (Event event : events)
-      if (!attempt.search.best.cut.contains(whole.events.get(event.id))) return false;
+    for (Event event : events) if (!attempt.search.best.cut.contains(whole.events.get(event.id))) return false;
     return true;
   }
 
   /** Adds the writing operations that may precede one of the given operations. */
   private BitSet withWriters(BitSet ids) {
     BitSet present = (BitSet) ids.clone();
-    for (Event event : merging.events)
-      for (Event operation : operations)
-        if ((!event.is(Event.READ_ONLY) || event.is(Event.INITIAL)) && !operation.happensBefore(event))
+    for (Event event : merging.events) {
+      for (Event operation : operations) {
+        if ((!event.is(Event.READ_ONLY) || event.is(Event.INITIAL)) && !operation.happensBefore(event)) {
           present.set(event.id);
+        }
+      }
+    }
     return present;
   }
 
@@ -147,8 +178,9 @@ final class MergedConflict {
 
   private int countOthers() {
     int count = 0;
-    for (Event event : merging.events)
+    for (Event event : merging.events) {
       if (!event.is(Event.INDETERMINATE) && !event.is(Event.INITIAL) && !operations.contains(event)) count++;
+    }
     return count;
   }
 
@@ -159,8 +191,11 @@ final class MergedConflict {
 
   private static boolean isBlockedAtEnd(Event event, Search shown) {
     if (!shown.best.cut.ready(shown.run).contains(event)) return false;
-    for (Node node = shown.best.cut.nodes; node != null; node = node.sibling)
-      if (!node.isInsideEvent() && !shown.outcomes(node, event).isEmpty()) return false;
+    for (Node node = shown.best.cut.nodes; node != null; node = node.sibling) {
+      if (!node.isInsideEvent() && !shown.outcomes(node, event).isEmpty()) {
+        return false;
+      }
+    }
     return true;
   }
 }

@@ -15,16 +15,20 @@ import java.util.Map;
  * nothing. docs/maintainers/search.md has the argument.
  */
 final class Merging {
+
   static final String NAME = "value-merging";
   private static final int[] NONE = {};
   /** A move costs much less than in the real search, because its step is nearly always cached. */
   private static final int MOVES_PER_REAL_MOVE = 10;
-  private static final int MOVES_PER_SAMPLE = 1_000, MOST_OPEN = 4, MOST_INITIAL_STATES = 100;
+  private static final int MOVES_PER_SAMPLE = 1_000,
+    MOST_OPEN = 4,
+    MOST_INITIAL_STATES = 100;
   /** With this many atoms in an average operation, the states are large, and each move of the real search is slow. */
   private static final int MANY_ATOMS = 20;
 
   /** The search of one abstraction. */
   static final class Attempt {
+
     int[] kept;
     /** Finds a witness or a dead end quickly, but is slow to visit all nodes. */
     Search search;
@@ -77,17 +81,19 @@ final class Merging {
     if (leader.best == null || !prepare()) return false;
     if (suspects == null) begin(leader, turn);
     long budget = MOVES_PER_REAL_MOVE * turn;
-    for (Attempt attempt : new ArrayList<>(open))
-      if (refutation == null && moves < budget) advance(attempt, turn);
-    for (int[] kept; refutation == null && moves < budget / 2 && (kept = suspects.next()) != null;) {
+    for (Attempt attempt : new ArrayList<>(open)) if (refutation == null && moves < budget) advance(attempt, turn);
+    for (int[] kept; refutation == null && moves < budget / 2 && (kept = suspects.next()) != null; ) {
       Search sample = refutedSample(kept);
       if (sample != null) attempt(kept, sample, turn);
     }
     // A sample misses faults that involve further values, so the values at the dead end are tried without one.
     for (Event event : leader.best.cut.ready(run)) {
       BitSet atoms = suspects.atomsOf(event);
-      for (int atom = atoms.nextSetBit(0); atom >= 0; atom = atoms.nextSetBit(atom + 1))
-        if (refutation == null && moves < budget && !tried.get(atom)) attempt(new int[] {atom}, null, turn);
+      for (int atom = atoms.nextSetBit(0); atom >= 0; atom = atoms.nextSetBit(atom + 1)) {
+        if (refutation == null && moves < budget && !tried.get(atom)) {
+          attempt(new int[] { atom }, null, turn);
+        }
+      }
     }
     return refutation != null;
   }
@@ -100,7 +106,9 @@ final class Merging {
     // With every combination of open choices in each step, a refutation holds for all their meanings.
     evaluator = new Evaluator(real.batch, List.of(), Mode.RELAXED);
     Successors initial = evaluator.initial(run.first, run.starts);
-    if (initial.failure != null || initial.states.isEmpty() || initial.states.size() > MOST_INITIAL_STATES) return false;
+    if (initial.failure != null || initial.states.isEmpty() || initial.states.size() > MOST_INITIAL_STATES) {
+      return false;
+    }
     for (Event event : run.events) events.add(whole.events.get(event.id));
     renaming = new Renaming(run.mergePlan, real.batch.events, events, initial.states);
     return renaming.merges();
@@ -125,8 +133,7 @@ final class Merging {
     }
     for (List<Event> similar : byShape.values()) {
       BitSet first = Subhistories.idsOf(similar.subList(0, 1));
-      if (search(first, first, NONE, true).advance(MOVES_PER_SAMPLE) == Status.WITNESS)
-        suspects.addObservers(similar);
+      if (search(first, first, NONE, true).advance(MOVES_PER_SAMPLE) == Status.WITNESS) suspects.addObservers(similar);
     }
   }
 
@@ -150,8 +157,9 @@ final class Merging {
     BitSet ids = Subhistories.idsOf(events);
     attempt.search = search(ids, ids, kept, false);
     moves += events.size();
-    if (attempt.search.advance(real.batch.firstPassBudget) == Status.OPEN)
+    if (attempt.search.advance(real.batch.firstPassBudget) == Status.OPEN) {
       attempt.relaxation = new Relaxation(attempt.search);
+    }
     moves += attempt.search.nodes;
     open.add(attempt);
     advance(attempt, turn);
@@ -183,8 +191,9 @@ final class Merging {
     attempt.proof = relaxation.search;
     // The explanation starts from the dead end of the other search.
     Search search = attempt.search;
-    for (int round = 0; round < 10 && search.best.cut.events < relaxation.matched; round++)
+    for (int round = 0; round < 10 && search.best.cut.events < relaxation.matched; round++) {
       search.advance(search.stalled + MOVES_PER_SAMPLE * (round + 1));
+    }
   }
 
   static boolean isRefuted(Search search) {
@@ -194,8 +203,9 @@ final class Merging {
   /** The footprints are those of the original values, so this search has no partial-order reduction. */
   Search search(BitSet present, BitSet required, int[] kept, boolean omitsOthers) {
     List<Event> renamed = new ArrayList<>();
-    for (int id = present.nextSetBit(0); id >= 0; id = present.nextSetBit(id + 1))
+    for (int id = present.nextSetBit(0); id >= 0; id = present.nextSetBit(id + 1)) {
       renamed.add(renaming.rename(whole.events.get(id), kept, omitsOthers));
+    }
     Run variant = whole.project(renamed, required);
     variant.starts = renaming.initialStates(kept);
     variant.orderings = new int[0][];

@@ -10,6 +10,7 @@ import tlc2.value.impl.ValueVec;
 
 /** A liveness condition with a trigger and a goal. obligations.ts explains the fields. */
 final class Obligation {
+
   final int number;
   final boolean isRecurring;
   final boolean isPersistent;
@@ -44,8 +45,7 @@ final class Obligation {
   }
 
   boolean canDistinguish(State left, State right) {
-    for (int variable : variables)
-      if (left.fingerprints[variable] != right.fingerprints[variable]) return true;
+    for (int variable : variables) if (left.fingerprints[variable] != right.fingerprints[variable]) return true;
     return false;
   }
 }

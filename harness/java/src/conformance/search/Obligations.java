@@ -18,8 +18,10 @@ import tlc2.value.impl.ValueVec;
 
 /** Computes the pending obligations along the paths of one run. docs/maintainers/search.md explains their use. */
 final class Obligations {
+
   /** A triggered instance of an obligation. */
   static final class Instance implements Comparable<Instance> {
+
     final Obligation obligation;
     final Value value;
     final long fingerprint;
@@ -47,12 +49,13 @@ final class Obligations {
     }
 
     Value toValue() {
-      return new TupleValue(new Value[] {IntValue.gen(obligation.number), value, since, new StringValue("" + due)});
+      return new TupleValue(new Value[] { IntValue.gen(obligation.number), value, since, new StringValue("" + due) });
     }
   }
 
   /** A path that misses a deadline at its last node, or that ends a complete run with pending instances. */
   static final class Violation {
+
     Search search;
     Node node;
     List<Instance> instances;
@@ -79,8 +82,9 @@ final class Obligations {
     this.batch = batch;
     this.run = run;
     nanoseconds = new long[batch.obligations.size()];
-    for (Event event : run.events)
+    for (Event event : run.events) {
       if (event.is(Event.INDETERMINATE)) lastInvocation = Math.max(lastInvocation, event.earliest);
+    }
   }
 
   private boolean isEnforced(Obligation obligation) {
@@ -88,14 +92,12 @@ final class Obligations {
   }
 
   boolean areEnforced() {
-    for (Obligation obligation : batch.obligations)
-      if (isEnforced(obligation)) return true;
+    for (Obligation obligation : batch.obligations) if (isEnforced(obligation)) return true;
     return false;
   }
 
   boolean haveDeadline() {
-    for (Obligation obligation : batch.obligations)
-      if (obligation.hasDeadline()) return true;
+    for (Obligation obligation : batch.obligations) if (obligation.hasDeadline()) return true;
     return false;
   }
 
@@ -116,7 +118,8 @@ final class Obligations {
     List<Instance> before = node.parent == null ? carriedTo(node) : node.parent.instances;
     Event event = node.label != null || node.isSkipped ? null : node.event;
     boolean isBeginning = event != null && node.done == event.stepsToBegin();
-    List<Instance> after = new ArrayList<>(before.size()), late = new ArrayList<>(0);
+    List<Instance> after = new ArrayList<>(before.size()),
+      late = new ArrayList<>(0);
     for (Obligation obligation : batch.obligations) {
       if (abandoned.containsKey(obligation.number)) continue;
       List<Instance> own = new ArrayList<>();
@@ -126,10 +129,12 @@ final class Obligations {
         if (begins && !obligation.countsSteps && event.earliest > instance.due) late.add(instance);
         own.add(begins ? aged(instance, event) : instance);
       }
-      if (node.parent == null || !batch.isPure || obligation.canDistinguish(node.parent.state, node.state))
+      if (node.parent == null || !batch.isPure || obligation.canDistinguish(node.parent.state, node.state)) {
         own = evaluateOrAbandon(obligation, own, node);
-      for (Instance instance : own)
+      }
+      for (Instance instance : own) {
         if (obligation.countsSteps && instance.due <= 0 && !node.isInsideEvent()) late.add(instance);
+      }
       after.addAll(own);
     }
     node.instances = after.equals(before) ? before : after;
@@ -139,26 +144,29 @@ final class Obligations {
   /** Returns whether the run may end at a node that has matched all events. */
   boolean mayEnd(Search search, Node node) {
     if (run.continues) return true;
-    List<Instance> pending = pendingAt(node), late = new ArrayList<>();
+    List<Instance> pending = pendingAt(node),
+      late = new ArrayList<>();
     if (run.isComplete) return isAllowed(search, node, pending, false);
-    for (Instance instance : pending)
+    for (Instance instance : pending) {
       if (!instance.obligation.countsSteps && instance.due < lastInvocation) late.add(instance);
+    }
     return isAllowed(search, node, late, true);
   }
 
   /** Returns whether an instance that is pending at the end of this witness is pending at the end of every other. */
   boolean cannotBeMet(Search search) {
     List<Instance> unmet = new ArrayList<>();
-    for (Instance instance : pendingAt(search.best))
-      for (int number : run.unreachableGoals)
-        if (instance.obligation.number == number) unmet.add(instance);
+    for (Instance instance : pendingAt(search.best)) {
+      for (int number : run.unreachableGoals) if (instance.obligation.number == number) unmet.add(instance);
+    }
     return !isAllowed(search, search.best, unmet, false) && search.candidates.applied(Candidates.COUNTING);
   }
 
   List<Instance> pendingAt(Node node) {
     List<Instance> pending = new ArrayList<>();
-    for (Instance instance : node.instances)
+    for (Instance instance : node.instances) {
       if (instance.isPending() && !abandoned.containsKey(instance.obligation.number)) pending.add(instance);
+    }
     return pending;
   }
 
@@ -190,8 +198,9 @@ final class Obligations {
     for (Instance instance : weaker) {
       if (!isEnforced(instance.obligation)) continue;
       while (at < stronger.size() && stronger.get(at).compareTo(instance) < 0) at++;
-      if (at == stronger.size() || stronger.get(at).compareTo(instance) > 0 || stronger.get(at).due > instance.due)
+      if (at == stronger.size() || stronger.get(at).compareTo(instance) > 0 || stronger.get(at).due > instance.due) {
         return false;
+      }
     }
     return true;
   }
@@ -238,11 +247,13 @@ final class Obligations {
       }
     }
     List<Instance> after = new ArrayList<>();
-    for (Instance instance : candidates.values())
-      if (!obligation.isMetIn(node.state, instance.value, batch.model.spec))
+    for (Instance instance : candidates.values()) {
+      if (!obligation.isMetIn(node.state, instance.value, batch.model.spec)) {
         after.add(instance.isPending() ? instance : pendingFrom(node, instance));
-      else if (obligation.isPersistent)
+      } else if (obligation.isPersistent) {
         after.add(instance.isPending() ? new Instance(obligation, instance.value, MET, NEVER) : instance);
+      }
+    }
     after.sort(null);
     return after;
   }

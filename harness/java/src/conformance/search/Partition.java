@@ -17,6 +17,7 @@ import java.util.Map;
  * of the whole run.
  */
 final class Partition {
+
   /** A limit is needed because all pairs of distinct footprints are compared. */
   private static final int MOST_FOOTPRINTS = 10_000;
 
@@ -50,8 +51,7 @@ final class Partition {
 
   /** Returns the events in the partition of an event, or null if it has none or there is no other. */
   List<Event> partOf(Event event) {
-    for (List<Event> part : members.values())
-      if (members.size() > 1 && part.contains(event)) return part;
+    for (List<Event> part : members.values()) if (members.size() > 1 && part.contains(event)) return part;
     return null;
   }
 
@@ -59,10 +59,13 @@ final class Partition {
    * Events that specify the initial state belong to every partition. This is sound if they happen before all others.
    */
   private boolean beginsWithInitialEvents() {
-    for (Event initial : run.events)
-      if (initial.is(Event.INITIAL))
-        for (Event other : run.events)
+    for (Event initial : run.events) {
+      if (initial.is(Event.INITIAL)) {
+        for (Event other : run.events) {
           if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
+        }
+      }
+    }
     return true;
   }
 
@@ -74,29 +77,33 @@ final class Partition {
     Map<Footprint, Integer> groups = new IdentityHashMap<>();
     List<Footprint> writers = new ArrayList<>();
     List<Footprint> readers = new ArrayList<>();
-    for (Event event : run.events)
-      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null)
+    for (Event event : run.events) {
+      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null) {
         (event.is(Event.READ_ONLY) ? readers : writers).add(event.footprint);
+      }
+    }
     if (groups.size() > MOST_FOOTPRINTS) return groups;
     int count = 0;
     for (Footprint first : writers) {
       if (groups.get(first) >= 0) continue;
       groups.put(first, count);
-      for (Deque<Footprint> open = new ArrayDeque<>(List.of(first)); !open.isEmpty();) {
+      for (Deque<Footprint> open = new ArrayDeque<>(List.of(first)); !open.isEmpty(); ) {
         Footprint member = open.pop();
-        for (Footprint other : writers)
+        for (Footprint other : writers) {
           if (member.conflictsWith(other) && groups.put(other, count) < 0) open.push(other);
+        }
       }
       count++;
     }
     for (Footprint reader : readers) {
       int group = count++;
       boolean isAlone = true;
-      for (Footprint writer : writers)
+      for (Footprint writer : writers) {
         if (reader.conflictsWith(writer)) {
           group = isAlone || group == groups.get(writer) ? groups.get(writer) : -1;
           isAlone = false;
         }
+      }
       groups.put(reader, group);
     }
     return groups;
@@ -122,8 +129,9 @@ final class Partition {
 
   private static int blockedAt(Search search) {
     int first = Integer.MAX_VALUE;
-    if (search.best != null)
+    if (search.best != null) {
       for (Event event : search.best.cut.ready(search.run)) first = Math.min(first, event.id);
+    }
     return first;
   }
 
@@ -151,8 +159,9 @@ final class Partition {
         if (event == null || (isInPart[event.id] && previous[event.id] == null)) continue;
         // Indeterminate operations belong to no process, so they are taken when another event waits for them.
         Event before = previous[event.id];
-        while (before != null && before != event && !isTaken[before.id] && before.is(Event.DETACHED))
+        while (before != null && before != event && !isTaken[before.id] && before.is(Event.DETACHED)) {
           before = previous[(event = before).id];
+        }
         boolean mayBeNext = event.isReady(positions) && (before == null || before == event || isTaken[before.id]);
         if (mayBeNext && (next == null || event.id < next.id)) next = event;
       }

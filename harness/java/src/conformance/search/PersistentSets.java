@@ -13,6 +13,7 @@ import java.util.List;
  * if both write variables on which a property in `visible` depends.
  */
 final class PersistentSets {
+
   private final Run run;
   private final boolean[] visible;
   private final int size;
@@ -34,8 +35,7 @@ final class PersistentSets {
       if (set == null) continue;
       tried[seed.process] = true;
       int count = 0;
-      for (Event event : candidates)
-        if (set[event.process]) count++;
+      for (Event event : candidates) if (set[event.process]) count++;
       sets.add(count < fewest ? 0 : sets.size(), set);
       fewest = Math.min(fewest, count);
     }
@@ -50,17 +50,20 @@ final class PersistentSets {
       Event head = heads.get(i);
       if (tried[head.process]) return null;
       Event awaited = null;
-      for (Event predecessor : head.predecessors)
-        if (positions[predecessor.process] <= predecessor.position && (awaited == null || set[predecessor.process]))
+      for (Event predecessor : head.predecessors) {
+        if (positions[predecessor.process] <= predecessor.position && (awaited == null || set[predecessor.process])) {
           awaited = predecessor;
+        }
+      }
       if (awaited != null) include(awaited.process, set, heads, positions);
       else {
         int[] last = lastConflicts(head);
-        for (int process = 0; process < size; process++)
+        for (int process = 0; process < size; process++) {
           if (!set[process] && last[process] >= (process < positions.length ? positions[process] : 0)) {
             if (tried[process]) return null;
             include(process, set, heads, positions);
           }
+        }
       }
     }
     return set;
@@ -85,14 +88,15 @@ final class PersistentSets {
       while (position >= event.clock[process] && !conflict(event, others.get(position))) position--;
       last[process] = position >= event.clock[process] ? position : -1;
     }
-    for (Event other : run.detached)
+    for (Event other : run.detached) {
       last[other.process] = !event.happensBefore(other) && conflict(event, other) ? 0 : -1;
+    }
     return (event.lastConflicts = last);
   }
 
   private static int firstAfter(Event event, List<Event> process) {
     int low = 0;
-    for (int high = process.size(); low < high;) {
+    for (int high = process.size(); low < high; ) {
       int middle = (low + high) >>> 1;
       if (event.happensBefore(process.get(middle))) high = middle;
       else low = middle + 1;
@@ -101,7 +105,9 @@ final class PersistentSets {
   }
 
   private boolean conflict(Event left, Event right) {
-    return (left.footprint.conflictsWith(right.footprint)
-        || (left.footprint.writesAny(visible) && right.footprint.writesAny(visible)));
+    return (
+      left.footprint.conflictsWith(right.footprint) ||
+      (left.footprint.writesAny(visible) && right.footprint.writesAny(visible))
+    );
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
  * heuristic gets a short trial, and the one that has matched the most events then runs to completion.
  */
 final class Portfolio {
+
   /** The move budget of a trial; see `Search.advance`. */
   static final long TRIAL = 20_000;
 
@@ -30,14 +31,18 @@ final class Portfolio {
     this.evaluator = evaluator;
     merging = new Merging(run, evaluator);
     visible = new boolean[evaluator.batch.variableCount];
-    for (Obligation obligation : evaluator.batch.obligations)
-      if (run.enforced != null && !obligation.isMemoryless)
-        for (int variable : obligation.variables) visible[variable] = true;
+    for (Obligation obligation : evaluator.batch.obligations) {
+      if (run.enforced != null && !obligation.isMemoryless) {
+        for (int variable : obligation.variables) {
+          visible[variable] = true;
+        }
+      }
+    }
   }
 
   Status advance(long patience) {
     if (leader == null) begin();
-    for (long turn = TRIAL;; turn = Math.min(patience, 2 * leader.stalled)) {
+    for (long turn = TRIAL; ; turn = Math.min(patience, 2 * leader.stalled)) {
       if (merging.refutation != null) return Status.EXHAUSTED;
       if (relaxation != null && !relaxation.advance(turn)) relaxation = null;
       if (isRelaxedRefuted()) return Status.EXHAUSTED;
@@ -54,8 +59,9 @@ final class Portfolio {
     createTrials();
     // This turn is long enough to try each value alone.
     if (merging.goesFirst(leader) && merging.refutes(leader, 1_000 + 4L * run.events.size())) return;
-    if (Relaxation.appliesTo(run, evaluator.batch) && leader.advance(evaluator.batch.firstPassBudget) == Status.OPEN)
+    if (Relaxation.appliesTo(run, evaluator.batch) && leader.advance(evaluator.batch.firstPassBudget) == Status.OPEN) {
       relaxation = new Relaxation(leader);
+    }
   }
 
   private boolean isRelaxedRefuted() {
@@ -97,7 +103,7 @@ final class Portfolio {
     Batch batch = evaluator.batch;
     // A silent step may conflict with any event.
     persistentSets =
-        run.mayMoveEvents() && !batch.hasSilent && !run.hasOneOrder() ? new PersistentSets(run, visible) : null;
+      run.mayMoveEvents() && !batch.hasSilent && !run.hasOneOrder() ? new PersistentSets(run, visible) : null;
     for (int ordering = 0; ordering < Math.max(1, run.orderings.length); ordering++) trials.add(search(ordering));
     if (batch.hasSilent) {
       trials.add(1, search(0));
@@ -127,11 +133,12 @@ final class Portfolio {
   private boolean makeVisible() {
     if (persistentSets == null) return false;
     boolean hasGrown = false;
-    for (int property : leader.violated)
+    for (int property : leader.violated) {
       for (int variable : evaluator.properties.get(property).variables) {
         hasGrown |= !visible[variable];
         visible[variable] = true;
       }
+    }
     return hasGrown;
   }
 }

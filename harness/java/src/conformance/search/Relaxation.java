@@ -20,8 +20,10 @@ import java.util.Set;
  * <p>A refutation has to visit every cut, so the cuts are visited breadth-first, each once, and are then forgotten.
  */
 final class Relaxation {
+
   /** A state, with its cached steps. */
   private static final class Vertex {
+
     final State state;
     final Map<Integer, Vertex[]> successors = new HashMap<>();
     /** The number of the latest cut that has this state, and the least that a path to the state in that cut spends. */
@@ -40,6 +42,7 @@ final class Relaxation {
 
   /** A cut that has not been visited yet, and the states in which paths enter it. */
   private static final class Entrance {
+
     final Cut cut;
     final List<Vertex> vertices = new ArrayList<>();
     final List<long[]> spent = new ArrayList<>();
@@ -51,6 +54,7 @@ final class Relaxation {
 
   /** An event, as a move of the current cut. */
   private static final class Move {
+
     final Event event;
     /** Equal for events that have the same successor states. */
     final Integer key;
@@ -68,7 +72,8 @@ final class Relaxation {
   /** This many cached steps take as long as an evaluation, or a move of a search. */
   private static final int STEPS_PER_MOVE = 256;
   /** Beyond these sizes, the relaxation would take the memory that the exact search needs. */
-  private static final int MOST_STATES = 100_000, MOST_WAITING = 2_000_000;
+  private static final int MOST_STATES = 100_000,
+    MOST_WAITING = 2_000_000;
   private static final Integer SILENT = -1;
 
   /** Evaluates the steps, and has the result: it is EXHAUSTED once the run is refuted. It makes no moves of its own. */
@@ -90,7 +95,8 @@ final class Relaxation {
   /** The current cut, with its moves and states. */
   private Cut cut;
   private int cutNumber;
-  private final List<Move> reads = new ArrayList<>(), required = new ArrayList<>();
+  private final List<Move> reads = new ArrayList<>(),
+    required = new ArrayList<>();
   private final List<Vertex> reached = new ArrayList<>();
   private final ArrayDeque<Vertex> queue = new ArrayDeque<>();
   /** One of each group of identical operations in `invoked`, and the sum of the costs of all of them. */
@@ -113,8 +119,7 @@ final class Relaxation {
   /** Steps have to depend on the state alone, and silent steps are only taken between events. */
   static boolean appliesTo(Run run, Batch batch) {
     if (!run.reduces || run.detached.isEmpty() || run.enforced != null || !batch.isPure) return false;
-    for (Event event : run.events)
-      if (batch.hasSilent && event.kinds.length > 1) return false;
+    for (Event event : run.events) if (batch.hasSilent && event.kinds.length > 1) return false;
     return true;
   }
 
@@ -163,7 +168,8 @@ final class Relaxation {
   private void listMoves() {
     reads.clear();
     required.clear();
-    List<Event> ready = cut.ready(run), tried = new ArrayList<>();
+    List<Event> ready = cut.ready(run),
+      tried = new ArrayList<>();
     for (Event event : Candidates.inMergedOrder(ready)) {
       if (search.candidates.isReplaced(event, tried)) continue;
       tried.add(event);
@@ -192,7 +198,8 @@ final class Relaxation {
 
   /** Adds a state to the current cut, or lowers what it has spent. `costs` are spent in addition, unless null. */
   private void reach(Vertex vertex, long[] spent, long[] costs) {
-    boolean isNew = vertex.cutNumber != cutNumber, isLower = false;
+    boolean isNew = vertex.cutNumber != cutNumber,
+      isLower = false;
     if (isNew) {
       vertex.cutNumber = cutNumber;
       vertex.spent = costs == null ? spent : sum(spent, costs);
@@ -214,34 +221,40 @@ final class Relaxation {
   }
 
   private Move enabledRead(Vertex vertex) {
-    for (Move read : reads)
-      for (Vertex next : successors(vertex, read))
-        if (next == vertex) return read;
+    for (Move read : reads) {
+      for (Vertex next : successors(vertex, read)) if (next == vertex) return read;
+    }
     return null;
   }
 
   /** Takes the steps that stay in the cut. Silent steps cost nothing, and have no bound. */
   private void expand(Vertex vertex) {
     vertex.isQueued = false;
-    for (Move move : detached)
-      if (isAffordable(vertex.spent, move.costs))
-        for (Vertex next : successors(vertex, move)) reach(next, vertex.spent, move.costs);
+    for (Move move : detached) {
+      if (isAffordable(vertex.spent, move.costs)) {
+        for (Vertex next : successors(vertex, move)) {
+          reach(next, vertex.spent, move.costs);
+        }
+      }
+    }
     if (!batch.hasSilent) return;
     vertex.isShared = true;
     for (Vertex next : successors(vertex, null)) reach(next, vertex.spent, null);
   }
 
   private boolean isAffordable(long[] spent, long[] costs) {
-    for (int i = 0; i < limits.length; i++)
-      if (spent[i] + costs[i] > limits[i]) return false;
+    for (int i = 0; i < limits.length; i++) if (spent[i] + costs[i] > limits[i]) return false;
     return true;
   }
 
   private void leaveCut() {
-    for (Vertex vertex : reached)
-      if (vertex.read != null) take(vertex, vertex.read);
-      else
+    for (Vertex vertex : reached) {
+      if (vertex.read != null) {
+        take(vertex, vertex.read);
+      } else {
         for (Move move : required) take(vertex, move);
+      }
+    }
     reached.clear();
   }
 
@@ -283,8 +296,9 @@ final class Relaxation {
     work += STEPS_PER_MOVE;
     Node node = search.nodeAt(vertex.state);
     List<Vertex> next = new ArrayList<>();
-    for (State state : move == null ? search.silentSuccessors(node) : search.outcomes(node, move.event))
+    for (State state : move == null ? search.silentSuccessors(node) : search.outcomes(node, move.event)) {
       next.add(vertexOf(state));
+    }
     found = next.toArray(new Vertex[0]);
     vertex.successors.put(key, found);
     return found;
@@ -292,7 +306,7 @@ final class Relaxation {
 
   private Vertex vertexOf(State state) {
     Vertex vertex = vertices.get(state);
-    if (vertex == null) vertices.put(state, vertex = new Vertex(state));
+    if (vertex == null) vertices.put(state, (vertex = new Vertex(state)));
     return vertex;
   }
 

@@ -26,8 +26,10 @@ import tlc2.value.impl.Value;
  * allows to be renamed, in one class. Atoms are only renamed within their group, which the spec does not tell apart.
  */
 final class Renaming {
+
   /** A value with its atoms located. It is an atom, has parts, or stays as it is. */
   private static final class Template {
+
     Value value;
     int atom = -1;
     /** For a function. */
@@ -40,24 +42,30 @@ final class Renaming {
 
   /** The atoms of an event. Those in `listed` are elements of a set or a sequence, and `scalars` are the others. */
   static final class Mentions {
-    final BitSet scalars = new BitSet(), listed = new BitSet();
+
+    final BitSet scalars = new BitSet(),
+      listed = new BitSet();
   }
 
-  private static final Value ONE = IntValue.gen(1), UNLOGGED_ARGUMENT = new TupleValue(new Value[0]);
+  private static final Value ONE = IntValue.gen(1),
+    UNLOGGED_ARGUMENT = new TupleValue(new Value[0]);
   private static final Value UNLOGGED_VARIABLE = new TupleValue(IntValue.gen(0), new TupleValue(IntValue.gen(0)));
 
   private final MergePlan plan;
   private final EventTable table;
-  private final Map<List<Object>, Integer> atomNumbers = new HashMap<>(), groupNumbers = new HashMap<>();
+  private final Map<List<Object>, Integer> atomNumbers = new HashMap<>(),
+    groupNumbers = new HashMap<>();
   private final List<Integer> groupOfAtom = new ArrayList<>();
   private final List<Value> atoms = new ArrayList<>();
   private final List<List<Value>> groups = new ArrayList<>();
   private final Map<Integer, Template> kinds = new HashMap<>();
   private final List<Template> starts = new ArrayList<>();
   private final Map<Integer, Mentions> mentions = new HashMap<>();
-  private final Map<String, Integer> renamedKinds = new HashMap<>(), shapes = new HashMap<>();
+  private final Map<String, Integer> renamedKinds = new HashMap<>(),
+    shapes = new HashMap<>();
   /** TLC equates a sequence of characters with a string, so a class must not have both. */
-  private final Set<ValueClass> withStrings = new HashSet<>(), withSequences = new HashSet<>();
+  private final Set<ValueClass> withStrings = new HashSet<>(),
+    withSequences = new HashSet<>();
   /** Whether some value has atoms that cannot be located. */
   private boolean hasOpaqueValue;
 
@@ -112,13 +120,21 @@ final class Renaming {
       StringBuilder key = new StringBuilder();
       Value value = apply(template, kept, omitsOthers, key);
       Integer kind = renamedKinds.get(key.toString());
-      if (kind == null) renamedKinds.put(key.toString(), kind = table.add(value));
+      if (kind == null) renamedKinds.put(key.toString(), (kind = table.add(value)));
       renamed[step] = kind;
     }
     String steps = Arrays.toString(renamed) + Arrays.toString(event.stepFlags);
     shapes.putIfAbsent(steps, shapes.size());
-    Event copy =
-        new Event(event.id, event.flags, renamed, event.stepFlags, null, shapes.get(steps), event.footprint, -1);
+    Event copy = new Event(
+      event.id,
+      event.flags,
+      renamed,
+      event.stepFlags,
+      null,
+      shapes.get(steps),
+      event.footprint,
+      -1
+    );
     copy.process = event.process;
     copy.clock = event.clock;
     return copy;
@@ -137,7 +153,8 @@ final class Renaming {
   private Template eventTemplate(Value[] event) {
     ValueClass[] parameters = plan.actions[((IntValue) event[0]).val];
     Value[] logged = Patterns.itemsOf(event[1]);
-    Template[] arguments = new Template[logged.length], parts = new Template[event.length];
+    Template[] arguments = new Template[logged.length],
+      parts = new Template[event.length];
     for (int i = 0; i < logged.length; i++) {
       if (parameters == null || i >= parameters.length) arguments[i] = fixed(UNLOGGED_ARGUMENT);
       else if (parameters[i] == null) arguments[i] = fixed(logged[i]);
@@ -205,7 +222,7 @@ final class Renaming {
       if (groupNumbers.putIfAbsent(List.of(values, signature), groups.size()) == null) groups.add(new ArrayList<>());
       int group = groupNumbers.get(List.of(values, signature));
       groups.get(group).add(value);
-      atomNumbers.put(key, number = atomCount());
+      atomNumbers.put(key, (number = atomCount()));
       groupOfAtom.add(group);
       atoms.add(value);
       if (atom instanceof String) withStrings.add(values);
@@ -260,12 +277,14 @@ final class Renaming {
 
   private void addMembers(Template set, int[] kept, boolean omitsOthers, List<Value> elements, StringBuilder key) {
     for (Map.Entry<Integer, Integer> entry : set.counts.entrySet()) {
-      int group = entry.getKey(), others = entry.getValue();
-      for (int i = 0; i < kept.length; i++)
+      int group = entry.getKey(),
+        others = entry.getValue();
+      for (int i = 0; i < kept.length; i++) {
         if (groupOf(kept[i]) == group && set.members.get(kept[i])) {
           elements.add(name(group, i, key));
           others--;
         }
+      }
       if (others > 0 && !omitsOthers) elements.add(name(group, -1, key));
     }
   }
@@ -284,8 +303,7 @@ final class Renaming {
   }
 
   private static int indexOf(int atom, int[] kept) {
-    for (int i = 0; i < kept.length; i++)
-      if (kept[i] == atom) return i;
+    for (int i = 0; i < kept.length; i++) if (kept[i] == atom) return i;
     return -1;
   }
 }

@@ -24,8 +24,10 @@ import tlc2.value.impl.Value;
 
 /** The result of a search, as JSON. searchOutput.ts documents the fields. */
 final class Result {
+
   /** If there are more states than this, only a sample is printed. */
-  static final int MOST_STATES = 1_000, SAMPLE = 20;
+  static final int MOST_STATES = 1_000,
+    SAMPLE = 20;
   /** The number of nodes at which a search counts as slow. */
   private static final int MANY_NODES = 3_000;
 
@@ -81,14 +83,17 @@ final class Result {
 
   /** Adds the obligations at the end of a witness. */
   Result withPending(Obligations obligations) {
-    List<Object> states = new ArrayList<>(), instances = new ArrayList<>();
+    List<Object> states = new ArrayList<>(),
+      instances = new ArrayList<>();
     for (Node end : witness.run.continues ? witness.ends : List.<Node>of()) {
       states.add(end.state.toStart());
       instances.add(end.instances);
     }
     fields.put("ends", states);
-    fields.put("obligations",
-        object("pending", obligations.pendingAt(witness.best), "ends", instances, "abandoned", obligations.abandoned));
+    fields.put(
+      "obligations",
+      object("pending", obligations.pendingAt(witness.best), "ends", instances, "abandoned", obligations.abandoned)
+    );
     return this;
   }
 
@@ -103,8 +108,10 @@ final class Result {
     fields.keySet().retainAll(Set.of("end", "isBounded"));
     addPath(violation.search, node);
     if (event != null) fields.put("mismatch", event.id);
-    fields.put("obligations",
-        object("pending", violation.instances, "unmet", violation.isLate ? "deadline" : "end", "abandoned", Map.of()));
+    fields.put(
+      "obligations",
+      object("pending", violation.instances, "unmet", violation.isLate ? "deadline" : "end", "abandoned", Map.of())
+    );
     return this;
   }
 
@@ -127,7 +134,9 @@ final class Result {
     if (item instanceof Obligations.Instance) return table.index(((Obligations.Instance) item).toValue());
     if (item instanceof Map) {
       Map<Object, Object> map = new LinkedHashMap<>();
-      for (Map.Entry<?, ?> entry : ((Map<?, ?>) item).entrySet()) map.put(entry.getKey(), encode(entry.getValue(), table));
+      for (Map.Entry<?, ?> entry : ((Map<?, ?>) item).entrySet()) {
+        map.put(entry.getKey(), encode(entry.getValue(), table));
+      }
       return map;
     }
     if (!(item instanceof Collection)) return item;
@@ -139,9 +148,11 @@ final class Result {
   /** In a single trace, the first steps of the event that does not match belong to the path. */
   private static Node deepest(Search search) {
     Node deepest = search.best;
-    if (deepest != null && search.run.hasOneOrder())
-      for (Node node : nodesOf(deepest.cut))
+    if (deepest != null && search.run.hasOneOrder()) {
+      for (Node node : nodesOf(deepest.cut)) {
         if (node.depth() > deepest.depth()) deepest = node;
+      }
+    }
     return deepest;
   }
 
@@ -155,20 +166,24 @@ final class Result {
   private void addPath(Search search, Node last) {
     fields.put("reductions", search.evaluator.batch.reductions);
     if (last == null) return;
-    List<Object> order = new ArrayList<>(), skipped = new ArrayList<>(), silent = new ArrayList<>();
-    List<Object> stuttering = new ArrayList<>(), cycles = new ArrayList<>();
+    List<Object> order = new ArrayList<>(),
+      skipped = new ArrayList<>(),
+      silent = new ArrayList<>();
+    List<Object> stuttering = new ArrayList<>(),
+      cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
     for (Node node : path.subList(1, path.size())) {
-      if (node.label != null)
-        silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label));
+      if (node.label != null) silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label));
       else if (!node.isInsideEvent()) order.add(node.event.id);
       if (node.isSkipped) skipped.add(node.event.id);
       if (mayStutter(node, search)) stuttering.add(node.event.id);
     }
-    for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet())
+    for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet()) {
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
+    }
     fields.putAll(
-        object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles));
+      object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles)
+    );
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
@@ -187,20 +202,24 @@ final class Result {
 
   /** Returns the branches of the step to a node, or null if that step had no effect. */
   static Object branchesTo(Node node, Search search) {
-    if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0))
+    if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)) {
       return null;
+    }
     List<Integer> taken = null;
     Set<Integer> possible = new LinkedHashSet<>();
     for (Node from : node.label == null ? nodesOf(node.parent.cut) : List.of(node.parent)) {
       if (node.label == null && from.stepOf(node.event) != node.done - 1) continue;
-      for (Successors next :
-          node.label == null ? search.evaluate(from, node.event, node.done - 1) : List.of(search.silentStepsTo(node)))
+      for (Successors next : node.label == null
+        ? search.evaluate(from, node.event, node.done - 1)
+        : List.of(search.silentStepsTo(node))) {
         for (int i = 0; i < next.states.size(); i++) {
-          boolean isSame = next.states.get(i) == node.state
-              && (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
+          boolean isSame =
+            next.states.get(i) == node.state &&
+            (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
           if (taken == null && from == node.parent && isSame) taken = next.branches.get(i);
           possible.addAll(next.branches.get(i));
         }
+      }
     }
     if (taken == null) taken = List.of();
     return object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null);
@@ -208,7 +227,9 @@ final class Result {
 
   /** Whether the step to a node names no action, and can be a stuttering step. */
   static boolean mayStutter(Node node, Search search) {
-    if (node.isSkipped || node.label != null || (node.event.stepFlags[node.done - 1] & Event.UNNAMED) == 0) return false;
+    if (node.isSkipped || node.label != null || (node.event.stepFlags[node.done - 1] & Event.UNNAMED) == 0) {
+      return false;
+    }
     int kind = node.event.kinds[node.done - 1];
     return !search.evaluator.step(node.parent.state, Evaluator.STUTTER, kind).states.isEmpty();
   }
@@ -230,37 +251,40 @@ final class Result {
     for (Node node : path) {
       if (node.cut.events < cuts.size()) continue;
       int width = 0;
-      for (Node other = node.cut.nodes; other != null; other = other.sibling)
-        if (!other.isInsideEvent()) width++;
+      for (Node other = node.cut.nodes; other != null; other = other.sibling) if (!other.isInsideEvent()) width++;
       cuts.add(node.cut);
       widths.add(width);
     }
     int wide = 0;
-    for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many;) wide++;
+    for (int many = Math.min(100, Collections.max(widths) / 2); widths.get(wide) < many; ) wide++;
     Set<State> sample = new LinkedHashSet<>();
-    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling)
-      if (!node.isInsideEvent()) sample.add(node.state);
+    for (Node node = cuts.get(wide).nodes; node != null && sample.size() < 100; node = node.sibling) {
+      if (!node.isInsideEvent()) {
+        sample.add(node.state);
+      }
+    }
     fields.put("width", object("counts", widths, "events", wide, "states", sample));
   }
 
   private void addWitness(Search search) {
     Set<State> distinct = new HashSet<>();
     List<Value> ends = new ArrayList<>();
-    for (Node node : search.run.continues ? search.ends : List.<Node>of())
+    for (Node node : search.run.continues ? search.ends : List.<Node>of()) {
       if (distinct.add(node.state)) ends.add(node.state.toStart());
+    }
     fields.put("ends", ends);
     fields.put("isIdle", isIdle(search));
     if (!search.evaluator.batch.wantsStates) return;
     List<State> states = new ArrayList<>();
-    for (Node node : pathTo(search.best))
-      if (!node.isSkipped) states.add(node.state);
+    for (Node node : pathTo(search.best)) if (!node.isSkipped) states.add(node.state);
     fields.put("states", states);
   }
 
   /** Whether all steps can leave one initial state unchanged. */
   private static boolean isIdle(Search search) {
-    for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size())))
+    for (State state : search.initial.states.subList(0, Math.min(SAMPLE, search.initial.states.size()))) {
       if (isIdleIn(state, search)) return true;
+    }
     return false;
   }
 
@@ -269,9 +293,13 @@ final class Result {
     Node node = new Node();
     node.cut = search.best.cut;
     node.state = state;
-    for (Event event : search.run.events)
-      for (int step = 0; step < event.kinds.length; step++)
-        if (!event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)) return false;
+    for (Event event : search.run.events) {
+      for (int step = 0; step < event.kinds.length; step++) {
+        if (!event.is(Event.INDETERMINATE) && !search.successors(node, event, step).contains(state)) {
+          return false;
+        }
+      }
+    }
     return true;
   }
 
@@ -284,19 +312,25 @@ final class Result {
     Set<Integer> suspects = new HashSet<>();
     for (Event event : refuted.events) suspects.add(event.id);
     List<Object> blocked = new ArrayList<>();
-    for (Event event : search.best.cut.ready(search.run))
+    for (Event event : search.best.cut.ready(search.run)) {
       blocked.add(blocked(search, event, suspects.contains(event.id)));
+    }
     fields.put("blocked", blocked);
     Node earlier = search.best;
     int steps = earlier.cut.steps - search.evaluator.batch.lookBack;
-    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0))
+    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0)) {
       earlier = earlier.parent;
+    }
     int events = 0;
-    for (Node node = earlier; node.parent != null; node = node.parent)
-      if (node.label == null && !node.isInsideEvent()) events++;
+    for (Node node = earlier; node.parent != null; node = node.parent) {
+      if (node.label == null && !node.isInsideEvent()) {
+        events++;
+      }
+    }
     Set<State> states = new LinkedHashSet<>();
-    for (Node node : nodesOf(earlier.cut))
+    for (Node node : nodesOf(earlier.cut)) {
       if (node.silent == 0 && !node.isInsideEvent() && node.used.equals(earlier.used)) states.add(node.state);
+    }
     if (events > 0) fields.put("earlier", object("events", events, "states", limited(states, earlier.state)));
   }
 
@@ -310,7 +344,8 @@ final class Result {
     // The explanation takes silent steps from all of its states, or from none.
     boolean isDirect = step > 0;
     for (Node node : nodes) isDirect &= node.stepOf(event) != step || node.isDirect;
-    Set<State> states = new LinkedHashSet<>(), all = new HashSet<>();
+    Set<State> states = new LinkedHashSet<>(),
+      all = new HashSet<>();
     Set<Integer> violated = new LinkedHashSet<>();
     // The nearest misses come first, so that a sample includes them.
     for (Obstacle violation : search.violations) {
@@ -320,14 +355,31 @@ final class Result {
       while (before.label != null) before = before.parent;
       if (before.isDirect == isDirect) states.add(before.state);
     }
-    for (Node node : nodes)
+    for (Node node : nodes) {
       if (node.silent == 0 && node.stepOf(event) == step) (node.isDirect == isDirect ? states : all).add(node.state);
+    }
     if (states.isEmpty()) states.add(search.best.state);
     all.addAll(states);
     List<Object> starts = new ArrayList<>();
     for (State state : limited(states, states.iterator().next())) starts.add(state.toStart());
-    return object("event", event.id, "step", step, "isSuspect", isSuspect, "violated", violated, "count", all.size(),
-        "isDirect", isDirect, "states", starts, "hasOmittedChoices", search.evaluator.hasOmittedChoices);
+    return object(
+      "event",
+      event.id,
+      "step",
+      step,
+      "isSuspect",
+      isSuspect,
+      "violated",
+      violated,
+      "count",
+      all.size(),
+      "isDirect",
+      isDirect,
+      "states",
+      starts,
+      "hasOmittedChoices",
+      search.evaluator.hasOmittedChoices
+    );
   }
 
   private static List<Node> nodesOf(Cut cut) {
@@ -340,8 +392,7 @@ final class Result {
   private static Collection<State> limited(Set<State> states, State first) {
     if (states.size() <= MOST_STATES) return states;
     Set<State> sample = new LinkedHashSet<>(List.of(first));
-    for (State state : states)
-      if (sample.size() < SAMPLE) sample.add(state);
+    for (State state : states) if (sample.size() < SAMPLE) sample.add(state);
     return sample;
   }
 

@@ -17,6 +17,7 @@ import tlc2.value.impl.Value;
 
 /** Repeats one step for the results of its marked calls. See "Open results" in docs/maintainers/search.md. */
 final class ResultSearch {
+
   /** An evaluation with an observer only serves a report. */
   private static final int MOST_FOR_REPORTS = 120;
 
@@ -58,8 +59,7 @@ final class ResultSearch {
   /** Whether the result has the only state that can match, so that no other result matters. */
   private boolean isSettled(Successors result) {
     if (logged == null || !logged.isComplete()) return false;
-    for (State state : result.states)
-      if (logged.matches(state.source)) return true;
+    for (State state : result.states) if (logged.matches(state.source)) return true;
     return false;
   }
 
@@ -67,7 +67,8 @@ final class ResultSearch {
     Successors merged = new Successors();
     Set<List<Object>> known = new HashSet<>();
     addNew(merged, first, known);
-    int count = 0, most = evaluator.observer == null ? Evaluator.MOST_COMBINATIONS : MOST_FOR_REPORTS;
+    int count = 0,
+      most = evaluator.observer == null ? Evaluator.MOST_COMBINATIONS : MOST_FOR_REPORTS;
     calls.begin(Pass.SHARED);
     do {
       Request.checkCancelled();
@@ -76,8 +77,9 @@ final class ResultSearch {
       addNew(merged, result, known);
       if (++count > most) calls.gap = calls.tooMany();
     } while (count <= most && !merged.isTruncated && calls.advance());
-    if (calls.tie != null && calls.gap == null && merged.failure == null && evaluator.observer == null)
+    if (calls.tie != null && calls.gap == null && merged.failure == null && evaluator.observer == null) {
       merged.failure = checkSeparateResults(new HashSet<>(merged.states));
+    }
     return merged;
   }
 

@@ -8,6 +8,7 @@ import tlc2.value.impl.Value;
 
 /** The events of a run and their happens-before relation. A single trace is a run with one process. */
 final class Run {
+
   final List<Event> events = new ArrayList<>();
   /** The processes that must run to completion. */
   final List<List<Event>> processes = new ArrayList<>();
@@ -60,8 +61,16 @@ final class Run {
     run.starts = new Value[in.number("starts")];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
     for (int id = 0, count = in.number("events"); id < count; id++) {
-      Event event = new Event(id, in.number(), in.numbers(), in.numbers(), SilentRules.read(in), in.number(),
-          footprints[in.number()], in.number());
+      Event event = new Event(
+        id,
+        in.number(),
+        in.numbers(),
+        in.numbers(),
+        SilentRules.read(in),
+        in.number(),
+        footprints[in.number()],
+        in.number()
+      );
       int process = in.number();
       List<Event> predecessors = new ArrayList<>();
       for (int other : in.numbers()) predecessors.add(run.events.get(other));
@@ -146,8 +155,7 @@ final class Run {
         concurrent.add(others.get(position));
       }
     }
-    for (Event other : detached)
-      if (!event.happensBefore(other)) concurrent.add(other);
+    for (Event other : detached) if (!event.happensBefore(other)) concurrent.add(other);
     return concurrent;
   }
 

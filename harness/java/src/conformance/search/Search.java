@@ -24,6 +24,7 @@ import tlc2.value.impl.Value;
  * Priorities only decide which move is tried next: the search is refuted only when no move is left.
  */
 final class Search {
+
   enum Status {
     OPEN,
     WITNESS,
@@ -32,6 +33,7 @@ final class Search {
 
   /** A node of the search: the matched events, and the state of the spec after them. */
   static final class Node implements Comparable<Node> {
+
     Cut cut;
     State state;
     /** The detached operations that have taken effect, by process. */
@@ -97,6 +99,7 @@ final class Search {
 
   /** A step that a property has ruled out, or that TLC could not evaluate. */
   static final class Obstacle {
+
     final Node node;
     /** Null for a silent step. */
     final Event event;
@@ -110,9 +113,16 @@ final class Search {
   }
 
   /** The stages of a node, in their order. */
-  private static final int EVENTS = 0, RELEVANT_SILENT = 1, DETACHED = 2, ANY_SILENT = 3, CLOSED = 4;
+  private static final int EVENTS = 0,
+    RELEVANT_SILENT = 1,
+    DETACHED = 2,
+    ANY_SILENT = 3,
+    CLOSED = 4;
   /** Penalties, in steps: the search backtracks that far before it tries such a move. */
-  private static final int DETACHED_IF_STUCK = 3, DETACHED_OTHERWISE = 8, NEEDLESS_SILENT = 6, LAST_RESORT = 1 << 28;
+  private static final int DETACHED_IF_STUCK = 3,
+    DETACHED_OTHERWISE = 8,
+    NEEDLESS_SILENT = 6,
+    LAST_RESORT = 1 << 28;
   static final int MOVES_PER_STEP = 50;
   private static final BitSet NONE = new BitSet();
 
@@ -192,9 +202,13 @@ final class Search {
     long least = Long.MAX_VALUE;
     for (Obstacle mismatch : mismatches) {
       long rank = mismatch.node.depth();
-      for (Node other = mismatch.node.cut.nodes; other != null && rank < Math.min(least, LAST_RESORT);
-          other = other.sibling)
+      for (
+        Node other = mismatch.node.cut.nodes;
+        other != null && rank < Math.min(least, LAST_RESORT);
+        other = other.sibling
+      ) {
         if (!other.isInsideEvent() && !outcomes(other, mismatch.event).isEmpty()) rank += LAST_RESORT;
+      }
       if (rank < least) earliest = mismatch;
       least = Math.min(least, rank);
     }
@@ -216,8 +230,11 @@ final class Search {
   /** The last node of each event on the path to the best node. */
   List<Node> eventNodes() {
     List<Node> path = new ArrayList<>();
-    for (Node node = best; node != null; node = node.parent)
-      if (node.label == null && node.event != null && !node.isInsideEvent()) path.add(node);
+    for (Node node = best; node != null; node = node.parent) {
+      if (node.label == null && node.event != null && !node.isInsideEvent()) {
+        path.add(node);
+      }
+    }
     Collections.reverse(path);
     return path;
   }
@@ -256,7 +273,7 @@ final class Search {
     stalled++;
     // The guide is usually right, so the other moves of a node are only listed when they are needed.
     boolean takesGuide =
-        node.stage == EVENTS && node.cursor == 0 && isGuided(node) && !node.isInsideEvent() && !run.everyOrder;
+      node.stage == EVENTS && node.cursor == 0 && isGuided(node) && !node.isInsideEvent() && !run.everyOrder;
     if (node.moves == null && node.stage == EVENTS && !takesGuide) node.moves = firstMoves(node);
     int stage = node.stage;
     int debt = node.debt + (penalty(node) == LAST_RESORT ? NEEDLESS_SILENT : penalty(node));
@@ -274,11 +291,13 @@ final class Search {
   }
 
   private Event[] firstMoves(Node node) {
-    if (node.isInsideEvent()) return new Event[] {node.event};
+    if (node.isInsideEvent()) return new Event[] { node.event };
     Event[] moves = candidates.at(node, this);
-    if (run.everyOrder)
-      for (Event event : moves)
+    if (run.everyOrder) {
+      for (Event event : moves) {
         if (outcomes(node, event).isEmpty()) mismatches.add(new Obstacle(node, event, null));
+      }
+    }
     if (!isGuided(node)) return moves;
     Event[] guided = new Event[moves.length + 1];
     guided[0] = guide.get(node.guided);
@@ -313,11 +332,15 @@ final class Search {
     if (!batch.hasSilent) return false;
     if (node.isInsideEvent()) return !node.isDirect && (node.event.stepFlags[node.done] & Event.DIRECT) == 0;
     boolean awaitsInitial = false;
-    for (Event event : node.cut.ready(run))
+    for (Event event : node.cut.ready(run)) {
       if (event.is(Event.INITIAL)) awaitsInitial = true;
       else if ((event.stepFlags[0] & Event.DIRECT) == 0) return true;
-    for (Cut.Link link = node.cut.invoked; link != null && !awaitsInitial; link = link.next)
-      if (!node.used.get(link.event.process) && (link.event.stepFlags[0] & Event.DIRECT) == 0) return true;
+    }
+    for (Cut.Link link = node.cut.invoked; link != null && !awaitsInitial; link = link.next) {
+      if (!node.used.get(link.event.process) && (link.event.stepFlags[0] & Event.DIRECT) == 0) {
+        return true;
+      }
+    }
     // A node without events is only expanded if it has obligations to meet.
     return node.cut.events == run.required;
   }
@@ -342,13 +365,16 @@ final class Search {
     int step = node.isInsideEvent() ? node.done : 0;
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
-    if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0)
+    if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0) {
       for (State state : successors(node, event, step)) {
         Node child = child(node, state, event, step + 1);
-        child.isDirect = child.isInsideEvent() && staysDirect(node, event, step)
-            && !evaluator.step(node.state, Evaluator.TAKE, event.kinds[step]).states.contains(state);
+        child.isDirect =
+          child.isInsideEvent() &&
+          staysDirect(node, event, step) &&
+          !evaluator.step(node.state, Evaluator.TAKE, event.kinds[step]).states.contains(state);
         children.add(child);
       }
+    }
     if (step == 0 && event.is(Event.INDETERMINATE) && !event.is(Event.DETACHED)) {
       // The operation as a whole had no effect.
       Node child = child(node, node.state, event, event.kinds.length);
@@ -356,8 +382,9 @@ final class Search {
       child.silent = node.silent;
       children.add(child);
     }
-    if (!children.isEmpty() && node.stage == EVENTS)
+    if (!children.isEmpty() && node.stage == EVENTS) {
       node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
+    }
   }
 
   /**
@@ -411,11 +438,12 @@ final class Search {
   }
 
   List<Successors> evaluate(Node node, Event event, int step) {
-    int flags = event.stepFlags[step], kind = event.kinds[step];
+    int flags = event.stepFlags[step],
+      kind = event.kinds[step];
     if ((flags & Event.LEFT_OUT) != 0) return List.of(evaluator.step(node.state, Evaluator.STUTTER, kind));
     Successors taken = evaluator.step(node.state, Evaluator.TAKE, kind);
     boolean mayStutter =
-        (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
+      (flags & Event.OPTIONAL_AFTER_SILENT) != 0 || ((flags & Event.OPTIONAL) != 0 && node.silent == 0);
     return mayStutter ? List.of(taken, evaluator.step(node.state, Evaluator.STUTTER, kind)) : List.of(taken);
   }
 
@@ -497,9 +525,11 @@ final class Search {
 
   private List<Value> nextKinds(Node node) {
     List<Value> kinds = new ArrayList<>();
-    if (node.isInsideEvent()) kinds.add(IntValue.gen(node.event.kinds[node.done] + 1));
-    else
+    if (node.isInsideEvent()) {
+      kinds.add(IntValue.gen(node.event.kinds[node.done] + 1));
+    } else {
       for (Event event : node.cut.ready(run)) kinds.add(IntValue.gen(event.kinds[0] + 1));
+    }
     return kinds;
   }
 
@@ -516,8 +546,9 @@ final class Search {
   private List<State> note(Node node, Event event, Successors successors) {
     int depth = node == null ? -1 : node.depth();
     batch.largestOrder = Math.max(batch.largestOrder, successors.largestOrder);
-    if (successors.failure != null && (failure == null || failure.node == null || depth > failure.node.depth()))
+    if (successors.failure != null && (failure == null || failure.node == null || depth > failure.node.depth())) {
       failure = new Obstacle(node, event, successors);
+    }
     if (successors.violated != null) {
       violated.addAll(successors.violated);
       if (event != null && node.cut == best.cut) violations.add(new Obstacle(node, event, successors));
@@ -528,8 +559,7 @@ final class Search {
   /** Of the successors of one step, the first is tried first. */
   private void visitAll(List<Node> siblings) {
     List<Node> open = new ArrayList<>();
-    for (Node node : siblings)
-      if (visit(node)) open.add(node);
+    for (Node node : siblings) if (visit(node)) open.add(node);
     for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
   }
 
@@ -580,8 +610,9 @@ final class Search {
    */
   private boolean isCovered(Node node, Node twins) {
     for (Node twin = twins; twin != null; twin = twin.twin) {
-      boolean isSameStep =
-          node.isInsideEvent() ? twin.event == node.event && twin.done == node.done : !twin.isInsideEvent();
+      boolean isSameStep = node.isInsideEvent()
+        ? twin.event == node.event && twin.done == node.done
+        : !twin.isInsideEvent();
       if (!isSameStep || twin.silent > node.silent || (twin.isDirect && !node.isDirect)) continue;
       if (node.ruleCounts != null && !node.event.rules.cover(twin.ruleCounts, node.ruleCounts)) continue;
       if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
@@ -592,8 +623,7 @@ final class Search {
   }
 
   private static boolean isSubset(BitSet part, BitSet whole) {
-    for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1))
-      if (!whole.get(i)) return false;
+    for (int i = part.nextSetBit(0); i >= 0; i = part.nextSetBit(i + 1)) if (!whole.get(i)) return false;
     return true;
   }
 

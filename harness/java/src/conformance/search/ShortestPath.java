@@ -21,10 +21,13 @@ import tlc2.value.impl.Value;
  * shorterPath.ts describes the request and the answer.
  */
 public final class ShortestPath {
+
   /** The limits of one evaluation. An action that reaches them is not tried again. */
-  private static final int MOST_SUCCESSORS = 10_000, MOST_FORMULAS = 1_000_000;
+  private static final int MOST_SUCCESSORS = 10_000,
+    MOST_FORMULAS = 1_000_000;
 
   private static final class Node {
+
     final Node parent;
     /** The index of the action that leads here from the parent. */
     final int action;
@@ -40,7 +43,8 @@ public final class ShortestPath {
   private final Evaluator evaluator;
   /** The fingerprints of the variables in each target. */
   private final List<long[]> targets = new ArrayList<>();
-  private final BitSet visited = new BitSet(), largeActions = new BitSet();
+  private final BitSet visited = new BitSet(),
+    largeActions = new BitSet();
   private Node found;
   /** Whether every behaviour within the maximum length has been tried so far. */
   private boolean isComplete = true;
@@ -51,10 +55,12 @@ public final class ShortestPath {
   }
 
   public Object answer(Input in) {
-    int maxLength = in.number("maxLength"), budget = in.number("budget");
+    int maxLength = in.number("maxLength"),
+      budget = in.number("budget");
     int[] kinds = in.numbers("kinds");
-    for (int count = in.number("targets"); count > 0; count--)
+    for (int count = in.number("targets"); count > 0; count--) {
       targets.add(evaluator.batch.model.spec.stateOf(((TupleValue) in.value()).elems, 0).fingerprints());
+    }
     List<Node> level = new ArrayList<>();
     visit(null, -1, evaluator.initial(1, new Value[0]), level);
     for (int length = 0; length < maxLength && !level.isEmpty(); length++) {
@@ -62,9 +68,11 @@ public final class ShortestPath {
       for (Node node : level) {
         if (found != null || evaluator.size() > budget) return write(false);
         Request.checkCancelled();
-        for (int action = 0; action < kinds.length; action++)
-          if (!largeActions.get(action))
+        for (int action = 0; action < kinds.length; action++) {
+          if (!largeActions.get(action)) {
             visit(node, action, evaluator.step(node.state, Evaluator.TAKE, kinds[action]), next);
+          }
+        }
       }
       level = next;
     }
@@ -82,16 +90,18 @@ public final class ShortestPath {
       visited.set(state.id);
       Node node = new Node(parent, action, state);
       level.add(node);
-      for (long[] target : targets)
+      for (long[] target : targets) {
         if (found == null && Arrays.equals(target, state.source.fingerprints())) found = node;
+      }
     }
   }
 
   private Object write(boolean isExhausted) {
     ValueTable table = ValueTable.limited();
     LinkedList<Object> steps = new LinkedList<>();
-    for (Node node = found; node != null && node.parent != null; node = node.parent)
+    for (Node node = found; node != null && node.parent != null; node = node.parent) {
       steps.addFirst(List.of(node.action, table.indexes(node.state.source.values())));
+    }
     return Json.object("steps", found == null ? null : steps, "isExhausted", isExhausted, "values", table.entries);
   }
 }

@@ -4,6 +4,7 @@ import conformance.protocol.Input;
 
 /** The silent steps that one event allows. Each rule is a kind of step, with its minimum and maximum number. */
 final class SilentRules {
+
   private final int[] triples;
 
   private SilentRules(int[] triples) {
@@ -33,15 +34,17 @@ final class SilentRules {
   }
 
   boolean areSatisfied(int[] counts) {
-    for (int rule = 0; rule < counts.length; rule++)
-      if (counts[rule] < minimum(rule)) return false;
+    for (int rule = 0; rule < counts.length; rule++) if (counts[rule] < minimum(rule)) return false;
     return true;
   }
 
   /** Whether any further steps that are within the bounds after `counts` are also within them after `other`. */
   boolean cover(int[] other, int[] counts) {
-    for (int rule = 0; rule < counts.length; rule++)
-      if (other[rule] > counts[rule] || other[rule] < Math.min(counts[rule], minimum(rule))) return false;
+    for (int rule = 0; rule < counts.length; rule++) {
+      if (other[rule] > counts[rule] || other[rule] < Math.min(counts[rule], minimum(rule))) {
+        return false;
+      }
+    }
     return true;
   }
 }

@@ -21,15 +21,19 @@ import tlc2.value.impl.Value;
 
 /** Lists the steps that the search can take from given states. steps.ts describes the request and the answer. */
 public final class Steps {
+
   /** Besides the kind of an event, one may ask for the silent steps or for the steps of all actions. */
-  static final int SILENT = -1, ANY = -2;
+  static final int SILENT = -1,
+    ANY = -2;
   /** The number of formulas that may be evaluated for each successor that is asked for. */
   static final long FORMULAS_PER_SUCCESSOR = 1_000;
   /** A list may examine this many times the limit of one evaluation, and has about this many labels for each action. */
-  private static final int BUDGET_FACTOR = 20, MAX_LABELS = 1_000;
+  private static final int BUDGET_FACTOR = 20,
+    MAX_LABELS = 1_000;
 
   /** A step, or an initial state. */
   static final class Step {
+
     final Value label;
     final SpecState successor;
     /** Null if the step violates properties. */
@@ -66,12 +70,18 @@ public final class Steps {
   }
 
   public static Object answer(Batch batch, Input in) {
-    int limit = in.number("limit"), actionCount = in.number("actionCount");
+    int limit = in.number("limit"),
+      actionCount = in.number("actionCount");
     ValueTable table = ValueTable.limited();
     List<Object> answers = new ArrayList<>();
     for (int count = in.number("queries"); count > 0; count--) {
       Steps steps = new Steps(batch, readMode(in), limit, actionCount);
-      Set<Object> written = steps.list(statesOf(steps.readStates(in)), in.flag("hasStates"), BUDGET_FACTOR * limit, table);
+      Set<Object> written = steps.list(
+        statesOf(steps.readStates(in)),
+        in.flag("hasStates"),
+        BUDGET_FACTOR * limit,
+        table
+      );
       Map<String, Object> answer = steps.describeOmissions();
       answer.put("steps", written);
       answers.add(answer);
@@ -85,8 +95,7 @@ public final class Steps {
 
   static List<State> statesOf(List<Step> steps) {
     List<State> states = new ArrayList<>();
-    for (Step step : steps)
-      if (step.state != null) states.add(step.state);
+    for (Step step : steps) if (step.state != null) states.add(step.state);
     return states;
   }
 
@@ -106,8 +115,14 @@ public final class Steps {
 
   /** Returns the fields of `EncodedOmissions` (steps.ts), and forgets the omissions. */
   Map<String, Object> describeOmissions() {
-    Map<String, Object> omissions = Json.object("isTruncated", isTruncated, "hasLargeDomain", observer.hasSkippedDomain,
-        "failure", failure == null ? null : batch.model.describe(failure));
+    Map<String, Object> omissions = Json.object(
+      "isTruncated",
+      isTruncated,
+      "hasLargeDomain",
+      observer.hasSkippedDomain,
+      "failure",
+      failure == null ? null : batch.model.describe(failure)
+    );
     isTruncated = observer.hasSkippedDomain = false;
     failure = null;
     return omissions;
@@ -116,10 +131,11 @@ public final class Steps {
   /** Writes the distinct steps of all actions. The budget only matters if there are several sources. */
   private Set<Object> list(List<State> sources, boolean hasStates, int budget, ValueTable table) {
     Set<Object> written = new LinkedHashSet<>();
-    int[] labels = new int[actionCount], examined = new int[actionCount];
+    int[] labels = new int[actionCount],
+      examined = new int[actionCount];
     boolean[] hasReachedLimit = new boolean[actionCount];
     int total = 0;
-    for (State source : sources)
+    for (State source : sources) {
       for (int action = 0; action < actionCount; action++) {
         // An action keeps its share of the budget, however many steps the others have.
         boolean hasUsedShare = total > budget && examined[action] > budget / actionCount;
@@ -133,9 +149,9 @@ public final class Steps {
         hasReachedLimit[action] = successors.isTruncated;
         examined[action] += steps.size();
         total += steps.size();
-        for (Step step : steps)
-          if (written.add(step.write(table, hasStates))) labels[action]++;
+        for (Step step : steps) if (written.add(step.write(table, hasStates))) labels[action]++;
       }
+    }
     return written;
   }
 
@@ -148,8 +164,9 @@ public final class Steps {
       State state = successors.states.get(i);
       steps.add(new Step(successors.labels == null ? null : successors.labels.get(i), state.source, state, List.of()));
     }
-    for (Rejected step : successors.rejected == null ? List.<Rejected>of() : successors.rejected)
+    for (Rejected step : successors.rejected == null ? List.<Rejected>of() : successors.rejected) {
       steps.add(new Step(step.state.label(), step.state, null, step.violated));
+    }
     return steps;
   }
 }

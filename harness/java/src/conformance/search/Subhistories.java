@@ -10,8 +10,10 @@ import tlc2.value.impl.Value;
 
 /** Searches variants of a history in which some operations are optional or absent. Sets contain the ids of events. */
 final class Subhistories {
+
   /** The result of a search. Its status is OPEN if it reached a limit or an evaluation error. */
   static final class Outcome {
+
     Status status = Status.OPEN;
     /** For a witness: the last node of each event. */
     final List<Node> path = new ArrayList<>();
@@ -33,7 +35,7 @@ final class Subhistories {
     BitSet remaining = (BitSet) present.clone();
     for (Node node : prefix) remaining.clear(node.event.id);
     Run variant = run.project(useful(remaining, required), required);
-    if (!prefix.isEmpty()) variant.starts = new Value[] {new TupleValue(prefix.get(prefix.size() - 1).state.values)};
+    if (!prefix.isEmpty()) variant.starts = new Value[] { new TupleValue(prefix.get(prefix.size() - 1).state.values) };
     Portfolio portfolio = new Portfolio(variant, evaluator);
     try {
       portfolio.advance(Long.MAX_VALUE);
@@ -63,8 +65,7 @@ final class Subhistories {
   /** Omits the optional operations that no required one can observe: those that only read, or that come too late. */
   private List<Event> useful(BitSet present, BitSet required) {
     Event[] lastRequired = new Event[run.processes.size()];
-    for (Event event : eventsOf(required))
-      if (!event.is(Event.DETACHED)) lastRequired[event.process] = event;
+    for (Event event : eventsOf(required)) if (!event.is(Event.DETACHED)) lastRequired[event.process] = event;
     List<Event> useful = new ArrayList<>();
     for (Event event : eventsOf(present)) {
       boolean isEarly = false;

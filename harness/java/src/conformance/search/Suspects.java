@@ -11,6 +11,7 @@ import java.util.List;
  * operations on other values can create a contradiction, for example in a queue that reports its size.
  */
 final class Suspects {
+
   /** Of an atom that occurs more often, such as the id of a producer, no small set of operations says anything. */
   private static final int MOST_USERS = 64;
 
@@ -25,7 +26,8 @@ final class Suspects {
   private final BitSet writers = new BitSet();
   /** The distances within which events, and the atoms of a partition, are likely to be concurrent. */
   private final int window, atomWindow;
-  private final ArrayDeque<Integer> singles = new ArrayDeque<>(), firsts = new ArrayDeque<>();
+  private final ArrayDeque<Integer> singles = new ArrayDeque<>(),
+    firsts = new ArrayDeque<>();
   private final ArrayDeque<int[]> pairs = new ArrayDeque<>();
   private final BitSet paired = new BitSet();
 
@@ -34,7 +36,7 @@ final class Suspects {
     this.whole = whole;
     this.renaming = renaming;
     window = 2 * whole.processes.size() + 2;
-    atomWindow = (int) ((long) window * events.size() / whole.events.size()) + 2;
+    atomWindow = (int) (((long) window * events.size()) / whole.events.size()) + 2;
     for (int atom = 0; atom < renaming.atomCount(); atom++) users.add(new ArrayList<>());
     for (Event event : events) {
       BitSet atoms = atomsOf(event);
@@ -47,11 +49,10 @@ final class Suspects {
     for (int atom = 0; atom < order.length; atom++) {
       long distance = Integer.MAX_VALUE;
       for (Event user : users.get(atom)) distance = Math.min(distance, Math.abs(user.id - stall));
-      order[atom] = distance << 32 | atom;
+      order[atom] = (distance << 32) | atom;
     }
     Arrays.sort(order);
-    for (long key : order)
-      if (users.get((int) key).size() <= MOST_USERS) singles.add((int) key);
+    for (long key : order) if (users.get((int) key).size() <= MOST_USERS) singles.add((int) key);
     firsts.addAll(singles);
   }
 
@@ -69,7 +70,7 @@ final class Suspects {
 
   /** Returns every atom alone, and then the pairs that are in use at about the same time. Null at the end. */
   int[] next() {
-    if (!singles.isEmpty()) return new int[] {singles.poll()};
+    if (!singles.isEmpty()) return new int[] { singles.poll() };
     while (pairs.isEmpty() && !firsts.isEmpty()) addPairs(firsts.poll());
     return pairs.poll();
   }
@@ -86,21 +87,24 @@ final class Suspects {
       // Two values that nothing observes do not conflict.
       if (own.size() == 1 && theirs.size() == 1 && observers.isEmpty()) continue;
       boolean isKnown = paired.get(other) && Math.abs(other - atom) <= atomWindow;
-      if (!isKnown) pairs.add(new int[] {Math.min(atom, other), Math.max(atom, other)});
+      if (!isKnown) pairs.add(new int[] { Math.min(atom, other), Math.max(atom, other) });
     }
   }
 
   /** Returns the ids of the operations that concern the atoms. */
   BitSet operationsOf(int[] kept) {
     BitSet ids = new BitSet();
-    for (int atom : kept)
+    for (int atom : kept) {
       for (Event user : users.get(atom)) {
         ids.set(user.id);
-        if (!user.is(Event.READ_ONLY))
+        if (!user.is(Event.READ_ONLY)) {
           for (List<Event> similar : observers) addNext(user, similar, ids);
+        }
       }
-    for (int atom : kept)
+    }
+    for (int atom : kept) {
       for (List<Event> similar : observers) addChanges(atom, similar, ids);
+    }
     return ids;
   }
 
@@ -110,11 +114,16 @@ final class Suspects {
    */
   BitSet optionalFor(BitSet ids, int[] kept) {
     BitSet optional = new BitSet();
-    for (Event event : others)
-      if (event.is(Event.DETACHED) || (event.id + window > ids.nextSetBit(0) && event.id < ids.length() + window))
+    for (Event event : others) {
+      if (event.is(Event.DETACHED) || (event.id + window > ids.nextSetBit(0) && event.id < ids.length() + window)) {
         optional.set(event.id);
-    for (int id = ids.nextSetBit(0); id >= 0; id = ids.nextSetBit(id + 1))
-      if (needsOther(whole.events.get(id), kept)) addProvider(whole.events.get(id), ids, optional);
+      }
+    }
+    for (int id = ids.nextSetBit(0); id >= 0; id = ids.nextSetBit(id + 1)) {
+      if (needsOther(whole.events.get(id), kept)) {
+        addProvider(whole.events.get(id), ids, optional);
+      }
+    }
     return optional;
   }
 
@@ -131,19 +140,22 @@ final class Suspects {
   /** Whether an operation has a scalar that is merged although its group has kept atoms. */
   boolean needsOther(Event event, int[] kept) {
     BitSet scalars = renaming.mentionsOf(event).scalars;
-    for (int atom = scalars.nextSetBit(0); atom >= 0; atom = scalars.nextSetBit(atom + 1))
-      if (renaming.groupOf(atom) == renaming.groupOf(kept[0]) && atom != kept[0] && atom != kept[kept.length - 1])
+    for (int atom = scalars.nextSetBit(0); atom >= 0; atom = scalars.nextSetBit(atom + 1)) {
+      if (renaming.groupOf(atom) == renaming.groupOf(kept[0]) && atom != kept[0] && atom != kept[kept.length - 1]) {
         return true;
+      }
+    }
     return false;
   }
 
   private void addNext(Event writer, List<Event> similar, BitSet ids) {
     if (writer.is(Event.DETACHED)) return;
-    for (Event observer : similar)
+    for (Event observer : similar) {
       if (observer.id > writer.id && writer.happensBefore(observer)) {
         ids.set(observer.id);
         return;
       }
+    }
   }
 
   /** Adds the observers before and after each point at which the atom appears or disappears. */

@@ -16,8 +16,10 @@ import tlc2.value.impl.Value;
 
 /** Lists every way in which traces match, as transitions between numbered states. See semantics.ts. */
 public final class Transitions {
+
   /** Thrown if the transitions of a trace cannot all be listed. */
   private static final class Incomplete extends Exception {
+
     private static final long serialVersionUID = 1;
   }
 
@@ -33,7 +35,8 @@ public final class Transitions {
   public boolean answer(Request request) {
     Input in = request.in;
     for (int trace = 1, count = in.number("traces"); trace <= count; trace++) {
-      int from = in.number("from"), limit = in.number("limit");
+      int from = in.number("from"),
+        limit = in.number("limit");
       int[] allowsSilent = in.numbers("allowsSilent");
       int[][] events = new int[in.number("events")][];
       for (int i = 0; i < events.length; i++) events[i] = in.numbers();
@@ -48,7 +51,7 @@ public final class Transitions {
 
   /** The limit applies both to the events before `from`, and to the listed ones. */
   private Map<String, Object> list(Successors initial, int[][] events, int[] allowsSilent, int from, int limit)
-      throws Incomplete {
+    throws Incomplete {
     Set<State> states = new LinkedHashSet<>(statesOf(initial));
     List<Integer> first = idsOf(states);
     List<Object> relations = new ArrayList<>();
@@ -87,8 +90,7 @@ public final class Transitions {
 
   private boolean hasSilentStep(State from) throws Incomplete {
     if (batch.maxSilent == 0) return false;
-    for (State state : statesOf(evaluator.step(from, Evaluator.SILENT, 0)))
-      if (state != from) return true;
+    for (State state : statesOf(evaluator.step(from, Evaluator.SILENT, 0))) if (state != from) return true;
     return false;
   }
 

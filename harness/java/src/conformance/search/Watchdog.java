@@ -14,8 +14,10 @@ import java.util.Map;
  * evaluation may never return.
  */
 final class Watchdog extends Thread {
+
   /** Ends one of the searches that explain a verdict. The run continues. */
   static final class OverBudget extends RuntimeException {
+
     private static final long serialVersionUID = 1;
   }
 
@@ -116,8 +118,18 @@ final class Watchdog extends Thread {
   }
 
   private static Object toJson(SlowChoice choice) {
-    Object at = Json.object("module", choice.module, "line", choice.line, "column", choice.column, "endLine",
-        choice.endLine, "endColumn", choice.endColumn);
+    Object at = Json.object(
+      "module",
+      choice.module,
+      "line",
+      choice.line,
+      "column",
+      choice.column,
+      "endLine",
+      choice.endLine,
+      "endColumn",
+      choice.endColumn
+    );
     return Json.object("symbol", choice.symbol, "at", at, "size", choice.size, "isInitial", choice.isInitial);
   }
 
@@ -126,9 +138,11 @@ final class Watchdog extends Thread {
     Runtime runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 2) return false;
     // Only the old generation supports a threshold.
-    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans())
-      if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null)
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported() && pool.getCollectionUsage() != null) {
         return pool.getCollectionUsage().getUsed() > 0.95 * pool.getUsage().getMax();
+      }
+    }
     return false;
   }
 }

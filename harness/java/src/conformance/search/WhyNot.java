@@ -30,10 +30,12 @@ import tlc2.value.impl.Value;
 
 /** Finds out why events cannot be taken. It sends a part for each query, and whyNot.ts describes both. */
 public final class WhyNot {
+
   /** The kind of an event that is no step of an action. */
   private static final int NO_STEP = -3;
   /** For each query, the false guards that are described, and the steps whose violations are. */
-  private static final int MAX_GUARDS = 2_000, MAX_EXPLAINED_STEPS = 500;
+  private static final int MAX_GUARDS = 2_000,
+    MAX_EXPLAINED_STEPS = 500;
 
   private final Input in;
   private final Batch batch;
@@ -83,14 +85,31 @@ public final class WhyNot {
     for (int count = in.number("targets"); count > 0; count--) targets.add(readTarget());
 
     List<State> states = new ArrayList<>(frontier.states());
-    List<Object> written = new ArrayList<>(), invalid = new ArrayList<>();
+    List<Object> written = new ArrayList<>(),
+      invalid = new ArrayList<>();
     for (State state : states) written.add(writeState(state.toStart(), state.source, state.choices));
-    for (Step start : starts)
+    for (Step start : starts) {
       if (start.state == null && invalid.size() < limit) invalid.add(writeStep(-1, null, start));
+    }
     List<Object> successors = kind == NO_STEP ? List.of() : successors(states, kind);
-    Map<String, Object> answer = object("roots", roots.size(), "states", written, "stateOmissions", frontier.omissions,
-        "isBoundReached", frontier.isBoundReached, "invalidStates", invalid, "successors", successors,
-        "successorOmissions", steps.describeOmissions(), "values", table.entries);
+    Map<String, Object> answer = object(
+      "roots",
+      roots.size(),
+      "states",
+      written,
+      "stateOmissions",
+      frontier.omissions,
+      "isBoundReached",
+      frontier.isBoundReached,
+      "invalidStates",
+      invalid,
+      "successors",
+      successors,
+      "successorOmissions",
+      steps.describeOmissions(),
+      "values",
+      table.entries
+    );
     if (wantsParts && successors.isEmpty() && kind >= 0) answer.put("disabled", explainDisabled(states, targets, kind));
     return answer;
   }
@@ -116,21 +135,32 @@ public final class WhyNot {
     Request.checkCancelled();
     Choice choices = step.state != null ? step.state.choices : from != null ? from.choices : null;
     Object state = writeState(new TupleValue(step.successor.values()), step.successor, choices);
-    Map<String, Object> written =
-        object("from", index, "label", step.write(table, false).get(0), "state", state, "violated", step.violated);
+    Map<String, Object> written = object(
+      "from",
+      index,
+      "label",
+      step.write(table, false).get(0),
+      "state",
+      state,
+      "violated",
+      step.violated
+    );
     if (from == null) return written;
     boolean wantsParts = explainedSteps < MAX_EXPLAINED_STEPS;
     beginChoices(choices);
     try {
       int predicate = firstFalsePredicate(from.source, step.successor);
       List<Object> violations = new ArrayList<>();
-      for (int i = 0; wantsParts && i < step.violated.size(); i++)
+      for (int i = 0; wantsParts && i < step.violated.size(); i++) {
         violations.add(falseParts(textOf(propertyNames[step.violated.get(i)]), from.source, step.successor));
+      }
       written.putAll(object("predicate", predicate, "violationParts", violations));
       if (wantsParts && predicate >= 0) {
         Value[] call = itemsOf(predicateCalls[predicate]);
-        written.put("predicateParts",
-            SafetyConditions.falsePartsOf(definitions, textOf(call[0]), itemsOf(call[1]), from.source, step.successor));
+        written.put(
+          "predicateParts",
+          SafetyConditions.falsePartsOf(definitions, textOf(call[0]), itemsOf(call[1]), from.source, step.successor)
+        );
       }
       if (predicate >= 0 || !step.violated.isEmpty()) explainedSteps++;
     } finally {
@@ -179,7 +209,8 @@ public final class WhyNot {
 
   private Object explainDisabled(List<State> states, List<Target> targets, int kind) {
     List<Object> guards = new ArrayList<>();
-    Set<Object> domains = new LinkedHashSet<>(), otherInstances = new LinkedHashSet<>();
+    Set<Object> domains = new LinkedHashSet<>(),
+      otherInstances = new LinkedHashSet<>();
     Failure failure = null;
     boolean hasInstance = false;
     for (State state : states) {
@@ -202,8 +233,18 @@ public final class WhyNot {
       if (!action.passesGuards && domains.size() < MAX_GUARDS) domains.addAll(action.domains);
       if (!action.passesGuards && otherInstances.size() < MAX_GUARDS) otherInstances.addAll(action.otherInstances);
     }
-    return object("guards", guards, "domains", domains, "otherInstances", otherInstances, "hasInstance", hasInstance,
-        "failure", failure == null ? null : batch.model.describe(failure));
+    return object(
+      "guards",
+      guards,
+      "domains",
+      domains,
+      "otherInstances",
+      otherInstances,
+      "hasInstance",
+      hasInstance,
+      "failure",
+      failure == null ? null : batch.model.describe(failure)
+    );
   }
 
   private List<Object> deadEnds(State state, int kind) {

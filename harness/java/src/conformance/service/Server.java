@@ -37,6 +37,7 @@ import tlc2.value.impl.TupleValue;
 
 /** Reads requests and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
 public final class Server {
+
   private final Replies replies;
   private final Map<Integer, Request> pending = new ConcurrentHashMap<>();
   private Model model;
@@ -51,7 +52,7 @@ public final class Server {
     ExecutorService workers = null;
     replies.send(0, "ready", true);
     try {
-      for (String line; (line = lines.readLine()) != null;) {
+      for (String line; (line = lines.readLine()) != null; ) {
         Input in = new Input(line);
         int id = in.number();
         String method = in.word();
@@ -122,12 +123,14 @@ public final class Server {
 
   private void submit(Request request, ExecutorService workers) {
     pending.put(request.id, request);
-    workers.execute(new Runnable() {
-      @Override
-      public void run() {
-        answer(request);
+    workers.execute(
+      new Runnable() {
+        @Override
+        public void run() {
+          answer(request);
+        }
       }
-    });
+    );
   }
 
   /** Ends every request with an answer or an error. */
@@ -150,8 +153,9 @@ public final class Server {
   private Map<String, Object> describe(Throwable error) {
     try {
       if (Failure.isOutOfMemory(error)) return Json.object("cause", "memory");
-      if (error instanceof Failure || Failure.isFromTlc(error))
+      if (error instanceof Failure || Failure.isFromTlc(error)) {
         return Json.object("cause", "evaluation", "failure", model.describe(Failure.of(error)));
+      }
     } catch (OutOfMemoryError full) {
       return Json.object("cause", "memory");
     } catch (RuntimeException | Error other) {

@@ -7,6 +7,7 @@ import java.util.List;
 
 /** A finite behaviour of the spec. */
 final class Behaviour {
+
   final State start;
   List<Transition> transitions = new ArrayList<>();
   /** If the behaviour follows a path: for each transition, the number of the path's steps that are used up after it. */

@@ -15,6 +15,7 @@ import tlc2.value.impl.Value;
 
 /** Computes a behaviour and encodes it, as readBehaviour.ts describes. */
 public final class BehaviourWriter {
+
   private final StateSpace space;
   /** The fraction of the states for which all transitions are listed. They always are for the last state. */
   private final double expansionRate;
@@ -36,7 +37,9 @@ public final class BehaviourWriter {
 
   public Object answer(Request request) {
     boolean isWalk = request.method.equals("walk");
-    return write(isWalk ? new SwarmWalk(space, seed, number, request.in).run() : new PathFollower(space, request.in).run());
+    return write(
+      isWalk ? new SwarmWalk(space, seed, number, request.in).run() : new PathFollower(space, request.in).run()
+    );
   }
 
   private Object write(Behaviour behaviour) {
@@ -52,17 +55,34 @@ public final class BehaviourWriter {
       for (int disjunct = 0; disjunct < space.actions.length; disjunct++) {
         int action = space.actions[disjunct];
         boolean isOpen =
-            !isLast && action == space.actions[taken.disjunct] && Arrays.binarySearch(openActions, action) >= 0;
+          !isLast && action == space.actions[taken.disjunct] && Arrays.binarySearch(openActions, action) >= 0;
         if (!isExpanded && !isOpen) continue;
-        for (Transition other : state.transitions(disjunct))
+        for (Transition other : state.transitions(disjunct)) {
           if (other != taken) others.add(transition(other, isOpen && !other.isInside()));
+        }
       }
       if (!isLast) steps.add(transition(taken, false));
-      states.add(List.of(state.violatedInvariants(), isExpanded && state.failure == null, others, sampledChoices(state)));
+      states.add(
+        List.of(state.violatedInvariants(), isExpanded && state.failure == null, others, sampledChoices(state))
+      );
       if (failure == null && state.failure != null) failure = space.model.describe(state.failure);
     }
-    return Json.object("start", state(behaviour.start), "states", states, "steps", steps, "values", table.entries,
-        "progress", behaviour.progress, "end", behaviour.end, "failure", failure);
+    return Json.object(
+      "start",
+      state(behaviour.start),
+      "states",
+      states,
+      "steps",
+      steps,
+      "values",
+      table.entries,
+      "progress",
+      behaviour.progress,
+      "end",
+      behaviour.end,
+      "failure",
+      failure
+    );
   }
 
   private List<Object> state(State state) {
@@ -75,7 +95,9 @@ public final class BehaviourWriter {
   private static List<Object> sampledChoices(State state) {
     if (state.sampledChoices.isEmpty()) return List.of();
     List<Object> choices = new ArrayList<>();
-    state.sampledChoices.forEach((disjunct, sampled) -> sampled.forEach(choice -> choices.add(List.of(disjunct, choice))));
+    state.sampledChoices.forEach((disjunct, sampled) ->
+      sampled.forEach(choice -> choices.add(List.of(disjunct, choice)))
+    );
     return choices;
   }
 

@@ -17,8 +17,10 @@ import tlc2.value.impl.Value;
  * impossible, and any similar behaviour will do. In both cases, the result is a behaviour of the spec.
  */
 final class PathFollower {
+
   /** A requested step. Null stands for an argument that may have any value, or a variable that does not change. */
   private static final class Step {
+
     /** The number of the action. If it is -1, the step is identified by its target state alone. */
     final int action;
     final Value[] args;
@@ -36,15 +38,18 @@ final class PathFollower {
       suggested = Values.readList(in);
       suggested.addAll(0, samples);
       // An argument or a variable may itself be a sampled function, record or tuple.
-      for (Value[] values : List.of(args, changes))
-        for (Value value : values)
-          if (value != null && Conf_BigInt.integerOf(value) == null) suggested.add(value);
+      for (Value[] values : List.of(args, changes)) {
+        for (Value value : values) if (value != null && Conf_BigInt.integerOf(value) == null) suggested.add(value);
+      }
     }
 
     double distanceOfSamples(List<Value> actual) {
       int common = 0;
-      for (int i = 0; i < Math.min(samples.size(), actual.size()); i++)
-        if (Values.hash(samples.get(i)) == Values.hash(actual.get(i))) common++;
+      for (int i = 0; i < Math.min(samples.size(), actual.size()); i++) {
+        if (Values.hash(samples.get(i)) == Values.hash(actual.get(i))) {
+          common++;
+        }
+      }
       return samples.size() - common;
     }
   }
@@ -78,14 +83,15 @@ final class PathFollower {
   }
 
   private State nearestInitialState(Step start) {
-    Comparator<State> byDistance = Comparator.<State>comparingDouble(state -> start.distanceOfSamples(state.samples))
-                                       .thenComparingDouble(state -> distance(start.changes, state.values));
+    Comparator<State> byDistance = Comparator.<State>comparingDouble(state ->
+      start.distanceOfSamples(state.samples)
+    ).thenComparingDouble(state -> distance(start.changes, state.values));
     return space.initialStates(seed, start.suggested).stream().min(byDistance).get().copy(seed);
   }
 
   Behaviour run() {
     if (listsRanges) behaviour.last().listLargeRanges();
-    for (int used = 0; used < steps.size() && behaviour.transitions.size() < maxLength;) {
+    for (int used = 0; used < steps.size() && behaviour.transitions.size() < maxLength; ) {
       Transition next = findTransition(steps.get(used));
       if (next == null && isExact) break;
       // An impossible step is skipped, unless the spec forces another step first.
@@ -112,13 +118,12 @@ final class PathFollower {
 
   private Transition nearestTransition(Step step) {
     Value[] target = behaviour.last().values.clone();
-    for (int i = 0; i < target.length; i++)
-      if (step.changes[i] != null) target[i] = step.changes[i];
+    for (int i = 0; i < target.length; i++) if (step.changes[i] != null) target[i] = step.changes[i];
     List<Transition> nearest = new ArrayList<>();
     double least = tolerance;
     for (Transition candidate : behaviour.last().transitionsOfAction(step.action)) {
       double distance =
-          step.action < 0 ? distance(target, candidate.target().values) : distance(step.args, candidate.args);
+        step.action < 0 ? distance(target, candidate.target().values) : distance(step.args, candidate.args);
       // The constraints do not apply to a saved path: TLC's counterexample may end outside them.
       if (distance > least || !(isExact || candidate.isInside())) continue;
       if (distance < least) nearest.clear();
@@ -126,27 +131,33 @@ final class PathFollower {
       nearest.add(candidate);
     }
     Comparator<Transition> bySamples = Comparator.comparingDouble(t -> step.distanceOfSamples(t.samples));
-    return nearest.stream().min(bySamples.thenComparingDouble(t -> distance(target, t.target().values))).orElse(null);
+    return nearest
+      .stream()
+      .min(bySamples.thenComparingDouble(t -> distance(target, t.target().values)))
+      .orElse(null);
   }
 
   /** Returns the only transition that changes the last state, or null if there is a choice. */
   private Transition forcedTransition() {
     State state = behaviour.last();
     Transition forced = null;
-    for (int disjunct = 0; disjunct < space.actions.length; disjunct++)
+    for (int disjunct = 0; disjunct < space.actions.length; disjunct++) {
       for (Transition candidate : state.transitions(disjunct)) {
         if (!candidate.isInside() || candidate.target().fingerprint == state.fingerprint) continue;
         if (forced != null && forced.target().fingerprint != candidate.target().fingerprint) return null;
         forced = candidate;
       }
+    }
     return forced;
   }
 
   private double distance(Value[] requested, Value[] actual) {
     double sum = 0;
-    for (int i = 0; i < Math.min(requested.length, actual.length); i++)
-      if (requested[i] != null)
+    for (int i = 0; i < Math.min(requested.length, actual.length); i++) {
+      if (requested[i] != null) {
         sum += Values.distance(requested[i], actual[i], i, path -> 0.1 + 2 * fraction(mix(seed, path)));
+      }
+    }
     return sum;
   }
 }

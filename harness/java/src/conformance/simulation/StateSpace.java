@@ -25,6 +25,7 @@ import tlc2.value.impl.Value;
  * Threads share this object, but not its states.
  */
 public final class StateSpace {
+
   private static final int MAX_CACHED_INVARIANTS = 200_000;
   /** How often to draw new samples, if they lead to no initial state or to no step. */
   static final int MAX_RESAMPLINGS = 30;
@@ -55,8 +56,9 @@ public final class StateSpace {
     for (int attempt = 0; attempt <= MAX_RESAMPLINGS; attempt++) {
       Request.checkCancelled();
       long behaviourSeed = seed + attempt;
-      Evaluation found =
-          samplers.get().initialStates(new Sampling(behaviourSeed, mix(seed, attempt), Sampling.LARGE, suggested, true));
+      Evaluation found = samplers
+        .get()
+        .initialStates(new Sampling(behaviourSeed, mix(seed, attempt), Sampling.LARGE, suggested, true));
       List<State> states = new ArrayList<>();
       for (int i = 0; i < found.states.size(); i++) {
         State state = new State(found.states.get(i), 0, found.samplesOf(i), false);
@@ -64,11 +66,16 @@ public final class StateSpace {
         if (spec.holds("Conf_Bound", state.source, null)) states.add(state);
       }
       if (!states.isEmpty()) return found.choices.isEmpty() ? (initial = states) : states;
-      if (found.choices.isEmpty())
+      if (found.choices.isEmpty()) {
         throw Failure.of(new IllegalStateException("no initial state satisfies the constraints"));
+      }
     }
-    throw Failure.of(new IllegalStateException("no sampled value of a large set led to an initial state that satisfies "
-        + "the constraints; choose from a set in which more values do"));
+    throw Failure.of(
+      new IllegalStateException(
+        "no sampled value of a large set led to an initial state that satisfies " +
+          "the constraints; choose from a set in which more values do"
+      )
+    );
   }
 
   /** Returns whether each disjunct was found to be enabled in the first initial state. */
@@ -85,7 +92,12 @@ public final class StateSpace {
     if (!in.flag("hasStart")) return null;
     int steps = in.number("position");
     Value[] values = Values.readList(in.field("state")).toArray(new Value[0]);
-    State state = new State(spec.stateOf(values, steps), seed, Values.readList(in.field("samples")), in.flag("followsSample"));
+    State state = new State(
+      spec.stateOf(values, steps),
+      seed,
+      Values.readList(in.field("samples")),
+      in.flag("followsSample")
+    );
     state.position = steps;
     return state;
   }
@@ -103,6 +115,7 @@ public final class StateSpace {
   }
 
   final class State {
+
     final Value[] values;
     final long fingerprint;
     /** The first evaluation error in this state. If there is one, transitions may be missing. */
@@ -151,8 +164,7 @@ public final class StateSpace {
       this.suggested = suggested;
       this.addsRandomValues = addsRandomValues;
       resamplings++;
-      for (int disjunct : sampledChoices.keySet())
-        if (disjunct >= 0) transitions.set(disjunct, null);
+      for (int disjunct : sampledChoices.keySet()) if (disjunct >= 0) transitions.set(disjunct, null);
       sampledChoices.keySet().removeIf(disjunct -> disjunct >= 0);
     }
 
@@ -171,9 +183,13 @@ public final class StateSpace {
       long seed = mix(mix(mix(mix(behaviourSeed, position), fingerprint), disjunct), resamplings);
       try {
         Evaluation found = sampler.successors(
-            "Conf_Disjunct" + disjunct, source, new Sampling(behaviourSeed, seed, threshold, suggested, addsRandomValues));
-        for (int i = 0; i < found.states.size(); i++)
+          "Conf_Disjunct" + disjunct,
+          source,
+          new Sampling(behaviourSeed, seed, threshold, suggested, addsRandomValues)
+        );
+        for (int i = 0; i < found.states.size(); i++) {
           result.add(new Transition(this, disjunct, found.states.get(i), sampler.branchesTo(i), found.samplesOf(i)));
+        }
         if (!found.choices.isEmpty()) sampledChoices.put(disjunct, found.choices);
       } catch (Failure error) {
         if (failure == null) failure = error;
@@ -185,8 +201,11 @@ public final class StateSpace {
     /** Returns the transitions of an action, or of all actions for -1. */
     List<Transition> transitionsOfAction(int action) {
       List<Transition> result = new ArrayList<>();
-      for (int disjunct = 0; disjunct < actions.length; disjunct++)
-        if (action < 0 || actions[disjunct] == action) result.addAll(transitions(disjunct));
+      for (int disjunct = 0; disjunct < actions.length; disjunct++) {
+        if (action < 0 || actions[disjunct] == action) {
+          result.addAll(transitions(disjunct));
+        }
+      }
       return result;
     }
 
@@ -206,6 +225,7 @@ public final class StateSpace {
   }
 
   final class Transition {
+
     final int disjunct;
     final Value[] args;
     final List<Integer> branches;
@@ -234,8 +254,7 @@ public final class StateSpace {
 
     /** Returns whether the transition satisfies the state and action constraints. */
     boolean isInside() {
-      if (isInside == null)
-        isInside = spec.holds("Conf_Bound", to, null) && spec.holds("Conf_Inside", from.source, to);
+      if (isInside == null) isInside = spec.holds("Conf_Bound", to, null) && spec.holds("Conf_Inside", from.source, to);
       return isInside;
     }
 

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * testing). A weight belongs to a disjunct of Next, or to a feature of a step: a branch, or a leaf of an argument.
  */
 final class Strategy {
+
   private enum Weights {
     EQUAL,
     /** Independent weights with a heavy tail, so that a few items dominate, however many there are. */
@@ -34,26 +35,53 @@ final class Strategy {
      * The disjuncts of a protocol that are enabled from the start tend to be timeouts and faults, and the others tend
      * to be reactions. Favours the reactions, or the faults would undo all progress and use up the model's bounds.
      */
-    REACTIONS
+    REACTIONS,
   }
 
   /** What a walk only takes if it has no alternative. */
-  private enum Avoided { LONG_STUTTERING, KNOWN_TRANSITIONS, KNOWN_STATES }
+  private enum Avoided {
+    LONG_STUTTERING,
+    KNOWN_TRANSITIONS,
+    KNOWN_STATES,
+  }
 
   /**
    * The weights of the disjuncts in consecutive walks. The length is prime, so that a shard gets the same mix.
    * REACTIONS has the largest share, because the bugs of protocols tend to need the most walks. It has the positions
    * that are squares modulo the length, which spreads them evenly for any number of shards.
    */
-  private static final Weights[] SCHEDULE = {Weights.SKEWED, Weights.REACTIONS, Weights.REACTIONS, Weights.REPEATING,
-      Weights.REACTIONS, Weights.SKEWED, Weights.LEAST_USED, Weights.BY_STEPS, Weights.REACTIONS, Weights.REACTIONS,
-      Weights.SUBSET, Weights.SKEWED, Weights.REPEATING, Weights.REACTIONS, Weights.EQUAL, Weights.REACTIONS,
-      Weights.REACTIONS};
+  private static final Weights[] SCHEDULE = {
+    Weights.SKEWED,
+    Weights.REACTIONS,
+    Weights.REACTIONS,
+    Weights.REPEATING,
+    Weights.REACTIONS,
+    Weights.SKEWED,
+    Weights.LEAST_USED,
+    Weights.BY_STEPS,
+    Weights.REACTIONS,
+    Weights.REACTIONS,
+    Weights.SUBSET,
+    Weights.SKEWED,
+    Weights.REPEATING,
+    Weights.REACTIONS,
+    Weights.EQUAL,
+    Weights.REACTIONS,
+    Weights.REACTIONS,
+  };
   /** A walk draws one of these, unless it is plain or has reactions to favour. */
   private static final Weights[] FEATURE_WEIGHTS = {
-      Weights.EQUAL, Weights.SKEWED, Weights.SKEWED, Weights.SUBSET, Weights.REPEATING, Weights.LEAST_USED};
+    Weights.EQUAL,
+    Weights.SKEWED,
+    Weights.SKEWED,
+    Weights.SUBSET,
+    Weights.REPEATING,
+    Weights.LEAST_USED,
+  };
   /** For REACTIONS: weights range from 1 to e raised to these powers. */
-  private static final double REACTION_SPREAD = 6, DISJUNCT_SPREAD = 4.5, STEP_SPREAD = 5;
+  private static final double REACTION_SPREAD = 6,
+    DISJUNCT_SPREAD = 4.5,
+    STEP_SPREAD = 5;
 
   /** A plain walk chooses uniformly, avoids nothing and never backtracks, so that every behaviour remains possible. */
   final boolean isPlain;
@@ -102,15 +130,17 @@ final class Strategy {
     List<Long> features = new ArrayList<>();
     if (featureWeights == Weights.EQUAL || featureWeights == Weights.REACTIONS) return features;
     for (int branch : step.branches) features.add(mix(-1, branch));
-    for (int i = 0; i < step.args.length; i++)
+    for (int i = 0; i < step.args.length; i++) {
       Values.forEachLeaf(step.args[i], i, (path, leaf) -> {
         if (draw(mix(-2, path)) < 2.0 / 3) features.add(Values.hash(leaf));
       });
+    }
     return features;
   }
 
   /** The preferences in one state of the walk. Weights are given as logarithms. */
   final class Preferences {
+
     final State state;
     private final int position;
     private final long phaseSeed;
@@ -153,8 +183,9 @@ final class Strategy {
     }
 
     double ofDisjunct(int disjunct) {
-      if (disjunctWeights == Weights.REACTIONS)
+      if (disjunctWeights == Weights.REACTIONS) {
         return (isEnabledInitially[disjunct] ? 0 : REACTION_SPREAD * draw(-1)) + DISJUNCT_SPREAD * draw(disjunct);
+      }
       if (disjunctWeights != Weights.BY_STEPS) return ofItem(disjunctWeights, disjunct);
       List<Transition> steps = state.transitions(disjunct);
       return steps.stream().mapToDouble(this::ofStep).max().orElse(0) + StrictMath.log(steps.size());

@@ -20,6 +20,7 @@ import java.util.function.ToDoubleFunction;
 
 /** Generates one random behaviour within the constraints, with the preferences of its `Strategy`. */
 final class SwarmWalk {
+
   /** The number of steps that a walk may undo without getting longer. */
   private static final int MAX_UNDONE = 30;
 
@@ -51,7 +52,7 @@ final class SwarmWalk {
   Behaviour run() {
     List<Transition> path = new ArrayList<>();
     Deque<Choices> stack = new ArrayDeque<>(List.of(new Choices(strategy.new Preferences(behaviour.start, offset))));
-    for (int undone = 0; path.size() < length;) {
+    for (int undone = 0; path.size() < length; ) {
       Transition next = stack.peek().next();
       if (next != null) {
         path.add(next);
@@ -65,8 +66,9 @@ final class SwarmWalk {
         behaviour.transitions = new ArrayList<>(path);
         undone = 0;
       }
-      if (strategy.isPlain || path.isEmpty() || ++undone > MAX_UNDONE)
+      if (strategy.isPlain || path.isEmpty() || ++undone > MAX_UNDONE) {
         return finish(behaviour.transitions, "constraint");
+      }
       deadEnds.add(state.fingerprint);
       path.remove(path.size() - 1);
     }
@@ -83,8 +85,9 @@ final class SwarmWalk {
   private <T> Deque<T> shuffle(List<T> items, ToDoubleFunction<T> logWeight) {
     if (items.size() < 2) return new ArrayDeque<>(items);
     Map<T, Double> ranks = new HashMap<>();
-    for (T item : items)
+    for (T item : items) {
       ranks.put(item, StrictMath.log(-StrictMath.log(random.nextDouble())) - logWeight.applyAsDouble(item));
+    }
     List<T> sorted = new ArrayList<>(items);
     sorted.sort(Comparator.comparing(ranks::get));
     return new ArrayDeque<>(sorted);
@@ -92,6 +95,7 @@ final class SwarmWalk {
 
   /** The untried transitions of a state. A disjunct is only evaluated if those before it offer nothing. */
   private final class Choices {
+
     final State state;
     final Preferences preferences;
     private final Deque<Integer> disjuncts;
@@ -112,8 +116,9 @@ final class SwarmWalk {
     Transition next() {
       Transition next = nextOfSample();
       while (next == null && state.isSampled() && resamplings++ < StateSpace.MAX_RESAMPLINGS) {
-        for (int disjunct : state.sampledChoices.keySet())
+        for (int disjunct : state.sampledChoices.keySet()) {
           if (untried.remove(disjunct) != null) disjuncts.add(disjunct);
+        }
         state.resample(List.of(), true);
         next = nextOfSample();
       }
@@ -121,9 +126,9 @@ final class SwarmWalk {
     }
 
     private Transition nextOfSample() {
-      for (Integer disjunct; (disjunct = disjuncts.poll()) != null;) {
+      for (Integer disjunct; (disjunct = disjuncts.poll()) != null; ) {
         Deque<Transition> candidates = untried.computeIfAbsent(disjunct, this::shuffledTransitions);
-        for (Transition candidate; (candidate = candidates.poll()) != null;) {
+        for (Transition candidate; (candidate = candidates.poll()) != null; ) {
           if (!candidate.isInside() || deadEnds.contains(candidate.target().fingerprint)) {
             isBounded = true;
             continue;

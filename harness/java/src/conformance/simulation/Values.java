@@ -17,6 +17,7 @@ import tlc2.value.impl.Value;
 
 /** Compares TLC's values. Unlike TLC's equality, these functions accept values of different types. */
 final class Values {
+
   static List<Value> readList(Input in) {
     List<Value> values = new ArrayList<>();
     for (int count = in.number(); count > 0; count--) values.add(in.value());
@@ -37,14 +38,17 @@ final class Values {
     if (hash(left) == hash(right)) return 0;
     FcnRcdValue leftFunction = (FcnRcdValue) left.toFcnRcd();
     FcnRcdValue rightFunction = (FcnRcdValue) right.toFcnRcd();
-    if (leftFunction == null || rightFunction == null)
+    if (leftFunction == null || rightFunction == null) {
       return weight.applyAsDouble(path) * (1 + Math.abs(size(left) - size(right)));
+    }
     Map<Long, Value> unmatched = entries(rightFunction);
     double sum = 0;
     for (Map.Entry<Long, Value> entry : entries(leftFunction).entrySet()) {
       Value other = unmatched.remove(entry.getKey());
-      sum += other == null ? weight.applyAsDouble(path)
-                           : distance(entry.getValue(), other, StateSpace.mix(path, entry.getKey()), weight);
+      sum +=
+        other == null
+          ? weight.applyAsDouble(path)
+          : distance(entry.getValue(), other, StateSpace.mix(path, entry.getKey()), weight);
     }
     return sum + unmatched.size() * weight.applyAsDouble(path);
   }

@@ -20,6 +20,7 @@ import tlc2.value.impl.Value;
 
 /** Replaces TLC's class of the same name, whose sums wrap around at 32 bits. Each public static method is an operator. */
 public class Bags {
+
   /** TLC recognizes its standard modules by this field. */
   public static final long serialVersionUID = 20160822L;
 
@@ -31,15 +32,18 @@ public class Bags {
 
   /** The elements of a bag under construction, with their numbers of copies. */
   private static final class Counts {
-    final List<Value> elements = new ArrayList<>(), counts = new ArrayList<>();
+
+    final List<Value> elements = new ArrayList<>(),
+      counts = new ArrayList<>();
 
     /** The element is compared only with the first `candidates` elements. */
     void add(Value element, Value count, int candidates) {
-      for (int i = 0; i < candidates; i++)
+      for (int i = 0; i < candidates; i++) {
         if (element.equals(elements.get(i))) {
           counts.set(i, Conf_BigInt.of(numberOf(counts.get(i)).add(numberOf(count))));
           return;
         }
+      }
       elements.add(element);
       counts.add(count);
     }
@@ -55,11 +59,25 @@ public class Bags {
     }
   }
 
-  public static Value EmptyBag() { return FcnRcdValue.EmptyFcn; }
-  public static Value IsABag(Value value) { return bool(isBag(value)); }
-  public static Value BagToSet(Value bag) { return function(bag, "BagToSet").getDomain(); }
-  public static Value BagIn(Value element, Value bag) { return bool(copies(element, function(bag, "BagIn")).signum() > 0); }
-  public static Value CopiesIn(Value element, Value bag) { return Conf_BigInt.of(copies(element, function(bag, "CopiesIn"))); }
+  public static Value EmptyBag() {
+    return FcnRcdValue.EmptyFcn;
+  }
+
+  public static Value IsABag(Value value) {
+    return bool(isBag(value));
+  }
+
+  public static Value BagToSet(Value bag) {
+    return function(bag, "BagToSet").getDomain();
+  }
+
+  public static Value BagIn(Value element, Value bag) {
+    return bool(copies(element, function(bag, "BagIn")).signum() > 0);
+  }
+
+  public static Value CopiesIn(Value element, Value bag) {
+    return Conf_BigInt.of(copies(element, function(bag, "CopiesIn")));
+  }
 
   public static Value SetToBag(Value set) {
     Counts bag = new Counts();
@@ -96,7 +114,8 @@ public class Bags {
     if (!(operator instanceof OpValue)) throw wrongValue("BagOfAll", "an operator", operator);
     FcnRcdValue function = function(bag, "BagOfAll");
     // The operator may use the bag, which sorts the bag in place.
-    Value[] keys = function.getDomainAsValues().clone(), counts = function.values.clone();
+    Value[] keys = function.getDomainAsValues().clone(),
+      counts = function.values.clone();
     Counts images = new Counts();
     for (int i = 0; i < keys.length; i++) images.add(Call.of(operator, keys[i]), counts[i], images.elements.size());
     return images.toBag(false);
@@ -104,19 +123,24 @@ public class Bags {
 
   /** Calls an operator argument. The method is `apply` up to TLC 1.7, and `eval` in later builds. */
   private static final class Call {
+
     private static final Method METHOD = find();
 
     private static Method find() {
-      for (Method method : OpValue.class.getMethods())
-        if (List.of("apply", "eval").contains(method.getName())
-            && List.of(method.getParameterTypes()).equals(List.of(Value[].class, int.class)))
+      for (Method method : OpValue.class.getMethods()) {
+        if (
+          List.of("apply", "eval").contains(method.getName()) &&
+          List.of(method.getParameterTypes()).equals(List.of(Value[].class, int.class))
+        ) {
           return method;
+        }
+      }
       throw new IllegalStateException("BagOfAll does not support this build of TLC");
     }
 
     static Value of(Value operator, Value argument) throws Throwable {
       try {
-        return (Value) METHOD.invoke(operator, new Value[] {argument}, EvalControl.Clear);
+        return (Value) METHOD.invoke(operator, new Value[] { argument }, EvalControl.Clear);
       } catch (InvocationTargetException error) {
         throw error.getCause();
       }
@@ -125,7 +149,8 @@ public class Bags {
 
   private static Counts difference(FcnRcdValue left, FcnRcdValue right) {
     Counts rest = new Counts();
-    Value[] keys = left.getDomainAsValues(), otherKeys = right.getDomainAsValues();
+    Value[] keys = left.getDomainAsValues(),
+      otherKeys = right.getDomainAsValues();
     for (int i = 0; i < keys.length; i++) {
       BigInteger count = numberOf(left.values[i]).subtract(copies(keys[i], otherKeys, right.values));
       if (count.signum() > 0) rest.add(keys[i], Conf_BigInt.of(count), 0);
@@ -133,20 +158,27 @@ public class Bags {
     return rest;
   }
 
-  private static BigInteger copies(Value element, FcnRcdValue bag) { return copies(element, bag.getDomainAsValues(), bag.values); }
+  private static BigInteger copies(Value element, FcnRcdValue bag) {
+    return copies(element, bag.getDomainAsValues(), bag.values);
+  }
 
   private static BigInteger copies(Value element, Value[] keys, Value[] counts) {
-    for (int i = 0; i < keys.length; i++)
-      if (element.equals(keys[i])) return numberOf(counts[i]);
+    for (int i = 0; i < keys.length; i++) if (element.equals(keys[i])) return numberOf(counts[i]);
     return BigInteger.ZERO;
   }
 
   private static boolean isBag(Value value) {
     FcnRcdValue function = (FcnRcdValue) value.toFcnRcd();
     if (function == null) return false;
-    for (Value count : function.values)
-      if (!(count instanceof IntValue ? ((IntValue) count).val > 0 : count instanceof Conf_BigInt && numberOf(count).signum() > 0))
+    for (Value count : function.values) {
+      if (
+        !(count instanceof IntValue
+          ? ((IntValue) count).val > 0
+          : count instanceof Conf_BigInt && numberOf(count).signum() > 0)
+      ) {
         return false;
+      }
+    }
     return true;
   }
 
@@ -174,9 +206,15 @@ public class Bags {
     return number;
   }
 
-  private static Value bool(boolean holds) { return holds ? BoolValue.ValTrue : BoolValue.ValFalse; }
+  private static Value bool(boolean holds) {
+    return holds ? BoolValue.ValTrue : BoolValue.ValFalse;
+  }
 
   private static EvalException wrongValue(String operator, String expected, Value found) {
-    return new EvalException(EC.TLC_MODULE_APPLYING_TO_WRONG_VALUE, new String[] {operator, expected, Values.ppr(found.toString())});
+    return new EvalException(EC.TLC_MODULE_APPLYING_TO_WRONG_VALUE, new String[] {
+      operator,
+      expected,
+      Values.ppr(found.toString()),
+    });
   }
 }

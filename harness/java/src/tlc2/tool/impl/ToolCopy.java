@@ -29,6 +29,7 @@ import util.UniqueString;
  * some parameter types, are not visible elsewhere.
  */
 public class ToolCopy extends Tool {
+
   public interface Enumerator {
     /** Calls `take` for the values of the bound symbols. If it returns false, TLC enumerates them all. */
     boolean enumerate(Exists exists);
@@ -36,6 +37,7 @@ public class ToolCopy extends Tool {
 
   /** An existential quantifier that chooses between states. One inside a value or ENABLED does not. */
   public final class Exists {
+
     public final OpApplNode node;
     public final Context context;
     /** The states that the evaluation has found so far. */
@@ -55,8 +57,9 @@ public class ToolCopy extends Tool {
     }
 
     public Value valueOf(SemanticNode set) {
-      return to == null ? eval(set, context, from, TLCState.Empty, EvalControl.Init, costs)
-                        : eval(set, context, from, to, EvalControl.Clear, costs);
+      return to == null
+        ? eval(set, context, from, TLCState.Empty, EvalControl.Init, costs)
+        : eval(set, context, from, to, EvalControl.Clear, costs);
     }
 
     /** Evaluates the body, and the conjuncts that follow the quantifier. */
@@ -69,8 +72,19 @@ public class ToolCopy extends Tool {
   /** TLC's default limit on the size of a set. */
   private static final int MOST_LISTED = 1_000_000;
   /** The operators whose result has its operands as parts, without having enumerated them. */
-  private static final Set<String> SET_CONSTRUCTORS = Set.of("SUBSET", "UNION", "Seq", "$SetOfFcns", "$SetOfRcds", "$Pair",
-      "$CartesianProd", "$SetEnumerate", "$SetOfAll", "$IfThenElse", "$Case");
+  private static final Set<String> SET_CONSTRUCTORS = Set.of(
+    "SUBSET",
+    "UNION",
+    "Seq",
+    "$SetOfFcns",
+    "$SetOfRcds",
+    "$Pair",
+    "$CartesianProd",
+    "$SetEnumerate",
+    "$SetOfAll",
+    "$IfThenElse",
+    "$Case"
+  );
 
   /** May be null. */
   public Enumerator enumerator;
@@ -110,7 +124,13 @@ public class ToolCopy extends Tool {
 
   @Override
   protected void getInitStates(
-      SemanticNode node, ActionItemList rest, Context context, TLCState state, IStateFunctor out, CostModel costs) {
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState state,
+    IStateFunctor out,
+    CostModel costs
+  ) {
     Runnable finish = prepare(node, context, state, out);
     super.getInitStates(node, rest, context, state, out, costs);
     if (finish != null) finish.run();
@@ -118,7 +138,13 @@ public class ToolCopy extends Tool {
 
   @Override
   protected void getInitStatesAppl(
-      OpApplNode node, ActionItemList rest, Context context, TLCState state, IStateFunctor out, CostModel costs) {
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState state,
+    IStateFunctor out,
+    CostModel costs
+  ) {
     if (enumerator != null && node.getOperator().getName() == exists && out instanceof StateVec) {
       Exists quantifier = new Exists(node, context, state, (StateVec) out);
       quantifier.rest = rest;
@@ -129,8 +155,16 @@ public class ToolCopy extends Tool {
   }
 
   @Override
-  protected TLCState getNextStates(Action action, SemanticNode node, ActionItemList rest, Context context,
-      TLCState from, TLCState to, INextStateFunctor out, CostModel costs) {
+  protected TLCState getNextStates(
+    Action action,
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
     Runnable finish = prepare(node, context, to, out);
     TLCState result = getNextStatesImpl(action, node, rest, context, from, to, out, costs);
     if (finish != null) finish.run();
@@ -138,8 +172,16 @@ public class ToolCopy extends Tool {
   }
 
   @Override
-  protected TLCState getNextStatesAppl(Action action, OpApplNode node, ActionItemList rest, Context context,
-      TLCState from, TLCState to, INextStateFunctor out, CostModel costs) {
+  protected TLCState getNextStatesAppl(
+    Action action,
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
     if (!isObserved) return successors(action, node, rest, context, from, to, out, costs);
     int pending = 0;
     for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
@@ -149,8 +191,16 @@ public class ToolCopy extends Tool {
     return result;
   }
 
-  private TLCState successors(Action action, OpApplNode node, ActionItemList rest, Context context, TLCState from,
-      TLCState to, INextStateFunctor out, CostModel costs) {
+  private TLCState successors(
+    Action action,
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
     UniqueString operator = node.getOperator().getName();
     // The first part of a composed action does not lead to the next state.
     if (operator == composition) enumerator = null;
@@ -167,8 +217,16 @@ public class ToolCopy extends Tool {
   }
 
   @Override
-  protected TLCState processUnchanged(Action action, SemanticNode node, ActionItemList rest, Context context,
-      TLCState from, TLCState to, INextStateFunctor out, CostModel costs) {
+  protected TLCState processUnchanged(
+    Action action,
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
     return processUnchangedImpl(action, node, rest, context, from, to, out, costs);
   }
 
@@ -180,9 +238,11 @@ public class ToolCopy extends Tool {
   @Override
   protected Value evalAppl(OpApplNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
     UniqueString operator = node.getOperator().getName();
-    boolean isSetOperation = operator == union || operator == intersection || operator == difference || operator == filter;
-    if (!isSetOperation && !isSymbolic && operator != symbolic)
+    boolean isSetOperation =
+      operator == union || operator == intersection || operator == difference || operator == filter;
+    if (!isSetOperation && !isSymbolic && operator != symbolic) {
       return unlisted(node, evalApplImpl(node, context, from, to, control, costs));
+    }
     OpApplNode outerOperation = setOperation;
     boolean wasSymbolic = isSymbolic;
     Object meaning = isSetOperation ? null : lookup(node.getOperator(), context, false);
@@ -192,8 +252,10 @@ public class ToolCopy extends Tool {
     try {
       // An argument must not remember a symbolic value, because other expressions may read it.
       LazyValue argument = meaning instanceof LazyValue ? (LazyValue) meaning : null;
-      value = argument == null ? evalApplImpl(node, context, from, to, control, costs)
-                               : eval(argument.expr, argument.con, from, to, control, costs);
+      value =
+        argument == null
+          ? evalApplImpl(node, context, from, to, control, costs)
+          : eval(argument.expr, argument.con, from, to, control, costs);
     } finally {
       setOperation = outerOperation;
       isSymbolic = wasSymbolic;
@@ -220,8 +282,11 @@ public class ToolCopy extends Tool {
   /** A name or a call passes on the value of its definition, unless it is recursive or implemented in Java. */
   private static boolean buildsOnOperands(UniqueString operator, Object meaning) {
     if (SET_CONSTRUCTORS.contains(operator.toString())) return true;
-    return BuiltInOPs.getOpCode(operator) == 0 && !(meaning instanceof OpValue)
-        && !(meaning instanceof OpDefNode && ((OpDefNode) meaning).getInRecursive());
+    return (
+      BuiltInOPs.getOpCode(operator) == 0 &&
+      !(meaning instanceof OpValue) &&
+      !(meaning instanceof OpDefNode && ((OpDefNode) meaning).getInRecursive())
+    );
   }
 
   /** TLC enumerates the common elements of a union twice if it has not listed it, which a fold would notice. */
@@ -239,8 +304,8 @@ public class ToolCopy extends Tool {
     if (!(value instanceof IntervalValue) || setOperation == null) return value;
     double size = (double) ((IntervalValue) value).high - ((IntervalValue) value).low + 1;
     if (!isSymbolic && size <= MOST_LISTED) return value;
-    SemanticNode[] operands = setOperation.getOperator().getName() == filter ? setOperation.getBdedQuantBounds()
-                                                                             : setOperation.getArgs();
+    SemanticNode[] operands =
+      setOperation.getOperator().getName() == filter ? setOperation.getBdedQuantBounds() : setOperation.getArgs();
     if (node != operands[0] && node != operands[operands.length - 1]) return value;
     largestUnlisted = Math.max(largestUnlisted, size);
     hasHugeSet |= !isSymbolic;
@@ -254,19 +319,37 @@ public class ToolCopy extends Tool {
 
   @Override
   public TLCState enabled(
-      SemanticNode node, IActionItemList rest, Context context, TLCState from, TLCState to, CostModel costs) {
+    SemanticNode node,
+    IActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
     return enabledImpl(node, (ActionItemList) rest, context, from, to, costs);
   }
 
   @Override
   protected TLCState enabledAppl(
-      OpApplNode node, ActionItemList rest, Context context, TLCState from, TLCState to, CostModel costs) {
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
     return enabledApplImpl(node, rest, context, from, to, costs);
   }
 
   @Override
   protected TLCState enabledUnchanged(
-      SemanticNode node, ActionItemList rest, Context context, TLCState from, TLCState to, CostModel costs) {
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
     return enabledUnchangedImpl(node, rest, context, from, to, costs);
   }
 }

@@ -5,8 +5,10 @@ import util.Assert;
 
 /** The filters that patches.ts adds to TLC's liveness checker. harness/tlc/patches/README.md describes the bugs. */
 final class Conf_LivenessFilters {
+
   /** The markers that the table stores for a node that is not on disk yet. */
-  private static final long UNEXPLORED = -2L << 32, EXPLORED = -3L << 32;
+  private static final long UNEXPLORED = -2L << 32,
+    EXPLORED = -3L << 32;
 
   /** #971: recording a new tableau node for a state must not mark an explored state as unexplored. */
   static long keepDone(TableauNodePtrTable table, long state, int tableauNode, long marker) {
@@ -15,17 +17,24 @@ final class Conf_LivenessFilters {
 
   /** #742: TLC counts the disjuncts of a normal form in 32 bits, and drops those beyond an overflow. */
   static LiveExprNode rejectOverflow(LNConj formula, LiveExprNode normalForm) {
-    if (countDisjuncts(formula) > Integer.MAX_VALUE)
+    if (countDisjuncts(formula) > Integer.MAX_VALUE) {
       Assert.fail(EC.TLC_LIVE_CANNOT_HANDLE_FORMULA, "because its disjunctive normal form is too large.");
+    }
     return normalForm;
   }
 
   private static double countDisjuncts(LiveExprNode formula) {
     double count = formula instanceof LNDisj ? 0 : 1;
-    if (formula instanceof LNDisj)
-      for (int part = 0; part < ((LNDisj) formula).getCount(); part++) count += countDisjuncts(((LNDisj) formula).getBody(part));
-    if (formula instanceof LNConj)
-      for (int part = 0; part < ((LNConj) formula).getCount(); part++) count *= countDisjuncts(((LNConj) formula).getBody(part));
+    if (formula instanceof LNDisj) {
+      for (int part = 0; part < ((LNDisj) formula).getCount(); part++) {
+        count += countDisjuncts(((LNDisj) formula).getBody(part));
+      }
+    }
+    if (formula instanceof LNConj) {
+      for (int part = 0; part < ((LNConj) formula).getCount(); part++) {
+        count *= countDisjuncts(((LNConj) formula).getBody(part));
+      }
+    }
     return count;
   }
 

@@ -12,28 +12,57 @@ import tlc2.value.IValue;
 
 /** The filters that introduce large integers to TLC's classes. harness/tlc/integers/README.md explains why each is correct. */
 public final class Conf_BigFilters {
+
   /** A numeral with at most this many decimal digits fits in 32 bits. */
   private static final int SMALL_DIGITS = 9;
 
-  public static boolean isLarge(IntValue small, Object other) { return other instanceof Conf_BigInt; }
-  public static int compare(IntValue small, Object large) { return -((Conf_BigInt) large).value.signum(); }
-  public static boolean areEqual(IntValue small, Object large) { return false; }
+  public static boolean isLarge(IntValue small, Object other) {
+    return other instanceof Conf_BigInt;
+  }
 
-  public static boolean isLarge(IntervalValue range, Value element) { return element instanceof Conf_BigInt; }
-  public static boolean contains(IntervalValue range, Value large) { return false; }
+  public static int compare(IntValue small, Object large) {
+    return -((Conf_BigInt) large).value.signum();
+  }
 
-  public static boolean wrapsAround(IntervalValue range) { return range.high == Integer.MAX_VALUE; }
+  public static boolean areEqual(IntValue small, Object large) {
+    return false;
+  }
+
+  public static boolean isLarge(IntervalValue range, Value element) {
+    return element instanceof Conf_BigInt;
+  }
+
+  public static boolean contains(IntervalValue range, Value large) {
+    return false;
+  }
+
+  public static boolean wrapsAround(IntervalValue range) {
+    return range.high == Integer.MAX_VALUE;
+  }
 
   public static ValueEnumeration elements(IntervalValue range) {
     return new Conf_BigRange(BigInteger.valueOf(range.low), BigInteger.valueOf(range.high)).elements();
   }
 
-  public static boolean isLarge(TupleValue tuple, Value key) { return key instanceof Conf_BigInt; }
-  public static Value select(TupleValue tuple, Value large) { return null; }
-  public static boolean isLarge(FcnRcdValue function, Value key) { return key instanceof Conf_BigInt && function.intv != null; }
-  public static Value select(FcnRcdValue function, Value large) { return null; }
+  public static boolean isLarge(TupleValue tuple, Value key) {
+    return key instanceof Conf_BigInt;
+  }
 
-  public static boolean isLarge(TupleValue tuple, Value key, int flags) { return key instanceof Conf_BigInt; }
+  public static Value select(TupleValue tuple, Value large) {
+    return null;
+  }
+
+  public static boolean isLarge(FcnRcdValue function, Value key) {
+    return key instanceof Conf_BigInt && function.intv != null;
+  }
+
+  public static Value select(FcnRcdValue function, Value large) {
+    return null;
+  }
+
+  public static boolean isLarge(TupleValue tuple, Value key, int flags) {
+    return key instanceof Conf_BigInt;
+  }
 
   public static Value apply(TupleValue tuple, Value large, int flags) {
     throw Conf_BigInt.error("Attempted to access index " + large + " of tuple\n" + tuple + "\nwhich is out of bounds.");
@@ -41,25 +70,38 @@ public final class Conf_BigFilters {
 
   /** Whether a function over an interval meets a function of the same size, and either has a key that is far from 0. */
   public static boolean needsListedKeys(FcnRcdValue function, Object other) {
-    if (other instanceof TupleValue) return ((TupleValue) other).elems.length == function.values.length && hasFarKey(function);
+    if (other instanceof TupleValue) {
+      return ((TupleValue) other).elems.length == function.values.length && hasFarKey(function);
+    }
     if (!(other instanceof FcnRcdValue || other instanceof FcnLambdaValue)) return false;
     FcnRcdValue second = (FcnRcdValue) ((Value) other).toFcnRcd();
-    return (function.intv != null || second.intv != null) && function.values.length == second.values.length
-        && (hasFarKey(function) || hasFarKey(second));
+    return (
+      (function.intv != null || second.intv != null) &&
+      function.values.length == second.values.length &&
+      (hasFarKey(function) || hasFarKey(second))
+    );
   }
 
-  public static int compare(FcnRcdValue function, Object other) { return withListedKeys(function).compareTo(withListedKeys(other)); }
-  public static boolean areEqual(FcnRcdValue function, Object other) { return withListedKeys(function).equals(withListedKeys(other)); }
+  public static int compare(FcnRcdValue function, Object other) {
+    return withListedKeys(function).compareTo(withListedKeys(other));
+  }
+
+  public static boolean areEqual(FcnRcdValue function, Object other) {
+    return withListedKeys(function).equals(withListedKeys(other));
+  }
 
   private static boolean hasFarKey(FcnRcdValue function) {
     if (function.intv != null) return isFar(function.intv.low) || isFar(function.intv.high);
-    for (Value key : function.domain)
+    for (Value key : function.domain) {
       if (key instanceof IntValue ? isFar(((IntValue) key).val) : key instanceof Conf_BigInt) return true;
+    }
     return false;
   }
 
   /** The difference of two other keys cannot overflow. */
-  private static boolean isFar(int key) { return key >= 1 << 30 || key < -(1 << 30); }
+  private static boolean isFar(int key) {
+    return key >= 1 << 30 || key < -(1 << 30);
+  }
 
   private static FcnRcdValue withListedKeys(Object value) {
     FcnRcdValue function = (FcnRcdValue) ((Value) value).toFcnRcd();
@@ -69,14 +111,17 @@ public final class Conf_BigFilters {
   public static boolean hasLargeKey(SetOfTuplesValue product, Value element) {
     Value function = element instanceof FcnLambdaValue ? element.toFcnRcd() : element;
     if (!(function instanceof FcnRcdValue) || ((FcnRcdValue) function).intv != null) return false;
-    for (Value key : ((FcnRcdValue) function).domain)
-      if (key instanceof Conf_BigInt) return true;
+    for (Value key : ((FcnRcdValue) function).domain) if (key instanceof Conf_BigInt) return true;
     return false;
   }
 
-  public static boolean contains(SetOfTuplesValue product, Value function) { return false; }
+  public static boolean contains(SetOfTuplesValue product, Value function) {
+    return false;
+  }
 
-  public static IValue restore(IValue read) { return Conf_BigInt.restore((TupleValue) read); }
+  public static IValue restore(IValue read) {
+    return Conf_BigInt.restore((TupleValue) read);
+  }
 
   /** Returns a binary, octal or hexadecimal numeral outside 32 bits in decimal, and any other text as it is. */
   public static String inDecimal(SyntaxTreeNode node, String text) {
@@ -88,14 +133,21 @@ public final class Conf_BigFilters {
   }
 
   /** TLC refuses a numeral that has a large value. It now stores 0 for it, which `numeralValue` replaces. */
-  public static BigInteger hideLargeValue(NumeralNode numeral, BigInteger large) { return null; }
+  public static BigInteger hideLargeValue(NumeralNode numeral, BigInteger large) {
+    return null;
+  }
 
   public static Object numeralValue(SemanticNode node, int tool, Object value) {
     boolean isLarge = node instanceof NumeralNode && value instanceof IntValue && !((NumeralNode) node).useVal();
     return isLarge ? Conf_BigInt.of(new BigInteger(node.toString())) : value;
   }
 
-  public static boolean isLongNumeral(ModelConfig cfg, Token token, SimpleCharStream in, TLAplusParserTokenManager lexer) {
+  public static boolean isLongNumeral(
+    ModelConfig cfg,
+    Token token,
+    SimpleCharStream in,
+    TLAplusParserTokenManager lexer
+  ) {
     return token.image != null && token.image.length() > SMALL_DIGITS && token.image.matches("[0-9]+");
   }
 
@@ -104,11 +156,23 @@ public final class Conf_BigFilters {
   }
 
   // TLC 1.8 also passes the text that it has read so far.
-  public static boolean isLongNumeral(ModelConfig cfg, Token token, SimpleCharStream in, TLAplusParserTokenManager lexer, StringBuffer read) {
+  public static boolean isLongNumeral(
+    ModelConfig cfg,
+    Token token,
+    SimpleCharStream in,
+    TLAplusParserTokenManager lexer,
+    StringBuffer read
+  ) {
     return isLongNumeral(cfg, token, in, lexer);
   }
 
-  public static Value parse(ModelConfig cfg, Token token, SimpleCharStream in, TLAplusParserTokenManager lexer, StringBuffer read) {
+  public static Value parse(
+    ModelConfig cfg,
+    Token token,
+    SimpleCharStream in,
+    TLAplusParserTokenManager lexer,
+    StringBuffer read
+  ) {
     return parse(cfg, token, in, lexer);
   }
 }

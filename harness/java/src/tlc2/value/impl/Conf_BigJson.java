@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 
 /** The filter for the module Json, which keeps only the low 32 bits of a number. An element is one of Gson's or Jackson's. */
 public final class Conf_BigJson {
-  private static final BigDecimal LEAST = BigDecimal.valueOf(Integer.MIN_VALUE), GREATEST = BigDecimal.valueOf(Integer.MAX_VALUE);
+
+  private static final BigDecimal LEAST = BigDecimal.valueOf(Integer.MIN_VALUE),
+    GREATEST = BigDecimal.valueOf(Integer.MAX_VALUE);
   private static final Pattern SCALAR = Pattern.compile("\\.(JsonPrimitive|(Long|BigInteger|Decimal|Double)Node)$");
 
   public static boolean isLarge(Object element) {
@@ -17,7 +19,11 @@ public final class Conf_BigJson {
   }
 
   public static Value parse(Object element) {
-    if (isDouble(element)) throw Conf_BigInt.error("The JSON number " + element + " may be rounded. Write it without a fraction or an exponent.");
+    if (isDouble(element)) {
+      throw Conf_BigInt.error(
+        "The JSON number " + element + " may be rounded. Write it without a fraction or an exponent."
+      );
+    }
     BigDecimal number = new BigDecimal(element.toString()).stripTrailingZeros();
     if (number.scale() > 0) throw Conf_BigInt.error("The JSON number " + element + " is not an integer.");
     // Expanding a huge exponent would take long.

@@ -8,6 +8,7 @@ import tlc2.value.IValueOutputStream;
 
 /** A range that IntervalValue cannot represent, with 1 to 2^31 - 1 elements. It is listed only on demand. */
 public final class Conf_BigRange extends EnumerableValue {
+
   private static final long serialVersionUID = 1;
   /** TLC's default limit on the size of a set. */
   private static final int MOST_LISTED = 1_000_000;
@@ -30,23 +31,30 @@ public final class Conf_BigRange extends EnumerableValue {
   public static Value of(int low, int high) {
     if (low > high) return new IntervalValue(1, 0);
     // IntervalValue's loops never end if its upper bound is the largest int.
-    if (high == Integer.MAX_VALUE && low > high - MOST_LISTED)
+    if (high == Integer.MAX_VALUE && low > high - MOST_LISTED) {
       return new Conf_BigRange(BigInteger.valueOf(low), BigInteger.valueOf(high));
+    }
     return new IntervalValue(low, high);
   }
 
   /** Whether a value is a range, in any representation. */
   public static boolean isRange(Value value) {
-    return value instanceof IntervalValue || value instanceof Conf_BigRange
-        || (value instanceof UserValue && ((UserValue) value).userObj instanceof Uncountable);
+    return (
+      value instanceof IntervalValue ||
+      value instanceof Conf_BigRange ||
+      (value instanceof UserValue && ((UserValue) value).userObj instanceof Uncountable)
+    );
   }
 
   /** A range whose size does not fit in an int. As with Nat, TLC tests membership in it, and never enumerates it. */
   private static final class Uncountable extends UserObj {
+
     private static final long serialVersionUID = 1;
     private final Conf_BigRange range;
 
-    Uncountable(Conf_BigRange range) { this.range = range; }
+    Uncountable(Conf_BigRange range) {
+      this.range = range;
+    }
 
     public int compareTo(Value other) {
       Object set = ((UserValue) other).userObj;
@@ -54,9 +62,17 @@ public final class Conf_BigRange extends EnumerableValue {
       throw Conf_BigInt.error("Attempted to compare the set " + range + " with " + other + ".");
     }
 
-    public boolean member(Value element) { return range.member(element); }
-    public boolean isFinite() { return true; }
-    public StringBuffer toString(StringBuffer text, int offset, boolean swallow) { return range.toString(text, offset, swallow); }
+    public boolean member(Value element) {
+      return range.member(element);
+    }
+
+    public boolean isFinite() {
+      return true;
+    }
+
+    public StringBuffer toString(StringBuffer text, int offset, boolean swallow) {
+      return range.toString(text, offset, swallow);
+    }
   }
 
   public boolean member(Value element) {
@@ -70,7 +86,9 @@ public final class Conf_BigRange extends EnumerableValue {
     return new ValueEnumeration() {
       private BigInteger next = low;
 
-      public void reset() { next = low; }
+      public void reset() {
+        next = low;
+      }
 
       public Value nextElement() {
         if (next.compareTo(high) > 0) return null;
@@ -108,21 +126,63 @@ public final class Conf_BigRange extends EnumerableValue {
   }
 
   /** `Value.isEmpty` fails for an unknown kind. This is the only kind for which it answers false without a cast. */
-  public byte getKind() { return SUBSETVALUE; }
+  public byte getKind() {
+    return SUBSETVALUE;
+  }
 
-  public int size() { return count().intValueExact(); }
-  public long fingerPrint(long fingerprint) { return toSetEnum().fingerPrint(fingerprint); }
-  public void write(IValueOutputStream out) throws IOException { toSetEnum().write(out); }
-  public Value takeExcept(ValueExcept clause) { return toSetEnum().takeExcept(clause); }
-  public Value takeExcept(ValueExcept[] clauses) { return toSetEnum().takeExcept(clauses); }
-  public boolean isFinite() { return true; }
-  public boolean isNormalized() { return true; }
-  public Value normalize() { return this; }
-  public boolean isDefined() { return true; }
-  public IValue deepCopy() { return this; }
-  public IValue permute(IMVPerm permutation) { return this; }
-  boolean assignable(Value other) { return equals(other); }
-  public StringBuffer toString(StringBuffer text, int offset, boolean swallow) { return text.append(low).append("..").append(high); }
+  public int size() {
+    return count().intValueExact();
+  }
 
-  private BigInteger count() { return high.subtract(low).add(BigInteger.ONE); }
+  public long fingerPrint(long fingerprint) {
+    return toSetEnum().fingerPrint(fingerprint);
+  }
+
+  public void write(IValueOutputStream out) throws IOException {
+    toSetEnum().write(out);
+  }
+
+  public Value takeExcept(ValueExcept clause) {
+    return toSetEnum().takeExcept(clause);
+  }
+
+  public Value takeExcept(ValueExcept[] clauses) {
+    return toSetEnum().takeExcept(clauses);
+  }
+
+  public boolean isFinite() {
+    return true;
+  }
+
+  public boolean isNormalized() {
+    return true;
+  }
+
+  public Value normalize() {
+    return this;
+  }
+
+  public boolean isDefined() {
+    return true;
+  }
+
+  public IValue deepCopy() {
+    return this;
+  }
+
+  public IValue permute(IMVPerm permutation) {
+    return this;
+  }
+
+  boolean assignable(Value other) {
+    return equals(other);
+  }
+
+  public StringBuffer toString(StringBuffer text, int offset, boolean swallow) {
+    return text.append(low).append("..").append(high);
+  }
+
+  private BigInteger count() {
+    return high.subtract(low).add(BigInteger.ONE);
+  }
 }

@@ -6,6 +6,7 @@ import tlc2.value.IValue;
 
 /** The filters that patches.ts adds to TLC's classes of values. harness/tlc/patches/README.md describes the bugs. */
 final class Conf_ValueFilters {
+
   /** #1145: applies the pending EXCEPT clauses of a lazy function to the sequence that it was converted to. */
   static Value applyExcepts(FcnLambdaValue function, Value sequence) {
     if (sequence == null || function.excepts == null) return sequence;

@@ -19,8 +19,8 @@ import tlc2.tool.distributed.selector.BlockSelectorFactory;
 import tlc2.tool.distributed.selector.IBlockSelector;
 
 /**
- * Starts the server or a worker of TLC's distributed mode, with fixes for which TLC has no options. harness/tlc/distributed/README.md explains
- * why they are needed.
+ * Starts the server or a worker of TLC's distributed mode, with fixes for which TLC has no options.
+ * harness/tlc/distributed/README.md explains why they are needed.
  */
 public final class Distributed extends BlockSelectorFactory implements InvocationHandler, Runnable {
 

@@ -19,9 +19,9 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /**
- * Parses a request, which consists of the fields `name=content` that `encodeFields` (fields.ts) writes. They must be read
- * in the order in which they were written. A method with a name reads the start of that field, and a method without one
- * reads on within the field, such as the rows of a table.
+ * Parses a request, which consists of the fields `name=content` that `encodeFields` (fields.ts) writes. They must be
+ * read in the order in which they were written. A method that takes a name reads the start of that field. The other
+ * methods continue within the field, for example with the rows of a table.
  *
  * Values are in the subset of TLA+ that values.ts prints. SANY is not used, because it needs about a millisecond for
  * each record literal, far more than the search needs for an event.

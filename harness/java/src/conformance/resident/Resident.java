@@ -29,8 +29,8 @@ import util.SimpleFilenameToStream;
 import util.ToolIO;
 
 /**
- * Runs SANY and TLC repeatedly in one JVM. harness/tlc/resident/README.md describes the protocol and the rationale. This class avoids
- * lambdas, because bootstrapping the first one would add 10% to a short run.
+ * Runs SANY and TLC repeatedly in one JVM. harness/tlc/resident/README.md describes the protocol and the rationale.
+ * This class avoids lambdas, because bootstrapping the first one would add 10% to a short run.
  */
 public final class Resident {
 

@@ -10,7 +10,7 @@ import tla2sany.semantic.SemanticNode;
 import tlc2.tool.impl.ModelConfig;
 import tlc2.value.IValue;
 
-/** The filters that introduce large integers to TLC's classes. harness/tlc/integers/README.md explains why each is correct. */
+/** The filters that introduce large integers to TLC's classes. harness/tlc/integers/README.md justifies each. */
 public final class Conf_BigFilters {
 
   /** A numeral with at most this many decimal digits fits in 32 bits. */

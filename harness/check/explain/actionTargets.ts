@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { encodeFields } from "../../evaluator/fields.ts";
 import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
-import type { Expression } from "../../spec/syntax/expression.ts";
+import { innerExpression, type Expression } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
 import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
@@ -70,7 +70,7 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
   const targets = occurrencesWith(event.action, Object.keys(event.args ?? {}), spec.shape).map((occurrence) =>
     encodeFields({
       route: occurrence.route.map(encodeLocation),
-      body: encodeLocation(innermost(occurrence.definition.body).at),
+      body: encodeLocation(innerExpression(occurrence.definition.body).at),
       positions: occurrence.args.flatMap(({ parameter }) =>
         positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
       ),
@@ -79,6 +79,3 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
   );
   return { encoded: targets, bindings };
 };
-
-const innermost = (expression: Expression): Expression =>
-  expression.kind === "let" || expression.kind === "substitution" ? innermost(expression.body) : expression;

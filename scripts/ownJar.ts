@@ -8,10 +8,10 @@ import { DOWNLOADS, downloadToCache, findCachedJar, MAVEN_RELEASE } from "../har
 import { withScratch } from "../harness/tlc/shutdown.ts";
 import { writeZip } from "../harness/tlc/zip.ts";
 
-// Rebuilds own.jar from the Java sources in harness/tlc. Run it with `npm run jar`.
+// Rebuilds own.jar from the Java sources in harness/java/src. Run it with `npm run jar`.
 
-const SOURCE_DIRECTORY = path.join(import.meta.dirname, "..", "harness", "tlc");
-export const OWN_JAR: string = path.join(SOURCE_DIRECTORY, "own.jar");
+const SOURCE_DIRECTORY = path.join(import.meta.dirname, "..", "harness", "java", "src");
+export const OWN_JAR: string = path.join(SOURCE_DIRECTORY, "..", "own.jar");
 
 /**
  * Returns TLC 2.18, whichever build is the default, because another build or compiler produces different class files.
@@ -38,19 +38,20 @@ const listFiles = (directory: string, extension: string): readonly string[] =>
     .filter((name) => name.endsWith(extension))
     .toSorted();
 
-/** Returns the class files, keyed by their names in the jar. */
+const COMPILER_OPTIONS = [
+  ...["--release", "11"],
+  // Stack traces in bug reports need files and lines.
+  "-g:source,lines",
+  // The default form of concatenation is linked at run time, which slows down a short run.
+  "-XDstringConcat=inline",
+  // Our subclasses of TLC's evaluator inherit Serializable, but none of our classes is ever serialized.
+  ...["-Xlint:all,-serial", "-Werror"],
+];
+
+/** Returns the class files, keyed by their names in the jar. Rejects on any warning of the compiler. */
 export const compileOwnClasses = (tlcJar: string): Promise<ReadonlyMap<string, Buffer>> =>
   withScratch(async (directory) => {
-    const options = [
-      "--release",
-      "11",
-      "-g:source,lines",
-      "-XDstringConcat=inline",
-      "-cp",
-      tlcJar,
-      "-d",
-      directory,
-    ];
+    const options = [...COMPILER_OPTIONS, "-cp", tlcJar, "-d", directory];
     await execa("javac", ["-J-XX:TieredStopAtLevel=1", ...options, ...listFiles(SOURCE_DIRECTORY, ".java")], {
       cwd: SOURCE_DIRECTORY,
     });

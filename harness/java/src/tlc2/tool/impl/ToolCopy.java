@@ -1,0 +1,355 @@
+package tlc2.tool.impl;
+
+import java.util.Set;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.Action;
+import tlc2.tool.BuiltInOPs;
+import tlc2.tool.EvalControl;
+import tlc2.tool.IActionItemList;
+import tlc2.tool.INextStateFunctor;
+import tlc2.tool.IStateFunctor;
+import tlc2.tool.StateVec;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.util.Context;
+import tlc2.value.impl.IntervalValue;
+import tlc2.value.impl.LazyValue;
+import tlc2.value.impl.OpValue;
+import tlc2.value.impl.SetCupValue;
+import tlc2.value.impl.SetDiffValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/**
+ * A second evaluator for a loaded spec, which can report each formula of an action that it evaluates, and leave its
+ * existential quantifiers to an Enumerator. It is in TLC's package, because the constructor that shares the spec, and
+ * some parameter types, are not visible elsewhere.
+ */
+public class ToolCopy extends Tool {
+
+  public interface Enumerator {
+    /** Calls `take` for the values of the bound symbols. If it returns false, TLC enumerates them all. */
+    boolean enumerate(Exists exists);
+  }
+
+  /** An existential quantifier that chooses between states. One inside a value or ENABLED does not. */
+  public final class Exists {
+
+    public final OpApplNode node;
+    public final Context context;
+    /** The states that the evaluation has found so far. */
+    public final StateVec states;
+    /** In the initial predicate, `from` has the variables that are assigned so far, and `to` is null. */
+    public final TLCState from;
+    public TLCState to;
+    private Action action;
+    private ActionItemList rest;
+    private CostModel costs;
+
+    private Exists(OpApplNode node, Context context, TLCState from, StateVec states) {
+      this.node = node;
+      this.context = context;
+      this.from = from;
+      this.states = states;
+    }
+
+    public Value valueOf(SemanticNode set) {
+      return to == null
+        ? eval(set, context, from, TLCState.Empty, EvalControl.Init, costs)
+        : eval(set, context, from, to, EvalControl.Clear, costs);
+    }
+
+    /** Evaluates the body, and the conjuncts that follow the quantifier. */
+    public void take(Context inner) {
+      if (to == null) getInitStates(node.getArgs()[0], rest, inner, from, states, costs);
+      else to = getNextStates(action, node.getArgs()[0], rest, inner, from, to, states, costs);
+    }
+  }
+
+  /** TLC's default limit on the size of a set. */
+  private static final int MOST_LISTED = 1_000_000;
+  /** The operators whose result has its operands as parts, without having enumerated them. */
+  private static final Set<String> SET_CONSTRUCTORS = Set.of(
+    "SUBSET",
+    "UNION",
+    "Seq",
+    "$SetOfFcns",
+    "$SetOfRcds",
+    "$Pair",
+    "$CartesianProd",
+    "$SetEnumerate",
+    "$SetOfAll",
+    "$IfThenElse",
+    "$Case"
+  );
+
+  /** May be null. */
+  public Enumerator enumerator;
+  /** The size of the largest interval that TLC would have listed, but this tool has not. */
+  public double largestUnlisted;
+  /** Whether such an interval has occurred outside Conf_Symbolic. */
+  private boolean hasHugeSet;
+  /** The innermost union, intersection, difference or filter that is being evaluated, or null. */
+  private OpApplNode setOperation;
+  /** Whether the current expression is the operand of Conf_Symbolic, or a set from which it is built. */
+  private boolean isSymbolic;
+  private final UniqueString symbolic = UniqueString.uniqueStringOf("Conf_Symbolic");
+  private final UniqueString union = UniqueString.uniqueStringOf("\\union");
+  private final UniqueString intersection = UniqueString.uniqueStringOf("\\intersect");
+  private final UniqueString difference = UniqueString.uniqueStringOf("\\");
+  private final UniqueString filter = UniqueString.uniqueStringOf("$SubsetOf");
+  private final boolean isObserved;
+  private final UniqueString exists = UniqueString.uniqueStringOf("$BoundedExists");
+  private final UniqueString composition = UniqueString.uniqueStringOf("\\cdot");
+
+  /** `enter` and `leave` are only called if `isObserved` is set. */
+  public ToolCopy(Tool original, boolean isObserved) {
+    super(original);
+    this.isObserved = isObserved;
+  }
+
+  /** `pending` is the number of conjuncts that remain to be evaluated after the formula. */
+  protected void enter(OpApplNode node, Context context, int pending, INextStateFunctor out) {}
+
+  /** Not called if the evaluation fails. `to` has the variables that were assigned before the formula. */
+  protected void leave(TLCState from, TLCState to) {}
+
+  /** Called before TLC generates states from a formula. Returns what to do after it has done so, or null. */
+  protected Runnable prepare(SemanticNode node, Context context, TLCState assigned, Object out) {
+    return null;
+  }
+
+  @Override
+  protected void getInitStates(
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState state,
+    IStateFunctor out,
+    CostModel costs
+  ) {
+    Runnable finish = prepare(node, context, state, out);
+    super.getInitStates(node, rest, context, state, out, costs);
+    if (finish != null) finish.run();
+  }
+
+  @Override
+  protected void getInitStatesAppl(
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState state,
+    IStateFunctor out,
+    CostModel costs
+  ) {
+    if (enumerator != null && node.getOperator().getName() == exists && out instanceof StateVec) {
+      Exists quantifier = new Exists(node, context, state, (StateVec) out);
+      quantifier.rest = rest;
+      quantifier.costs = costs;
+      if (enumerator.enumerate(quantifier)) return;
+    }
+    super.getInitStatesAppl(node, rest, context, state, out, costs);
+  }
+
+  @Override
+  protected TLCState getNextStates(
+    Action action,
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
+    Runnable finish = prepare(node, context, to, out);
+    TLCState result = getNextStatesImpl(action, node, rest, context, from, to, out, costs);
+    if (finish != null) finish.run();
+    return result;
+  }
+
+  @Override
+  protected TLCState getNextStatesAppl(
+    Action action,
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
+    if (!isObserved) return successors(action, node, rest, context, from, to, out, costs);
+    int pending = 0;
+    for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
+    enter(node, context, pending, out);
+    TLCState result = successors(action, node, rest, context, from, to, out, costs);
+    leave(from, to);
+    return result;
+  }
+
+  private TLCState successors(
+    Action action,
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
+    UniqueString operator = node.getOperator().getName();
+    // The first part of a composed action does not lead to the next state.
+    if (operator == composition) enumerator = null;
+    if (enumerator != null && operator == exists && out instanceof StateVec) {
+      Exists quantifier = new Exists(node, context, from, (StateVec) out);
+      quantifier.to = to;
+      quantifier.action = action;
+      quantifier.rest = rest;
+      quantifier.costs = costs;
+      if (enumerator.enumerate(quantifier)) return quantifier.to;
+      to = quantifier.to;
+    }
+    return getNextStatesApplImpl(action, node, rest, context, from, to, out, costs);
+  }
+
+  @Override
+  protected TLCState processUnchanged(
+    Action action,
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
+    return processUnchangedImpl(action, node, rest, context, from, to, out, costs);
+  }
+
+  @Override
+  public Value eval(SemanticNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    return evalImpl(node, context, from, to, control, costs);
+  }
+
+  @Override
+  protected Value evalAppl(OpApplNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    UniqueString operator = node.getOperator().getName();
+    boolean isSetOperation =
+      operator == union || operator == intersection || operator == difference || operator == filter;
+    if (!isSetOperation && !isSymbolic && operator != symbolic) {
+      return unlisted(node, evalApplImpl(node, context, from, to, control, costs));
+    }
+    OpApplNode outerOperation = setOperation;
+    boolean wasSymbolic = isSymbolic;
+    Object meaning = isSetOperation ? null : lookup(node.getOperator(), context, false);
+    if (isSetOperation) setOperation = node;
+    else isSymbolic = operator == symbolic || buildsOnOperands(operator, meaning);
+    Value value;
+    try {
+      // An argument must not remember a symbolic value, because other expressions may read it.
+      LazyValue argument = meaning instanceof LazyValue ? (LazyValue) meaning : null;
+      value =
+        argument == null
+          ? evalApplImpl(node, context, from, to, control, costs)
+          : eval(argument.expr, argument.con, from, to, control, costs);
+    } finally {
+      setOperation = outerOperation;
+      isSymbolic = wasSymbolic;
+    }
+    return operator == union && hasHugeSet && !isSymbolic ? withoutDuplicates(value) : unlisted(node, value);
+  }
+
+  /** Forgets the intervals of earlier evaluations. */
+  public void resetUnlisted() {
+    largestUnlisted = 0;
+    hasHugeSet = false;
+  }
+
+  /** Evaluates a set in the same way as Conf_Symbolic. */
+  public Value symbolicValueOf(SemanticNode set, Context context, TLCState from, TLCState to) {
+    isSymbolic = true;
+    try {
+      return eval(set, context, from, to, EvalControl.Clear, CostModel.DO_NOT_RECORD);
+    } finally {
+      isSymbolic = false;
+    }
+  }
+
+  /** A name or a call passes on the value of its definition, unless it is recursive or implemented in Java. */
+  private static boolean buildsOnOperands(UniqueString operator, Object meaning) {
+    if (SET_CONSTRUCTORS.contains(operator.toString())) return true;
+    return (
+      BuiltInOPs.getOpCode(operator) == 0 &&
+      !(meaning instanceof OpValue) &&
+      !(meaning instanceof OpDefNode && ((OpDefNode) meaning).getInRecursive())
+    );
+  }
+
+  /** TLC enumerates the common elements of a union twice if it has not listed it, which a fold would notice. */
+  private static Value withoutDuplicates(Value set) {
+    if (!(set instanceof SetCupValue)) return set;
+    SetCupValue union = (SetCupValue) set;
+    return new SetCupValue(union.set1, new SetDiffValue(union.set2, union.set1));
+  }
+
+  /**
+   * TLC lists an interval to filter it or to combine it with another set, but it does not list a union. So an interval
+   * that is the operand of such an operation becomes its union with the empty set.
+   */
+  private Value unlisted(OpApplNode node, Value value) {
+    if (!(value instanceof IntervalValue) || setOperation == null) return value;
+    double size = (double) ((IntervalValue) value).high - ((IntervalValue) value).low + 1;
+    if (!isSymbolic && size <= MOST_LISTED) return value;
+    SemanticNode[] operands =
+      setOperation.getOperator().getName() == filter ? setOperation.getBdedQuantBounds() : setOperation.getArgs();
+    if (node != operands[0] && node != operands[operands.length - 1]) return value;
+    largestUnlisted = Math.max(largestUnlisted, size);
+    hasHugeSet |= !isSymbolic;
+    return new SetCupValue(value, SetEnumValue.EmptySet);
+  }
+
+  @Override
+  protected Value setSource(SemanticNode node, Value value) {
+    return value;
+  }
+
+  @Override
+  public TLCState enabled(
+    SemanticNode node,
+    IActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
+    return enabledImpl(node, (ActionItemList) rest, context, from, to, costs);
+  }
+
+  @Override
+  protected TLCState enabledAppl(
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
+    return enabledApplImpl(node, rest, context, from, to, costs);
+  }
+
+  @Override
+  protected TLCState enabledUnchanged(
+    SemanticNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    CostModel costs
+  ) {
+    return enabledUnchangedImpl(node, rest, context, from, to, costs);
+  }
+}

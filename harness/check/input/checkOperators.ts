@@ -10,13 +10,14 @@ import { memoize, memoizeByIdentity } from "../../collections.ts";
 import { findImpureCalls } from "../../spec/actions/actionContext.ts";
 import { isRepresentable } from "../../spec/values/comparable.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
+import { findExternalAccess } from "../../spec/syntax/externalAccess.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isNonBoolean, loggableOperators, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { fromItf } from "../../spec/values/value.ts";
 import { suggestName } from "../../text.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 
-/** Checks the predicates of an event, and the operators with parameters that it logs like functions. */
+/** Checks the predicates of an event, and the operators that it logs like variables or functions. */
 export const checkOperators = (
   { where, state, before }: TraceEvent,
   spec: LoadedSpec,
@@ -25,8 +26,8 @@ export const checkOperators = (
   for (const name in where) problems.push(...checkPredicate(name, where[name] ?? {}, spec));
   for (const values of [before, state])
     for (const name in values)
-      if (operatorParameters(name, spec.model).length > 0)
-        problems.push(...checkPoints(name, values[name] ?? {}, spec));
+      if (spec.model.exported.has(name))
+        problems.push(...checkLoggedOperator(name, values[name] ?? {}, spec));
   return problems;
 };
 
@@ -55,10 +56,11 @@ const checkPredicate = (
   return [operatorProblem(`the predicate ${name} lacks a value for ${missing.join(", ")}`, repair)];
 };
 
-const checkPoints = (name: string, logged: LoggedValue, spec: LoadedSpec): readonly Problem[] => {
-  const problem = factsOf(spec).impurityProblem(name);
+const checkLoggedOperator = (name: string, logged: LoggedValue, spec: LoadedSpec): readonly Problem[] => {
+  const problem = factsOf(spec).loggedProblem(name);
   if (problem !== null) return [problem];
   const parameters = operatorParameters(name, spec.model);
+  if (parameters.length === 0) return [];
   const isPoint = (point: ItfValue): boolean => {
     const components: unknown = typeof point === "object" && "#tup" in point ? point["#tup"] : point;
     return parameters.length === 1 || (Array.isArray(components) && components.length === parameters.length);
@@ -86,7 +88,7 @@ const factsOf = memoizeByIdentity((spec: LoadedSpec) => ({
   // The copy has no ambiguous names: as an operand, the name of a model value always means the model value.
   modelValues: new Set(spec.modelValues),
   predicateProblem: memoize((name: string) => predicateProblem(name, spec), String),
-  impurityProblem: memoize((name: string) => impurityProblem(name, spec), String),
+  loggedProblem: memoize((name: string) => loggedProblem(name, spec), String),
 }));
 
 const predicateProblem = (name: string, spec: LoadedSpec): Problem | null => {
@@ -112,7 +114,22 @@ const predicateProblem = (name: string, spec: LoadedSpec): Problem | null => {
       `${name} is not a predicate: its value is not TRUE or FALSE`,
       "Log its value in state, or define a predicate that compares it with an argument.",
     );
-  return impurityProblem(name, spec);
+  return accessProblem(name, spec) ?? impurityProblem(name, spec);
+};
+
+const loggedProblem = (name: string, spec: LoadedSpec): Problem | null =>
+  accessProblem(name, spec) ??
+  (operatorParameters(name, spec.model).length > 0 ? impurityProblem(name, spec) : null);
+
+/** A trace is data, so it must not choose a file or a command. */
+const accessProblem = (name: string, spec: LoadedSpec): Problem | null => {
+  const definition = spec.model.exported.get(name);
+  const external = definition && findExternalAccess(definition, spec);
+  if (external === undefined) return null;
+  return operatorProblem(
+    `an event cannot name ${name}: it would evaluate ${external}, which can access files, processes or the environment`,
+    `Call ${external} with constant arguments in a definition of the spec, and use that definition.`,
+  );
 };
 
 /** The search caches and reorders steps, which requires that an operator always gives the same result. */

@@ -139,7 +139,7 @@ const PURE_OPERATORS: ReadonlySet<string> = new Set([
  * Returns whether an operator itself, not counting what its body uses, may depend on more than its operands
  * and the state.
  */
-const isImpureOperator = (definition: Definition, { modules }: LoadedSpec): boolean => {
+export const isImpureOperator = (definition: Definition, { modules }: LoadedSpec): boolean => {
   const [module, name] = [definingModule(definition), unqualifiedName(definition.name)];
   // If the cfg overrides the operator, its body is an application of the replacement.
   if (module === "TLC") return IMPURE_TLC_OPERATORS.has(name) && definition.body.kind === "opaque";

@@ -3,7 +3,6 @@ import { buildsBenchmark } from "./builds.ts";
 import { checkBenchmark } from "./check.ts";
 import { clusterBenchmark } from "./cluster.ts";
 import { historiesBenchmark } from "./histories.ts";
-import { languagesBenchmark } from "./languages.ts";
 import { logsBenchmark } from "./logs.ts";
 import { recordBenchmark } from "./record.ts";
 import { replayBenchmark } from "./replay.ts";
@@ -18,7 +17,6 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   check: checkBenchmark,
   cluster: clusterBenchmark,
   histories: historiesBenchmark,
-  languages: languagesBenchmark,
   logs: logsBenchmark,
   record: recordBenchmark,
   replay: replayBenchmark,

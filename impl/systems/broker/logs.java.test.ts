@@ -1,13 +1,12 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckReport } from "tla-conformance";
 import { runConformance, hasTlc } from "../fixtures/conformance.ts";
-import { repositoryFile } from "../repository.ts";
 
-// The logs of real brokers are not in the repository. The tests are skipped if this directory does not exist.
-const LOGS = repositoryFile("..", "shared", "broker-logs");
+// The logs of real brokers are not in the repository. The tests are skipped unless this names their directory.
+const LOGS = process.env["BROKER_LOGS"] ?? "";
 
 /** The properties that each run violates, in the order of the violating log lines. */
 const RUNS: Readonly<Record<string, readonly string[]>> = {
@@ -54,7 +53,7 @@ const check = (directory: string): { readonly code: number | null; readonly repo
   return { code, report: JSON.parse(out) as Report };
 };
 
-describe.skipIf(!hasTlc || !existsSync(LOGS))("logs of real brokers", () => {
+describe.skipIf(!hasTlc || LOGS === "")("logs of real brokers", () => {
   const testRun = (run: string, violations: readonly string[] = []): void => {
     const { code, report } = check(path.join(LOGS, run));
     const traces = report.checks.flatMap((report) => report.traces);

@@ -72,7 +72,7 @@ describe.skipIf(!toolchain.ok)("the instructions for coding agents", () => {
     expect(results).toEqual([
       ["", 1],
       ["check traces", 1],
-      ["explain traces/wrong.ndjson", 1],
+      ["check traces/wrong.ndjson --verbose", 1],
       ["replay", 0],
       ["model", 0],
       ["check traces --coverage", 1],

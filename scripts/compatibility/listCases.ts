@@ -1,16 +1,16 @@
 import type { Cases, NamedCase } from "./case.ts";
-import { AGENTS } from "./cases/agents.ts";
-import { CHECK } from "./cases/check.ts";
-import { OTHER_LANGUAGES } from "./cases/languages.ts";
-import { LOGS } from "./cases/logs.ts";
-import { PACKAGE } from "./cases/package.ts";
-import { REPLAY } from "./cases/replay.ts";
-import { RUN } from "./cases/run.ts";
-import { SINCE_188175E } from "./cases/since188175e.ts";
-import { SINCE_B72DA68 } from "./cases/sinceB72da68.ts";
-import { SINCE_C5BBAEF } from "./cases/sinceC5bbaef.ts";
-import { storedCases } from "./cases/stored.ts";
-import { USAGE } from "./cases/usage.ts";
+import { AGENTS } from "./tests/agents.ts";
+import { CHECK } from "./tests/check.ts";
+import { OTHER_LANGUAGES } from "./tests/languages.ts";
+import { LOGS } from "./tests/logs.ts";
+import { PACKAGE } from "./tests/package.ts";
+import { REPLAY } from "./tests/replay.ts";
+import { RUN } from "./tests/run.ts";
+import { SINCE_188175E } from "./tests/since188175e.ts";
+import { SINCE_B72DA68 } from "./tests/sinceB72da68.ts";
+import { SINCE_C5BBAEF } from "./tests/sinceC5bbaef.ts";
+import { storedCases } from "./tests/stored.ts";
+import { USAGE } from "./tests/usage.ts";
 
 const withNames = (cases: Cases, prefix: string, directory: (cwd?: string) => string): readonly NamedCase[] =>
   Object.entries(cases).map(([name, testCase]) => ({

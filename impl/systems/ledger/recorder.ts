@@ -45,7 +45,12 @@ export const runs = (all: boolean, seed: number): readonly BrokerOptions[] => {
       faults: index % 4 !== 0,
     })),
   );
-  const repairedRuns = all ? originalRuns.slice(44, 64).map((run) => ({ ...run, repaired: true })) : [];
+  // With the same seed, a repaired run would usually have the same election trace as the original.
+  const repairedRuns = (all ? originalRuns.slice(44, 64) : []).map((run) => ({
+    ...run,
+    seed: run.seed + 1000,
+    repaired: true,
+  }));
   return [...originalRuns, ...repairedRuns];
 };
 

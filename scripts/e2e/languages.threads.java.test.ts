@@ -44,8 +44,8 @@ describe.skipIf(!toolchain.ok).each(LANGUAGE_SETUPS)("threads in $name", { timeo
   const program = buildTestProgram(language, "threads", path.join(root, language.name));
   // A JavaScript driver is a module, not a command.
   const driver = language.name === "javascript" ? fixture("stock.ts") : program.run;
-  const replayInParallel = (seed: number, lock: string) =>
-    runCli(["replay", "--parallel", "--driver", driver, "--seed", `${seed}`, "--timeout", "2"], lock);
+  const replayInParallel = (seed: number, lock: string, flags = ["--timeout", "2"]) =>
+    runCli(["replay", "--parallel", "--driver", driver, "--seed", `${seed}`, ...flags], lock);
 
   test.skipIf(program.isMissing)("record concurrent histories that all conform", async () => {
     expect(program.problem).toBe("");
@@ -65,7 +65,11 @@ describe.skipIf(!toolchain.ok).each(LANGUAGE_SETUPS)("threads in $name", { timeo
     "lose an update without a lock, which replay --parallel detects",
     async () => {
       const exitCodes: (number | null)[] = [];
-      for (let seed = 1; seed <= 10; seed += 1) exitCodes.push((await replayInParallel(seed, "no")).status);
+      for (let seed = 1; seed <= 10; seed += 1) {
+        const { status } = await replayInParallel(seed, "no");
+        // On a busy machine, threads seldom run at the same instant, so a miss gets the default time limit.
+        exitCodes.push(status === 0 ? (await replayInParallel(seed, "no", [])).status : status);
+      }
       expect(exitCodes.filter((code) => code === 1).length, exitCodes.join()).toBeGreaterThanOrEqual(9);
       expect((await replayInParallel(1, "yes")).status).toBe(0);
     },

@@ -93,7 +93,9 @@ const QUICK_PLANS: readonly SchedulePlan[] = [
 ];
 
 const FULL_PLANS: readonly SchedulePlan[] = [
-  { sizes: [1, 2, 3, 5, 7], seedsPerSize: 6, steps: 120, faults: false },
+  // Without faults, a single node has only one schedule.
+  { sizes: [1], seedsPerSize: 1, steps: 120, faults: false },
+  { sizes: [2, 3, 5, 7], seedsPerSize: 6, steps: 120, faults: false },
   { sizes: [1, 2, 3, 5, 7], seedsPerSize: 30, steps: 120, faults: true },
   { sizes: [3], seedsPerSize: 12, steps: 120, faults: true, memory: "ledger" },
   { sizes: [3], seedsPerSize: 12, steps: 120, faults: true, memory: "volatile" },

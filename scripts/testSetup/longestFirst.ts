@@ -5,7 +5,11 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  * other core idle.
  */
 const LONGEST = [
-  // These run only in the nightly job.
+  // These are long only in the nightly job.
+  "metamorphic.java",
+  "differential.java",
+  "languages.drivers.java",
+  "install.java",
   "readme.java",
   "tutorial.java",
   "languages.java",

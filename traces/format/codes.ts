@@ -188,7 +188,7 @@ export const TRACE_CODES = {
   // Values that the config file maps or returns
   TRC046: code(
     "value cannot be mapped",
-    "a logged value does not fit its entry in `values` in the config file",
+    "a logged value does not match its entry in `values` in the config file",
     "Choose another mapping or unit (docs/reference/values.md), or convert the value in fromLog.",
   ),
   TRC047: code(

@@ -83,10 +83,18 @@ ls gate/regressions/*.path.json gate/saved/*/*.path.json jobs/witnesses/*/Witnes
 # A shard of a log with many keys, and a run of a cluster.
 (cd keys && tla check wrong.log --shard 1/2 --reporter blob=first.blob)
 (cd servers && tla record --schedule lost --runs 1 --out kept && cp runs/*/traces/lost-1/schedule.scenario kept)
+# Large integers in traces, a shard, a path file, a suite and a graph file.
+(
+  cd wallet && node record.mjs
+  tla check traces --shard 1/1 --reporter blob=all.blob
+  WALLET=broken tla replay --simulate 5 --depth 5
+  tla replay --emit vitest --out suite
+  tla graph --no-branches --out Wallet.graph.json
+)
 
 # Keep only those parts of the run directories and the cache that later commands read.
 find runs kept -type f ! -name '*.json' ! -name '*.html' ! -name '*.ndjson' -delete
-rm -rf new/*/runs post/runs post/several/runs forms/full/runs gate/runs jobs/runs keys/runs servers/runs brokers
+rm -rf new/*/runs post/runs post/several/runs forms/full/runs gate/runs jobs/runs keys/runs servers/runs wallet/runs brokers
 find . -name __pycache__ -prune -exec rm -r {} +
 rm -rf cache/tla-conformance/{classes,support} cache/tla-conformance/java-*.json cache/tla-conformance/*.jar forms/json/junit.xml
 find . -type d -empty -delete

@@ -185,6 +185,22 @@ const RELEASED_REFERENCES = {
     "docs/tutorial.md",
     "docs/unlogged-actions.md",
   ],
+  "1.0.0": [
+    "docs/existing-logs.md",
+    "docs/quint.md",
+    "docs/reference/agents.md",
+    "docs/reference/codes.md",
+    "docs/reference/installation.md",
+    "docs/reference/logs.md#gaps",
+    "docs/reference/model-checking.md",
+    "docs/reference/results.md",
+    "docs/reference/trace-specs.md#an-init-that-chooses-the-future",
+    "docs/reference/trace-specs.md#one-line-for-several-steps",
+    "docs/reference/trace-specs.md#operators-in-state-and-before",
+    "docs/reference/trace-specs.md#predicates",
+    "docs/reference/values.md",
+    "docs/reference/witnesses.md",
+  ],
 };
 
 test("every page that a released version prints is still in the package", () => {

@@ -1,6 +1,6 @@
 import type { Cases } from "../case.ts";
 import { clientCases, recordedOperations } from "./clients.ts";
-import { COMMIT, DESK, LOCK, verdicts } from "./common.ts";
+import { COMMIT, DESK, LOCK, PASSES, divergesAt, verdicts } from "./common.ts";
 import { inExistingProject } from "./languageProjects.ts";
 
 /** The files that every release wrote. Each must open, and keep its meaning. */
@@ -195,6 +195,25 @@ const STORED_SINCE_C5BBAEF: Cases = {
   },
 };
 
+const STORED_SINCE_1_0_0: Cases = {
+  "large integers in traces and a shard": {
+    cwd: "wallet",
+    run: "tla check traces --json; tla merge-shards all.blob --json",
+    exit: 1,
+    json: { "0.traces": [divergesAt(3), PASSES], "1.traces": [divergesAt(3), PASSES] },
+  },
+  "large integers in a path file": {
+    cwd: "wallet",
+    run: "WALLET=broken tla replay --path regressions/*.path.json --json; tla replay --path regressions/*.path.json --json",
+    json: { "0.failures.0.why.0.expected": /^1844674407370955161[78]$/, "1.verdict": "conforms" },
+  },
+  "large integers in a suite": {
+    cwd: "wallet",
+    run: "cp suite/*.test.ts suite/run.mjs && node --test suite/run.mjs && ! WALLET=broken node --test suite/run.mjs",
+    out: [/pass [1-9]/, /fail 0/],
+  },
+};
+
 /** Returns the cases for the project that a release stored. */
 export const storedCases = (release: string): Cases => {
   if (release === "10ec786") return STORED;
@@ -205,6 +224,7 @@ export const storedCases = (release: string): Cases => {
     ...STORED_SINCE_188175E,
     ...(release !== "188175e" && STORED_SINCE_B72DA68),
     ...(!["188175e", "b72da68"].includes(release) && STORED_SINCE_C5BBAEF),
+    ...(!["188175e", "b72da68", "c5bbaef"].includes(release) && STORED_SINCE_1_0_0),
   });
   // The hand-written files are the same as in dc8a0cc, and the programs in shelf/ test the copied client files.
   return Object.fromEntries(

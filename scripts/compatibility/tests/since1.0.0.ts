@@ -1,0 +1,24 @@
+import type { Cases } from "../case.ts";
+import { PASSES, divergesAt } from "./common.ts";
+
+const checkLog = (converter: string): string =>
+  `CONVERTER=${converter} tla check right.log overdraft.log --config logs.config.mjs --json`;
+
+/** The features that release 1.0.0 added. The default directory of these cases is project/wallet. */
+export const SINCE_1_0_0: Cases = {
+  "large integers in a driver": {
+    run: "tla replay --json && WALLET=broken tla replay --json",
+    exit: 1,
+    json: { "0.verdict": "conforms", "1.verdict": "diverges" },
+  },
+  "a trace without a header, compressed, on standard input": {
+    run: `echo '{"action":"Deposit","args":{"amount":{"#bigint":"18446744073709551617"}}}' | gzip | tla check - --json`,
+    json: { traces: [{ ...PASSES, matched: 1 }] },
+  },
+  ...Object.fromEntries(
+    ["exact", "divided", "called", "relative"].map((converter) => [
+      `large integers and nanoseconds in a log: ${converter}`,
+      { run: checkLog(converter), exit: 1, json: { traces: [PASSES, divergesAt(2)], errors: [] } },
+    ]),
+  ),
+};

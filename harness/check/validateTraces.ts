@@ -1,5 +1,6 @@
 import path from "node:path";
 import { uncompressedName } from "../../traces/files/compression.ts";
+import { thresholds } from "../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../files.ts";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
@@ -29,7 +30,7 @@ export const validateTraces = async (
   { showProgress = false, ...options }: RunSession,
 ): Promise<ValidatedRuns> => {
   const session = { ...options, counter: showProgress ? { validated: 0, total: runs.length } : undefined };
-  const largeLogs = await selectLargeLogs(runs, spec, options.streamLimits?.smallBytes);
+  const largeLogs = await selectLargeLogs(runs, spec);
   if (largeLogs.length === 0) return validateRuns(runs, spec, session);
   const [{ validateStream }, { finishedLogs }] = await Promise.all([
     import("./stream/validateStream.ts"),
@@ -58,9 +59,6 @@ export const validateTraces = async (
   };
 };
 
-/** Logs up to this size are read whole, so that many of them can share a search. */
-const SMALL_LOG_BYTES = 1024 * 1024;
-
 /** A compressed log is assumed to be this many times larger than its file. */
 const COMPRESSION_RATIO = 20;
 
@@ -70,7 +68,6 @@ const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [
 const selectLargeLogs = async (
   runs: readonly Run[],
   { declarations = NO_DECLARATIONS }: LoadedSpec,
-  smallBytes = SMALL_LOG_BYTES,
 ): Promise<readonly (string | MergedRun)[]> => {
   const { fromLog, findFromLog, fromRun } = declarations;
   if (fromRun !== undefined || (fromLog ?? findFromLog) === undefined) return [];
@@ -80,7 +77,7 @@ const selectLargeLogs = async (
   for (const run of runs) {
     if (!isFile(run) && "events" in run) continue;
     const files = filesOf(run);
-    if (files.reduce((sum, file) => sum + sizeOf(file), 0) <= smallBytes) continue;
+    if (files.reduce((sum, file) => sum + sizeOf(file), 0) <= thresholds.smallLogBytes) continue;
     if (!(await (await import("./input/logFiles.ts")).areLogs(files))) continue;
     const converter = await findFromLog?.();
     if (converter === undefined || (converter.ok && converter.value !== undefined)) largeLogs.push(run);

@@ -8,6 +8,7 @@ import type { TlcSession } from "../tlc/job.ts";
 import { isError, type ToolMessage } from "../tlc/messages.ts";
 import { emptyRun } from "../tlc/run.ts";
 import { toStop, type Stop } from "./answer.ts";
+import { thresholds } from "../../traces/thresholds.ts";
 
 /** A line that Server.java sends. Every request ends with an `answer` or an `error`. */
 export interface Reply {
@@ -30,9 +31,6 @@ export interface Load extends GeneratedFiles {
 
 /** The file from which the command in command.txt reads the requests again. */
 const REQUEST_LOG = "Conf_Requests.txt";
-
-/** TLC never frees a string that it has read, so a run is replaced after this many characters of requests. */
-const MAX_SENT_CHARACTERS = 32 * 2 ** 20;
 
 /** One TLC run that answers requests on its standard input. */
 export class Connection {
@@ -94,7 +92,7 @@ export class Connection {
 
   /** Whether the run can be used again. */
   get isReusable(): boolean {
-    return this.#isOpen && !this.#wasOutOfMemory && this.#sentCharacters < MAX_SENT_CHARACTERS;
+    return this.#isOpen && !this.#wasOutOfMemory && this.#sentCharacters < thresholds.sentCharacters;
   }
 
   /** Resolves after the last reply, or with the reason why TLC has ended before it. */

@@ -5,6 +5,7 @@ import type { GeneratedModule } from "../spec/generate/writeModule.ts";
 import { encodePlan } from "./branches.ts";
 import { encodeFields, type Fields } from "./fields.ts";
 import type { CheckedProperty } from "./properties.ts";
+import { thresholds } from "../../traces/thresholds.ts";
 
 /** What the evaluator loads: a root module that extends the spec, and what static analysis says about it. */
 export interface EvaluatorModule extends Pick<
@@ -50,6 +51,19 @@ export const toGeneratedModule = (module: EvaluatorModule): Omit<GeneratedModule
 
 const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", "step", "monitor"];
 
+/** In the order in which Thresholds.java reads them. */
+const JAVA_THRESHOLDS = [
+  "trialMoves",
+  "cachedSearchStates",
+  "cachedMonitorStates",
+  "largeSetSize",
+  "splitSetSize",
+  "quantifierValues",
+  "graphPartSize",
+  "queueFileStates",
+  "queueStatesPerMiB",
+] as const;
+
 /** Returns the fields of `load`, which Server.java and Model.java read. */
 export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): string => {
   const variables = spec.model.variables.map(({ name }) => name);
@@ -61,6 +75,7 @@ export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): strin
   const { hasOpenChoices = false } = module;
   return encodeFields({
     threads: module.threads ?? 1,
+    ...Object.fromEntries(JAVA_THRESHOLDS.map((name) => [name, thresholds[name]])),
     seed: module.seed ?? 1,
     countsLevels: module.countsLevels,
     variables,

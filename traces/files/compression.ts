@@ -2,6 +2,7 @@ import { gunzipSync } from "node:zlib";
 import type { ZSTDDecoder } from "zstddec/stream";
 import { traceProblem } from "../format/codes.ts";
 import type { Problem } from "../problem.ts";
+import { thresholds } from "../thresholds.ts";
 
 // Compressed input is decompressed completely before any of it is used. Its checksum comes last, and damaged data
 // could otherwise be validated as if the program had logged it.
@@ -72,8 +73,6 @@ export const uncompressedName = (file: string): string => file.replace(COMPRESSI
 /** The size limit for compressed input, before and after decompression, since it is held in memory. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
-const CHUNK_BYTES = 256 * 1024;
-
 /**
  * Yields the content of gzip or zstd input, and passes plain input through without delaying a complete line. A chunk
  * of the input need only be valid until the next one is requested. Throws `CompressionError`.
@@ -100,8 +99,8 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
   }
   if (isPlain || size === 0) return;
   const text = await decompress(Buffer.concat(held));
-  for (let offset = 0; offset < text.length; offset += CHUNK_BYTES)
-    yield text.subarray(offset, offset + CHUNK_BYTES);
+  for (let offset = 0; offset < text.length; offset += thresholds.chunkBytes)
+    yield text.subarray(offset, offset + thresholds.chunkBytes);
 }
 
 /** Returns the content of a whole file, which may be plain. Throws `CompressionError`. */

@@ -13,6 +13,7 @@ import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { CompressionError, decompressChunks } from "./compression.ts";
 import { normalizeChunks } from "./textEncoding.ts";
+import { thresholds } from "../thresholds.ts";
 
 /** The consumer's result for a file, and a TRC004 problem if the file changed while it was being read. */
 interface FileReadResult<T> {
@@ -83,8 +84,6 @@ export const systemProblem = (path: string, error: unknown): Problem => {
 const notRegularProblem = (path: string): Problem =>
   traceProblem("TRC003", { file: path }, "expected a regular file, found a directory or special file");
 
-const CHUNK_BYTES = 256 * 1024;
-
 const readAsync = promisify(read);
 
 /**
@@ -97,11 +96,11 @@ async function* readChunks(
   onBytes: (chunk: Buffer) => void,
 ): AsyncGenerator<Buffer> {
   // Reuse one buffer, because a large file would otherwise allocate hundreds before they are collected.
-  const buffer = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, size));
+  const buffer = Buffer.allocUnsafeSlow(Math.min(thresholds.chunkBytes, size));
   for (let position = 0; position < size;) {
-    const length = Math.min(CHUNK_BYTES, size - position);
+    const length = Math.min(thresholds.chunkBytes, size - position);
     const bytesRead =
-      size <= CHUNK_BYTES
+      size <= thresholds.chunkBytes
         ? readSync(handle, buffer, 0, length, position)
         : (await readAsync(handle, buffer, 0, length, position)).bytesRead;
     if (bytesRead === 0) return;
@@ -112,13 +111,19 @@ async function* readChunks(
   }
 }
 
+const PREFIX_BYTES = 64 * 1024;
+
 /**
  * Returns the first characters of a file, decompressed if necessary, or undefined if the file cannot be read.
  */
 export const readTextPrefix = async (file: string): Promise<string | undefined> => {
   const result = await readRegularFile(file, async (text) => {
-    for await (const chunk of text) return chunk.toString("utf8", 0, 64 * 1024);
-    return "";
+    let prefix = Buffer.alloc(0);
+    for await (const chunk of text) {
+      prefix = Buffer.concat([prefix, chunk.subarray(0, PREFIX_BYTES - prefix.length)]);
+      if (prefix.length === PREFIX_BYTES) break;
+    }
+    return prefix.toString();
   });
   return result.ok ? result.value.value : undefined;
 };

@@ -27,6 +27,7 @@ import { parseLogParts } from "./rotatedLogs.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { isTraceEvent } from "../format/validateLine.ts";
 import type { LocatedEvent } from "../format/trace.ts";
+import { thresholds } from "../thresholds.ts";
 
 /**
  * A trace file that has been scanned and is well-formed. Its events are read again on demand instead of being
@@ -56,14 +57,6 @@ export class FileChangedError extends Error {
   }
 }
 
-/** Files up to this size keep their text in memory, so that they are not read twice. */
-const MAX_CACHED_TEXT_BYTES = 256 * 1024;
-/**
- * Files up to this size keep their decoded events, because decoding on each access would cost more than the
- * memory.
- */
-export const MAX_DECODED_FILE_BYTES = 16 * 1024;
-
 /** Scans a whole trace file and checks every event. Reports the same problems as `readTrace`. */
 export const scanTraceFile = async (file: string, options?: EventOptions): Promise<Result<TraceFile>> => {
   const hash = createHash("sha256");
@@ -71,7 +64,7 @@ export const scanTraceFile = async (file: string, options?: EventOptions): Promi
   let bytes = 0;
   // A compressed file cannot be read in independent blocks.
   let wasCompressed = false;
-  const isTextCached = (): boolean => wasCompressed || bytes <= MAX_CACHED_TEXT_BYTES;
+  const isTextCached = (): boolean => wasCompressed || bytes <= thresholds.keptTextBytes;
   async function* cacheChunks(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const chunk of source) {
       if (isTextCached()) text.push(Buffer.from(chunk));
@@ -79,7 +72,7 @@ export const scanTraceFile = async (file: string, options?: EventOptions): Promi
       yield chunk;
     }
   }
-  const isSmallFile = (): boolean => !wasCompressed && bytes <= MAX_DECODED_FILE_BYTES;
+  const isSmallFile = (): boolean => !wasCompressed && bytes <= thresholds.decodedTraceBytes;
   const decodedEvents: LocatedEvent[] = [];
   const onEvent = (located: LocatedEvent): void => {
     if (isSmallFile()) decodedEvents.push(located);
@@ -161,8 +154,6 @@ class RawEvent implements LocatedEvent {
   }
 }
 
-const BLOCK_BYTES = 1024 * 1024;
-
 /**
  * Reads a file block by block and closes it in between, because TLC may run for hours before the next block
  * is needed.
@@ -181,7 +172,7 @@ const readBlock = async (file: string, position: number, stamp: string): Promise
   if (currentStamp !== stamp) throw new FileChangedError(file);
   const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(BLOCK_BYTES), { position });
+    const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(thresholds.blockBytes), { position });
     return buffer.subarray(0, bytesRead);
   } finally {
     await handle.close();

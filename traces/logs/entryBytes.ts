@@ -2,6 +2,7 @@ import { exactTimesOf, withExactTimes, type ExactTimes } from "../ordering/exact
 import type { LogEntry } from "./logEntry.ts";
 import type { LogEvent } from "./logEvent.ts";
 import { isPlainObject } from "./toTraceEvent.ts";
+import { thresholds } from "../thresholds.ts";
 
 // Every entry of a large log is encoded, and few are decoded. `JSON.stringify` and `v8.serialize` take several times as
 // long for such small values. A value is a tag and its content, and the items of a container are followed by END.
@@ -23,8 +24,6 @@ const MAX_SHORT_LENGTH = 255 - SHORT_STRING;
 
 /** The limit also stops at a value that contains itself. */
 const MAX_DEPTH = 80;
-
-const POOL_BYTES = 64 * 1024;
 
 /** Consecutive entries share a buffer, which is never overwritten. */
 class Encoder {
@@ -105,7 +104,7 @@ class Encoder {
   #reserve(count: number): number {
     if (this.#end + count > this.#bytes.length) {
       const unfinished = this.#bytes.subarray(this.#start, this.#end);
-      this.#bytes = new Uint8Array(Math.max(POOL_BYTES, 2 * (unfinished.length + count)));
+      this.#bytes = new Uint8Array(Math.max(thresholds.entryPoolBytes, 2 * (unfinished.length + count)));
       this.#bytes.set(unfinished);
       this.#view = new DataView(this.#bytes.buffer);
       this.#start = 0;

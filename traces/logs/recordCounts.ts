@@ -9,15 +9,13 @@ import { callUserFunction } from "./callUserFunction.ts";
 import { detached } from "./logEntry.ts";
 import type { LogConverter, LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
 import { basicMessageOf, kindOf, matchesKind, messageOf } from "./recordKinds.ts";
+import { thresholds } from "../thresholds.ts";
 
 /** The number of kinds in a result. */
 const MAX_REPORTED_KINDS = 10;
 
 /** The number of kinds that are counted at a time. Beyond it, the rarer half is forgotten. */
 const MAX_TRACKED_KINDS = 1000;
-
-/** Among many runs, each lookup waits for the memory. In a short loop, the processor overlaps these waits. */
-const MAPPED_BATCH = 200;
 
 /** The location of a record, and the run of the latest event that named one. */
 export interface RecordPlace extends LogLine {
@@ -58,7 +56,7 @@ export class RecordCounter {
 
   /** Opens a record and settles it as mapped. */
   addMapped({ run }: RecordPlace): void {
-    if (this.#mappedRuns.push(run) === MAPPED_BATCH) this.#countMapped();
+    if (this.#mappedRuns.push(run) === thresholds.countedRecords) this.#countMapped();
   }
 
   settle(outcome: Exclude<Outcome, "skipped">, place: RecordPlace): void {

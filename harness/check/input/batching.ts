@@ -6,6 +6,7 @@ import type { AuthoredSpec } from "./authoredForms.ts";
 import { expandEvent, groupSteps, type ExpandedStep, type Segment } from "./composition.ts";
 import type { TraceSource } from "./traceSource.ts";
 import type { TraceHeader, TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /** Segments that one TLC run can validate together, each mapped to its trace. */
 export type Batch = ReadonlyMap<Segment, PendingTrace>;
@@ -124,11 +125,6 @@ export const createBatcher = (
 /** If a segment with this many steps runs out of memory, a shorter one is unlikely to help. */
 const MIN_SEGMENT_STEPS = 1000;
 
-/**
- * The maximum number of queued traces with other constants. Small files stay in memory while they are queued.
- */
-const MAX_QUEUED = 500;
-
 /** Creates queues of traces, one per set of constants, that are filled from the sources on demand. */
 const createTraceQueues = (sources: AsyncIterator<TraceSource>, spec: BatchedSpec) => {
   const queues = new Map<string, PendingTrace[]>();
@@ -168,7 +164,7 @@ const createTraceQueues = (sources: AsyncIterator<TraceSource>, spec: BatchedSpe
   const next = async (key: string): Promise<PendingTrace | undefined> => {
     for (;;) {
       const trace = queues.get(key)?.shift();
-      if (trace !== undefined || isExhausted || count() > MAX_QUEUED) return trace;
+      if (trace !== undefined || isExhausted || count() > thresholds.queuedTraces) return trace;
       await readNextSource();
     }
   };

@@ -6,14 +6,12 @@ import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { createOverlapTest } from "../../../traces/ordering/lineOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkEventNames } from "./checkNames.ts";
 import { asFirstEvent, startEvents } from "./loggedStart.ts";
 import { eventHasFraction } from "./values/loggedAtoms.ts";
 import { fromAuthoredEvent } from "./authoredForms.ts";
-
-/** A file whose first events are in order is probably streamed, so its events are not kept beyond this number. */
-const MAX_KEPT_IN_ORDER = 1000;
 
 /** Looks at each event of a trace file while it is scanned: checks its names, and finds out how to validate it. */
 export class FileInspector {
@@ -54,7 +52,7 @@ export class FileInspector {
     for (const problem of checkEventNames(this.#trace, isStart ? asFirstEvent(located) : located, this.#spec))
       this.#nameProblems.add(problem);
     const keptCount = this.keptEvents?.push(located) ?? 0;
-    if (keptCount > (seen.overlap ? MAX_EVENTS : MAX_KEPT_IN_ORDER)) this.keptEvents = undefined;
+    if (keptCount > (seen.overlap ? MAX_EVENTS : thresholds.keptOrderedEvents)) this.keptEvents = undefined;
   }
 
   nameProblems(): readonly Problem[] {

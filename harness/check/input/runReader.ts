@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../files.ts";
 import type { RunFilter } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -27,9 +28,6 @@ export interface ReadOptions {
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }
-
-/** Runs are merged after all files are scanned. Larger files than these are decoded again, one at a time. */
-const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 
 type Entry = readonly [TraceSource, Origin];
 
@@ -68,7 +66,7 @@ export class RunReader {
     const files = this.#runs.filter(isFile);
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
     const { signal, takeScan, ownsRun } = this.#options;
-    const mayKeepEvents = files.length === 1 || bytes <= MAX_KEPT_BYTES;
+    const mayKeepEvents = files.length === 1 || bytes <= thresholds.keptTraceBytes;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const opened = await openFileSource(file, spec, { prefetched: takeScan(file), signal, mayKeepEvents });
       if (!opened.ok) return opened;

@@ -4,12 +4,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import { isFromRecorder, joinOperations } from "../../../traces/histories/operations.ts";
 import { createOverlapTest, isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
-import {
-  listCursor,
-  scanTraceFile,
-  MAX_DECODED_FILE_BYTES,
-  type EventCursor,
-} from "../../../traces/files/traceFile.ts";
+import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/fromRun.ts";
 import { fileSize } from "../../files.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
@@ -37,6 +32,7 @@ import { checkFractions } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";
 import { checkRun, checkStart, startWarnings } from "./loggedStart.ts";
@@ -206,7 +202,7 @@ const toFileSource = (
  */
 export const isSmallFile = (file: string): boolean => {
   const size = fileSize(file);
-  return size > 0 && size <= MAX_DECODED_FILE_BYTES;
+  return size > 0 && size <= thresholds.decodedTraceBytes;
 };
 
 const forEachEvent = async (

@@ -29,8 +29,6 @@ import type { Fact, FactList, FactTable } from "./stepCounts.ts";
 
 export interface MonitorSession extends TraceSession, Pick<SearchOptions, "coverage" | "search"> {
   readonly meter: CostMeter;
-  /** The estimated size up to which answers are remembered. Tests set it. */
-  readonly cacheBytes?: number;
 }
 
 export interface QuestionEvent {

@@ -2,6 +2,7 @@ import { TRACE_FORMAT, TRACE_VERSION } from "../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason, PendingObligation } from "../checkReport.ts";
@@ -13,7 +14,7 @@ import { elementsOf } from "../search/states.ts";
 import { AdvanceClient, type MonitorSession } from "./advanceRequest.ts";
 import { AnswerCache } from "./answerCache.ts";
 import { IdRenamer } from "./idRenamer.ts";
-import { MAX_QUESTION_EVENTS, RunGroup, type MonitorParts } from "./runGroup.ts";
+import { RunGroup, type MonitorParts } from "./runGroup.ts";
 import { RunState, type MonitoredRun } from "./runState.ts";
 import { restoreInstance } from "./slots.ts";
 import { FactTable, type Counts, type StepTotals } from "./stepCounts.ts";
@@ -31,11 +32,6 @@ export interface MonitorTotals extends StepTotals {
   /** The number of runs whose logged start is an initial state of the spec. */
   readonly isStartInitial: number;
 }
-
-const CACHE_BYTES = 16 * 2 ** 20;
-
-/** TLC loads a module for each set of constants. The monitor is unsure about runs with further ones. */
-const MAX_GROUPS = 64;
 
 /**
  * Validates many sequential runs while their events arrive. It keeps the set of possible states of each run, and
@@ -56,7 +52,7 @@ export class Monitor {
   }
 
   constructor(spec: LoadedSpec, session: MonitorSession) {
-    const cache = new AnswerCache(session.cacheBytes ?? CACHE_BYTES);
+    const cache = new AnswerCache(thresholds.answerCacheBytes);
     const facts = new FactTable();
     this.#parts = { spec, session, cache, facts, client: new AdvanceClient(spec, session, cache, facts) };
     this.mapsValues = mapsValues(spec);
@@ -73,7 +69,7 @@ export class Monitor {
 
   start(header: TraceHeader): MonitoredRun {
     const key = header.constants === undefined ? "{}" : JSON.stringify(header.constants);
-    if (!this.#groupNumbers.has(key) && this.#groups.length < MAX_GROUPS) {
+    if (!this.#groupNumbers.has(key) && this.#groups.length < thresholds.monitorModules) {
       this.#groupNumbers.set(key, this.#groups.length);
       this.#groups.push(new RunGroup(this.#groups.length, header, this.#parts));
     }
@@ -94,7 +90,7 @@ export class Monitor {
       run: stateOf(run),
       events,
       position: 0,
-      limit: MAX_QUESTION_EVENTS,
+      limit: thresholds.questionEvents,
     }));
     for (const [group, members] of groupBy(cursors, ({ run }) => run.group))
       await this.#groups[group]?.advance(members);

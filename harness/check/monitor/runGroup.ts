@@ -1,6 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
@@ -64,11 +65,6 @@ interface OpenQuestion extends Question {
   readonly key: string | undefined;
   readonly cursors: Cursor[];
 }
-
-/** The limits of a question and of a request, which bound the memory that both processes need. */
-export const MAX_QUESTION_EVENTS = 1000;
-const MAX_REQUEST_EVENTS = 1000;
-const MAX_REQUEST_CHARACTERS = 1_000_000;
 
 /**
  * Only the answer for a single event can be used again, but many events in one question cost less. The monitor
@@ -199,7 +195,9 @@ export class RunGroup {
   }
 
   #isRequestFull(): boolean {
-    return this.#openEvents >= MAX_REQUEST_EVENTS || this.#openCharacters >= MAX_REQUEST_CHARACTERS;
+    return (
+      this.#openEvents >= thresholds.requestEvents || this.#openCharacters >= thresholds.requestCharacters
+    );
   }
 
   /** Takes the events whose answers are known. Returns whether the run has to wait for an answer. */

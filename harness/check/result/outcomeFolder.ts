@@ -5,6 +5,7 @@ import type { LocatedCycle } from "../module/silentSteps.ts";
 import { addCoverageCounts } from "./coverage.ts";
 import { timeSettingsOf, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
 import { sumActions, type TraceOutcome, type ValidatedTrace } from "./traceOutcome.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /** The part of an outcome that reports only show as a sum over all runs. */
 export type Sums = Pick<TraceOutcome, "actions" | "silentSteps" | "circles" | "coverage"> & {
@@ -14,8 +15,7 @@ export type Sums = Pick<TraceOutcome, "actions" | "silentSteps" | "circles" | "c
 export const NO_STATS: TraceStats = { ...EMPTY_STATS, content: "" };
 export const NO_SUMS = { actions: {}, silentSteps: 0, circles: [], facts: NO_STATS } as const;
 
-/** The number of different outcomes that are remembered, and the length of the JSON of each. */
-const MAX_SHARED_OUTCOMES = 10_000;
+/** An outcome with longer JSON is not shared. */
 const MAX_SHARED_LENGTH = 1000;
 
 /**
@@ -66,7 +66,7 @@ export class OutcomeFolder {
     const key = JSON.stringify(outcome);
     const known = this.#shared.get(key);
     if (known !== undefined || key.length > MAX_SHARED_LENGTH) return known ?? outcome;
-    if (this.#shared.size === MAX_SHARED_OUTCOMES) this.#shared.clear();
+    if (this.#shared.size === thresholds.sharedOutcomes) this.#shared.clear();
     this.#shared.set(key, outcome);
     return outcome;
   }

@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/generate/moduleText.ts";
@@ -82,9 +83,6 @@ const silentEvent = ({ name, args }: ActionOccurrence, constraints: ArgumentCons
 /** The prefix of a placeholder for an argument that may have any value. */
 const WILDCARD = "\u0000";
 
-/** With more argument combinations than this, all silent steps are treated as relevant. */
-const MAX_COMBINATIONS = 200;
-
 /** Returns, for each silent action, the argument combinations with which it is relevant to an event. */
 const findRelevantArguments = (
   footprint: Footprint,
@@ -101,7 +99,7 @@ const findRelevantArguments = (
       if (combinations[index]?.has(key) !== false) continue;
       combinations[index].set(key, constraints);
       count += 1;
-      if (count > MAX_COMBINATIONS) return steps.map(() => [UNCONSTRAINED]);
+      if (count > thresholds.silentCombinations) return steps.map(() => [UNCONSTRAINED]);
       for (const [key, stepAccess] of steps[index]?.(constraints) ?? []) accesses.set(key, stepAccess);
     }
   return combinations.map((combinationsByKey) => [...combinationsByKey.values()]);

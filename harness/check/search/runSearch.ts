@@ -1,4 +1,5 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
@@ -22,11 +23,6 @@ export interface SearchOptions extends Pick<TraceSession, "isLong" | "search"> {
   readonly everyOrder?: boolean | undefined;
   /** Whether the results include the states of their witnesses. */
   readonly wantsWitness?: boolean | undefined;
-  /**
-   * The number of moves that the first search pass may waste before the later passes start. Tests set it to 1
-   * to reach those passes on small runs.
-   */
-  readonly firstPassBudget?: number | undefined;
 }
 
 export interface SearchSession extends TraceSession, SearchOptions {
@@ -58,7 +54,8 @@ export const runSearch = (
   session: SearchSession,
   stallPolicy: StallPolicy = NEVER_STALLS,
 ): Promise<SearchRun> => {
-  const { search: mode = "default", everyOrder = false, firstPassBudget = 2000 } = session;
+  const { search: mode = "default", everyOrder = false } = session;
+  const { firstPassBudget } = thresholds;
   const runs = segments.map((segment, index) => {
     const isEveryOrder = everyOrder && segment.order !== undefined && !isTotalOrder(segment.order);
     // The final states of a segment include those after its last operation, even if that operation is

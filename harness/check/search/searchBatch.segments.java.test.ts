@@ -10,8 +10,8 @@ import {
   type Event,
   type FixtureReport,
   type TestTrace,
+  type TestSession,
 } from "../fixtures/validate.ts";
-import type { RunSession } from "../validateTraces.ts";
 import { change, drop } from "../fixtures/mutate.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SegmentResult } from "./segmentResult.ts";
@@ -77,7 +77,7 @@ describe.skipIf(!toolchain.ok)("traces that are split into segments", () => {
     await withTempDir(async (directory) => {
       const spec = await loadFixtureSpec("Hidden", directory);
       for (const segmentEvents of [100, 1, 4]) {
-        const overrides: Partial<RunSession> = {
+        const overrides: Partial<TestSession> = {
           segmentEvents,
           coverage: true,
           // The likely causes depend on the segment boundaries.

@@ -3,12 +3,7 @@ import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import { createStatsCollector, type TraceStats } from "../input/traceStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
-
-/** Up to this number of records, all are read again. A longer run is not read into memory at once. */
-const FEW_RECORDS = 100_000;
-
-/** The number of steps after which it is decided whether to read on. */
-const SAMPLE_STEPS = 5000;
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /**
  * Returns the statistics of the monitored runs that conform. They were collected before any verdict was known, so if
@@ -27,17 +22,18 @@ export const statsOfConforming = (
   const matched = Object.entries(actions).filter(([, count]) => count.matched + (count.optional ?? 0) > 0);
   const estimate = withOnlyActions(all, new Set(matched.flatMap(([action]) => splitActionNames(action))));
   if (table.journal.start > 0) return estimate;
-  const isLarge = runs.reduce((sum, run) => sum + run.records, 0) > FEW_RECORDS;
+  const isLarge = runs.reduce((sum, run) => sum + run.records, 0) > thresholds.fullStatsRecords;
   const collector = createStatsCollector();
   let steps = 0;
   for (const part of runs.flatMap(({ parts }) => parts)) {
     const { run, log } = part;
     for (const located of log.steps(
-      run.records > FEW_RECORDS ? table.scan(part) : (table.recordsOf(part) ?? []),
+      run.records > thresholds.fullStatsRecords ? table.scan(part) : (table.recordsOf(part) ?? []),
     )) {
       collector.addLoggedEvent(located, spec.declarations);
       steps += 1;
-      if (isLarge && steps % SAMPLE_STEPS === 0 && confirms(collector.stats(), estimate)) return estimate;
+      if (isLarge && steps % thresholds.statsSampleSteps === 0 && confirms(collector.stats(), estimate))
+        return estimate;
     }
   }
   return { ...collector.stats(), traces: runs.length };

@@ -9,6 +9,7 @@ import type { LogFacts } from "../../../traces/logs/runAssigner.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { RunSplitter, type SplitListener } from "../../../traces/logs/runSplitter.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, eventWithListsAsSets } from "../input/listsAsSets.ts";
 import type { Payload } from "./journal.ts";
@@ -50,11 +51,15 @@ export class ConvertedLog implements SplitLog {
 
   async push(text: LogText): Promise<readonly Problem[]> {
     const bytes = typeof text.text === "string" ? Buffer.from(text.text) : text.text;
-    for (let start = 0; ; start += SLICE_BYTES) {
+    for (let start = 0; ; start += thresholds.sliceBytes) {
       const lineOffset = start === 0 ? text.lineOffset : undefined;
-      const slice = { file: text.file, lineOffset, text: bytes.subarray(start, start + SLICE_BYTES) };
+      const slice = {
+        file: text.file,
+        lineOffset,
+        text: bytes.subarray(start, start + thresholds.sliceBytes),
+      };
       const problems = this.#split(await this.#reader.push(slice));
-      if (problems.length > 0 || start + SLICE_BYTES >= bytes.length) return problems;
+      if (problems.length > 0 || start + thresholds.sliceBytes >= bytes.length) return problems;
     }
   }
 
@@ -196,15 +201,11 @@ export class ConvertedLog implements SplitLog {
     const { forms } = this.#reader;
     const entries: LogEntry[] = [];
     for (const record of records)
-      if (entries.push(toEntry(record)) === BATCH_ENTRIES) yield { entries: entries.splice(0), forms };
+      if (entries.push(toEntry(record)) === thresholds.journalBatchEntries)
+        yield { entries: entries.splice(0), forms };
     yield { entries, forms };
   }
 }
-
-const BATCH_ENTRIES = 1000;
-
-/** The records of this much text are in memory together. With more, V8 moves them to the old generation of its heap. */
-const SLICE_BYTES = 16 * 1024;
 
 const toEntry = (record: Payload): LogEntry =>
   record instanceof Uint8Array ? decodeEntry(record) : (record as LogEntry);

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName } from "../input/mergedRuns.ts";
 import type { TraceSource } from "../input/traceSource.ts";
@@ -18,9 +19,6 @@ import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
 import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
 
-/** From this number of records on, a sequential run is searched without building it in memory. */
-const LONG_RUN_RECORDS = 50_000;
-
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;
 
@@ -35,14 +33,12 @@ export interface Stages {
 export class FinalVerdicts {
   readonly #stages: Stages;
   readonly #session: MeteredSession;
-  readonly #longRunRecords: number;
   #examples: CauseExamples | undefined;
   #calls = 0;
 
-  constructor(stages: Stages, session: MeteredSession, longRunRecords = LONG_RUN_RECORDS) {
+  constructor(stages: Stages, session: MeteredSession) {
     this.#stages = stages;
     this.#session = session;
-    this.#longRunRecords = longRunRecords;
   }
 
   /**
@@ -58,7 +54,7 @@ export class FinalVerdicts {
     const wholeRuns: StreamRun[] = [];
     const unavailable: StreamRun[] = [];
     for (const run of runs) {
-      const isLong = run.records >= this.#longRunRecords || !whole.has(run);
+      const isLong = run.records >= thresholds.longRunRecords || !whole.has(run);
       const outcome = isLong && run.hold === undefined ? await this.#searchLongRun(run, spec) : undefined;
       if (outcome !== undefined) onDecision({ run, ...outcome });
       else (whole.has(run) ? wholeRuns : unavailable).push(run);

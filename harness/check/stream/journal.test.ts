@@ -3,6 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { withTempDir } from "../fixtures/validate.ts";
 import { Journal, NO_RECORD, type Payload } from "./journal.ts";
+import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 
 /** Appends the payloads to two chains in turn, and returns the last position of each. */
 const fill = (journal: Journal, payloads: readonly Payload[]): readonly number[] => {
@@ -12,8 +13,11 @@ const fill = (journal: Journal, payloads: readonly Payload[]): readonly number[]
   return last;
 };
 
+const withSmallBuffer = (callback: (directory: string) => Promise<void>): Promise<void> =>
+  withThresholds({ journalBufferBytes: 64 }, () => withTempDir(callback));
+
 test("returns each chain in order, from memory and from disk", () =>
-  withTempDir((directory) => {
+  withSmallBuffer((directory) => {
     const payloads = [
       "",
       "é€😀",
@@ -24,7 +28,7 @@ test("returns each chain in order, from memory and from disk", () =>
       "y".repeat(600),
       "last",
     ];
-    const journal = new Journal(directory, { bufferBytes: 64 });
+    const journal = new Journal(directory);
     for (const [chain, last] of fill(journal, payloads).entries()) {
       const expected = payloads.filter((_, index) => index % 2 === chain);
       expect(journal.readChain(last)).toEqual(expected);
@@ -36,8 +40,8 @@ test("returns each chain in order, from memory and from disk", () =>
   }));
 
 test("drops the oldest records at its limit, and never returns a part of a chain as the whole", () =>
-  withTempDir((directory) => {
-    const journal = new Journal(directory, { bufferBytes: 64, maxBytes: 1000 });
+  withSmallBuffer((directory) => {
+    const journal = new Journal(directory, 1000);
     const [last = NO_RECORD] = fill(
       journal,
       Array.from({ length: 1000 }, (_, index) => String(index)),
@@ -50,9 +54,9 @@ test("drops the oldest records at its limit, and never returns a part of a chain
   }));
 
 test("keeps only its buffer if it cannot write to the disk", () =>
-  withTempDir((directory) => {
+  withSmallBuffer((directory) => {
     writeFileSync(path.join(directory, "file"), "");
-    const journal = new Journal(path.join(directory, "file", "journal"), { bufferBytes: 64 });
+    const journal = new Journal(path.join(directory, "file", "journal"));
     const [last = NO_RECORD] = fill(journal, ["a", "b", "c", "d", "e", "f", "g"]);
     expect(journal.failure?.message).toContain("ENOTDIR");
     expect(journal.readChain(last)).toBeUndefined();

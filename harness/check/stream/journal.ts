@@ -1,6 +1,7 @@
 import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /** The position of a record, counted in bytes from the first one ever written. */
 export type Position = number;
@@ -17,13 +18,6 @@ export interface JournalRecord {
   readonly payload: Payload;
 }
 
-export interface JournalLimits {
-  /** Beyond this size, the oldest records are dropped. */
-  readonly maxBytes?: number | undefined;
-  /** The size of the buffer in which new records are collected. */
-  readonly bufferBytes?: number | undefined;
-}
-
 /**
  * A record starts with the length of its payload, its chain, the position of its predecessor in the chain, and
  * whether it is a text.
@@ -32,8 +26,6 @@ const HEADER_BYTES = 17;
 
 /** An object counts towards `maxBytes` like these bytes. */
 const OBJECT_PADDING = new Uint8Array(256);
-
-const BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** The number of files into which a journal with a limit is divided. It drops one file at a time. */
 const FILE_COUNT = 4;
@@ -64,10 +56,11 @@ export class Journal {
   #bufferLength = 0;
   #start: Position = 0;
 
-  constructor(directory: string, { maxBytes = Infinity, bufferBytes = BUFFER_BYTES }: JournalLimits = {}) {
+  /** Beyond `maxBytes`, the oldest records are dropped. */
+  constructor(directory: string, maxBytes = Infinity) {
     this.#directory = directory;
     this.#maxBytes = maxBytes;
-    this.#buffer = Buffer.allocUnsafe(bufferBytes);
+    this.#buffer = Buffer.allocUnsafe(thresholds.journalBufferBytes);
     this.#view = viewOf(this.#buffer);
   }
 

@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
@@ -11,7 +12,7 @@ import type { Delivery } from "./logSource.ts";
 import type { RunPart, StreamRun } from "./runTable.ts";
 import type { Decision } from "./streamResults.ts";
 import { locationKey, type GroupResult } from "./wholeRuns.ts";
-import { RunWindow, WINDOW_EVENTS, type Attempt, type Location } from "./window.ts";
+import { RunWindow, type Attempt, type Location } from "./window.ts";
 import { RecordSummary } from "./windowOrder.ts";
 
 /**
@@ -164,7 +165,7 @@ export class LiveVerdicts {
 
   async #advanceWindow(run: StreamRun, session: MeteredSession): Promise<Attempt | undefined> {
     const { context, whole } = this.#stages;
-    const mayStart = run.records > WINDOW_EVENTS && whole.has(run) && context.records === undefined;
+    const mayStart = run.records > thresholds.windowEvents && whole.has(run) && context.records === undefined;
     if (mayStart && !this.#windows.has(run))
       this.#windows.set(run, { window: new RunWindow(this.#spec), position: 0, summaries: new Map() });
     const state = this.#windows.get(run);

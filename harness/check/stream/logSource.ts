@@ -5,6 +5,7 @@ import { readStreamLines } from "../../../traces/files/streams.ts";
 import { runExclusively } from "../../../traces/logs/deferredResults.ts";
 import type { FileText } from "../../../traces/logs/lineMap.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../files.ts";
 import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
 
@@ -91,9 +92,6 @@ export const finishedLogs = (files: readonly string[], signal?: AbortSignal): Lo
 
 /** The interval at which growing logs are polled, in milliseconds. */
 const POLL_INTERVAL_MS = 500;
-
-/** The amount of text that is read ahead while the consumer is busy. */
-const MAX_QUEUED_BYTES = 1024 * 1024;
 
 export interface GrowingInput {
   /** Lists the log files, and may return new ones on each call. Absent if there are only pipes. */
@@ -185,7 +183,7 @@ export class GrowingLogs implements LogSource {
   /** Queues the new lines of the files. Returns whether they may have more. */
   async #poll(): Promise<boolean> {
     if (this.#files === undefined) return false;
-    if (this.#queuedBytes >= MAX_QUEUED_BYTES && this.#pipes.length === 0) return true;
+    if (this.#queuedBytes >= thresholds.queuedBytes && this.#pipes.length === 0) return true;
     const { newLines, hasMore, problems } = await this.#files.poll();
     this.#problems.push(...problems);
     for (const lines of newLines) this.#enqueue(lines);
@@ -199,7 +197,7 @@ export class GrowingLogs implements LogSource {
       if (lines.ok) this.#enqueue({ log: pipe, file: pipe, lineOffset, text: lines.value });
       else this.#problems.push(...lines.problems);
       lineOffset = undefined;
-      if (this.#queuedBytes < MAX_QUEUED_BYTES || signal.aborted) continue;
+      if (this.#queuedBytes < thresholds.queuedBytes || signal.aborted) continue;
       this.#pause.abort();
       await new Promise<void>((resolve) => this.#waitingPipes.push(resolve));
     }

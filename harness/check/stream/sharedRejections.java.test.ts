@@ -3,17 +3,24 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
+import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
+import { type Thresholds } from "../../../traces/thresholds.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { createRandom, type Random } from "../../oracles/differential/fixtures/random.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
+import {
+  createTestSession,
+  toolchain,
+  withTempDir,
+  validateRunsToReport,
+  type TestSession,
+} from "../fixtures/validate.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
-import { validateTraces, type RunSession } from "../validateTraces.ts";
 import { GRACE_PERIOD_MS } from "./liveVerdicts.ts";
 import type { LogSource } from "./logSource.ts";
-import { validateStream, type StreamLimits } from "./validateStream.ts";
+import { validateStream } from "./validateStream.ts";
 
 /** Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps. */
 const LEASE = String.raw`
@@ -132,11 +139,11 @@ const validateBothWays = (scenario: Scenario, otherLog?: string): Promise<CheckR
       files.push(path.join(directory, "other.log"));
       writeFileSync(path.join(directory, "other.log"), otherLog);
     }
-    const validate = async (name: string, options: Partial<RunSession>): Promise<CheckReport> => {
+    const validate = (name: string, options: Partial<TestSession>): Promise<CheckReport> => {
       const session = { ...createTestSession(path.join(directory, name)), ...options };
-      return buildCheckReport(await validateTraces([{ files }], spec, session));
+      return validateRunsToReport([{ files }], spec, session);
     };
-    const streamed = await validate("streamed", { streamLimits: { smallBytes: 0, smallRecords: 100 } });
+    const streamed = await validate("streamed", { smallLogBytes: 0, smallLogRecords: 100 });
     const exhaustive = await validate("exhaustive", { search: "exhaustive", reasons: "conforms" });
     expect([...streamed.errors, ...exhaustive.errors]).toEqual([]);
     expect(exhaustive.traces).toHaveLength(RUNS);
@@ -148,7 +155,7 @@ const compareWithExhaustiveSearch = async (scenario: Scenario): Promise<void> =>
   expect(countShared(await validateBothWays(scenario))).toBeGreaterThan(RUNS / 20);
 
 /** Follows a log whose runs are rejected at the same event, but of which some have an operation that excuses it. */
-const followWithPendingOperations = (runs: number, streamLimits: StreamLimits): Promise<CheckReport> =>
+const followWithPendingOperations = (runs: number, limits: Partial<Thresholds>): Promise<CheckReport> =>
   withTempDir(async (directory) => {
     const history = fromHistory({
       open: ({ process }) => ({ run: `lease-${process}`, action: "Open", args: { c: 5 } }),
@@ -171,8 +178,8 @@ const followWithPendingOperations = (runs: number, streamLimits: StreamLimits): 
       return { isEnded: false, problems: [] };
     };
     const source = { isLive: true, read, lossReason: () => undefined };
-    const session = { ...createTestSession(path.join(directory, "run")), streamLimits };
-    return buildCheckReport(await validateStream({ source }, spec, session));
+    const session = createTestSession(path.join(directory, "run"));
+    return buildCheckReport(await withThresholds(limits, () => validateStream({ source }, spec, session)));
   });
 
 describe.skipIf(!toolchain.ok)("runs that share a rejection", { timeout: 240_000 }, () => {
@@ -208,9 +215,10 @@ Next == Set \/ Use`;
         writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
         const session = {
           ...createTestSession(path.join(directory, "run")),
-          streamLimits: { smallBytes: 0, smallRecords: 100 },
+          smallLogBytes: 0,
+          smallLogRecords: 100,
         };
-        const { traces } = buildCheckReport(await validateTraces([{ files: [file] }], spec, session));
+        const { traces } = await validateRunsToReport([{ files: [file] }], spec, session);
         expect(traces.map(({ verdict }) => verdict)).toEqual(
           fields.map((field) => (field === "a" ? "conforms" : "diverges")),
         );
@@ -239,9 +247,9 @@ Next == Set \/ Use`;
     },
   );
 
-  test.for<readonly [string, number, StreamLimits]>([
-    ["many runs", 60, { smallRecords: 0 }],
-    ["long runs", 2, { smallRecords: 0, longRunRecords: 1 }],
+  test.for<readonly [string, number, Partial<Thresholds>]>([
+    ["many runs", 60, { smallLogRecords: 0 }],
+    ["long runs", 2, { smallLogRecords: 0, longRunRecords: 1 }],
   ])("may be excused by a pending operation in %s", { tags: "nightly" }, async ([, runs, limits]) => {
     const { errors, traces } = await followWithPendingOperations(runs, limits);
     expect(errors).toEqual([]);

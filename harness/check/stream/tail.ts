@@ -4,6 +4,7 @@ import { success, type Result } from "../../../traces/problem.ts";
 import { decompress, isCompressed } from "../../../traces/files/compression.ts";
 import { readRegularFile } from "../../../traces/files/regularFile.ts";
 import { createTextNormalizer } from "../../../traces/files/textEncoding.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /** An open file that a program is writing to. It stays valid if the file is renamed. */
 export interface Tail {
@@ -40,9 +41,6 @@ export interface ConsumedContent {
   readonly takeUnterminatedLine: () => string;
 }
 
-/** The maximum number of bytes per read. */
-const MAX_READ_BYTES = 4 * 1024 * 1024;
-
 /**
  * Opens a file for tailing. Returns undefined if the file no longer exists. Reports the same problems as
  * `readRegularFile`.
@@ -78,7 +76,7 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     const { offset } = consumed.sample();
     const bytes = await bytesAt(
       offset,
-      Math.max(0, isReadWhole ? limit - offset : Math.min(MAX_READ_BYTES, limit - offset)),
+      Math.max(0, isReadWhole ? limit - offset : Math.min(thresholds.blockBytes, limit - offset)),
     );
     // The size alone does not reveal truncation, because the file may have grown again.
     if (await wasTruncated()) {

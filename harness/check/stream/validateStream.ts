@@ -3,6 +3,7 @@ import path from "node:path";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { isTraceStart } from "../../../traces/logs/readLog.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
@@ -18,7 +19,7 @@ import type { MeteredSession, ValidationSession } from "../validate/session.ts";
 import type { ValidatedRuns } from "../validate/validateRuns.ts";
 import { ConvertedLog } from "./convertedLog.ts";
 import { FinalVerdicts, type Stages } from "./finalVerdicts.ts";
-import { Journal, type JournalLimits } from "./journal.ts";
+import { Journal } from "./journal.ts";
 import { LiveVerdicts } from "./liveVerdicts.ts";
 import type { Delivery, LogSource, LogText } from "./logSource.ts";
 import { MonitoredRuns } from "./monitoredRuns.ts";
@@ -30,20 +31,9 @@ import { ToleratedErrors } from "./toleratedErrors.ts";
 import { TraceLog } from "./traceLog.ts";
 import { WholeRuns } from "./wholeRuns.ts";
 
-/** Tests lower these limits, to reach with small logs what large ones reach. */
-export interface StreamLimits {
-  /** Up to this size, a finished log is not streamed. */
-  readonly smallBytes?: number;
-  /** Up to this number of records, all runs are validated whole, which gives the most detailed reports. */
-  readonly smallRecords?: number;
-  readonly longRunRecords?: number;
-  readonly journal?: JournalLimits;
-}
-
 export interface StreamSession extends ValidationSession {
   /** For growing logs, whether the other runs are still validated after one has diverged or has had an error. */
   readonly keepGoing?: boolean | undefined;
-  readonly streamLimits?: StreamLimits | undefined;
 }
 
 export interface StreamInput {
@@ -51,8 +41,6 @@ export interface StreamInput {
   /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
   readonly run?: string | MergedRun;
 }
-
-const SMALL_RECORDS = 20_000;
 
 /** The disk space for the journal of growing logs. */
 const LIVE_JOURNAL_BYTES = 2 ** 30;
@@ -150,7 +138,7 @@ class StreamCheck {
     if (this.#pass.live !== undefined) await this.#confirmSplit();
     const { live, monitored } = this.#pass;
     if (live !== undefined) return live.update(delivery);
-    if (monitored.waitingSteps > this.#smallRecords()) await monitored.advance();
+    if (monitored.waitingSteps > thresholds.smallLogRecords) await monitored.advance();
     this.#reportProgress(delivery);
     return true;
   }
@@ -196,7 +184,7 @@ class StreamCheck {
         const listener = context.table.listenTo(() => log);
         for (const problems of log.splitAgain(table.scan(log), listener)) {
           this.#problems.push(...problems);
-          if (this.#pass.live === undefined && monitored.waitingSteps > this.#smallRecords())
+          if (this.#pass.live === undefined && monitored.waitingSteps > thresholds.smallLogRecords)
             await monitored.advance();
         }
       }
@@ -220,7 +208,7 @@ class StreamCheck {
     const spec = isEnded ? this.#spec : this.#openSpec;
     const isComplete = spec.declarations?.complete === true;
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
-    const isSmall = context.table.records <= this.#smallRecords() && context.table.journal.start === 0;
+    const isSmall = context.table.records <= thresholds.smallLogRecords && context.table.journal.start === 0;
     results.isSmall = isSmall;
     const accepted = isSmall ? [] : await monitored.end(openRuns, isComplete);
     results.addMonitored(accepted);
@@ -250,19 +238,12 @@ class StreamCheck {
     this.#progress.update(bytesRead, `${path.basename(text.file)}${records}`);
   }
 
-  #smallRecords(): number {
-    return this.#session.streamLimits?.smallRecords ?? SMALL_RECORDS;
-  }
-
   #createPass(): Pass {
     const spec = this.#spec;
     const session = this.#session;
     const { source, run: input } = this.#input;
-    const { journal: limits, longRunRecords } = session.streamLimits ?? {};
-    const journal = new Journal(path.join(session.runDir, `pass-${(this.#passCount += 1)}`), {
-      maxBytes: source.isLive ? LIVE_JOURNAL_BYTES : undefined,
-      ...limits,
-    });
+    const directory = path.join(session.runDir, `pass-${(this.#passCount += 1)}`);
+    const journal = new Journal(directory, source.isLive ? LIVE_JOURNAL_BYTES : Infinity);
     const coverage = session.coverage === true ? planCoverage(spec) : undefined;
     const monitored = new MonitoredRuns(spec, { ...session, coverage });
     const table = new RunTable({
@@ -288,7 +269,7 @@ class StreamCheck {
       whole,
       results: new StreamResults({ context, monitored, whole }, spec, coverage),
     };
-    const final = new FinalVerdicts(stages, session, longRunRecords);
+    const final = new FinalVerdicts(stages, session);
     const liveSession = { ...session, keepGoing: session.keepGoing === true };
     const live = source.isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
     return { ...stages, final, live };

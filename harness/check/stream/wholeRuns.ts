@@ -4,6 +4,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import type { RunRecords } from "../../../traces/logs/runRecords.ts";
 import { isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName, type MergedRun } from "../input/mergedRuns.ts";
 import { withRunSetup } from "../input/runSetup.ts";
@@ -13,10 +14,6 @@ import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
-
-/** The limits of a group, which is in memory as a whole. A longer run is a group of its own. */
-const GROUP_RECORDS = 20_000;
-const GROUP_RUNS = 2000;
 
 /** What the stages of a check know about its logs. */
 export interface StreamContext {
@@ -132,7 +129,10 @@ function* toGroups(runs: readonly StreamRun[]): Generator<readonly StreamRun[]> 
   let group: StreamRun[] = [];
   let records = 0;
   for (const run of runs) {
-    if (group.length === GROUP_RUNS || (group.length > 0 && records + run.records > GROUP_RECORDS)) {
+    if (
+      group.length === thresholds.groupRuns ||
+      (group.length > 0 && records + run.records > thresholds.groupRecords)
+    ) {
       yield group;
       group = [];
       records = 0;

@@ -2,6 +2,7 @@ import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { countCompleteEvents } from "../input/composition.ts";
 import { checkRun, setsInitialState, startEvents, startWarnings } from "../input/loggedStart.ts";
@@ -17,9 +18,6 @@ import type { SegmentResult } from "../search/segmentResult.ts";
 import type { BatchSession } from "../validate/batches.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { idsOf, validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
-
-/** The number of matched events that are kept in case they must be reordered. */
-export const WINDOW_EVENTS = 1000;
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
 const MAX_REORDERED_EVENTS = 5000;
@@ -181,7 +179,10 @@ export class RunWindow {
         chunk.events.flatMap(({ event }) => idsOf(event)),
       );
     }
-    while (segments.length > 1 && segment.eventOffset - (segments[1]?.eventOffset ?? 0) > WINDOW_EVENTS)
+    while (
+      segments.length > 1 &&
+      segment.eventOffset - (segments[1]?.eventOffset ?? 0) > thresholds.windowEvents
+    )
       for (const evicted of segments.splice(0, 1)) {
         this.#accumulator.add(evicted.result);
         for (const chunk of evicted.chunks) this.#evicted.add(chunk);

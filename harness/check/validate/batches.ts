@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
@@ -25,22 +26,13 @@ interface TraceStream {
 }
 
 export interface BatchSession
-  extends
-    Pick<SearchSession, "search" | "everyOrder" | "coverage" | "firstPassBudget" | "vocabulary">,
-    EvaluatorSession {
+  extends Pick<SearchSession, "search" | "everyOrder" | "coverage" | "vocabulary">, EvaluatorSession {
   /** Called for each conforming run. */
   readonly onWitness?: ((witness: Witness) => void) | undefined;
   /** Whether to search for the likely causes of divergences. Defaults to true. */
   readonly includeLikelyCauses?: boolean;
   /** How thoroughly to explain divergences. Defaults to `all`. */
   readonly reasons?: ExplanationDetail;
-  /**
-   * The number of events after which a trace is split into consecutive segments. Defaults to
-   * `SEGMENT_EVENTS`.
-   */
-  readonly segmentEvents?: number;
-  /** The total size of trace files per TLC run. By default it is chosen to keep all workers busy. */
-  readonly batchBytes?: number;
   /** If present, counts and mismatches are reported as progress. See `showProgress` in validateTraces.ts. */
   readonly counter?: TraceCounter | undefined;
 }
@@ -130,23 +122,14 @@ const toWitness = (
 /** The maximum number of traces that get a slow-search warning (INC071). */
 const MAX_SLOW_WARNINGS = 3;
 
-/** For a smaller batch, starting a second JVM costs more than it saves. */
-const MIN_BATCH_BYTES = 400 * 1024;
-/** Larger batches only delay the first verdicts and need more memory. */
-const MAX_BATCH_BYTES = 1.5 * 1024 * 1024;
-/** The default segment length. The search keeps all states of a segment in memory. */
-const SEGMENT_EVENTS = 20_000;
-/** The size of a batch's events per MiB of TLC's heap. This also limits the memory that they take in this process. */
-const BYTES_PER_MIB = 2000;
-
-const batchLimits = (
-  bytes: number,
-  { jobs, memoryMiB, segmentEvents, batchBytes, onWitness }: BatchSession,
-) => ({
+const batchLimits = (bytes: number, { jobs, memoryMiB, onWitness }: BatchSession) => ({
   // A witness is a single behaviour, so its trace is not split into segments.
-  maxBytes: onWitness ? Infinity : Math.max(64 * 1024, memoryMiB * BYTES_PER_MIB),
-  maxSteps: onWitness ? Infinity : (segmentEvents ?? SEGMENT_EVENTS),
-  bytesPerJob: batchBytes ?? Math.min(MAX_BATCH_BYTES, Math.max(MIN_BATCH_BYTES, Math.ceil(bytes / jobs))),
+  maxBytes: onWitness ? Infinity : Math.max(32, memoryMiB) * thresholds.batchBytesPerMiB,
+  maxSteps: onWitness ? Infinity : thresholds.segmentEvents,
+  bytesPerJob: Math.min(
+    thresholds.maxBatchBytes,
+    Math.max(thresholds.minBatchBytes, Math.ceil(bytes / jobs)),
+  ),
 });
 
 /**

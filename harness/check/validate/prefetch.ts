@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Result } from "../../../traces/problem.ts";
 import type { RunConverters, RunTraces } from "../../../traces/logs/fromRun.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { fileSize } from "../../files.ts";
 import type { RunFiles, TraceSource } from "../input/traceSource.ts";
@@ -17,8 +18,6 @@ export interface Prefetcher<Item = string, Content = TraceSource> {
    */
   readonly take: (item: Item) => Promise<Result<Content>> | undefined;
 }
-
-const MAX_PREFETCH_BYTES = 1024 * 1024;
 
 /**
  * Creates a prefetcher for trace files. Use it only without composed events, so that scanning does not depend
@@ -69,7 +68,7 @@ const createPrefetcher = <Item, Content>(
     for (const item of items) {
       bytes += sizeOf(item);
       // A long read would delay both the spec's errors and Ctrl-C.
-      if (isStopped || bytes > MAX_PREFETCH_BYTES) return;
+      if (isStopped || bytes > thresholds.prefetchBytes) return;
       const scan = read(item);
       if (scan === undefined) continue;
       scans.set(item, scan);

@@ -58,9 +58,9 @@ const createSuite = () => {
     }
     return reportFailures(comparisonResult);
   };
-  const compare = async (...comparisons: readonly ComparisonOptions[]): Promise<void> => {
-    const failures = (await Promise.all(comparisons.map(describeFailures))).filter((text) => text !== "");
-    if (failures.length > 0) expect.fail(failures.join("\n\n"));
+  const compare = async (comparison: ComparisonOptions): Promise<void> => {
+    const failures = await describeFailures(comparison);
+    if (failures !== "") expect.fail(failures);
   };
   const share = (group: string, outcome: string): number =>
     count(`${group}: ${outcome}`) / count(`${group}: runs`);
@@ -139,14 +139,8 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
       explainedRuns: index % 5 === 0 ? 12 : 0,
       isCached: false,
     }));
-    // Node and the JVM work on a spec alternately, so two concurrent specs keep two cores busy.
-    const pairs = specs.flatMap((_, index) => (index % 2 === 0 ? [specs.slice(index, index + 2)] : []));
 
-    test.each(pairs.map((pair) => [pair.map(({ seed }) => seed).join(" and "), pair] as const))(
-      "seeds %s",
-      (_, pair) => compare(...pair),
-      300_000,
-    );
+    test.each(specs)("seed $seed", compare, 300_000);
 
     test.skipIf(specs.length < 10)(
       "each run feature has a sufficient share of both verdicts",

@@ -4,12 +4,20 @@ import { readTrace } from "../../../traces/format/decode.ts";
 import type { ItfRecord, ItfValue } from "../../../traces/format/itf.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { MINIMUM_THRESHOLDS, withoutCostly, withThresholds } from "../../../traces/fixtures/thresholds.ts";
+import { type Thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { int, set } from "../../spec/values/value.ts";
-import { createTestSession, SPEC_CACHE, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import {
+  createTestSession,
+  SPEC_CACHE,
+  toolchain,
+  withTempDir,
+  isNightly,
+} from "../../check/fixtures/validate.ts";
 import { countCompleteEvents, expandTrace, type Segment } from "../../check/input/composition.ts";
 import { mapValues } from "../../check/input/values/mapValues.ts";
 import { completeVocabulary } from "../../check/module/vocabulary.ts";
@@ -28,7 +36,10 @@ import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
 /** The ways in which the monitor is run, with the number of events that it gets from a run at once. */
 const VARIANTS = {
   default: { window: 3 },
-  "tiny cache": { window: 1, cacheBytes: 3000 },
+  "tiny cache": { window: 1, answerCacheBytes: 3000 },
+  ...(isNightly && {
+    "lowest thresholds": { window: 3, ...withoutCostly(MINIMUM_THRESHOLDS), monitorModules: undefined },
+  }),
   "no cache": { window: Infinity, search: "exhaustive" },
 } as const;
 
@@ -96,7 +107,9 @@ const compare = async (
   const results = await search(segments, spec, shared);
   const comparisons: Comparison[] = [];
   for (const [name, { window, ...options }] of Object.entries(VARIANTS)) {
-    const { monitor, runs } = await runMonitor(traces, spec, { ...shared, ...options }, window);
+    const { monitor, runs } = await withThresholds(options as Partial<Thresholds>, () =>
+      runMonitor(traces, spec, { ...shared, ...options }, window),
+    );
     for (const [index, run] of runs.entries()) {
       const label = `${name}: ${JSON.stringify(itemAt(traces, index).events.map(({ event }) => event))}`;
       if (run.stop !== "unsure") expectSameResult(monitor, run, itemAt(results, index), label);

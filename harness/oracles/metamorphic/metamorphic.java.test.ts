@@ -7,7 +7,14 @@ import { ALL_FEATURES } from "./fixtures/roundTrip/style.ts";
 import { createSuite, pairsOf } from "./fixtures/suite.ts";
 
 /** The relations that cost only one or two TLC runs, and live checking. */
-const QUICK_RELATIONS = ["renamed files", "lines replaced by a gap", "exhaustive", "streamed", "followed"];
+const QUICK_RELATIONS = [
+  "renamed files",
+  "lines replaced by a gap",
+  "exhaustive",
+  "streamed",
+  "followed",
+  "large numbers and the lowest thresholds",
+];
 
 describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it is checked", () => {
   test("on one spec", async () => {

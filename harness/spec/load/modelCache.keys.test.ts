@@ -78,7 +78,6 @@ test("contextKey depends on every input to a verdict except the trace", () => {
     context({ options: { coverage: true } }),
     context({ options: { includeLikelyCauses: false } }),
     context({ options: { reasons: "eventOnly" } }),
-    context({ options: { segmentEvents: 10 } }),
   ];
   expect(new Set(keys).size).toBe(keys.length);
 });

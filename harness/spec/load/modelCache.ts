@@ -79,7 +79,6 @@ export interface VerdictOptions {
   readonly includeLikelyCauses?: boolean;
   /** The level of detail of explanations. See `ExplanationDetail`. */
   readonly reasons?: string;
-  readonly segmentEvents?: number;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { isExactInteger, isInt32, type ItfValue } from "../../../traces/format/itf.ts";
 import { isBigInt, isList, isMap, isSet, isTuple } from "../../../traces/format/jsonValue.ts";
 import { isTag } from "../../../traces/format/jsonSchemaValidator.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 /**
  * A TLA+ value, in the normal form in which TLC compares values: a function with domain 1..n is a sequence, a
@@ -67,15 +68,9 @@ export const fn = (entries: readonly (readonly [TlaValue, TlaValue])[]): TlaValu
   return seq(elements);
 };
 
-/**
- * Up to this many items, insertion sort is faster than the built-in sort. Model-based testing builds millions
- * of small values.
- */
-const INSERTION_SORT_LIMIT = 16;
-
 /** Sorts items by key and removes duplicates, keeping the last item for each key. */
 const sortUnique = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] => {
-  if (items.length > INSERTION_SORT_LIMIT)
+  if (items.length > thresholds.insertionSortItems)
     return [...new Map(items.map((item) => [keyOf(item), item]))].sort(byKey).map(([, item]) => item);
   const keys: string[] = [];
   const sorted: Item[] = [];

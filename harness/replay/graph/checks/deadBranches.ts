@@ -1,5 +1,6 @@
 import path from "node:path";
 import { failure, success } from "../../../../traces/problem.ts";
+import { thresholds } from "../../../../traces/thresholds.ts";
 import { toBranchLocation } from "../../../check/result/coverage.ts";
 import { encodePlan, formulasOf } from "../../../evaluator/branches.ts";
 import { encodeSpecValue } from "../../../evaluator/values.ts";
@@ -76,8 +77,6 @@ export const checkBranches = async (
   return { verdict: "known", total, taken: taken.size, dead, outside, notes: plan.notes };
 };
 
-/** A smaller graph is explored again in about the time that a sample takes. */
-const MIN_SAMPLED_STATES = 5000;
 const SAMPLED_EDGES = 1000;
 
 /** From this size on, the JVM's optimizing compiler pays off. */
@@ -85,7 +84,7 @@ const LONG_RUN_EDGES = 1_000_000;
 
 /** Encodes the sources of some edges of each action, evenly spaced. The steps of an impure spec depend on the path. */
 const sampleStates = (graph: StateGraph, spec: LoadedSpec): readonly string[] => {
-  if (graph.states < MIN_SAMPLED_STATES || !isPureModel(spec)) return [];
+  if (graph.states < thresholds.sampledGraphStates || !isPureModel(spec)) return [];
   const sourcesByAction = new Map<string, number[]>(graph.labels.map(({ action }) => [action, []]));
   const sourcesByLabel = graph.labels.map(({ action }) => sourcesByAction.get(action));
   graph.from.forEach((source, edge) => sourcesByLabel[atEdge(graph.label, edge)]?.push(source));

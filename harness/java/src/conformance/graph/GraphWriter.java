@@ -1,6 +1,7 @@
 package conformance.graph;
 
 import conformance.internals.SpecState;
+import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Model;
@@ -22,8 +23,7 @@ import tlc2.value.impl.Value;
 /** Answers `explore`, and sends the state graph in the parts that graphPart.ts describes. */
 public final class GraphWriter extends Exploration {
 
-  /** A part is sent when it has about this many values, states and steps, or is this old. */
-  private static final int PART_SIZE = 100_000;
+  /** A part is sent when it is large, or this old. */
   private static final long PART_NANOSECONDS = 1_000_000_000;
 
   private static final class Part {
@@ -122,7 +122,7 @@ public final class GraphWriter extends Exploration {
 
   private void sendIfDue() {
     int size = part.size + part.table.entries.size() + part.arguments.entries.size();
-    if (size > PART_SIZE || System.nanoTime() - part.startTime > PART_NANOSECONDS) send();
+    if (size > Thresholds.graphPartSize || System.nanoTime() - part.startTime > PART_NANOSECONDS) send();
   }
 
   private void send() {

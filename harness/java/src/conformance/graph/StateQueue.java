@@ -2,6 +2,7 @@ package conformance.graph;
 
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
+import conformance.internals.Thresholds;
 import conformance.protocol.ValueTable;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -34,9 +35,8 @@ import tlc2.value.impl.Value;
  */
 final class StateQueue implements AutoCloseable {
 
-  private static final int STATES_PER_FILE = 4096;
   /** Writing and reading a state costs a fifth of exploring it, so a large heap holds more of them. */
-  private static final long MAX_HEAD = Runtime.getRuntime().maxMemory() / (128 * 1024);
+  private final long maxHead = (Runtime.getRuntime().maxMemory() >> 20) * Thresholds.queueStatesPerMiB;
 
   static final class Node {
 
@@ -60,13 +60,13 @@ final class StateQueue implements AutoCloseable {
   }
 
   int size() {
-    return head.size() + files.size() * STATES_PER_FILE + tail.size();
+    return head.size() + files.size() * Thresholds.queueFileStates + tail.size();
   }
 
   void add(SpecState state, int depth) {
     tail.add(new Node(state, depth));
-    if (tail.size() < STATES_PER_FILE) return;
-    if (files.isEmpty() && head.size() + tail.size() <= MAX_HEAD) head.addAll(tail);
+    if (tail.size() < Thresholds.queueFileStates) return;
+    if (files.isEmpty() && head.size() + tail.size() <= maxHead) head.addAll(tail);
     else writeTail();
     tail.clear();
   }
@@ -98,7 +98,7 @@ final class StateQueue implements AutoCloseable {
     try (ObjectInputStream in = new ObjectInputStream(new BufferedInputStream(new FileInputStream(files.element())))) {
       List<Value> table = new ArrayList<>();
       for (Object entry : (List<?>) in.readObject()) table.add(decode(entry, table));
-      while (head.size() < STATES_PER_FILE) {
+      while (head.size() < Thresholds.queueFileStates) {
         int depth = in.readInt();
         Value[] values = new Value[spec.variableCount()];
         for (int i = 0; i < values.length; i++) values[i] = table.get(in.readInt());

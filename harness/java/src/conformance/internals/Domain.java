@@ -11,12 +11,10 @@ import tlc2.value.impl.Value;
  */
 public final class Domain {
 
-  private static final int MANY = 1_000;
-
   private Domain() {}
 
   public static boolean isLarge(Value set) {
-    return Sets.sizeOf(set) >= MANY;
+    return Sets.sizeOf(set) >= Thresholds.largeSetSize;
   }
 
   /** Returns the set of values that a logged argument may denote. It is empty if the argument is not complete. */

@@ -23,8 +23,6 @@ final class PickSearch {
     boolean isCheap();
   }
 
-  /** A smaller set is not split into cells. */
-  static final int LARGE = 256;
   /** A larger range is not listed in advance. */
   private static final int MOST_LISTED = 1_000;
   /** If the body is cheap, a test has to stand for more elements than this. */
@@ -81,7 +79,7 @@ final class PickSearch {
   }
 
   private void split() {
-    Pick split = Sets.sizeOf(set) < LARGE ? null : Pick.split(Sets.unfiltered(set));
+    Pick split = Sets.sizeOf(set) < Thresholds.splitSetSize ? null : Pick.split(Sets.unfiltered(set));
     if (split != null) pick = split;
   }
 
@@ -192,7 +190,9 @@ final class PickSearch {
     if (values == null) values = new ArrayList<>();
     Value range = pick.ranges[cell];
     values.addAll(
-      Double.isInfinite(Sets.sizeOf(range)) ? ElementSearch.elementsOf(range) : Sets.firstElements(range, LARGE)
+      Double.isInfinite(Sets.sizeOf(range))
+        ? ElementSearch.elementsOf(range)
+        : Sets.firstElements(range, Thresholds.splitSetSize)
     );
     Value closest = null;
     int fewest = Integer.MAX_VALUE;

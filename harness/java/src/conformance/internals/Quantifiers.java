@@ -30,8 +30,6 @@ final class Quantifiers implements ToolCopy.Enumerator {
     CLOSEST,
   }
 
-  /** After this many values, small sets are also narrowed, because their combinations are many. */
-  private static final int MANY_VALUES = 2_000;
   private static final int SOME_VALUES = 16;
   private static final int FORMULAS_PER_TEST = 10;
   private static final long SLOW_NANOSECONDS = 1_000_000_000;
@@ -64,7 +62,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
   SlowChoice slowChoice() {
     Binding choice = busiest;
     boolean isSlow = System.nanoTime() - startTime > SLOW_NANOSECONDS;
-    if (choice == null || values < (isSlow ? SOME_VALUES : MANY_VALUES)) return null;
+    if (choice == null || values < (isSlow ? SOME_VALUES : Thresholds.quantifierValues)) return null;
     return new SlowChoice(choice.symbol, choice.domain, choice.size, choice.exists.to == null);
   }
 
@@ -108,8 +106,8 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
   /** Narrowing costs more than it saves if there are few values. */
   private int smallestNarrowed() {
-    if (goal == Goal.CLOSEST || values >= MANY_VALUES) return 2;
-    return goal == Goal.PICKED ? SOME_VALUES : PickSearch.LARGE;
+    if (goal == Goal.CLOSEST || values >= Thresholds.quantifierValues) return 2;
+    return goal == Goal.PICKED ? SOME_VALUES : Thresholds.splitSetSize;
   }
 
   private boolean narrow(Binding outermost, double size) {
@@ -151,7 +149,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
     void count(double more) {
       tried += more;
-      values += (long) Math.min(more, MANY_VALUES);
+      values += (long) Math.min(more, Thresholds.quantifierValues);
       if (busiest != this && (busiest == null || tried > busiest.tried)) busiest = this;
     }
 
@@ -172,7 +170,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
       PickSearch search = new PickSearch(set, this);
       List<Value> picks = goal == Goal.PICKED ? Sets.knownMembers(set, logged.picks) : null;
       // Only the last of several choices with the same name is logged, so a small set need not have a pick.
-      if (goal == Goal.MATCHING || (picks != null && picks.isEmpty() && size < PickSearch.LARGE)) {
+      if (goal == Goal.MATCHING || (picks != null && picks.isEmpty() && size < Thresholds.splitSetSize)) {
         boolean isDone = search.takeMatching();
         if (!isDone && exists.to != null) throw new IllegalStateException(unlistedMessage(symbol, domain));
         return isDone && !hasFailed;
@@ -201,7 +199,9 @@ final class Quantifiers implements ToolCopy.Enumerator {
     /** In the initial predicate, TLC does not compare a state with the log, so it would reject nothing. */
     @Override
     public boolean isCheap() {
-      return exists.to != null && size >= PickSearch.LARGE && inner == null && !hasOpenQuantifier && !hasCostlyValue;
+      return (
+        exists.to != null && size >= Thresholds.splitSetSize && inner == null && !hasOpenQuantifier && !hasCostlyValue
+      );
     }
 
     @Override

@@ -4,6 +4,7 @@ import conformance.internals.Cells;
 import conformance.internals.Choices;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
+import conformance.internals.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,15 @@ public final class Model {
   public final boolean mayChoose;
 
   public Model(Input in) {
+    Thresholds.trialMoves = in.number("trialMoves");
+    Thresholds.cachedSearchStates = in.number("cachedSearchStates");
+    Thresholds.cachedMonitorStates = in.number("cachedMonitorStates");
+    Thresholds.largeSetSize = in.number("largeSetSize");
+    Thresholds.splitSetSize = in.number("splitSetSize");
+    Thresholds.quantifierValues = in.number("quantifierValues");
+    Thresholds.graphPartSize = in.number("graphPartSize");
+    Thresholds.queueFileStates = in.number("queueFileStates");
+    Thresholds.queueStatesPerMiB = in.number("queueStatesPerMiB");
     spec = new Spec(in.number("seed"), in.flag("countsLevels"), in.words("variables"));
     isPure = in.flag("isPure");
     for (int i = 0, count = in.number("properties"); i < count; i++) properties.add(new Property(i, in));

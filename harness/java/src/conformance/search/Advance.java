@@ -3,6 +3,7 @@ package conformance.search;
 import static conformance.protocol.Json.object;
 
 import conformance.internals.Choices.Mode;
+import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.ValueTable;
 import conformance.search.Evaluator.State;
@@ -27,8 +28,6 @@ import tlc2.value.impl.Value;
  */
 public final class Advance {
 
-  /** The maximum number of states and steps that stay cached from one question to the next. */
-  private static final int MOST_KEPT = 5_000;
   /** A search that needs more moves has too many states for the monitor. */
   private static final int MOVES = 20_000,
     MOVES_PER_EVENT = 100;
@@ -56,7 +55,7 @@ public final class Advance {
     boolean reduces = in.flag("reduces");
     List<Object> answers = new ArrayList<>();
     for (int count = in.number("questions"); count > 0; count--) {
-      if (evaluator == null || evaluator.size() > MOST_KEPT || !evaluator.isComplete()) {
+      if (evaluator == null || evaluator.size() > Thresholds.cachedMonitorStates || !evaluator.isComplete()) {
         evaluator = new Evaluator(batch, batch.model.properties, batch.mayChoose ? Mode.FIRST : Mode.EXACT);
       }
       evaluator.triesAllResults = true;

@@ -4,6 +4,7 @@ import conformance.internals.BranchObserver;
 import conformance.internals.Choice;
 import conformance.internals.Choices;
 import conformance.internals.Choices.Mode;
+import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Model;
 import conformance.protocol.Property;
@@ -21,8 +22,6 @@ import tlc2.value.impl.Value;
 /** The events and settings of a request about traces. `search` decides its runs, and sends a result for each. */
 public final class Batch {
 
-  /** The maximum number of states and steps that stay cached from one run to the next. */
-  private static final int MOST_KEPT = 200_000;
   private static final int MOST_FOR_COVERAGE = 1_000_000;
 
   final Model model;
@@ -135,7 +134,11 @@ public final class Batch {
   private boolean searchAll(Footprint[] footprints) {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number("runs"); number < count; number++) {
-      if (evaluator == null || evaluator.size() > MOST_KEPT) evaluator = new Evaluator(this, properties, Mode.EXACT);
+      if (evaluator == null || evaluator.size() > Thresholds.cachedSearchStates) evaluator = new Evaluator(
+        this,
+        properties,
+        Mode.EXACT
+      );
       run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
       unverified = null;
@@ -238,7 +241,7 @@ public final class Batch {
           try {
             partition.refuted.catchUp();
             guided.guide = partition.order();
-            guided.advance(Portfolio.TRIAL);
+            guided.advance(Thresholds.trialMoves);
           } catch (Request.Cancelled | OutOfMemoryError limit) {
             // The refutation remains valid.
             request.sendLimited();

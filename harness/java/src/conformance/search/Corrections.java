@@ -2,6 +2,7 @@ package conformance.search;
 
 import conformance.internals.Choices.Mode;
 import conformance.internals.Observer;
+import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Request;
@@ -42,8 +43,6 @@ public final class Corrections {
   /** A further budget, for actions that enumerate large sets. */
   private static final int MOST_EXCESS_FORMULAS = 2_000_000;
   private static final int FIRST_PATIENCE = 8;
-  /** The maximum number of states and steps that stay cached from one trace to the next. */
-  private static final int MOST_KEPT = 200_000;
 
   /** A variant with one choice for its open step. */
   private static final class Trial {
@@ -73,7 +72,7 @@ public final class Corrections {
     Observer observer = new Observer(batch.model.spec, MOST_SUCCESSORS, MOST_FORMULAS);
     Evaluator evaluator = null;
     for (int count = request.in.number("traces"); count > 0; count--) {
-      if (evaluator == null || evaluator.size() + evaluator.withFirstChoices().size() > MOST_KEPT) {
+      if (evaluator == null || evaluator.size() + evaluator.withFirstChoices().size() > Thresholds.cachedSearchStates) {
         evaluator = new Evaluator(batch, batch.model.properties, Mode.EXACT);
       }
       evaluator.observer = evaluator.withFirstChoices().observer = observer;

@@ -1,6 +1,7 @@
 package conformance.search;
 
 import conformance.internals.Cells;
+import conformance.internals.Thresholds;
 import conformance.search.Evaluator.State;
 import conformance.search.Search.Node;
 import conformance.search.Search.Status;
@@ -51,7 +52,7 @@ final class EagerEvents {
       effects.clear();
       Search search = new Search(run, evaluator, new Candidates(run, evaluator.batch, 0, null));
       search.candidates.eagerEvents = this;
-      Status status = search.advance(Portfolio.TRIAL);
+      Status status = search.advance(Thresholds.trialMoves);
       if (status == Status.WITNESS) return search;
       if (status == Status.OPEN || search.failure != null) return null;
       boolean isRefuted = true;

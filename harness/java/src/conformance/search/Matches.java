@@ -1,6 +1,7 @@
 package conformance.search;
 
 import conformance.internals.Choices.Mode;
+import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Request;
@@ -116,7 +117,7 @@ public final class Matches {
   /** Searches until the position is reached or refuted. The events after it only get a small budget. */
   private Search searchBeyond(int position) {
     Portfolio portfolio = new Portfolio(run, evaluator);
-    long patience = Portfolio.TRIAL;
+    long patience = Thresholds.trialMoves;
     while (portfolio.advance(patience) == Status.OPEN && portfolio.leader.best.cut.events < position) patience *= 2;
     return portfolio.leader;
   }

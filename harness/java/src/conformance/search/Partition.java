@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.internals.Thresholds;
 import conformance.search.Search.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,7 +116,7 @@ final class Partition {
    */
   boolean search() {
     boolean isOpen = !parts.isEmpty();
-    for (long patience = Portfolio.TRIAL; isOpen && refuted == null; patience *= 4) {
+    for (long patience = Thresholds.trialMoves; isOpen && refuted == null; patience *= 4) {
       isOpen = false;
       for (Portfolio part : parts) {
         Status status = part.advance(patience);

@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.internals.Thresholds;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +10,6 @@ import java.util.List;
  * heuristic gets a short trial, and the one that has matched the most events then runs to completion.
  */
 final class Portfolio {
-
-  /** The move budget of a trial; see `Search.advance`. */
-  static final long TRIAL = 20_000;
 
   private final Run run;
   private final Evaluator evaluator;
@@ -42,7 +40,7 @@ final class Portfolio {
 
   Status advance(long patience) {
     if (leader == null) begin();
-    for (long turn = TRIAL; ; turn = Math.min(patience, 2 * leader.stalled)) {
+    for (long turn = Thresholds.trialMoves; ; turn = Math.min(patience, 2 * leader.stalled)) {
       if (merging.refutation != null) return Status.EXHAUSTED;
       if (relaxation != null && !relaxation.advance(turn)) relaxation = null;
       if (isRelaxedRefuted()) return Status.EXHAUSTED;
@@ -72,7 +70,7 @@ final class Portfolio {
   void catchUp() {
     if (!isRelaxedRefuted() || hasCaughtUp()) return;
     runTrials();
-    for (int round = 0; round < 10 && !hasCaughtUp(); round++) leader.advance(leader.stalled + TRIAL);
+    for (int round = 0; round < 10 && !hasCaughtUp(); round++) leader.advance(leader.stalled + Thresholds.trialMoves);
   }
 
   private boolean hasCaughtUp() {
@@ -95,7 +93,7 @@ final class Portfolio {
     Search longest = search(leader.candidates.ordering);
     longest.candidates.passesDeadEnds = true;
     longest.guide = leader.order();
-    longest.advance(TRIAL);
+    longest.advance(Thresholds.trialMoves);
     return longest;
   }
 
@@ -115,7 +113,7 @@ final class Portfolio {
   private void runTrials() {
     while (!trials.isEmpty()) {
       Search trial = trials.remove(0);
-      boolean hasResult = trial.advance(TRIAL) != Status.OPEN;
+      boolean hasResult = trial.advance(Thresholds.trialMoves) != Status.OPEN;
       if (hasResult || trial.best.cut.events > leader.best.cut.events) leader = trial;
       if (hasResult) trials.clear();
     }

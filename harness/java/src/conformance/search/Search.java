@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.internals.Thresholds;
 import conformance.search.Evaluator.State;
 import conformance.search.Evaluator.Successors;
 import java.util.ArrayList;
@@ -178,7 +179,8 @@ final class Search {
     while (status == Status.OPEN && stalled < patience) {
       batch.watch(this);
       Node node = queue.poll();
-      if (!mismatches.isEmpty() && (node == null || ++movesAfterMismatch > Portfolio.TRIAL)) status = Status.EXHAUSTED;
+      if (!mismatches.isEmpty() && (node == null || ++movesAfterMismatch > Thresholds.trialMoves)) status =
+        Status.EXHAUSTED;
       else if (node == null) status = ends.isEmpty() || failure != null ? Status.EXHAUSTED : Status.WITNESS;
       else move(node);
     }

@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.internals.Thresholds;
 import conformance.search.Search.Node;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class Subhistories {
     search.guide = new ArrayList<>();
     for (Event event : order) search.guide.add(copies[event.id]);
     try {
-      search.advance(evaluator.batch.hasSilent ? Portfolio.TRIAL : 500);
+      search.advance(evaluator.batch.hasSilent ? Thresholds.trialMoves : 500);
       return outcomeOf(search, List.of());
     } catch (Watchdog.OverBudget limit) {
       return new Outcome();

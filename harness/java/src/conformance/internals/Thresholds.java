@@ -1,0 +1,9 @@
+package conformance.internals;
+
+/** The sizes that select a code path. traces/thresholds.ts has their values and meanings, and `load` passes them. */
+public final class Thresholds {
+
+  public static int trialMoves, cachedSearchStates, cachedMonitorStates, largeSetSize, splitSetSize, quantifierValues, graphPartSize, queueFileStates, queueStatesPerMiB;
+
+  private Thresholds() {}
+}

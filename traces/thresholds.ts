@@ -1,0 +1,124 @@
+const [KIB, MIB] = [1024, 1024 * 1024];
+
+/**
+ * Every size from which the tool takes another code path, as `[value, minimum]`. No verdict may depend on a value, so
+ * the generated tests lower each down to its minimum, and small inputs take the paths of large ones. A limit past which
+ * input is refused, or a report is shortened, does not belong here.
+ */
+export const THRESHOLD_TABLE = {
+  // Files
+
+  /** The bytes that are read or decompressed at once. A smaller file is read synchronously. */
+  chunkBytes: [256 * KIB, 16],
+  /** The bytes that are read at once when a trace is read again, or a log has grown. */
+  blockBytes: [MIB, 16],
+  /** A trace up to this size keeps its decoded events. A larger one decodes a line on each access. */
+  decodedTraceBytes: [16 * KIB, 0],
+  /** A trace up to this size keeps its text. A larger one is read again from its file. */
+  keptTextBytes: [256 * KIB, 0],
+  /** A trace whose first events are in order is probably streamed, so it keeps no more events than these for a merge. */
+  keptOrderedEvents: [1000, 0],
+  /** If the traces of a check are larger in total, those that must be merged are decoded again, one at a time. */
+  keptTraceBytes: [64 * MIB, 0],
+  /** The input that is read while the spec is loading. */
+  prefetchBytes: [MIB, 0],
+
+  // Streaming and the journal
+
+  /** A log up to this size is read whole, so that many logs can share a search. A larger one is streamed. */
+  smallLogBytes: [MIB, 0],
+  /** Up to this number of records, a streamed log skips the monitor. It is also the monitor's number of steps per turn. */
+  smallLogRecords: [20_000, 0],
+  /** The text whose records are in memory together. With more, V8 moves them to the old generation of its heap. */
+  sliceBytes: [16 * KIB, 1],
+  /** The text of growing logs that is read ahead while the consumer is busy. */
+  queuedBytes: [MIB, 1],
+  /** The mapped records that are counted together, so that the processor overlaps the lookups of their runs. */
+  countedRecords: [200, 1],
+  /** The memory from which the journal's entries are cut. */
+  entryPoolBytes: [64 * KIB, 1],
+  /** The records of the journal that stay in memory. Older ones go to its files. */
+  journalBufferBytes: [4 * MIB, 64],
+  /** The entries that are passed on together when a log is split again from the journal. */
+  journalBatchEntries: [1000, 1],
+  /** From this number of records on, a sequential run is searched without building it in memory. */
+  longRunRecords: [50_000, 0],
+  /** The records and the runs that are rebuilt from the journal together. A longer run is a group of its own. */
+  groupRecords: [20_000, 1],
+  groupRuns: [2000, 1],
+  /** Up to this number of records, the statistics of conforming runs come from all of them, and not from a sample. */
+  fullStatsRecords: [100_000, 0],
+  /** The steps after which it is decided whether that sample suffices. */
+  statsSampleSteps: [5000, 1],
+  /** The distinct outcomes that runs can share. */
+  sharedOutcomes: [10_000, 1],
+
+  // The monitor and the window of live checking
+
+  /** The estimated size of the answers that the monitor remembers. */
+  answerCacheBytes: [16 * MIB, 3000],
+  /** The sets of constants for which the monitor loads a module. Runs with further ones are searched. */
+  monitorModules: [64, 0],
+  /** The events of one question of the monitor, and the events and characters of one request. */
+  questionEvents: [1000, 1],
+  requestEvents: [1000, 1],
+  requestCharacters: [1_000_000, 1],
+  /** The matched events that live checking keeps, in case they must be reordered. */
+  windowEvents: [1000, 1],
+
+  // Segments, batches and concurrent TLC runs
+
+  /** The steps of a segment of a trace. The search keeps all states of a segment in memory. */
+  segmentEvents: [20_000, 1],
+  /** The size of a batch's events for each MiB of TLC's heap. */
+  batchBytesPerMiB: [2000, 0],
+  /** Less input is not divided among jobs, because starting a second JVM costs more than it saves. */
+  minBatchBytes: [400 * KIB, 1],
+  /** Larger batches only delay the first verdicts and need more memory. */
+  maxBatchBytes: [1.5 * MIB, 1],
+  /** The traces with other constants that may wait while a batch is filled. */
+  queuedTraces: [500, 0],
+  /** TLC never frees a string that it has read, so a TLC run is replaced after requests of this length. */
+  sentCharacters: [32 * MIB, 1],
+  /** Up to this many values, insertion sort is faster than the built-in sort. */
+  insertionSortItems: [16, 0],
+
+  // The search
+
+  /** The moves that the first pass may waste before the reductions start. */
+  firstPassBudget: [2000, 1],
+  /** With more combinations of arguments, all silent steps are treated as relevant. */
+  silentCombinations: [200, 0],
+  /** The moves of each ordering heuristic, before the next one has its turn. */
+  trialMoves: [20_000, 1],
+  /** The states and steps that stay cached from one run to the next, in the search and in the monitor. */
+  cachedSearchStates: [200_000, 0],
+  cachedMonitorStates: [5000, 0],
+
+  // Large sets
+
+  /** From this size on, the set of a choice is reduced to the logged elements instead of being listed. */
+  largeSetSize: [1000, 1],
+  /** From this size on, the set of a quantifier is split into cells. */
+  splitSetSize: [256, 2],
+  /** After this many values, the small sets of nested quantifiers are also narrowed. */
+  quantifierValues: [2000, 1],
+
+  // State graphs
+
+  /** The values, states and steps of one part of a graph that Java sends. */
+  graphPartSize: [100_000, 1],
+  /** The unexplored states in one file of the queue. */
+  queueFileStates: [4096, 1],
+  /** The unexplored states that stay in memory, for each MiB of the heap. */
+  queueStatesPerMiB: [8, 0],
+  /** Branches are first looked for in a sample of a graph with this many states. A smaller one is explored as fast. */
+  sampledGraphStates: [5000, 0],
+} as const;
+
+export type Thresholds = Readonly<Record<keyof typeof THRESHOLD_TABLE, number>>;
+
+/** The values in force. Only tests change them, so read a value where it is used, and not when a module is loaded. */
+export const thresholds = Object.fromEntries(
+  Object.entries(THRESHOLD_TABLE).map(([name, [value]]) => [name, value]),
+) as Thresholds;

@@ -3,7 +3,6 @@ import { uncompressedName } from "../../traces/files/compression.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../files.ts";
-import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { MergedRun } from "./input/mergedRuns.ts";
 import { inReportOrder, isFile, type Run } from "./input/run.ts";
@@ -67,10 +66,9 @@ const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [
 /** Returns the runs whose files are logs for `fromLog` that are too large to be read whole. */
 const selectLargeLogs = async (
   runs: readonly Run[],
-  { declarations = NO_DECLARATIONS }: LoadedSpec,
+  spec: LoadedSpec,
 ): Promise<readonly (string | MergedRun)[]> => {
-  const { fromLog, findFromLog, fromRun } = declarations;
-  if (fromRun !== undefined || (fromLog ?? findFromLog) === undefined) return [];
+  if (spec.declarations?.fromRun !== undefined) return [];
   const sizeOf = (file: string): number =>
     fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO);
   const largeLogs: (string | MergedRun)[] = [];
@@ -78,9 +76,8 @@ const selectLargeLogs = async (
     if (!isFile(run) && "events" in run) continue;
     const files = filesOf(run);
     if (files.reduce((sum, file) => sum + sizeOf(file), 0) <= thresholds.smallLogBytes) continue;
-    if (!(await (await import("./input/logFiles.ts")).areLogs(files))) continue;
-    const converter = await findFromLog?.();
-    if (converter === undefined || (converter.ok && converter.value !== undefined)) largeLogs.push(run);
+    const { converterOf } = await import("./input/fileKind.ts");
+    if ((await converterOf(files, spec)) !== undefined) largeLogs.push(run);
   }
   return largeLogs;
 };

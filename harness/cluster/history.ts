@@ -4,6 +4,7 @@ import { readTrace } from "../../traces/format/decode.ts";
 import { encodeHeader } from "../../traces/format/encode.ts";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../traces/format/traceTypes.ts";
+import { parseTraceLine } from "../../traces/format/exactLine.ts";
 import { ClusterError } from "./settings.ts";
 
 const REPAIR = "Record each operation with begin and end, and with values that TLA+ can represent.";
@@ -97,7 +98,7 @@ export const renameSpec = (file: string, spec: string): void => {
   const end = text.indexOf("\n");
   writeFileSync(
     file,
-    encodeHeader({ ...(JSON.parse(text.slice(0, end)) as TraceHeader), spec }) + text.slice(end),
+    encodeHeader({ ...(parseTraceLine(text.slice(0, end)) as TraceHeader), spec }) + text.slice(end),
   );
 };
 

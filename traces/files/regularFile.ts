@@ -113,17 +113,21 @@ async function* readChunks(
 
 const PREFIX_BYTES = 64 * 1024;
 
+/** The limit of a trace's header, whose `format` may follow its constants. */
+const MAX_FIRST_LINE_BYTES = 8 * 1024 * 1024;
+
 /**
- * Returns the first characters of a file, decompressed if necessary, or undefined if the file cannot be read.
+ * Returns the start of a file with its first line, decompressed if necessary, or undefined if the file cannot be read.
  */
 export const readTextPrefix = async (file: string): Promise<string | undefined> => {
   const result = await readRegularFile(file, async (text) => {
     let prefix = Buffer.alloc(0);
     for await (const chunk of text) {
-      prefix = Buffer.concat([prefix, chunk.subarray(0, PREFIX_BYTES - prefix.length)]);
-      if (prefix.length === PREFIX_BYTES) break;
+      prefix = Buffer.concat([prefix, chunk]);
+      if (prefix.length >= (prefix.includes("\n") ? PREFIX_BYTES : MAX_FIRST_LINE_BYTES)) break;
     }
-    return prefix.toString();
+    const lineLength = prefix.includes("\n") ? prefix.indexOf("\n") + 1 : MAX_FIRST_LINE_BYTES;
+    return prefix.toString("utf8", 0, Math.max(PREFIX_BYTES, lineLength));
   });
   return result.ok ? result.value.value : undefined;
 };

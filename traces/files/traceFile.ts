@@ -28,6 +28,8 @@ import type { TraceEvent } from "../format/traceTypes.ts";
 import { isTraceEvent } from "../format/validateLine.ts";
 import type { LocatedEvent } from "../format/trace.ts";
 import { thresholds } from "../thresholds.ts";
+import { parseTraceLine } from "../format/exactLine.ts";
+import { isTraceStart } from "./fileStart.ts";
 
 /**
  * A trace file that has been scanned and is well-formed. Its events are read again on demand instead of being
@@ -148,7 +150,7 @@ class RawEvent implements LocatedEvent {
   }
   get event(): TraceEvent {
     const bytes = Buffer.from(this.#memory, this.#start, this.#length);
-    const value = withSeq(JSON.parse(bytes.toString("utf8")), this.#seq);
+    const value = withSeq(parseTraceLine(bytes.toString("utf8")), this.#seq);
     if (!isTraceEvent(value)) throw new Error("a previously validated event is no longer valid");
     return value;
   }
@@ -243,13 +245,12 @@ const expandPath = async (path: string): Promise<Result<readonly string[]>> => {
 const selectLogs = async (files: readonly string[]): Promise<readonly string[]> => {
   const logs: string[] = [];
   for (const { file, log } of parseLogParts(files))
-    if (LOG_EXTENSION.test(file) || (LOG_EXTENSION.test(log) && !(await isTrace(file)))) logs.push(file);
+    if (
+      LOG_EXTENSION.test(file) ||
+      (LOG_EXTENSION.test(log) && !isTraceStart((await readTextPrefix(file)) ?? ""))
+    )
+      logs.push(file);
   return withoutCopies(logs);
-};
-
-const isTrace = async (file: string): Promise<boolean> => {
-  const { isTraceStart } = await import("../logs/readLog.ts");
-  return isTraceStart((await readTextPrefix(file)) ?? "");
 };
 
 /** Matches the files that are read from a directory without traces. */

@@ -5,7 +5,7 @@ export interface Decimal {
 }
 
 /** The lengths are limited, so that no input causes a computation with huge numbers. */
-const NUMERAL = /^(-?\d{1,400})(?:\.(\d{1,400}))?(?:[eE]([+-]?\d{1,3}))?$/;
+const NUMERAL = /^(-?\d{1,400})(?:\.(\d{1,400}))?(?:[eE]([+-]?0*\d{1,3}))?$/;
 
 /** Parses a number in JSON's syntax. Returns undefined for any other text. */
 export const parseDecimal = (text: string): Decimal | undefined => {

@@ -27,8 +27,9 @@ import {
 } from "./validateLine.ts";
 import { unreadFeaturesOf, withLateLoss } from "../ordering/unreadEvents.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
-import { createIntervalCheck, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
-import { restoreDigits } from "./exactLine.ts";
+import { createIntervalCheck } from "../ordering/exactTimes.ts";
+import { InexactFraction, parseExactJson } from "./exactJson.ts";
+import { parseTraceLine } from "./exactLine.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
 
 export interface DecodeOptions {
@@ -39,7 +40,7 @@ export interface DecodeOptions {
 }
 
 export const MAX_EVENTS = 2_000_000;
-const MAX_LINE_BYTES = 8 * 1024 * 1024;
+export const MAX_LINE_BYTES = 8 * 1024 * 1024;
 /** The maximum nesting depth of objects and arrays, including the line's top-level object. */
 const MAX_DEPTH = 64;
 
@@ -63,23 +64,12 @@ export const decodeTrace = async (
   return toTrace(await decodeEvents(file, source, { ...options, ...handlers }));
 };
 
-/** Like `decodeTrace`, for lines produced by `JSON.stringify`, which are complete and have no duplicate keys. */
-export const decodeTrustedLines = (
-  file: string,
-  lines: Iterable<string>,
-  exactTimesAt?: (line: number) => ExactTimes | undefined,
-): Result<Trace> => {
+/** Like `decodeTrace`, for lines that were converted from a log. The first is the header. */
+export const decodeConvertedLines = (file: string, lines: Iterable<JsonLine>): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
   const reader = new TraceReader(createCountingProblemList(file), handlers);
   let number = 0;
-  for (const text of lines) {
-    number += 1;
-    const parsed = parseTrustedLine(text);
-    const times = exactTimesAt?.(number);
-    const line =
-      parsed.ok && times ? { ...parsed, value: withExactTimes(parsed.value as object, times) } : parsed;
-    if (!reader.read({ number }, line)) break;
-  }
+  for (const line of lines) if (!reader.read({ number: (number += 1) }, line)) break;
   return toTrace(reader.end());
 };
 
@@ -319,10 +309,10 @@ type MutableGap = { -readonly [Key in keyof LocatedGap]: LocatedGap[Key] };
 const PLACEHOLDER_ERROR: LineError = { code: "TRC026", text: "" };
 
 /** The JSON value on a line, or the reason why the line is invalid. */
-type JsonLine = { readonly ok: true; readonly value: unknown } | ({ readonly ok: false } & LineError);
+export type JsonLine = { readonly ok: true; readonly value: unknown } | ({ readonly ok: false } & LineError);
 
 /** Parses a line as exactly one JSON value. Rejects input that would lose data: duplicate keys and invalid UTF-8. */
-const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
+export const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   if (line.tooLong)
     return invalidLine("TRC014", `expected a line of at most ${MAX_LINE_BYTES} bytes, found a longer line`);
   const text = line.bytes.toString();
@@ -331,34 +321,24 @@ const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   if (encodingError !== undefined)
     return line.terminated ? invalidLine("TRC013", encodingError.message) : truncatedLine(line);
   if (text.includes("\0")) return invalidLine("TRC013", "expected text, found NUL bytes");
+  const { depth, keys, mayBeRounded } = outlineJson(text);
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    // The digits of a line that is too deep are not restored, because that is recursive.
+    value = parseTraceLine(text, mayBeRounded && depth <= MAX_DEPTH);
   } catch (error) {
+    if (error instanceof InexactFraction) return invalidLine("TRC038", error.message);
+    if (!(error instanceof SyntaxError)) throw error;
     if (!line.terminated) return truncatedLine(line);
-    const detail = error instanceof Error ? excerpt(error.message) : "";
-    return invalidLine("TRC018", `expected one JSON value, found invalid JSON: ${detail}`);
+    return invalidLine("TRC018", `expected one JSON value, found invalid JSON: ${excerpt(error.message)}`);
   }
-  const { depth, keys, mayBeRounded } = outlineJson(text);
   if (depth > MAX_DEPTH)
     return invalidLine("TRC015", `expected at most ${MAX_DEPTH} levels of nesting, found ${depth}`);
-  if (keys === countKeys(value)) return mayBeRounded ? exactLine(value, text) : { ok: true, value };
+  // Each `#bigint` that stands for a numeral adds a key.
+  if (keys === countKeys(mayBeRounded ? parseExactJson(text, Number, false) : value))
+    return { ok: true, value };
   const key = excerpt(scanJson(text).duplicateKeys[0]);
   return invalidLine("TRC027", `expected unique keys, found ${key} twice in one object`);
-};
-
-/** A short line cannot exceed a limit: each level of nesting takes two characters. */
-const parseTrustedLine = (text: string): JsonLine => {
-  if (text.length <= 2 * MAX_DEPTH) return { ok: true, value: JSON.parse(text) };
-  const bytes = Buffer.from(text);
-  return parseLine({ bytes, terminated: true, tooLong: bytes.length > MAX_LINE_BYTES });
-};
-
-const exactLine = (parsed: unknown, text: string): JsonLine => {
-  const { value, tooPrecise } = restoreDigits(parsed, text);
-  return tooPrecise === undefined
-    ? { ok: true, value }
-    : invalidLine("TRC038", `expected a fraction of at most 15 digits, found ${tooPrecise.slice(0, 60)}`);
 };
 
 const invalidLine = (code: TraceCodeName, text: string): JsonLine => ({ ok: false, code, text });

@@ -1,5 +1,5 @@
 import { compareDecimals, formatDecimal, parseDecimal } from "./decimal.ts";
-import { isExactInteger, MAX_DIGITS } from "./itf.ts";
+import { isExactInteger, MAX_DIGITS, type ItfValue } from "./itf.ts";
 import { endOfString } from "./jsonValue.ts";
 
 // The global functions are replaced while a function of the config file runs (exactCallbacks.ts).
@@ -9,12 +9,17 @@ const { parse, stringify } = JSON;
 export type NumeralReader = (numeral: string) => unknown;
 
 /**
- * Like `JSON.parse`, but an integer that a number cannot hold with all its digits becomes a bigint. By default, a
- * fraction with too many digits is still rounded: `roundedNumerals` finds those. Throws on invalid JSON.
+ * Parses JSON that comes from a user; a lint rule keeps `JSON.parse` away from it. An integer that a number cannot hold
+ * with all its digits becomes a bigint. By default, a fraction with too many digits is still rounded: `roundedNumerals`
+ * finds those. Throws on invalid JSON.
  */
-export const parseExactJson = (text: string, readNumeral: NumeralReader = toBigIntOrNumber): unknown => {
+export const parseExactJson = (
+  text: string,
+  readNumeral: NumeralReader = toBigIntOrNumber,
+  mayBeRounded = hasLongNumeral(text),
+): unknown => {
   const value: unknown = parse(text);
-  if (!hasLongNumeral(text)) return value;
+  if (!mayBeRounded) return value;
   const token = /"|-?\d[\d.eE+-]*/g;
   let quoted = "";
   let copiedTo = 0;
@@ -44,12 +49,28 @@ const replaceRounded = (value: unknown, quoted: unknown, readNumeral: NumeralRea
   return root.value;
 };
 
+/** A fraction that is too small for a number becomes the smallest one, because it must not pass for a logged 0. */
 export const toBigIntOrNumber = (numeral: string): bigint | number => {
   if (/^-?\d+$/.test(numeral) && numeral.length <= MAX_DIGITS) return BigInt(numeral);
-  const exact = parseDecimal(numeral);
-  const isInteger = exact !== undefined && exact.exponent >= 0 && Number.isFinite(Number(numeral));
-  return isInteger ? BigInt(formatDecimal(exact)) : Number(numeral);
+  const [exact, number] = [parseDecimal(numeral), Number(numeral)];
+  if (exact !== undefined && exact.exponent >= 0 && Number.isFinite(number))
+    return BigInt(formatDecimal(exact));
+  return number === 0 && isRounded(numeral) ? Math.sign(1 / number) * Number.MIN_VALUE : number;
 };
+
+/** Reads a numeral in a value of the trace format. Throws if it is a fraction that would be rounded. */
+export const toItfNumber = (numeral: string): ItfValue => {
+  const number = toBigIntOrNumber(numeral);
+  if (typeof number === "bigint") return { "#bigint": String(number) };
+  if (Number.isFinite(number)) throw new InexactFraction(numeral);
+  return number;
+};
+
+export class InexactFraction extends Error {
+  constructor(numeral: string) {
+    super(`expected a fraction of at most 15 digits and at least 1e-307, found ${numeral.slice(0, 60)}`);
+  }
+}
 
 /** Returns the numerals in any text, also inside strings, that are long enough to be at risk of rounding. */
 export const longNumerals = (text: string): readonly string[] =>
@@ -59,9 +80,9 @@ const hasLongNumeral = (text: string): boolean => MANY_DIGITS.test(text) || TINY
 
 /** V8 searches ten times as fast for this pattern if it has neither a quantifier nor an alternative. */
 const MANY_DIGITS = new RegExp(String.raw`\d${String.raw`[\d.]`.repeat(15)}`);
-const TINY_EXPONENT = /\d[eE]-[3-9]\d\d(?![\w-])/;
+const TINY_EXPONENT = /\d[eE]-0*(?:[3-9]|[12]\d)\d\d+(?![\w-])/;
 /** The lookahead keeps parts of a UUID, such as `4e-412f`, from being read as an exponent. */
-export const NUMERAL: RegExp = /(?:(?<!\w)-)?\d+(?:\.\d+)?(?:[eE][+-]?\d{1,3}(?![\w-]))?/g;
+export const NUMERAL: RegExp = /(?:(?<!\w)-)?\d+(?:\.\d+)?(?:[eE][+-]?\d+(?![\w-]))?/g;
 
 export const roundedNumerals = (text: string): readonly string[] => longNumerals(text).filter(isRounded);
 
@@ -74,7 +95,7 @@ export const isRounded = (numeral: string): boolean => {
     return !Number.isSafeInteger(number) && !(isExactInteger(number) && String(number) === numeral);
   if (String(number) === numeral) return false;
   const exact = parseDecimal(numeral);
-  if (exact === undefined) return true;
+  if (exact === undefined) return !/^-?[0.]+(?:[eE]|$)/.test(numeral);
   const precision = Math.min(100, String(exact.digits).replace("-", "").length);
   const printed = parseDecimal(exact.exponent < 0 ? number.toPrecision(precision) : String(number));
   return printed === undefined || compareDecimals(exact, printed) !== 0;

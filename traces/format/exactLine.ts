@@ -1,5 +1,5 @@
 import { isTimeField, withExactTimes, type ExactTimes } from "../ordering/exactTimes.ts";
-import { parseExactJson, RawNumeral, roundedNumerals, toBigIntOrNumber } from "./exactJson.ts";
+import { parseExactJson, RawNumeral, toItfNumber } from "./exactJson.ts";
 import { isObject } from "./jsonValue.ts";
 
 const VALUE_FIELDS: ReadonlySet<string> = new Set([
@@ -12,34 +12,31 @@ const VALUE_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Corrects the numbers that `JSON.parse` rounded in a line of a trace. An integer in a value becomes a `#bigint`,
- * and an event remembers its exact times. `tooPrecise` is a fraction in a value that cannot be kept.
+ * Parses a line of a trace, wherever it is read. A large integer in a value becomes a `#bigint`, and an event remembers
+ * its exact times. Throws on invalid JSON, and an `InexactFraction` for a value that cannot be kept.
  */
-export const restoreDigits = (
-  parsed: unknown,
-  text: string,
-): { readonly value: unknown; readonly tooPrecise?: string | undefined } => {
-  if (!isObject(parsed) || roundedNumerals(text).length === 0) return { value: parsed };
-  let tooPrecise: string | undefined;
-  const toValue = (part: unknown): unknown => {
-    if (part instanceof RawNumeral) {
-      const number = toBigIntOrNumber(part.text);
-      if (typeof number === "bigint") return { "#bigint": String(number) };
-      if (Number.isFinite(number)) tooPrecise ??= part.text;
-      return number;
-    }
-    if (Array.isArray(part)) return part.map(toValue);
-    return isObject(part)
-      ? Object.fromEntries(Object.entries(part).map(([name, field]) => [name, toValue(field)]))
-      : part;
-  };
-  const line = { ...parsed };
+export const parseTraceLine = (text: string, mayBeRounded?: boolean): unknown => {
+  const numerals: RawNumeral[] = [];
+  const line = parseExactJson(
+    text,
+    (numeral) => (numerals[numerals.length] = new RawNumeral(numeral)),
+    mayBeRounded,
+  );
+  if (numerals.length === 0) return line;
+  if (!isObject(line) || line instanceof RawNumeral) return readNumerals(line, Number);
   const times: ExactTimes = {};
-  const exact = parseExactJson(text, (numeral) => new RawNumeral(numeral)) as typeof parsed;
-  for (const [name, field] of Object.entries(exact)) {
-    if (VALUE_FIELDS.has(name)) line[name] = toValue(field);
-    else if (isTimeField(name) && field instanceof RawNumeral && field.text !== String(line[name]))
+  const fields = Object.entries(line).map(([name, field]) => {
+    if (isTimeField(name) && field instanceof RawNumeral && field.text !== String(Number(field.text)))
       times[name] = field.text;
-  }
-  return { value: withExactTimes(line, times), tooPrecise };
+    return [name, readNumerals(field, VALUE_FIELDS.has(name) ? toItfNumber : Number)] as const;
+  });
+  return withExactTimes(Object.fromEntries(fields), times);
+};
+
+const readNumerals = (part: unknown, read: (numeral: string) => unknown): unknown => {
+  if (part instanceof RawNumeral) return read(part.text);
+  if (Array.isArray(part)) return part.map((item) => readNumerals(item, read));
+  return isObject(part)
+    ? Object.fromEntries(Object.entries(part).map(([name, field]) => [name, readNumerals(field, read)]))
+    : part;
 };

@@ -1,7 +1,7 @@
 import { endOfString } from "./jsonValue.ts";
 
 /**
- * What one pass over a valid JSON text finds without allocating. It rules out, for almost every line of a trace, the
+ * What one pass over a JSON text finds without allocating. It rules out, for almost every line of a trace, the
  * problems that `scanJson` and `roundedNumerals` look for at several times the cost.
  */
 export interface JsonOutline {
@@ -49,8 +49,10 @@ export const outlineJson = (text: string): JsonOutline => {
       continue;
     }
     if (character === POINT) continue;
-    if (character === QUOTE) index = endOfString(text, index);
-    else if (character === COLON) keys++;
+    if (character === QUOTE) {
+      index = endOfString(text, index);
+      if (index < 0) break;
+    } else if (character === COLON) keys++;
     else if (character === OPEN_ARRAY || character === OPEN_OBJECT) maxDepth = Math.max(maxDepth, ++depth);
     else if (character === CLOSE_ARRAY || character === CLOSE_OBJECT) depth--;
     else if (character === LOWER_E || character === UPPER_E) mayBeRounded ||= digits >= 0;

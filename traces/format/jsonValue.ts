@@ -249,17 +249,6 @@ const functionText = (pairs: readonly (readonly [ItfValue, ItfValue])[]): string
     .sort()
     .join(",")}]`;
 
-/** Rewrites the integers in JSON text that `JSON.parse` might round as `#bigint`. */
-export const tagLongIntegers = (text: string): string =>
-  /\d{16}/.test(text)
-    ? splitAtStrings(text)
-        .map((part, index) => (index % 2 === 0 ? part.replace(/-?\d[\d.eE+-]*/g, tagLongInteger) : part))
-        .join("")
-    : text;
-
-const tagLongInteger = (numeral: string): string =>
-  /^-?\d{16}\d*$/.test(numeral) ? `{"#bigint":"${numeral}"}` : numeral;
-
 export const isList = (value: object): value is readonly ItfValue[] => Array.isArray(value);
 export const isBigInt = (value: object): value is { "#bigint": string } => Object.hasOwn(value, "#bigint");
 export const isTuple = (value: object): value is { "#tup": readonly ItfValue[] } =>

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { compareDecimals, decimal, formatDecimal, parseDecimal } from "../format/decimal.ts";
-import { isRounded, longNumerals, NUMERAL, roundedNumerals } from "../format/exactJson.ts";
+import { isRounded, longNumerals, NUMERAL, roundedNumerals, toBigIntOrNumber } from "../format/exactJson.ts";
 import { isExactInteger } from "../format/itf.ts";
 import { excerpt } from "../format/jsonValue.ts";
 import {
@@ -155,13 +155,18 @@ const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | und
   const fields = Object.keys(event).filter((name) => !isTimeField(name) && name !== "order");
   const numerals = numeralsIn(fields.map((name) => event[name as keyof ReturnedEvent]));
   const [used, numbers] = [new Set(numerals), new Set(numerals.map(Number))];
-  const suspects = longNumerals(text).filter(
-    (numeral) => !used.has(numeral) && numbers.has(Number(numeral)) && isRounded(numeral),
-  );
+  const suspects = longNumerals(text).filter((numeral) => {
+    if (used.has(numeral) || !isRounded(numeral)) return false;
+    const parsed = toBigIntOrNumber(numeral);
+    // An integer may be written with a point or an exponent.
+    return typeof parsed === "bigint"
+      ? !used.has(String(parsed)) && numbers.has(Number(parsed))
+      : numbers.has(parsed);
+  });
   if (suspects.length === 0) return undefined;
   const logged = new Set(text.match(NUMERAL));
   const rounded = suspects.find((numeral) => {
-    const number = Number(numeral);
+    const number = Number(toBigIntOrNumber(numeral));
     const forms = [String(number), ...(Number.isInteger(number) ? [String(BigInt(number))] : [])];
     return forms.some((form) => used.has(form) && !logged.has(form));
   });
@@ -169,7 +174,7 @@ const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | und
   return {
     message: `an event in which the number ${rounded.slice(0, 80)} loses precision`,
     repair:
-      "Pass a large integer as a bigint or a string, and convert only times, as in Number(ts) / 1e6. Log a fraction of this length as a string.",
+      "Pass a large integer as a bigint or a string, and convert only times, as in Number(ts) / 1e6. Log a fraction that is this long or this small as a string.",
   };
 };
 

@@ -4,7 +4,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
-import { isItfFile, isItfStart, convertItf, parseItfText, readItf, type ItfSpec } from "./fromItf.ts";
+import { convertItf, parseItfText, readItf, type ItfSpec } from "./fromItf.ts";
+import { isItfFile, isItfStart } from "../files/fileStart.ts";
 
 const directory = directoryForSuite();
 

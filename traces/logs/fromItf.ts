@@ -1,13 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ItfValue } from "../format/itf.ts";
-import {
-  canonicalText,
-  excerpt,
-  isObject,
-  findJsonError,
-  scanJson,
-  tagLongIntegers,
-} from "../format/jsonValue.ts";
+import { canonicalText, excerpt, isObject, findJsonError, scanJson } from "../format/jsonValue.ts";
 import {
   baseNameOf,
   requireDistinctNames,
@@ -24,6 +17,7 @@ import type { LogEntry } from "./logEntry.ts";
 import { buildTraces } from "./logRuns.ts";
 import { readDocument } from "./recordStream.ts";
 import type { Trace } from "../format/trace.ts";
+import { parseExactJson, toItfNumber } from "../format/exactJson.ts";
 
 /**
  * The names in the spec that the ITF reader needs, because other tools write more than the spec's variables.
@@ -64,16 +58,6 @@ export interface ItfParameter {
   readonly passedSymbols: readonly string[] | null;
 }
 
-/** Returns whether a file's name marks it as ITF, the Informal Trace Format of Apalache and Quint. */
-export const isItfFile = (file: string): boolean => file.endsWith(".itf.json");
-
-/**
- * Returns whether a text starts like an ITF file. The tools write ITF under any file name that they are
- * given.
- */
-export const isItfStart = (text: string): boolean =>
-  /^\s*(?:\[\s*)?\{/.test(text) && /"format"\s*:\s*"ITF"|015adr-trace/.test(text.slice(0, 2000));
-
 /** Reads an ITF file as a trace. Each state becomes an event. */
 export const readItf = async (file: string, spec: ItfSpec): Promise<Result<Trace>> => {
   const text = await readDocument(file);
@@ -108,13 +92,12 @@ const MAX_DEPTH = 500;
 
 /** Parses JSON without rounding an integer or dropping a duplicate key. */
 export const parseItfText = (text: string): unknown => {
-  const document: unknown = JSON.parse(text);
+  const document = parseExactJson(text, toItfNumber);
   const { depth, duplicateKeys } = scanJson(text);
   if (depth > MAX_DEPTH) throw new Error(`the values are nested more than ${MAX_DEPTH} levels deep`);
   const duplicate = duplicateKeys.find((key) => key !== "#meta");
   if (duplicate !== undefined) throw new Error(`an object has the field ${excerpt(duplicate)} twice`);
-  const exactText = tagLongIntegers(text);
-  return exactText === text ? document : JSON.parse(exactText);
+  return document;
 };
 
 const invalidItfProblem = (file: string, message: string): Problem => ({

@@ -1,11 +1,9 @@
 import { movePendingBeforeGap } from "../histories/operationsAtGap.ts";
 import { copyObservation } from "../histories/failedOperations.ts";
-import { decodeTrustedLines } from "../format/decode.ts";
 import { formatValue, isEqualValue } from "./eventValues.ts";
 import { isStep } from "./fromLog.ts";
 import { joinSteps } from "./joinSteps.ts";
 import { sortEntries } from "./sortEntries.ts";
-import { isExactInteger, TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { LogEvent } from "./logEvent.ts";
 import {
   createConflictReporter,
@@ -15,12 +13,13 @@ import {
 } from "./logEntry.ts";
 import { assignRuns } from "./runAssigner.ts";
 import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
-import { eventLine, fieldsToItf, gapLine } from "../recorder/recordLine.ts";
 import { withLateLoss } from "../ordering/unreadEvents.ts";
 import type { Trace } from "../format/trace.ts";
 import { countRepeats } from "../format/repeatedProblems.ts";
 import { traceProblem } from "../format/codes.ts";
-import { exactTimesOf } from "../ordering/exactTimes.ts";
+import { decodeConvertedLines, type JsonLine } from "../format/decode.ts";
+import { MAX_REASON_LENGTH } from "../recorder/recordLine.ts";
+import { toEventLine, toHeaderLine } from "./toTraceEvent.ts";
 
 export interface LogContext {
   readonly file: string;
@@ -59,13 +58,15 @@ export const buildTrace = (
   if (logged.length === 0) return success([]);
   const steps = logged.some(isGap) ? movePendingBeforeGap(logged, isGap) : logged;
   const valueProblems: Problem[] = [];
-  const onInvalidValue = (message: string, entry = entries.find(({ event }) => event?.constants)): void => {
+  const onInvalidValue = (error: unknown, entry = entries.find(({ event }) => event?.constants)): void => {
     const location = { file: entry?.location.file ?? file, line: entry?.location.line };
-    valueProblems.push(traceProblem("TRC048", location, message));
+    const message = error instanceof Error ? error.message : String(error);
+    const isCyclic = error instanceof RangeError;
+    valueProblems.push(
+      traceProblem("TRC048", location, isCyclic ? "a value contains itself, or is too large" : message),
+    );
   };
-  const decoded = decodeTrustedLines(file, linesOf({ spec, constants }, steps, onInvalidValue), (line) =>
-    exactTimesOf(steps[line - 2]?.event ?? {}),
-  );
+  const decoded = decodeConvertedLines(file, convertLines({ spec, constants }, steps, onInvalidValue));
   if (valueProblems.length > 0) return failure(...countRepeats(valueProblems));
   const locationOf = (line: number): EntryLocation => steps[line - 2]?.location ?? { line: 1 };
   if (!decoded.ok)
@@ -110,67 +111,28 @@ export const describeLossBefore = (loss: EntryLocation, log: string): string =>
 
 const isGap = ({ gapReason }: LogEntry): boolean => gapReason !== undefined;
 
-/**
- * Yields the lines of the trace file, except those with a value that TLA+ cannot represent. The first step is on line 2.
- */
-function* linesOf(
+/** Yields the lines of the trace, except those with a value that TLA+ cannot represent. The first step is on line 2. */
+function* convertLines(
   { spec, constants }: { readonly spec: string; readonly constants: Fields },
   steps: readonly LogEntry[],
-  onInvalidValue: (message: string, entry?: LogEntry) => void,
-): Generator<string> {
-  const report = (error: unknown, entry?: LogEntry): void => {
-    const message = error instanceof Error ? error.message : String(error);
-    onInvalidValue(error instanceof RangeError ? "a value contains itself, or is too large" : message, entry);
-  };
-  try {
-    const values = Object.keys(constants).length > 0 ? fieldsToItf(constants) : undefined;
-    yield JSON.stringify({ format: TRACE_FORMAT, version: TRACE_VERSION, spec, constants: values });
-    for (const [index, entry] of steps.entries()) {
-      const { event = {}, gapReason } = entry;
-      try {
-        yield gapReason === undefined ? serializeEvent(event, index + 1) : gapLine(index + 1, gapReason);
-      } catch (error) {
-        report(error, entry);
-        // Detecting a cycle takes too long to repeat for every line.
-        if (error instanceof RangeError) return;
-      }
+  onInvalidValue: (error: unknown, entry?: LogEntry) => void,
+): Generator<JsonLine> {
+  for (let seq = 0; seq <= steps.length; seq += 1) {
+    const entry = seq === 0 ? undefined : steps[seq - 1];
+    const gap = entry?.gapReason?.slice(0, MAX_REASON_LENGTH);
+    let line: JsonLine;
+    try {
+      if (entry === undefined) line = toHeaderLine(spec, constants);
+      else line = gap === undefined ? toEventLine(entry.event ?? {}, seq) : { ok: true, value: { seq, gap } };
+    } catch (error) {
+      onInvalidValue(error, entry);
+      // Detecting a cycle takes too long to repeat for every line.
+      if (entry === undefined || error instanceof RangeError) return;
+      continue;
     }
-  } catch (error) {
-    report(error);
+    yield line;
   }
 }
-
-/** Serializes an event. Throws for a value that TLA+ cannot represent. */
-const serializeEvent = (step: LogEvent, seq: number): string => {
-  const { action, args, state, at: time, began, ended, clock, after, before, where, silent, late } = step;
-  // The id is often a number that serves only to detect missing records.
-  const id = step.id === undefined ? undefined : String(step.id);
-  const [node, received, sent] = [toName(step.node), toName(step.received), step.sent?.map(toName)];
-  const line = eventLine({ seq, node, action, args, state, received, sent, at: time, id, began, ended });
-  // `eventLine` omits these fields, because the recorder never writes them.
-  if ((clock ?? before ?? after ?? where ?? silent ?? late) === undefined) return line;
-  const extraFields = JSON.stringify({
-    clock,
-    before: before && fieldsToItf(before),
-    after: after?.map(String),
-    where: where && conditionsToItf(where),
-    silent: silent?.map((rule) => ({
-      ...rule,
-      args: rule.args && fieldsToItf(rule.args),
-      state: rule.state && fieldsToItf(rule.state),
-      where: rule.where && conditionsToItf(rule.where),
-    })),
-    late,
-  });
-  return extraFields === "{}" ? line : `${line.slice(0, -1)},${extraFields.slice(1)}`;
-};
-
-const conditionsToItf = (where: NonNullable<LogEvent["where"]>): Fields =>
-  Object.fromEntries(Object.entries(where).map(([name, args]) => [name, args && fieldsToItf(args)]));
-
-/** Logs often identify nodes and messages by integers. */
-export const toName = <Name>(name: Name): Name | string =>
-  typeof name === "bigint" || (typeof name === "number" && isExactInteger(name)) ? String(name) : name;
 
 /** One run in a log. It has a name if the log contains several runs. */
 interface LogRun {

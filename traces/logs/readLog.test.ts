@@ -5,7 +5,8 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import type { FromLog } from "./logEvent.ts";
 import { failure, success } from "../problem.ts";
-import { isTraceStart, readLog } from "./readLog.ts";
+import { readLog } from "./readLog.ts";
+import { isTraceStart } from "../files/fileStart.ts";
 
 const directory = directoryForSuite();
 

@@ -8,9 +8,7 @@ import { checkHeldEntries, LogReader, type ReaderOptions } from "./logReader.ts"
 import { countNewlines, parseLogRecords } from "./logRecords.ts";
 import { MAX_RECORD_LENGTH } from "./recordStream.ts";
 import { assignRuns } from "./runAssigner.ts";
-
-/** Returns whether a text starts with a trace header. */
-export const isTraceStart = (text: string): boolean => /^\s*\{[^\n]*"format"\s*:\s*"tla-trace"/.test(text);
+import { isTraceStart } from "../files/fileStart.ts";
 
 export interface LogOptions extends Omit<ReaderOptions, "file"> {
   readonly spec: string;

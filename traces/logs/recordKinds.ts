@@ -1,4 +1,5 @@
 import { isObject } from "../format/jsonValue.ts";
+import { parseExactJson } from "../format/exactJson.ts";
 
 // The kind of a record is its message with `*` in place of ids and numbers. A kind is also a pattern that matches
 // the message, so a user can copy it from a report into `maySkip`.
@@ -58,7 +59,7 @@ export const findEmbeddedJson = (text: string): readonly [prefix: string, json: 
   const start = text.indexOf('{"');
   if (start < 0 || !text.trimEnd().endsWith("}")) return undefined;
   try {
-    return [text.slice(0, start), JSON.parse(text.slice(start))];
+    return [text.slice(0, start), parseExactJson(text.slice(start))];
   } catch {
     return undefined;
   }

@@ -214,7 +214,7 @@ export class RunSplitter {
     const header = toTraceHeader(this.#options.spec, { ...known, ...Object.fromEntries(added) });
     if (header === undefined || run.steps > 0) return false;
     const text = JSON.stringify(header);
-    run.header = this.#headers.get(text) ?? (JSON.parse(text) as TraceHeader);
+    run.header = this.#headers.get(text) ?? structuredClone(header);
     this.#headers.set(text, run.header);
     return true;
   }

@@ -1,86 +1,133 @@
-import { TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
+import { MAX_LINE_BYTES, parseLine, type JsonLine } from "../format/decode.ts";
+import { isExactInteger, TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";
 import { isTraceEvent, isTraceHeader } from "../format/validateLine.ts";
 import { exactTimesOf, withExactTimes } from "../ordering/exactTimes.ts";
-import { fieldsToItf } from "../recorder/recordLine.ts";
+import { checkLength, fieldsToItf } from "../recorder/recordLine.ts";
 import type { LogEvent } from "./logEvent.ts";
-import { buildTrace, toName } from "./logRuns.ts";
 
-// `buildTrace` writes each event as a line of JSON and decodes that line. For nearly all events, this returns the
-// values that went in, so they are used directly. Any other event takes the long way.
+// The only conversion from what `fromLog` returns to the lines of a trace, for logs of any size.
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/**
- * Returns the event that `buildTrace` makes of a step, or undefined if it rejects the step. The step must have no
- * messages, vector clock, `after`, `late`, `began` or `ended`.
- */
-export const toTraceEvent = (step: LogEvent, seq: number): TraceEvent | undefined => {
-  const event = convertDirectly(step, seq);
-  if (event !== undefined) return isTraceEvent(event) ? withExactTimes(event, exactTimesOf(step)) : undefined;
-  const run = { name: undefined, constants: {}, entries: [{ location: { line: 1 }, event: step }] };
-  const traces = buildTrace(run, { file: "", spec: "Spec", ids: new Set() });
-  const decoded = traces.ok ? traces.value[0]?.events[0]?.event : undefined;
-  return decoded && { ...decoded, seq };
-};
-
-/** Returns the header that `buildTrace` makes for these constants, or undefined if it may reject them. */
-export const toTraceHeader = (spec: string, constants?: Fields): TraceHeader | undefined => {
-  const values = constants && { constants: toJsonFields(constants) };
-  if (values !== undefined && values.constants === undefined) return undefined;
-  const header = { format: TRACE_FORMAT, version: TRACE_VERSION, spec, ...values };
-  return isTraceHeader(header) ? header : undefined;
-};
-
-const convertDirectly = (step: LogEvent, seq: number): object | undefined => {
-  const { node, action, args, state, before, where, at, id } = step;
-  if (step.silent !== undefined) return undefined;
+/** Converts a step to a line, which may still be invalid. Throws for a value that TLA+ cannot represent. */
+export const toEventLine = (step: LogEvent, seq: number): JsonLine => {
+  const {
+    node,
+    action,
+    args,
+    state,
+    received,
+    sent,
+    at,
+    id,
+    began,
+    ended,
+    clock,
+    before,
+    after,
+    where,
+    silent,
+    late,
+  } = step;
   const event: { -readonly [Field in keyof TraceEvent]: unknown } = { seq };
-  if (node !== undefined && !isShortText((event.node = toName(node)))) return undefined;
-  if (action !== undefined && !isShortText((event.action = action))) return undefined;
-  if (args !== undefined && (event.args = toJsonFields(args)) === undefined) return undefined;
-  if (state !== undefined && (event.state = toJsonFields(state)) === undefined) return undefined;
-  if (at !== undefined && !isJsonNumber((event.at = at))) return undefined;
-  if (id !== undefined && !isShortText((event.id = String(id)))) return undefined;
-  if (before !== undefined && (event.before = toJsonFields(before)) === undefined) return undefined;
-  if (where !== undefined && jsonSize((event.where = where), MAX_DEPTH) > MAX_SIZE) return undefined;
-  return event;
+  if (node !== undefined) event.node = toName(node);
+  if (action !== undefined) event.action = action;
+  if (args !== undefined) event.args = toItfFields(args);
+  if (state !== undefined) event.state = toItfFields(state);
+  if (received !== undefined && received !== "") event.received = toName(received);
+  if (sent !== undefined) event.sent = sent.map(toName);
+  if (at !== undefined) event.at = at;
+  // The id is often a number that serves only to detect missing records.
+  if (id !== undefined) event.id = String(id);
+  if (began !== undefined) event.began = began;
+  if (ended !== undefined) event.ended = ended;
+  if (clock !== undefined) event.clock = clock;
+  if (before !== undefined) event.before = toItfFields(before);
+  if (after !== undefined) event.after = after.map(String);
+  if (where !== undefined) event.where = mapFields(where, toItfFields);
+  if (silent !== undefined) event.silent = silent.map((rule) => mapFields(rule, toRuleField));
+  if (late !== undefined) event.late = late;
+  const line = toLine(event);
+  const times = exactTimesOf(step);
+  return line.ok && times ? { ok: true, value: withExactTimes(line.value as object, times) } : line;
 };
 
-/** The size limit of each field of an event. With every character escaped, all fields still fit in a line of a trace. */
-const MAX_SIZE = 150_000;
-/** Less than the limit of a trace. */
-const MAX_DEPTH = 50;
+/** Throws like `toEventLine`. */
+export const toHeaderLine = (spec: string, constants: Fields = {}): JsonLine => {
+  const values = Object.keys(constants).length > 0 && { constants: toItfFields(constants) };
+  return toLine({ format: TRACE_FORMAT, version: TRACE_VERSION, spec, ...values });
+};
 
-const isShortText = (value: unknown): boolean => typeof value === "string" && value.length <= MAX_SIZE;
+/** Returns the event of a step, or undefined if it is invalid. */
+export const toTraceEvent = (step: LogEvent, seq: number): TraceEvent | undefined =>
+  validValueOf(() => toEventLine(step, seq), isTraceEvent);
 
-const isJsonNumber = (value: unknown): boolean => Number.isFinite(value) && !Object.is(value, -0);
+export const toTraceHeader = (spec: string, constants?: Fields): TraceHeader | undefined =>
+  validValueOf(() => toHeaderLine(spec, constants), isTraceHeader);
 
-/** Converts arguments or variables to ITF. Returns undefined if JSON might not keep the result as it is. */
-const toJsonFields = (fields: Fields): Fields | undefined => {
-  if (jsonSize(fields, MAX_DEPTH) <= MAX_SIZE) return fields;
+const validValueOf = <Value>(
+  convert: () => JsonLine,
+  isValid: (value: unknown) => value is Value,
+): Value | undefined => {
+  let line: JsonLine;
   try {
-    if (!isPlainObject(fields)) return undefined;
-    const entries = Object.entries(fieldsToItf(fields)).filter(([, value]) => value !== undefined);
-    const converted = Object.fromEntries(entries);
-    return jsonSize(converted, MAX_DEPTH) <= MAX_SIZE ? converted : undefined;
+    line = convert();
   } catch {
+    // The run is then held, and `buildTrace` reports the reason.
     return undefined;
   }
+  return line.ok && isValid(line.value) ? line.value : undefined;
 };
+
+/** Logs often identify nodes and messages by integers. */
+const toName = (name: unknown): unknown =>
+  typeof name === "bigint" || (typeof name === "number" && isExactInteger(name)) ? String(name) : name;
+
+const toItfFields = (fields: unknown): unknown => {
+  if (!fields) return fields;
+  const converted = fieldsToItf(fields);
+  for (const name in converted)
+    if (converted[name] === undefined) return mapFields(converted, (value) => value);
+  return converted;
+};
+
+const toRuleField = (value: unknown, name: string): unknown => {
+  if (name === "where") return mapFields(value as Fields, toItfFields);
+  return name === "args" || name === "state" ? toItfFields(value) : value;
+};
+
+/** Omits the fields that are undefined. */
+const mapFields = (fields: object, convert: (value: unknown, name: string) => unknown): Fields =>
+  Object.fromEntries(
+    Object.entries(fields).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, convert(value, name)]],
+    ),
+  );
+
+/** A date or an instance of a class means what JSON makes of it, and the decoder knows the limits of a line. */
+const toLine = (value: object): JsonLine => {
+  if (jsonSize(value, MAX_DEPTH) <= MAX_SIZE) return { ok: true, value };
+  const bytes = Buffer.from(checkLength(JSON.stringify(value)));
+  return parseLine({ bytes, terminated: true, tooLong: bytes.length > MAX_LINE_BYTES });
+};
+
+/** With every character escaped, a value of this size still fits in a line of a trace. */
+const MAX_SIZE = 1_000_000;
+/** Less than the limit of a trace. */
+const MAX_DEPTH = 50;
 
 export const isPlainObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 /**
- * Returns at least a sixth of the number of bytes in the JSON of a value. Returns more than `MAX_SIZE` if JSON or ITF
- * might change the value.
+ * Returns at least a sixth of the number of bytes in the JSON of a value. Returns more than `MAX_SIZE` if JSON might
+ * change the value.
  */
 const jsonSize = (value: unknown, depth: number): number => {
   if (typeof value === "string") return value.length + 1;
   if (typeof value === "boolean") return 1;
-  if (typeof value === "number")
-    return isJsonNumber(value) && Math.abs(value) <= Number.MAX_SAFE_INTEGER ? 5 : Infinity;
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0) ? 5 : Infinity;
   if (depth === 0) return Infinity;
   let size = 1;
   if (Array.isArray(value)) {

@@ -83,7 +83,7 @@ const quote = (name: unknown): string => {
   return `"${name}"`;
 };
 
-const checkLength = (line: string): string => {
+export const checkLength = (line: string): string => {
   if (line.length > MAX_LINE_LENGTH) throw new Error("the step is longer than 8 MiB");
   return line;
 };
@@ -120,7 +120,7 @@ export const MAX_REASON_LENGTH = 300;
  * Converts arguments or variables to ITF. An undefined field is omitted from the trace, so it may have any
  * value.
  */
-export const fieldsToItf = (input: object): Readonly<Record<string, unknown>> => {
+export const fieldsToItf = (input: unknown): Readonly<Record<string, unknown>> => {
   const fields = byName(input);
   let copy: Record<string, unknown> | undefined;
   for (const name of Object.keys(fields)) {

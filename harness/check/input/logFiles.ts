@@ -1,10 +1,9 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { isItfFile } from "../../../traces/logs/fromItf.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { isTraceStart, findUnterminatedLine } from "../../../traces/logs/readLog.ts";
+import { findUnterminatedLine } from "../../../traces/logs/readLog.ts";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { hasInvocation } from "../../../traces/files/jepsenStore.ts";
 import { withoutCopies } from "../../../traces/files/logCopies.ts";
@@ -17,6 +16,7 @@ import {
 import { findSimilarNames } from "../../../traces/files/similarNames.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
+import { isTraceStart, isItfFile } from "../../../traces/files/fileStart.ts";
 import { tryOrNull } from "../../files.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These

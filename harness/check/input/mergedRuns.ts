@@ -12,27 +12,26 @@ import { mergeTraces, type MergeOptions } from "../../../traces/ordering/merge.t
 import { allOf, failure, partitionResults, success, type Result } from "../../../traces/problem.ts";
 import { gapLine } from "../../../traces/recorder/recordLine.ts";
 import { latestFiles, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
-import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { readRunLogs, type RunTraces } from "../../../traces/logs/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../shard.ts";
-import { readFileStart } from "../../files.ts";
 import { memoize } from "../../collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
-import { areLogs } from "./logFiles.ts";
 import { toTraceList, readAsLog, withHeader, type RunFiles } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
+import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
+import { converterOf } from "./fileKind.ts";
 
 /**
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
@@ -124,20 +123,12 @@ const withEarlierIncarnations = async (run: MergedRun): Promise<MergedRun> => {
 export const findEarlierIncarnations = async (file: string): Promise<readonly string[]> => {
   const names: string[] = [];
   if (!existsSync(`${file}.1`)) return names;
-  const incarnation = await readIncarnation(file);
+  const header = await readHeader(file);
+  const incarnation = header === undefined ? 1 : incarnationOf(header);
   while (names.length < incarnation - 1 && existsSync(`${file}.${names.length + 1}`))
     names.push(`${file}.${names.length + 1}`);
   return names;
 };
-
-/**
- * Returns the incarnation number in the file's header. Unreadable files are reported later, by the trace
- * reader.
- */
-const readIncarnation = (file: string): Promise<number> =>
-  readFileStart(file, 64 * 1024)
-    .then((text) => incarnationOf(JSON.parse(text.split("\n")[0] ?? "") as TraceHeader))
-    .catch(() => 1);
 
 /**
  * Splits paths into directories and files. Inaccessible paths count as files, so that `findTraces` reports
@@ -260,18 +251,11 @@ const readLogFiles = async (
   spec: LoadedSpec,
   onRecord: RecordListener | undefined,
 ): Promise<readonly Result<readonly Trace[]>[]> => {
-  const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
-  if (files.length > 1 && (await areLogs(files))) {
-    const converter = (await findFromLog?.()) ?? success(fromLog);
-    if (!converter.ok) return [converter];
-    if (converter.value)
-      return [
-        allWithListsAsSets(
-          await readLog(files, { spec: spec.model.rootModule, fromLog: converter.value, onRecord }),
-          spec,
-        ),
-      ];
-  }
+  const fromLog = files.length > 1 ? await converterOf(files, spec) : undefined;
+  if (fromLog !== undefined)
+    return [
+      allWithListsAsSets(await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord }), spec),
+    ];
   const results: Result<readonly Trace[]>[] = [];
   for (const file of files) results.push(await readRunFile(file, spec, onRecord));
   return results;

@@ -7,7 +7,14 @@ import type { RunFilter } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { MergedRun } from "./mergedRuns.ts";
 import { isFile, type Run } from "./run.ts";
-import { EVENT_BYTES, openFileSource, toTraceSource, type TraceSource } from "./traceSource.ts";
+import {
+  EVENT_BYTES,
+  openFileSource,
+  toTraceSource,
+  type TraceSource,
+  withItfChoices,
+} from "./traceSource.ts";
+import { classifyFile, type FileKind } from "./fileKind.ts";
 
 /** Says where a source comes from. */
 export interface Origin {
@@ -61,14 +68,23 @@ export class RunReader {
     this.count = runs.length;
   }
 
-  /** Reads the files whose line order is their step order. */
-  readFiles(spec: LoadedSpec): Sources {
+  /** Reads the files whose line order is their step order. ITF files need the returned spec. */
+  async readFiles(loadedSpec: LoadedSpec): Promise<Sources & { readonly spec: LoadedSpec }> {
     const files = this.#runs.filter(isFile);
+    const kinds = new Map<string, Result<FileKind>>();
+    for (const file of files) kinds.set(file, await classifyFile(file, loadedSpec));
+    const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
+    const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
     const { signal, takeScan, ownsRun } = this.#options;
     const mayKeepEvents = files.length === 1 || bytes <= thresholds.keptTraceBytes;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
-      const opened = await openFileSource(file, spec, { prefetched: takeScan(file), signal, mayKeepEvents });
+      const opened = await openFileSource(file, spec, {
+        kind: kinds.get(file),
+        prefetched: takeScan(file),
+        signal,
+        mayKeepEvents,
+      });
       if (!opened.ok) return opened;
       if ("read" in opened.value)
         return success(ownsRun?.(undefined, file) === false ? undefined : opened.value);
@@ -76,7 +92,7 @@ export class RunReader {
       return success(undefined);
     };
     const origins = files.map((run) => ({ run }));
-    return { bytes, entries: this.#prepare(origins, ({ run }) => open(run)) };
+    return { spec, bytes, entries: this.#prepare(origins, ({ run }) => open(run)) };
   }
 
   /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */

@@ -18,15 +18,8 @@ import { checkHeaderNames } from "./checkNames.ts";
 import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { MAX_EVENTS, OMITTED_HEADER, readTrace } from "../../../traces/format/decode.ts";
-import {
-  isItfFile,
-  isItfStart,
-  readItf,
-  type ItfParameter,
-  type ItfSpec,
-} from "../../../traces/logs/fromItf.ts";
-import { isTraceStart, readLog } from "../../../traces/logs/readLog.ts";
-import { readTextPrefix } from "../../../traces/files/regularFile.ts";
+import { readItf, type ItfParameter, type ItfSpec } from "../../../traces/logs/fromItf.ts";
+import { readLog } from "../../../traces/logs/readLog.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 import { checkFractions } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
@@ -39,6 +32,7 @@ import { checkRun, checkStart, startWarnings } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { quintLabelsOf } from "./quintLabels.ts";
+import { classifyFile, type FileKind } from "./fileKind.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {
@@ -101,6 +95,7 @@ export const scanSource = async (
 };
 
 interface OpenOptions {
+  readonly kind?: Result<FileKind> | undefined;
   readonly prefetched?: Promise<Result<TraceSource>>;
   readonly signal?: AbortSignal;
   /** Whether the events of a run to merge may stay in memory, so that its file is decoded only once. */
@@ -115,17 +110,13 @@ interface OpenOptions {
 export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
-  { prefetched, signal, mayKeepEvents = false }: OpenOptions = {},
+  { kind, prefetched, signal, mayKeepEvents = false }: OpenOptions = {},
 ): Promise<Result<TraceSource | RunFiles>> => {
-  // Scanning a short file costs little more than checking whether it is a trace.
-  const earlyScan = prefetched ?? (isSmallFile(file) ? scanSource(file, spec.declarations) : undefined);
   const records = collectRecordsFor(spec);
-  const early = await earlyScan;
-  // The records of a log may happen to be valid events, so only a header rules out `fromLog`.
-  const hasHeader = early?.ok === true && early.value.header.spec !== OMITTED_HEADER.spec;
-  const logRuns = hasHeader ? undefined : await readAsLog(file, spec, records?.addLog());
+  const logRuns = await readAsLog(file, spec, records?.addLog(), kind);
   if (logRuns !== undefined)
     return logRuns.ok ? toLogSource(file, { traces: logRuns.value, records }, spec) : logRuns;
+  const earlyScan = prefetched ?? (isSmallFile(file) ? scanSource(file, spec.declarations) : undefined);
   // `fromRun` reads the files of a run in its own way.
   const keepsEvents = mayKeepEvents && earlyScan === undefined && spec.declarations?.fromRun === undefined;
   const inspector = new FileInspector(file, spec, keepsEvents);
@@ -294,40 +285,24 @@ export const readAsLog = async (
   file: string,
   spec: LoadedSpec,
   onRecord?: RecordListener,
+  knownKind?: Result<FileKind>,
 ): Promise<Result<readonly Trace[]> | undefined> => {
-  if (isTraceByName(file, spec)) return undefined;
-  const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
-  // Unreadable files are reported later, by the trace reader.
-  const prefix = await readTextPrefix(file);
-  if (prefix === undefined || isTraceStart(prefix)) return undefined;
-  if (isItfFile(file)) return toTraceList(await readItf(file, toItfSpec(spec)));
-  const converter = (await findFromLog?.()) ?? success(fromLog);
-  if (!converter.ok) return converter;
-  if (converter.value)
-    return allWithListsAsSets(
-      await readLog(file, { spec: spec.model.rootModule, fromLog: converter.value, onRecord }),
-      spec,
-    );
-  return isItfStart(prefix) ? toTraceList(await readItf(file, toItfSpec(spec))) : undefined;
+  const kind = knownKind ?? (await classifyFile(file, spec));
+  if (!kind.ok) return kind;
+  if (kind.value === "trace") return undefined;
+  if (kind.value === "itf") return toTraceList(await readItf(file, toItfSpec(spec)));
+  return allWithListsAsSets(
+    await readLog(file, { spec: spec.model.rootModule, fromLog: kind.value, onRecord }),
+    spec,
+  );
 };
-
-/** Returns whether the file name alone identifies a trace, so that the file need not be opened. */
-const isTraceByName = (file: string, { declarations = NO_DECLARATIONS }: Spec): boolean =>
-  file.endsWith(".ndjson") && declarations.fromLog === undefined && declarations.findFromLog === undefined;
 
 /**
- * If any file is in ITF, returns the spec with each action's internal choices exposed as parameters, because
- * Quint logs all choices. Those of a Quint spec are always exposed.
+ * Exposes each action's internal choices as parameters, because Quint logs all choices in ITF. Those of a Quint spec
+ * are always exposed.
  */
-export const withItfChoices = async (files: readonly string[], spec: LoadedSpec): Promise<LoadedSpec> => {
+export const withItfChoices = (spec: LoadedSpec): LoadedSpec => {
   if (spec.modules.quint !== undefined) return spec;
-  for (const file of files)
-    if (isItfFile(file) || (!file.endsWith(".ndjson") && isItfStart((await readTextPrefix(file)) ?? "")))
-      return withChoices(spec);
-  return spec;
-};
-
-const withChoices = (spec: LoadedSpec): LoadedSpec => {
   const unfolded = { ...spec, shape: unfoldNamed({ ...spec, actionNames: "inner" }, "innermost") };
   const { avoids } = spec.declarations ?? NO_DECLARATIONS;
   return avoids === undefined ? unfolded : avoiding(avoids, unfolded);

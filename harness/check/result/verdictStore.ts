@@ -2,6 +2,7 @@ import { createHash, type Hash } from "node:crypto";
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { fileStamp } from "../../../traces/files/regularFile.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
 import { tryOrNull } from "../../files.ts";
 import type { VerdictStore, TraceOutcome } from "./traceOutcome.ts";
 import { digestOf, type Store } from "../../tlc/cache/store.ts";
@@ -104,7 +105,7 @@ const hashWithoutProcessId = (chunk: Buffer): Hash | undefined => {
   const header = chunk.toString("latin1", 0, end);
   const masked = header.replace(/(?<="driver":"process )[\d.]+(?=")/, "");
   const driverOf = (line: string): unknown =>
-    tryOrNull(() => (JSON.parse(line) as TraceHeader).producer?.driver);
+    tryOrNull(() => (parseExactJson(line) as TraceHeader).producer?.driver);
   // The pattern could also match within a constant.
   if (masked === header || driverOf(masked) === driverOf(header)) return undefined;
   return createHash("sha256").update(masked, "latin1").update(chunk.subarray(end));

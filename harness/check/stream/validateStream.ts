@@ -1,11 +1,9 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { uncompressedName } from "../../../traces/files/compression.ts";
-import { isTraceStart } from "../../../traces/logs/readLog.ts";
-import { success, type Problem } from "../../../traces/problem.ts";
+import { type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
@@ -30,6 +28,7 @@ import { StreamResults } from "./streamResults.ts";
 import { ToleratedErrors } from "./toleratedErrors.ts";
 import { TraceLog } from "./traceLog.ts";
 import { WholeRuns } from "./wholeRuns.ts";
+import { classifyFile } from "../input/fileKind.ts";
 
 export interface StreamSession extends ValidationSession {
   /** For growing logs, whether the other runs are still validated after one has diverged or has had an error. */
@@ -145,22 +144,19 @@ class StreamCheck {
 
   async #open({ log: file, text }: LogText): Promise<SplitLog | undefined> {
     const spec = this.#spec;
-    const { fromLog, findFromLog } = spec.declarations ?? NO_DECLARATIONS;
     const { isLive } = this.#input.source;
-    const converter =
-      isLive && isTraceStart(text.toString())
-        ? success(undefined)
-        : ((await findFromLog?.()) ?? success(fromLog));
-    if (!converter.ok) return void this.#problems.push(...converter.problems);
+    const kind = await classifyFile(file, spec, isLive ? text.toString() : undefined);
+    if (!kind.ok) return void this.#problems.push(...kind.problems);
     const listener = this.#pass.context.table.listenTo(() => log);
     const onRecordErrors = this.#tolerated?.add.bind(this.#tolerated);
-    const log: SplitLog = converter.value
-      ? new ConvertedLog(
-          file,
-          { spec, fromLog: converter.value, onRecord: this.#records?.addLog(), isLive, onRecordErrors },
-          listener,
-        )
-      : new TraceLog(file, spec, listener);
+    const log: SplitLog =
+      typeof kind.value === "function"
+        ? new ConvertedLog(
+            file,
+            { spec, fromLog: kind.value, onRecord: this.#records?.addLog(), isLive, onRecordErrors },
+            listener,
+          )
+        : new TraceLog(file, spec, listener);
     this.#logs.set(file, log);
     return log;
   }

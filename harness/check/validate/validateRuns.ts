@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
+import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { makeDirectory } from "../../files.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -75,15 +75,15 @@ const findCached = async (
   for (const file of files) {
     if (signal?.aborted === true) return;
     const outcome = await verdicts?.find(file);
-    if (outcome !== undefined && !(outcome.isHeaderless && (await convertsLogs(spec))))
+    if (outcome !== undefined && (!outcome.isHeaderless || (await isStillTrace(file, spec))))
       record({ run: file, file, outcome });
   }
 };
 
-/** Returns whether a file without a header is a log. The key of a cached verdict cannot cover a function. */
-const convertsLogs = async ({ declarations }: LoadedSpec): Promise<boolean> => {
-  const converter = (await declarations?.findFromLog?.()) ?? success(declarations?.fromLog);
-  return !converter.ok || converter.value !== undefined;
+/** A file without a header is a log once there is a converter. The key of a cached verdict cannot cover a function. */
+const isStillTrace = async (file: string, spec: LoadedSpec): Promise<boolean> => {
+  const kind = await (await import("../input/fileKind.ts")).classifyFile(file, spec);
+  return kind.ok && kind.value === "trace";
 };
 
 /** The code that reads traces and runs TLC is imported lazily, because cached verdicts do not need it. */
@@ -93,17 +93,15 @@ const readAndSearch = async (
   session: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
-  const [{ withItfChoices }, { RunReader }, { validateSources }] = await Promise.all([
-    import("../input/traceSource.ts"),
+  const [{ RunReader }, { validateSources }] = await Promise.all([
     import("../input/runReader.ts"),
     import("./validateSources.ts"),
   ]);
   const { signal, ownsRun, prefetcher, counter } = session;
   const reader = new RunReader(runs, { signal, ownsRun, takeScan: (file) => prefetcher?.take(file) });
   const files = runs.filter(isFile);
-  const spec = await withItfChoices(files, loadedSpec);
-  const results =
-    files.length === 0 ? [] : [await validateSources(reader.readFiles(spec), spec, session, record)];
+  const { spec, ...sources } = await reader.readFiles(loadedSpec);
+  const results = files.length === 0 ? [] : [await validateSources(sources, spec, session, record)];
   const merged = await reader.readMerged(loadedSpec);
   if (merged !== undefined) {
     if (counter !== undefined) counter.total += reader.count - runs.length;

@@ -1,9 +1,10 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { readFileStart, packageFile } from "../../files.ts";
+import { packageFile } from "../../files.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { escapeCiCommands } from "../../text.ts";
 import { check, type CheckOptions } from "./index.ts";
+import { readHeader } from "../../../traces/files/fileStart.ts";
 
 /** The environment variable that tells vitest's workers which directory to record traces in. */
 export const TRACES = "TLA_CONFORMANCE_TRACES";
@@ -91,8 +92,7 @@ const hasPassed = ({ verdict, errors }: CheckReport): boolean =>
 
 /** Returns the name of the test that recorded a trace. The recorder stores it in the header. */
 const readTestName = async (file: string): Promise<string> => {
-  const [header = ""] = (await readFileStart(file, 64 * 1024)).split("\n");
-  const { purpose } = JSON.parse(header) as { readonly purpose?: string };
+  const purpose = (await readHeader(file))?.purpose;
   return purpose === undefined ? file : path.relative(process.cwd(), purpose);
 };
 

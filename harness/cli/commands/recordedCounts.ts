@@ -1,5 +1,6 @@
 import { isObject } from "../../../traces/format/jsonValue.ts";
-import { isTraceStart } from "../../../traces/logs/readLog.ts";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
+import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import { pluralize } from "../../text.ts";
 
 /** The size of what a recorder has written. */
@@ -33,7 +34,7 @@ export const countRecorded = (texts: readonly string[]): RecordedCounts => {
 const parseOperation = (line: string): Readonly<Record<string, unknown>> => {
   if (!/"(?:began|ended)"/.test(line)) return {};
   try {
-    const event: unknown = JSON.parse(line);
+    const event = parseExactJson(line);
     return isObject(event) ? event : {};
   } catch {
     return {};

@@ -23,6 +23,7 @@ import { configMaySetLate, programMaySetLate } from "./lateSources.ts";
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
 import { withExactNumbers } from "../../../traces/logs/exactCallbacks.ts";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 
@@ -287,7 +288,7 @@ const loadJson = async (file: string): Promise<Result<unknown>> => {
   });
   if (!text.ok) return text;
   const syntaxError = findJsonError(text.value);
-  if (syntaxError === undefined) return success(JSON.parse(text.value));
+  if (syntaxError === undefined) return success(parseExactJson(text.value));
   const before = text.value.slice(0, syntaxError.index).split("\n");
   const location = { file, line: before.length, column: (before.at(-1) ?? "").length + 1 };
   const message = `the file is not valid JSON: ${syntaxError.message}`;

@@ -12,6 +12,7 @@ import type { PageRun } from "../../report/html/pageData.ts";
 import { truncateText, errorToString } from "../../text.ts";
 import { Text } from "./value.tsx";
 import type { Result } from "../../../traces/problem.ts";
+import { parseExactJson, toItfNumber } from "../../../traces/format/exactJson.ts";
 import type { Printer } from "../../notation.ts";
 import { displayWith, originalOf } from "../../report/display.ts";
 import { printerOf } from "./runModel.ts";
@@ -196,7 +197,7 @@ const EventEditor = ({ run, index, onValidated }: ExplorerProps) => {
   // Omit `seq`, because the debugger renumbers the events.
   const eventJson = JSON.stringify({ ...events[index], seq: undefined }, null, 1);
   const validate = async (text: string): Promise<void> => {
-    const editedEvent = JSON.parse(text) as (typeof events)[number];
+    const editedEvent = parseExactJson(text, toItfNumber) as (typeof events)[number];
     onValidated(await sendRequest({ kind: "validate", events: events.with(index, editedEvent) }));
   };
   return (

@@ -2,6 +2,7 @@ import { workerData } from "node:worker_threads";
 import { readLines, spawnGuarded, type SpawnOptions } from "./spawnGuarded.ts";
 import { appendOutput } from "./driverOutput.ts";
 import { START_TIMEOUT_MS, type Channel } from "./thread.ts";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
 
 // The worker thread that communicates with a driver process (docs/reference/driver-protocol.md). The engine is synchronous, but
 // announces the steps that it will probably need. This thread sends them to the driver in batches and buffers
@@ -365,7 +366,7 @@ const RESPONSE_FIELD = /^\s*(?:\}|"(?:state|refused|instead|deviates|error)"\s*:
 const isProgramOutput = (line: string, match: RegExpExecArray): boolean => {
   if (RESPONSE_FIELD.test(line.slice(match.index + match[0].length))) return false;
   try {
-    JSON.parse(line.slice(match.index));
+    parseExactJson(line.slice(match.index));
     return true;
   } catch {
     return false;
@@ -411,7 +412,7 @@ const parseHandshake = (line: string): DriverCapabilities | string | null => {
   const jsonStart = line.indexOf("{");
   if (jsonStart < 0 || !line.includes('"tla-driver"')) return null;
   try {
-    const fields = JSON.parse(line.slice(jsonStart)) as Readonly<Record<string, unknown>>;
+    const fields = parseExactJson(line.slice(jsonStart)) as Readonly<Record<string, unknown>>;
     if (fields["version"] !== 1)
       return `the driver uses protocol version ${String(fields["version"])}, but tla-conformance supports only version 1`;
     const toActionNames = (names: unknown): readonly string[] =>

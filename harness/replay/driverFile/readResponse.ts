@@ -1,9 +1,9 @@
-import { tagLongIntegers } from "../../../traces/format/jsonValue.ts";
 import { parseStepResponse } from "./wrapDriver.ts";
 import type { Deviation, SpecState, SpecStep, SystemResponse } from "../driver.ts";
 import type { DriverContext } from "./driverContext.ts";
 import { plainArgs } from "./plainValue.ts";
 import type { PlainStep } from "./userDriver.ts";
+import { parseExactJson, toBigIntOrNumber } from "../../../traces/format/exactJson.ts";
 
 /** A parsed response from a driver process (docs/reference/driver-protocol.md). */
 export interface DriverResponse {
@@ -77,9 +77,15 @@ const omitEmptyArgs = (step: unknown): unknown => {
   return args === null || (Array.isArray(args) && args.length === 0) ? rest : step;
 };
 
+/** No spec has a fraction, so one that is rounded cannot match either. */
+const readNumeral = (numeral: string): unknown => {
+  const number = toBigIntOrNumber(numeral);
+  return typeof number === "bigint" ? { "#bigint": String(number) } : number;
+};
+
 export const tryParseJson = (text: string): Readonly<Record<string, unknown>> | null => {
   try {
-    return JSON.parse(tagLongIntegers(text)) as Readonly<Record<string, unknown>>;
+    return parseExactJson(text, readNumeral) as Readonly<Record<string, unknown>>;
   } catch {
     return null;
   }
@@ -121,7 +127,8 @@ export const formatRequestedStep = ({ action, args }: SpecStep): string =>
   formatStep({ action, args: plainArgs(args) });
 
 /** Formats the step in a serialized request for messages. */
-export const formatSentStep = (json: string): string => formatStep(JSON.parse(json) as PlainStep);
+export const formatSentStep = (json: string): string =>
+  formatStep(parseExactJson(json, readNumeral) as PlainStep);
 
 const formatStep = ({ action, args }: Pick<PlainStep, "action" | "args">): string => {
   const bindings = Object.entries(args).map(([name, value]) => `${name} = ${formatValue(value)}`);

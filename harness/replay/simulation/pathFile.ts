@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
 import { fileSize, makeDirectory, replaceFile } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
@@ -114,7 +115,7 @@ export const writePathFile = async (
 export const readPathFile = async (file: string): Promise<Result<PathFile>> => {
   try {
     if (fileSize(file) > MAX_MIB * 2 ** 20) throw new Error(`it is larger than ${MAX_MIB} MiB`);
-    const content: unknown = JSON.parse(new TextDecoder().decode(await readFile(file)));
+    const content = parseExactJson(new TextDecoder().decode(await readFile(file)));
     assertPathFile(content);
     const resolve = (name: string): string => path.resolve(path.dirname(file), name);
     return success({ ...content, file, specFile: resolve(content.spec), cfgFile: resolve(content.cfg) });

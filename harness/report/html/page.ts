@@ -19,7 +19,7 @@ import type { ReportInput } from "../reportInput.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { isTraceStart } from "../../../traces/logs/readLog.ts";
+import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import { notationOf } from "../../notation.ts";
 import { findImports } from "../../tlc/imports.ts";
 

@@ -172,6 +172,8 @@ export interface TraceReport {
   readonly reason?: string;
   /** If the cause is `silent-bound` or `value-mapping`, why the event does not match. */
   readonly mismatch?: Divergence;
+  /** What a divergence before a gap assumes, unless the config file declares it. */
+  readonly assumption?: string;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
   /**

@@ -215,6 +215,7 @@ export const formatTrace = (
       formatDivergence(file, divergence, { verbose, command }),
     (verbose || !isExplainedByAnomaly(divergence)) && formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
+    trace.assumption !== undefined && `  this assumes that ${trace.assumption}`,
     trace.abridged && `  to explain this run in full, ${CHECK_ALONE}`,
     records,
     verbose && formatSilentSteps(trace),
@@ -305,12 +306,7 @@ const formatInconclusiveReason = ({
   fault: evaluationError,
 }: TraceReport): readonly string[] => {
   if (reason === undefined) return [];
-  if (evaluationError === undefined)
-    return flattenLines(
-      `  ${reason}`,
-      reason.includes("a late event lost at") &&
-        "    try: If the events come from a converter that never sets late, add lateEvents: false to the config file.",
-    );
+  if (evaluationError === undefined) return [`  ${reason}`];
   return flattenLines(
     `  ${evaluationError.file ?? file}:${evaluationError.line}: event ${evaluationError.event}, ${formatEventStep(evaluationError)}, could not be evaluated`,
     `    ${reason}`,

@@ -78,6 +78,12 @@ export const latestFiles = (files: readonly string[]): readonly string[] => {
   return files.filter((file) => latest.has(file));
 };
 
+/** The number of a month, a week, a day or an hour, counted from 1970. */
+export interface Period {
+  readonly unit: "month" | "week" | "day" | "hour";
+  readonly number: number;
+}
+
 /** A file and its position within a rotated log. */
 export interface LogPart {
   readonly file: string;
@@ -91,6 +97,8 @@ export interface LogPart {
   readonly hasCounter?: boolean;
   /** Whether the key is only one reading of the name. */
   readonly isKeyGuessed?: boolean;
+  /** Set if the name has a month, a week, a day or an hour, and no finer time. */
+  readonly period?: Period | undefined;
 }
 
 /** Returns whether a file's counter is higher for older files. */
@@ -159,7 +167,7 @@ type Rotation = Omit<LogPart, "file">;
 const parseRotation = (name: string, names: ReadonlySet<string>): Rotation => {
   const suffix = parseTai64Name(name) ?? parseNumberSuffix(name, names) ?? parseDateSuffix(name, names);
   if (suffix === undefined) return { log: name, key: [], isCertain: true };
-  const { log, key, isCertain } = parseRotation(suffix.log, names);
+  const { log, key, isCertain, period } = parseRotation(suffix.log, names);
   if (key.length === 0) return suffix;
   // `app-2026-12-21.log.1` precedes `app-2026-12-21.log` with log4net, and follows it with winston.
   const isKeyGuessed = suffix.key[0] === BY_NUMBER;
@@ -167,6 +175,7 @@ const parseRotation = (name: string, names: ReadonlySet<string>): Rotation => {
     ...suffix,
     log,
     key: [...key, ...suffix.key],
+    period: suffix.period ?? period,
     isCertain: isCertain && suffix.isCertain,
     isKeyGuessed,
   };
@@ -260,7 +269,26 @@ const parseDateSuffix = (name: string, names: ReadonlySet<string>): Rotation | u
     isCertain: hasCurrentFile || !hasTimeOfDay || after !== rest,
     // After a time, a longer number may be its milliseconds.
     hasCounter: number.length === 1 || (number !== "" && time === ""),
+    period: FULL_DATE.test(name) ? parsePeriod(date, time) : parseWeek(date),
     // Other short dates may start with the day, or omit the year.
     isKeyGuessed: !hasTimeOfDay && !FULL_DATE.test(name) && !YEAR_AND_WEEK.test(date),
   };
+};
+
+const parsePeriod = (date: string, time: string): Period | undefined => {
+  const [year = 0, month = 1, day] = (/^(\d{4})\D?(\d\d)\D?(\d\d)?/u.exec(date) ?? [])
+    .slice(1)
+    .flatMap((part) => (part ? [Number(part)] : []));
+  const [hour, ...finer] = (time.match(/\d\d?/gu) ?? []).map(Number);
+  if (finer.some((part) => part !== 0)) return undefined;
+  if (day === undefined) return { unit: "month", number: 12 * (year - 1970) + month - 1 };
+  const days = Date.UTC(year, month - 1, day) / 86_400_000;
+  return hour === undefined ? { unit: "day", number: days } : { unit: "hour", number: 24 * days + hour };
+};
+
+/** The first week of a year is that of January 4. Weeks are counted from the Monday before 1970. */
+const parseWeek = (date: string): Period | undefined => {
+  if (!YEAR_AND_WEEK.test(date)) return undefined;
+  const firstWeek = Math.floor((Date.UTC(Number(date.slice(0, 4)), 0, 4) / 86_400_000 + 3) / 7);
+  return { unit: "week", number: firstWeek + Number(date.slice(4)) - 1 };
 };

@@ -20,15 +20,30 @@ describe("from the names alone", () => {
     "app.log.3.gz app.log.2 app.log.1 app.log",
     "app.log.1 app.log.0 app.log",
     "app.log.8 app.log.7",
-    "app.log-20261201 app.log-20261221 app.log",
-    "app.log-20261220-09 app.log-20261220-14 app.log",
-    "app.log-202650 app.log-202652 app.log",
+    "app.log-20261231 app.log-20270101 app.log",
+    "app.log-20261206 app.log-20261213 app.log-20261220 app.log",
+    "app.log-20261101 app.log-20261201 app.log-20270101 app.log",
+    "app.log-20261220-23 app.log-20261221-00 app.log",
+    "app.log-202651 app.log-202652 app.log",
     "app.log-1220 app.log",
     "app-2026-12-20-9.log app-2026-12-20-10.log app-2026-12-21-1.log app.log",
     "app-2026-12-20-4.log app-2026-12-21-5.log app.log",
     "app-2026-12-21T09-00-00-100.log app-2026-12-21T09-00-00-900.log app.log",
     "log20261220.txt log20261220_001.txt log20261221.txt",
   ])("accepts %s", async (names) => expect(await problemsOf(names.split(" "))).toBe(""));
+
+  it.each([
+    ["app.log-20261220 app.log-20261222.gz app.log", "2026-12-21"],
+    ["app-2026-12-31.log app-2027-01-02.log", "2027-01-01"],
+    ["a-2026-12-20-1.log a-2026-12-20-2.log a-2026-12-22-1.log", "2026-12-21"],
+    ["app.log-20261129 app.log-20261206 app.log-20261220 app.log", "2026-12-13"],
+    ["app.log-20261001 app.log-20261201 app.log", "2026-11"],
+    ["app-2026-10.log app-2026-12.log app.log", "2026-11"],
+    ["app.log-202650 app.log-202652 app.log", "the week of 2026-12-14"],
+    ["app.log-20261220-09 app.log-20261220-14 app.log", "2026-12-20T10:00"],
+  ])("warns about the hole in %s", async (names, date) =>
+    expect(await problemsOf(names.split(" "))).toContain(`advice: the file for ${date} is missing between`),
+  );
 
   it.each([
     ["app.log.3 app.log.1 app.log", "app.log.3 and app.log.1"],

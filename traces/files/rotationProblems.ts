@@ -4,7 +4,7 @@ import { groupBy } from "../groupBy.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
 import { readTextPrefix } from "./regularFile.ts";
-import { countsDown, isOrderGuessed, parseLogParts, type LogPart } from "./rotatedLogs.ts";
+import { countsDown, isOrderGuessed, parseLogParts, type LogPart, type Period } from "./rotatedLogs.ts";
 
 export interface RotationProblems {
   readonly errors: readonly Problem[];
@@ -12,12 +12,53 @@ export interface RotationProblems {
 }
 
 /**
- * Checks that the files of a rotated log, oldest first, contain each part once and in the right order. A missing file
- * can be noticed only among numbered files, since a program need not log anything on a given day. Problems: TRC065.
+ * Checks that the files of a rotated log, oldest first, contain each part once and in the right order. A missing number
+ * is an error, but a missing date only a warning, since a program need not log anything on a given day. Problems: TRC065.
  */
 export const checkRotatedLog = async (files: readonly string[]): Promise<RotationProblems> => {
   const errors = [...findDuplicates(files), ...findMissingFiles(files)];
-  return errors.length > 0 ? { errors, warnings: [] } : checkOrder(parseLogParts(files));
+  if (errors.length > 0) return { errors, warnings: [] };
+  const parts = parseLogParts(files);
+  const order = await checkOrder(parts);
+  return { ...order, warnings: [...order.warnings, ...findMissingPeriods(parts)] };
+};
+
+const isoTime = (hours: number): string => new Date(hours * 3_600_000).toISOString();
+
+/** How to print the number of a period, and the intervals other than 1 at which logs are usually rotated. */
+const PERIODS: Readonly<
+  Record<Period["unit"], { format: (number: number) => string; usual: readonly number[] }>
+> = {
+  month: { format: (month) => new Date(Date.UTC(1970, month)).toISOString().slice(0, 7), usual: [] },
+  week: { format: (week) => `the week of ${isoTime(24 * (7 * week - 3)).slice(0, 10)}`, usual: [] },
+  day: { format: (day) => isoTime(24 * day).slice(0, 10), usual: [7] },
+  hour: { format: (hour) => isoTime(hour).slice(0, 16), usual: [6, 12, 24] },
+};
+
+/** Warns of the first hole among dated files. They are expected at the usual interval that all their dates share. */
+const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
+  const steps = neighbors(parts).flatMap(([earlier, later]) =>
+    earlier.period !== undefined && earlier.period.unit === later.period?.unit
+      ? { earlier, later, ...earlier.period, distance: later.period.number - earlier.period.number }
+      : [],
+  );
+  const holes = steps.flatMap(({ earlier, later, unit, number, distance }) => {
+    const { format, usual } = PERIODS[unit];
+    const interval = usual.findLast((length) => steps.every((step) => step.distance % length === 0)) ?? 1;
+    const isMonthly =
+      unit === "day" && steps.every((step) => format(step.number).endsWith("-01") && step.distance >= 28);
+    return distance > (isMonthly ? 31 : interval)
+      ? { earlier, later, first: isMonthly ? format(number + 31).slice(0, 7) : format(number + interval) }
+      : [];
+  });
+  return holes.slice(0, 1).map(({ earlier, later, first }) => ({
+    ...rotationProblem(
+      later.file,
+      `the file for ${first} is missing between ${earlier.file} and ${later.file}${holes.length > 1 ? `, and the dates have ${holes.length} such holes` : ""}; the verdict assumes that nothing was logged then`,
+      `Pass the missing file as well. If it is lost, pass only the files up to ${earlier.file}, with --merge. If the program was idle, add acknowledge: [{ code: "TRC065", reason: "..." }] to the config file.`,
+    ),
+    advisory: true,
+  }));
 };
 
 const rotationProblem = (file: string, message: string, repair: string): Problem => ({

@@ -30,8 +30,14 @@ export const parseExactJson = (
       copiedTo = token.lastIndex;
     }
   }
+  hasParsedLargeNumber ||= copiedTo > 0;
   return copiedTo === 0 ? value : replaceRounded(value, parse(quoted + text.slice(copiedTo)), readNumeral);
 };
+
+let hasParsedLargeNumber = false;
+
+/** Returns false as long as no input can have had a bigint, so that the code for bigints can be skipped. */
+export const hasParsedBigInt = (): boolean => hasParsedLargeNumber;
 
 type Container = Record<string, unknown>;
 

@@ -55,6 +55,8 @@ export interface LocatedGap {
   readonly skipped: number;
   /** Set if the log has a record for each invocation, even though its events do not show that. */
   readonly logsInvocations?: true;
+  /** Set if the config file does not say whether the lost events may have been late. They are assumed not to be. */
+  readonly isAssumedInOrder?: true;
   /**
    * What the events after the gap have that could order them, or the lost events, before the lines above it: `late`,
    * the times of operations, and the vector clocks or timestamps of a second node.

@@ -1,6 +1,6 @@
 import { stringifyExactJson } from "../format/exactJson.ts";
 import { isObject } from "../format/jsonValue.ts";
-import { isMapped, type Results } from "./fromLog.ts";
+import { isMapped, type Results, isStep, type Conversion } from "./fromLog.ts";
 import type { ReturnedEvent } from "./logEvent.ts";
 import { findEmbeddedJson, hasMessage } from "./recordKinds.ts";
 
@@ -44,6 +44,13 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
     events: events.slice(index, index + 1),
   }));
 };
+
+/** Returns whether a list of results may stand for some parts of a record, such as those that a text has between commas. */
+export const mayHideParts = ({ value, results, events }: Conversion, units: readonly Unit[]): boolean =>
+  results !== undefined &&
+  events.filter(isStep).length >= (typeof value === "string" ? 1 : 2) &&
+  !events.some(namesFollowingEvents) &&
+  units.every(({ part, isUnknownPart }) => (part ?? isUnknownPart) === undefined);
 
 /** In `[{ run }, { action }]`, the first element is not a part that has no event. */
 const namesFollowingEvents = (

@@ -9,10 +9,10 @@ import type { Trace } from "../format/trace.ts";
 import { mergeTraces } from "../ordering/merge.ts";
 import { compare } from "../ordering/times.ts";
 import type { Result } from "../problem.ts";
-import { withExactNumbers } from "./exactCallbacks.ts";
 import { readRunLogs } from "./fromRun.ts";
-import type { FromLog, FromRun } from "./logEvent.ts";
+import type { FromRun } from "./logEvent.ts";
 import { readLog } from "./readLog.ts";
+import { ExactFunctions } from "./exactFunctions.ts";
 
 const directory = directoryForSuite();
 const file = path.join(directory, "app.log");
@@ -22,7 +22,8 @@ type Converter = (record: Fields) => unknown;
 
 const read = async (text: string, fromLog: (record: never) => unknown): Promise<Result<Trace>> => {
   writeFileSync(file, text);
-  const traces = await readLog(file, { spec: "S", fromLog: withExactNumbers(fromLog as unknown as FromLog) });
+  const functions = new ExactFunctions({ fromLog }, () => Promise.resolve({ fromLog }));
+  const traces = await readLog(file, { spec: "S", fromLog: functions.fromLog() });
   return traces.ok ? mergeTraces(traces.value) : traces;
 };
 

@@ -12,6 +12,7 @@ import {
 } from "../ordering/exactTimes.ts";
 import { failure, nearestName, success, type Problem, type Result } from "../problem.ts";
 import type { LogEvent, ReturnedEvent } from "./logEvent.ts";
+import { isId } from "./eventIds.ts";
 
 export interface EventOrigin extends Pick<Problem, "file" | "line"> {
   readonly callback: "fromLog" | "fromRun";
@@ -45,14 +46,6 @@ export const describeValue = (value: unknown): string =>
     : inspect(value, { depth: 1, breakLength: Infinity }).slice(0, 80);
 
 const isNumber = (value: unknown): boolean => typeof value === "bigint" || Number.isFinite(value);
-
-/** Ids are compared by their text, which must therefore identify them. */
-const isId = (value: unknown): boolean =>
-  typeof value === "number"
-    ? Math.abs(value) <= Number.MAX_SAFE_INTEGER || isExactInteger(value)
-    : typeof value !== "function" && !isObjectText(String(value));
-
-const isObjectText = (text: string): boolean => text.startsWith("[") && /^\[object \w+\]$/.test(text);
 
 const isTime = (value: unknown): boolean =>
   isNumber(value instanceof Date ? value.getTime() : value) ||

@@ -1,72 +1,76 @@
-import { parseExactJson, stringifyExactJson } from "../format/exactJson.ts";
+import { hasParsedBigInt, parseExactJson, stringifyExactJson } from "../format/exactJson.ts";
+import { countBigIntErrors, isBigIntError } from "./bigIntErrors.ts";
 import { hasFields } from "./eventFields.ts";
 
+/** Returns what a function of the config file receives for a bigint in the field with this name. */
+export type Rounding = (name: string, value: bigint) => bigint | number;
+
+export interface Call {
+  /** Returns what the function has returned, or throws what it has thrown. */
+  readonly result: () => unknown;
+  /** Whether it used a bigint as a number, and then threw the error, or caught it and returned no event. */
+  readonly hasMixedTypes: boolean;
+}
+
+const { parse, stringify } = JSON;
+
+const exactStringify = (value: unknown, replacer?: unknown, space?: string | number): string =>
+  Array.isArray(replacer)
+    ? stringify(value, replacer, space)
+    : stringifyExactJson(
+        value,
+        typeof replacer === "function" ? (replacer as () => unknown) : undefined,
+        space,
+      );
+
 /**
- * Adapts `fromLog` or `fromRun` to records that contain bigints. The function is still called once per record,
- * because it may keep state.
- *
- * While it runs, `JSON.parse` keeps the digits of JSON that is embedded in a record, and `JSON.stringify` accepts
- * bigints. Timestamps that it divides by a number are passed as numbers, because dividing a bigint would throw.
- * eventFields.ts recovers their digits.
+ * Calls a function of the config file with records that may contain bigints. While it runs, `JSON.parse` keeps the
+ * digits of JSON that is embedded in a record, and `JSON.stringify` accepts bigints.
  */
-export const withExactNumbers = <Input, Rest extends readonly unknown[], Output>(
-  callback: (input: Input, ...rest: Rest) => Output,
-): typeof callback => {
-  const timestamps = findScaledTimestamps(String(callback));
-  const prepare = (value: unknown): unknown =>
-    timestamps.size === 0 ? value : roundFields(value, timestamps);
-  const { parse, stringify } = JSON;
-  const exactParse: typeof parse = (text: unknown, reviver): unknown =>
-    typeof reviver === "function" ? parse(String(text), reviver) : prepare(parseExactJson(String(text)));
-  const exactStringify = (value: unknown, replacer?: unknown, space?: string | number): string =>
-    Array.isArray(replacer)
-      ? stringify(value, replacer, space)
-      : stringifyExactJson(
-          value,
-          typeof replacer === "function" ? (replacer as () => unknown) : undefined,
-          space,
-        );
-  const adapted: typeof callback = (input, ...rest) => {
-    [JSON.parse, JSON.stringify] = [exactParse, exactStringify];
-    try {
-      return callback(prepare(input) as Input, ...rest);
-    } catch (error) {
-      if (error instanceof TypeError && /mix BigInt|convert a BigInt/.test(error.message))
-        error.message += BIGINT_HINT;
-      throw error;
-    } finally {
-      [JSON.parse, JSON.stringify] = [parse, stringify];
-    }
+export const callExactly = <Input>(
+  callback: (input: Input) => unknown,
+  input: Input,
+  rounding: Rounding | undefined,
+): Call => {
+  let errorsBefore: number | undefined;
+  const prepare = <Value>(value: Value): Value => {
+    if (hasParsedBigInt()) errorsBefore ??= countBigIntErrors();
+    return rounding === undefined ? value : roundFields(value, rounding);
   };
-  // The readers keep earlier records only for a function that has a parameter for them.
-  return Object.defineProperty(adapted, "length", { value: callback.length });
+  JSON.parse = (text: unknown, reviver): unknown =>
+    typeof reviver === "function" ? parse(String(text), reviver) : prepare(parseExactJson(String(text)));
+  JSON.stringify = exactStringify;
+  try {
+    const value = callback(prepare(input));
+    const hasCaughtError = errorsBefore !== undefined && countBigIntErrors() > errorsBefore;
+    return { result: () => value, hasMixedTypes: hasCaughtError && !hasEvent(value) };
+  } catch (error) {
+    const hasMixedTypes = isBigIntError(error);
+    if (hasMixedTypes) error.message += BIGINT_HINT;
+    const result = (): never => {
+      throw error;
+    };
+    return { result, hasMixedTypes };
+  } finally {
+    JSON.parse = parse;
+    JSON.stringify = stringify;
+  }
 };
+
+export const hasEvent = (returned: unknown): boolean =>
+  [returned].flat().some((event) => hasFields(event) && event["lost"] === undefined);
 
 const BIGINT_HINT =
   ". An integer that a number cannot hold arrives as a bigint: return it as it is, compute with BigInt(x), or convert a time with Number(x) / 1e6";
 
-const SCALING = String.raw`\s*(?:/\s*(?:1e[369]|1(?:_?000)+|10\s*\*\*\s*[369])|\*\s*1e-[369])(?!\w)`;
-
-/** `ts / 1e6`, `at: (ts - start) / 1e6` and `at: toMillis(ts)`. The groups capture the names of the fields. */
-const SCALED_TIMESTAMPS = [
-  String.raw`\b(\w+)(?:["']\])?${SCALING}`,
-  String.raw`\bat\s*[:=]\s*(?:Math\.\w+\()?\((?:\w+\.)*(\w+)\s*-\s*(?:\w+\.)*(\w+)\)${SCALING}`,
-  String.raw`\bat\s*[:=]\s*(?!BigInt|Number|String)\w+\((?:\w+\.)*(\w+)\)`,
-].map((pattern) => new RegExp(pattern, "g"));
-
-const findScaledTimestamps = (source: string): ReadonlySet<string> =>
-  new Set(
-    SCALED_TIMESTAMPS.flatMap((pattern) => [...source.matchAll(pattern)].flatMap(([, ...names]) => names)),
-  );
-
-/** Converts the named fields from bigints to numbers, in place. Getters guard duplicate keys and are not called. */
-const roundFields = (root: unknown, names: ReadonlySet<string>): unknown => {
-  const containers = new Set([root]);
+/** Replaces the bigints in a value, in place. Getters guard duplicate keys and are not called. */
+export const roundFields = <Value>(root: Value, rounding: Rounding): Value => {
+  const containers = new Set<unknown>([root]);
   for (const container of containers) {
     if (!hasFields(container) && !Array.isArray(container)) continue;
     for (const name of Object.keys(container)) {
       const value: unknown = Object.getOwnPropertyDescriptor(container, name)?.value;
-      if (typeof value === "bigint" && names.has(name)) Reflect.set(container, name, Number(value));
+      if (typeof value === "bigint") Reflect.set(container, name, rounding(name, value));
       else if (typeof value === "object") containers.add(value);
     }
   }

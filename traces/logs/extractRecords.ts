@@ -11,12 +11,21 @@ import { truncationReason } from "./damagedRecords.ts";
 import { withDeferredResults } from "./deferredResults.ts";
 import { describeValue, hasFields } from "./eventFields.ts";
 import { guardDuplicateKeys, isMapped, isStep, type Results } from "./fromLog.ts";
-import type { FromLog, LogConverter, LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
+import type {
+  FromLog,
+  LogConverter,
+  LogLine,
+  LogPlace,
+  Reread,
+  ReturnedEvent,
+  RunEvent,
+} from "./logEvent.ts";
 import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
 import type { RecordListener } from "./runRecords.ts";
 import { snapshotRecords } from "./snapshot.ts";
+import { createEarlier, keepsEarlier } from "./earlierRecords.ts";
 
 /** What `fromLog` has returned for a record. */
 interface Extraction {
@@ -50,9 +59,10 @@ export class RecordExtractor {
     onRecord: RecordListener | undefined,
   ): Promise<Result<readonly LogLine[]>> {
     const extracted: LogLine[] = [];
-    const earlier: unknown[] = [];
+    const earlier = createEarlier(this.#fromLog);
     const gaps: LocatedGap[] = [];
     const logName = log.at(-1) ?? "";
+    this.#fromLog.addLog?.(logName, rereadOf(log));
     let hasJson = false;
     for (const file of log) {
       const records = await readLogRecords(file);
@@ -65,6 +75,7 @@ export class RecordExtractor {
         const extractions = pending instanceof Promise ? await pending : pending;
         if (typeof extractions === "string")
           return failure(converterProblem("fromLog", extractions, { file, line }));
+        this.ledger.hasLists ||= extractions[0]?.value !== value;
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
         else for (const extraction of extractions) this.#keep(extraction, { file, line });
@@ -75,7 +86,7 @@ export class RecordExtractor {
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
         if (objects.length > 0 && longNumerals(text).length > 0) this.texts.set(`${file}:${line}`, text);
-        if (this.#fromLog.length > 1) earlier.push(value);
+        if (keepsEarlier(this.#fromLog)) earlier.push(value);
       }
     }
     if (hasJson) this.damaged.push(...gaps.slice(0, 1));
@@ -132,6 +143,11 @@ export class RecordExtractor {
     else for (const unit of unitsOf(extraction)) this.ledger.add(unit, place);
   }
 }
+
+const rereadOf =
+  (log: readonly string[]): Reread =>
+  (fromLog) =>
+    new RecordExtractor(fromLog).extract(log, undefined);
 
 const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
 

@@ -6,6 +6,7 @@ import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { describeValue, hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { snapshotEvents } from "./snapshot.ts";
+import { toId } from "./eventIds.ts";
 
 /** The result of one call of `fromLog`. */
 export interface Conversion {
@@ -71,33 +72,43 @@ const hasStep = (conversions: Conversions): boolean =>
   conversions.some(({ events }) => events.some((event) => isStep(event) && !hasOnlyUndefinedValues(event)));
 
 const toConversions = (value: unknown, returned: unknown, notes: Conversion["notes"]): Conversions => {
-  if (hasFields(returned)) return [{ value, events: [withoutNulls(returned)], notes }];
+  if (hasFields(returned)) return [{ value, events: [normalizeEvent(returned)], notes }];
   const items = Array.isArray(returned) ? (returned as readonly unknown[]) : [returned];
   const invalidValue = items.find(
     (item) => item && !hasFields(item) && !(Array.isArray(item) && item.length === 0),
   );
   if (invalidValue !== undefined)
     return `fromLog returned ${describeValue(invalidValue)}, not an event such as { action: "Acquire" }`;
-  const results = items.map((item) => (hasFields(item) ? withoutNulls<ReturnedEvent>(item) : undefined));
+  const results = items.map((item) => (hasFields(item) ? normalizeEvent<ReturnedEvent>(item) : undefined));
   const events = results.filter((event) => event !== undefined);
   return [{ value, events, notes, results: Array.isArray(returned) ? results : undefined }];
 };
 
 /**
  * Removes null fields, which Go and Python write for missing values. A null action is kept, because it indicates a
- * failed name lookup. A null run becomes undefined, which shows that the record lacks its key.
+ * failed name lookup. A null run becomes undefined, which shows that the record lacks its key. An id that is an object
+ * becomes its text.
  */
-export const withoutNulls = <Event extends ReturnedEvent>(event: Event): Event =>
-  hasNullField(event)
+export const normalizeEvent = <Event extends ReturnedEvent>(event: Event): Event =>
+  needsNormalizing(event)
     ? (Object.fromEntries(
         Object.entries(event)
           .filter(([name, value]) => value !== null || name === "action" || name === "run")
-          .map(([name, value]) => [name, name === "run" ? (value ?? undefined) : value]),
-      ) as Event)
+          .map(([name, value]: [string, unknown]) => {
+            if (name === "after" && Array.isArray(value)) return [name, value.map(toId)];
+            return [name, isIdField(name) ? toId(value ?? undefined) : value];
+          }),
+      ) as unknown as Event)
     : event;
 
-const hasNullField = (event: object): boolean => {
-  for (const name in event) if ((event as Record<string, unknown>)[name] === null) return true;
+const isIdField = (name: string): boolean =>
+  name === "run" || name === "step" || name === "id" || name === "needs";
+
+const needsNormalizing = (event: object): boolean => {
+  for (const name in event) {
+    const value = (event as Record<string, unknown>)[name];
+    if (typeof value === "object" && (value === null || name === "after" || isIdField(name))) return true;
+  }
   return false;
 };
 

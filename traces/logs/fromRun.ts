@@ -7,7 +7,7 @@ import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
 import { converterProblem, RecordExtractor } from "./extractRecords.ts";
-import { withoutNulls } from "./fromLog.ts";
+import { normalizeEvent } from "./fromLog.ts";
 import { createConflictReporter, REPORTED_LOST, type LogEntry } from "./logEntry.ts";
 import type { FromRun, LogConverter, LogLine, TimelineEntry } from "./logEvent.ts";
 import { buildTraces, collectConstants } from "./logRuns.ts";
@@ -15,6 +15,8 @@ import { RunNameCheck } from "./runNames.ts";
 import type { RunRecords } from "./runRecords.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
 import { snapshotEvents } from "./snapshot.ts";
+import { UNDECLARED_LATE } from "./readerWarnings.ts";
+import { toId } from "./eventIds.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
 export interface RunConverters {
@@ -53,7 +55,7 @@ export const readRunLogs = async (
   const run = parseRunResult(result.value);
   if (typeof run === "string") return failure(converterProblem("fromRun", run, { file }));
   const { events, timeline } = run;
-  const skipProblems = extractor.count(events.map(withoutNulls));
+  const skipProblems = extractor.count(events.map(normalizeEvent));
   if (skipProblems.length > 0) return failure(...skipProblems);
   // A timeline without events means that `fromRun` recognized the logs but found nothing to validate.
   if (events.length === 0 && timeline !== undefined) return success({ traces: [] });
@@ -64,7 +66,7 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
-  const traces = buildNodeTraces(run, { spec, fromLog, firstFile: file, texts: extractor.texts });
+  const traces = buildNodeTraces(run, { spec, fromLog, firstFile: file, extractor });
   return traces.ok
     ? success({
         traces: extractor.ledger.counter.attachTo(withDamage(traces.value, extractor.damaged)),
@@ -87,16 +89,17 @@ const withDamage = (traces: readonly Trace[], [gap]: readonly LocatedGap[]): rea
 
 interface RunContext extends Omit<RunConverters, "fromRun"> {
   readonly firstFile: string;
-  readonly texts: RecordExtractor["texts"];
+  readonly extractor: RecordExtractor;
 }
 
 /** Builds one trace per node. The run's constants are collected from all its events. */
 const buildNodeTraces = (
   { events, constants: runConstants }: RunResult,
-  { spec, fromLog, firstFile, texts }: RunContext,
+  { spec, fromLog, firstFile, extractor: { texts, ledger } }: RunContext,
 ): Result<readonly Trace[]> => {
+  const warn = ledger.warn.bind(ledger);
   const entries: LogEntry[] = [];
-  for (const [index, { file, line: logLine, also, ...event }] of events.map(withoutNulls).entries()) {
+  for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
     const checked = checkEvent(event, {
@@ -116,14 +119,20 @@ const buildNodeTraces = (
     [declared, ...(hasRuns ? [] : entries)],
     createConflictReporter("", problems),
   );
-  const nodes = groupBy(entries, ({ event }) => event?.node?.toString());
+  const nodes = groupBy(entries, ({ event }) => (toId(event?.node) as string | undefined)?.toString());
   for (const nodeEntries of nodes.values()) {
-    const names = new RunNameCheck(fromLog.maySkip !== undefined, (problem) => problems.push(problem));
+    const names = new RunNameCheck(fromLog.maySkip !== undefined, {
+      onError: (problem) => problems.push(problem),
+      onWarning: warn,
+    });
     for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
   }
   if (problems.length > 0) return failure(...countRepeats(problems));
-  const hasLateField = events.some(({ late }) => late != null);
-  const mayBeLate = (): boolean => hasLateField || fromLog.mayBeLate?.() === true;
+  const lateEntry = entries.find(({ event }) => event?.late !== undefined);
+  if (lateEntry && fromLog.lateEvents === undefined)
+    warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
+  for (const warning of fromLog.warnings?.() ?? []) warn(warning, { file: firstFile, line: 1 });
+  const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
   for (const [node, nodeEntries] of nodes) {

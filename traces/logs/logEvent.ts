@@ -1,4 +1,5 @@
 import type { ActionOf, SpecTypes } from "../recorder/specTypes.ts";
+import type { Problem } from "../problem.ts";
 
 /**
  * An event extracted from a record of an existing log. As in `recordTrace`, values are native JavaScript
@@ -134,9 +135,16 @@ export type FromLog<Spec extends SpecTypes = SpecTypes> = (
 export type LogConverter = FromLog & {
   /** Patterns for the kinds of these records, or a predicate. If absent, any record may be skipped. */
   readonly maySkip?: readonly string[] | ((record: unknown) => unknown) | undefined;
-  /** Returns whether it can mark an event as `late`, as it might have done for a record that is lost. */
-  readonly mayBeLate?: (() => boolean) | undefined;
+  /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
+  readonly lateEvents?: boolean | undefined;
+  /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */
+  readonly addLog?: (file: string, reread: Reread) => void;
+  /** Returns the warnings about its calls so far. */
+  readonly warnings?: () => readonly Problem[];
 };
+
+/** Reads a log from its start with another function, until that throws. */
+export type Reread = (fromLog: FromLog) => Promise<unknown>;
 
 /** How many records of a run's logs were read, and what became of them. Each part of a batch counts as a record. */
 export interface RecordCounts {
@@ -147,6 +155,8 @@ export interface RecordCounts {
   readonly invalid?: number;
   /** The most frequent kinds of skipped records, most frequent first. */
   readonly skippedKinds: readonly SkippedKind[];
+  /** What was assumed in reading the records. A report lists them with its other warnings. */
+  readonly warnings?: readonly Problem[] | undefined;
 }
 
 /** The skipped records that have the same message apart from ids and numbers, and the location of the first. */

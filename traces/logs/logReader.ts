@@ -10,12 +10,12 @@ import {
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { splitBatch, type Unit } from "./batches.ts";
+import { splitBatch, type Unit, mayHideParts } from "./batches.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { entriesOfRecord } from "./damagedRecords.ts";
 import { withDeferredResults } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
-import { convertRecord, isMapped, isStep, withoutNulls, type Conversion } from "./fromLog.ts";
+import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./fromLog.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { FromLog, LogConverter, LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
@@ -25,6 +25,8 @@ import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream } from "./recordStream.ts";
 import { RunNameCheck } from "./runNames.ts";
 import type { RecordListener } from "./runRecords.ts";
+import { createEarlier, keepsEarlier } from "./earlierRecords.ts";
+import { UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -39,8 +41,8 @@ export interface ReaderOptions {
 
 /** What the reader has found out about the whole log. */
 export interface ReaderContext {
-  /** Whether a record that is lost may have been late. It is asked only for a run with a gap. */
-  readonly mayBeLate: () => boolean;
+  /** Whether a record that is lost may have been late. Undefined if nothing says so, which is taken as no. */
+  readonly mayBeLate: () => boolean | undefined;
   readonly isUntimed: boolean;
   readonly logsInvocations: boolean;
   /** Whether operations without a response were delivered after the entries of later lines. */
@@ -80,7 +82,7 @@ export class LogReader {
   #records: RecordStream;
   #isBlank = true;
   readonly #forms = new Set<EventForm>();
-  readonly #earlier: unknown[] = [];
+  readonly #earlier: unknown[];
   readonly #keepsEarlier: boolean;
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
@@ -107,13 +109,15 @@ export class LogReader {
     this.#options = options;
     this.#ledger = new RecordLedger(fromLog);
     this.counter = this.#ledger.counter;
-    this.#names = new RunNameCheck(fromLog.maySkip !== undefined, (problem) =>
-      this.#invalidEvents.add(problem),
-    );
+    this.#names = new RunNameCheck(fromLog.maySkip !== undefined, {
+      onError: (problem) => this.#invalidEvents.add(problem),
+      onWarning: (warning, place) => this.#ledger.warn(warning, place),
+    });
     this.lines = new LineMap(file);
     this.#file = file;
     this.#records = new RecordStream(file);
-    this.#keepsEarlier = fromLog.length !== 1;
+    this.#keepsEarlier = keepsEarlier(fromLog);
+    this.#earlier = createEarlier(fromLog);
   }
 
   get forms(): LogBatch["forms"] {
@@ -134,7 +138,7 @@ export class LogReader {
     };
   }
 
-  readonly mayBeLate = (): boolean => this.#hasLateField || this.#options.fromLog.mayBeLate?.() === true;
+  readonly mayBeLate = (): boolean | undefined => this.#hasLateField || this.#options.fromLog.lateEvents;
 
   /** Reads a chunk of UTF-8. Reports CFG073 if `fromLog` throws or a record is too large, and TRC013. */
   async push(text: FileText): Promise<Result<LogBatch>> {
@@ -200,7 +204,7 @@ export class LogReader {
     for (const { line: invocationLine, event } of pending.value) {
       // The invocation may be in any file of a rotated log.
       const line = this.lines.files.length > 1 ? this.#lastLine : invocationLine;
-      const checked = checkEvent(withoutNulls(event), { callback: "fromLog", file, line: invocationLine });
+      const checked = checkEvent(normalizeEvent(event), { callback: "fromLog", file, line: invocationLine });
       if (!checked.ok) return checked;
       entries.push({ location: { line }, event: checked.value });
     }
@@ -248,7 +252,7 @@ export class LogReader {
     this.#bytes += bytes.length;
     this.#isBlank &&= this.#records.isBlank;
     const isEarlierBounded = this.#wasFlushed || this.#bytes > MAX_COMPLETE_EARLIER_BYTES;
-    if (isEarlierBounded) this.#earlier.splice(0, this.#earlier.length - KEPT_RECORDS);
+    if (isEarlierBounded && this.#keepsEarlier) this.#earlier.splice(0, this.#earlier.length - KEPT_RECORDS);
     const records = this.#waiting.concat(parsed.value);
     this.#waiting = continuation === "follows" ? records.splice(-1) : [];
     const last = continuation === "none" ? records.at(-1) : undefined;
@@ -280,6 +284,7 @@ export class LogReader {
       }
       if (this.#keepsEarlier && (hasNextFile || record !== last)) this.#earlier.push(record.value);
     }
+    for (const warning of fromLog.warnings?.() ?? []) this.#ledger.warn(warning, { file, line: 1 });
     const mayMissEvents = hasNextFile || (continuation === "none" && this.#options.isComplete === true);
     if (mayMissEvents && this.#hasGuessedIsLast)
       this.#lossReason ??= `the last record of ${file} was converted before fromLog could be told isLast`;
@@ -297,6 +302,7 @@ export class LogReader {
   #addRecord(record: LogRecord, conversions: readonly Conversion[]): void {
     const file = this.#file;
     const { line, text } = record;
+    this.#ledger.hasLists ||= Array.isArray(record.value) && conversions[0]?.value !== record.value;
     const checkedEvents: LogEvent[] = [];
     const invalidEvents: ReturnedEvent[] = [];
     for (const { events } of conversions)
@@ -318,6 +324,11 @@ export class LogReader {
     else
       for (const conversion of conversions)
         hasRuns = this.#count(conversion, invalidEvents, { file, line }) && hasRuns;
+    if (
+      this.#options.fromLog.lateEvents === undefined &&
+      checkedEvents.some(({ late }) => late !== undefined)
+    )
+      this.#ledger.warn(UNDECLARED_LATE, { file, line });
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
   }
 
@@ -325,7 +336,8 @@ export class LogReader {
   #count(conversion: Conversion, invalidEvents: readonly ReturnedEvent[], place: LogLine): boolean {
     const isHistory = conversion.notes.length > 0;
     let hasRuns = true;
-    for (const unit of unitsOf(conversion)) {
+    const units = unitsOf(conversion);
+    for (const unit of units) {
       const isValid =
         invalidEvents.length === 0 || !unit.events.some((event) => invalidEvents.includes(event));
       const hasRun = !isValid || this.#names.add(unit.events, place);
@@ -334,6 +346,8 @@ export class LogReader {
       const isAccepted = isValid && hasRun && (isHistory || this.#ledger.add(unit, place));
       if (!isAccepted && this.#options.keepsGoing === true) this.#addGapFor(unit);
     }
+    if (!isHistory && this.#options.fromLog.maySkip !== undefined && mayHideParts(conversion, units))
+      this.#ledger.warn(UNSEEN_PARTS, place);
     if (isHistory) this.counter.addEntries(conversion.notes, this.#ledger.placeOf(place, conversion.events));
     return hasRuns;
   }

@@ -97,7 +97,7 @@ export class RecordParser {
       const end = endOfLine(text, index);
       const content = lineContent(text, start, end);
       let next = end;
-      if (!SEPARATOR_LINE.test(content)) {
+      if (!SEPARATOR_LINE.test(content) || tryParseJson(content) !== undefined) {
         const line = this.#line;
         const record = parseWholeLine(content, line);
         if (record !== undefined)
@@ -143,7 +143,7 @@ const SEQUENCE_START = /\u001e+(?=\s*(?:[{[]|$)|\r?\n)/y;
 
 const COLOR_CODE = /\u001b\[[\d;:]*m/g;
 
-/** Matches a line with only whitespace and the punctuation between array elements. */
+/** Matches a line with only whitespace and the punctuation between array elements, or a record such as `[]`. */
 const SEPARATOR_LINE = /^[\s[\],]*$/;
 
 export const countNewlines = (text: string, start = 0, end = text.length): number => {

@@ -14,7 +14,7 @@ import {
 import { assignRuns } from "./runAssigner.ts";
 import { allOf, failure, success, type Problem, type Result } from "../problem.ts";
 import { withLateLoss } from "../ordering/unreadEvents.ts";
-import type { Trace } from "../format/trace.ts";
+import type { LocatedGap, Trace } from "../format/trace.ts";
 import { countRepeats } from "../format/repeatedProblems.ts";
 import { traceProblem } from "../format/codes.ts";
 import { decodeConvertedLines, type JsonLine } from "../format/decode.ts";
@@ -27,8 +27,8 @@ export interface LogContext {
   readonly ids: Set<string>;
   readonly logsInvocations?: boolean;
   readonly isUntimed?: boolean;
-  /** Returns whether a lost record may have been late. */
-  readonly mayBeLate?: () => boolean;
+  /** Returns whether a lost record may have been late, or undefined if nothing says. */
+  readonly mayBeLate?: () => boolean | undefined;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -92,7 +92,7 @@ export const buildTrace = (
     }),
   });
   const { afterLeadingGap, ...trace } = decoded.value;
-  if (trace.gap !== undefined && mayBeLate?.() === true) trace.gap = withLateLoss(trace.gap);
+  if (trace.gap !== undefined && mayBeLate !== undefined) trace.gap = withLateness(trace.gap, mayBeLate());
   // Sorting puts a lost record first regardless of when it happened, so a leading gap does not imply a
   // mid-run start.
   const isSorted = entries.some(({ event }) => event?.order !== undefined || event?.clock !== undefined);
@@ -104,6 +104,12 @@ export const buildTrace = (
       ...(afterLeadingGap && !isSorted && { afterLeadingGap: relocate(afterLeadingGap) }),
     },
   ]);
+};
+
+/** Notes whether the records lost at a gap may have been late, or that the config file does not say. */
+export const withLateness = (gap: LocatedGap, mayBeLate: boolean | undefined): LocatedGap => {
+  if (mayBeLate === undefined) return { ...gap, isAssumedInOrder: true };
+  return mayBeLate ? withLateLoss(gap) : gap;
 };
 
 export const describeLossBefore = (loss: EntryLocation, log: string): string =>

@@ -74,7 +74,7 @@ describe("readLog", () => {
 
   it("notes that a lost record may have been late, if fromLog or another run shows that", async () => {
     const unreadOf = async (text: string, mayBeLate: boolean) => {
-      const fromLog = Object.assign((record: unknown) => record as never, { mayBeLate: () => mayBeLate });
+      const fromLog = Object.assign((record: unknown) => record as never, { lateEvents: mayBeLate });
       const trace = await readFirstRun(`{"run":1,"action":"A"}\n{"run":1,"lost":true}\n${text}`, fromLog);
       return trace.ok && trace.value.gap?.unread;
     };

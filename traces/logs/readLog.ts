@@ -9,6 +9,7 @@ import { countNewlines, parseLogRecords } from "./logRecords.ts";
 import { MAX_RECORD_LENGTH } from "./recordStream.ts";
 import { assignRuns } from "./runAssigner.ts";
 import { isTraceStart } from "../files/fileStart.ts";
+import type { Reread } from "./logEvent.ts";
 
 export interface LogOptions extends Omit<ReaderOptions, "file"> {
   readonly spec: string;
@@ -27,7 +28,10 @@ export const readLog = async (
   const files = [log].flat();
   const file = files.at(-1) ?? "";
   const reader = new LogReader({ ...options, file });
-  const entries = await runExclusively(() => readEntries(files, reader));
+  const entries = await runExclusively(() => {
+    options.fromLog.addLog?.(file, rereadFiles(file, files));
+    return readEntries(files, reader);
+  });
   if (!entries.ok) return entries;
   const { lines, forms, counter } = reader;
   const { runs, problems, unassignedLoss } = assignRuns({ entries: entries.value, forms }, { file, lines });
@@ -39,15 +43,22 @@ export const readLog = async (
   return result.ok ? success(counter.attachTo(result.value)) : result;
 };
 
+/** The result keeps nothing but the names, which may still grow. */
+export const rereadFiles =
+  (file: string, files: Iterable<string>): Reread =>
+  (fromLog) =>
+    readEntries([...files], new LogReader({ file, fromLog }), false);
+
 /** Passes finished files through a reader, and ends the reader. */
 const readEntries = async (
   files: readonly string[],
   reader: LogReader,
+  keepsEntries = true,
 ): Promise<Result<readonly LogEntry[]>> => {
   const entries: LogEntry[] = [];
   const add = (file: string, batch: Result<LogBatch>): Result<void> => {
     if (!batch.ok) return batch;
-    for (const entry of batch.value.entries) entries.push(entry);
+    if (keepsEntries) for (const entry of batch.value.entries) entries.push(entry);
     return checkHeldEntries(file, entries);
   };
   for (const file of files) {

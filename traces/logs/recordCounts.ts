@@ -28,6 +28,7 @@ type Outcome = "mapped" | "skipped" | "invalid";
 type Tally = Record<Outcome | "read", number> & {
   /** Absent until a record is skipped, because a log may have millions of runs. */
   kinds: Map<string, Omit<SkippedKind, "count"> & { count: number }> | undefined;
+  warnings?: readonly Problem[];
 };
 
 type MaySkip = NonNullable<LogConverter["maySkip"]>;
@@ -44,6 +45,7 @@ export class RecordCounter {
   readonly #countedTallies = new Map<string | undefined, Tally>();
   /** The runs of the mapped records that are not in the tallies yet. */
   readonly #mappedRuns: (string | undefined)[] = [];
+  readonly #warned = new Set<string>();
   #problems = createRepeatCounter();
 
   constructor({ maySkip }: Pick<LogConverter, "maySkip"> = {}) {
@@ -75,6 +77,14 @@ export class RecordCounter {
       if (note === "read") this.open(place);
       else this.#skip({ record: note.entry }, note.kind, { ...place, line: note.entry.line }, note.source);
     }
+  }
+
+  /** Adds a warning to the counts of a run, unless the log already has one with this message. */
+  warn(warning: Problem, { file, line, run }: RecordPlace): void {
+    if (this.#warned.has(warning.message)) return;
+    this.#warned.add(warning.message);
+    const tally = tallyIn(this.#tallies, run);
+    tally.warnings = [...(tally.warnings ?? []), { ...warning, file, line }];
   }
 
   /** Returns whether a run has a record that is not skipped. */
@@ -202,12 +212,13 @@ const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | und
 const UNKNOWN_PART_FIX =
   "To see which part of a list it is, return one result for each, with null for no event.";
 
-const toCounts = ({ mapped, skipped, invalid, kinds }: Tally): RecordCounts => ({
+const toCounts = ({ mapped, skipped, invalid, kinds, warnings }: Tally): RecordCounts => ({
   read: mapped + skipped + invalid,
   mapped,
   skipped,
   ...(invalid > 0 && { invalid }),
   skippedKinds: [...(kinds?.values() ?? [])],
+  ...(warnings && { warnings }),
 });
 
 /** Adds up the counts of several logs. Returns undefined if there are none. */
@@ -219,6 +230,7 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     parts.flatMap(({ skippedKinds }) => skippedKinds),
     ({ kind }) => kind,
   );
+  const warnings = parts.flatMap((part) => part.warnings ?? []);
   const kinds = [...groups.values()].map((group) => ({
     ...group[0],
     count: group.reduce((total, { count }) => total + count, 0),
@@ -229,6 +241,7 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     skipped: sum("skipped"),
     ...(sum("invalid") > 0 && { invalid: sum("invalid") }),
     skippedKinds: mostFrequent(kinds, MAX_REPORTED_KINDS),
+    ...(warnings.length > 0 && { warnings }),
   };
 };
 

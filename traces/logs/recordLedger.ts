@@ -3,6 +3,7 @@ import { isMapped, isPartOfStep, isStep } from "./fromLog.ts";
 import { detached } from "./logEntry.ts";
 import type { LogConverter, LogLine, ReturnedEvent } from "./logEvent.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
+import type { Problem } from "../problem.ts";
 
 /** A record whose outcome depends on later ones. */
 interface Undecided {
@@ -15,9 +16,10 @@ const MAX_UNDECIDED = 20_000;
 
 /**
  * Decides for every record, and every part of a batch, whether it is mapped, skipped or invalid. This is the only
- * place that does, for `fromLog` and `fromRun` alike. Three kinds of records have to wait for later ones:
+ * place that does, for `fromLog` and `fromRun` alike. Four kinds of records have to wait for later ones:
  *
  * - A damaged record is a gap if it has the form in which the log has events.
+ * - `[]` is an empty list of records if other lines are such lists, and otherwise a record like any other.
  * - A record with a `step` but no action is mapped if another record gives the step an action.
  * - The first record of a run may give only its name, unless other runs begin without such a record. It is then more
  *   likely to be a step that `fromLog` did not recognize.
@@ -31,6 +33,8 @@ export class RecordLedger {
   readonly #openSteps = new Map<string, Undecided[]>();
   #run: string | undefined;
   #hasRunWithoutStart = false;
+  /** Set once a line has been a list of records. */
+  hasLists = false;
 
   constructor(converter: Pick<LogConverter, "maySkip">) {
     this.counter = new RecordCounter(converter);
@@ -51,6 +55,7 @@ export class RecordLedger {
   add(unit: Unit, line: LogLine): boolean {
     const { events } = unit;
     const place = this.placeOf(line, events);
+    this.hasLists ||= unit.part !== undefined && Array.isArray(unit.record);
     if (this.#hasRunWithoutStart && events.length > 0 && events.every(isWholeStep)) {
       this.counter.addMapped(place);
       return true;
@@ -63,13 +68,19 @@ export class RecordLedger {
       if (event.step !== undefined && event.action !== undefined) this.#complete(event, place);
     const mapped = events.filter(isMapped);
     const [first] = mapped;
-    if (first === undefined) {
+    if (first === undefined && Array.isArray(unit.record) && unit.record.length === 0)
+      this.#defer({ unit, place }, () => this.hasLists);
+    else if (first === undefined) {
       if (!startsRun || "action" in named) return this.counter.skip(unit, place);
       this.#defer({ unit, place }, () => !this.#hasRunWithoutStart);
     } else if (mapped.every((event) => this.#lacksAction(event, place)))
       this.#addToStep(first, { unit, place });
     else this.counter.settle("mapped", place);
     return true;
+  }
+
+  warn(warning: Problem, line: LogLine): void {
+    this.counter.warn(warning, this.placeOf(line));
   }
 
   /** Counts a record that is reported as an error. */

@@ -2,6 +2,12 @@ import type { Problem } from "../problem.ts";
 import { isMapped, isPartOfStep } from "./fromLog.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
+import { UNNAMED_STEP } from "./readerWarnings.ts";
+
+interface NameListener {
+  readonly onError: (problem: Problem) => void;
+  readonly onWarning: (warning: Problem, place: LogLine) => void;
+}
 
 /**
  * Finds events whose run is unknown. A log names each run either once, at its start, or in every record. An event
@@ -10,19 +16,19 @@ import type { LogLine, ReturnedEvent } from "./logEvent.ts";
  */
 export class RunNameCheck {
   readonly #isStrict: boolean;
-  readonly #onProblem: (problem: Problem) => void;
-  /** Until the log is keyed, whether a step has named each run. */
-  readonly #hasNamedStep = new Map<string, boolean>();
+  readonly #listener: NameListener;
+  /** Until the log is keyed, what has named each run. An ordinary step is also how a keyed log begins. */
+  readonly #namers = new Map<string, Namer>();
   #current: string | undefined;
   #isKeyed = false;
   /** The first event that was accepted without a name. */
   #unnamed: LogLine | undefined;
   #hasUnnamedStep = false;
 
-  /** `isStrict` is set if the config file has `maySkip`, so that no record may go unnoticed. Problems: CFG073. */
-  constructor(isStrict: boolean, onProblem: (problem: Problem) => void) {
+  /** `isStrict` is set if the config file has `maySkip`, so that no record may go unnoticed. Problems: CFG073, CFG100. */
+  constructor(isStrict: boolean, listener: NameListener) {
     this.#isStrict = isStrict;
-    this.#onProblem = onProblem;
+    this.#listener = listener;
   }
 
   /** Checks the events of one record, of which the first may name the run for the others. Returns whether all have a run. */
@@ -31,49 +37,60 @@ export class RunNameCheck {
     for (const event of events)
       if (event.run !== undefined) {
         isNamed = true;
-        if (!this.#isKeyed) this.#addName(String(event.run), isPartOfStep(event));
+        if (!this.#isKeyed) this.#addName(String(event.run), namerOf(event));
       } else if (!(isNamed && !("run" in event)) && !this.#addUnnamed(event, place)) return false;
     return true;
   }
 
-  #addName(name: string, isStep: boolean): void {
-    const hasNamedStep = this.#hasNamedStep.get(name);
-    this.#isKeyed = isStep && hasNamedStep !== undefined && (hasNamedStep || name !== this.#current);
+  #addName(name: string, namer: Namer): void {
+    const previous = this.#namers.get(name);
+    this.#isKeyed =
+      namer !== "record" && previous !== undefined && (previous !== "record" || name !== this.#current);
     const hasOnlyConstants = this.#current === undefined && !this.#hasUnnamedStep;
     if (this.#unnamed !== undefined && (this.#isKeyed || hasOnlyConstants)) {
       this.#report(this.#unnamed, this.#hasUnnamedStep ? IN_KEYED_LOG : CONSTANTS);
       this.#unnamed = undefined;
     }
     this.#current = detached(name);
-    if (this.#isKeyed) this.#hasNamedStep.clear();
-    else this.#hasNamedStep.set(this.#current, isStep || hasNamedStep === true);
+    if (this.#isKeyed) this.#namers.clear();
+    else this.#namers.set(this.#current, namer === "record" ? (previous ?? namer) : namer);
   }
 
   #addUnnamed(event: ReturnedEvent, place: LogLine): boolean {
     const isStep = isPartOfStep(event);
     if (!isStep && (event.constants === undefined || !isMapped(event))) return true;
-    // If the key is missing in every record, the log looks like a single run.
-    const isNeverNamed = this.#isStrict && isStep && this.#current === undefined && "run" in event;
-    if (this.#isKeyed || isNeverNamed) {
+    // If the key is missing in every record, or in all but the first of each run, the log does not look keyed.
+    const lacksKey = this.#isStrict && isStep && "run" in event;
+    const isNamedByStep = this.#current !== undefined && this.#namers.get(this.#current) === "step";
+    const isNeverNamed = lacksKey && this.#current === undefined;
+    if (this.#isKeyed || isNeverNamed || (lacksKey && isNamedByStep)) {
       this.#report(place, isNeverNamed ? NEVER_NAMED : isStep ? IN_KEYED_LOG : CONSTANTS);
       return false;
     }
+    if (isStep && isNamedByStep) this.#listener.onWarning(UNNAMED_STEP, place);
     if (this.#unnamed === undefined || (isStep && !this.#hasUnnamedStep)) this.#unnamed = place;
     this.#hasUnnamedStep ||= isStep;
     return true;
   }
 
   #report({ file, line }: LogLine, text: Text): void {
-    this.#onProblem({ code: "CFG073", file, line, ...text });
+    this.#listener.onError({ code: "CFG073", file, line, ...text });
   }
 }
+
+type Namer = "record" | "first step" | "step";
+
+const namerOf = (event: ReturnedEvent): Namer => {
+  if (!isPartOfStep(event)) return "record";
+  return event.action === "Init" || event.constants !== undefined ? "first step" : "step";
+};
 
 type Text = Pick<Problem, "message" | "repair">;
 
 const IN_KEYED_LOG: Text = {
   message: "this event names no run, although other events each name theirs, so its run is unknown",
   repair:
-    "Return its key as run. If the record has no key, return { lost: true } for it, or nothing if it is not a step.",
+    "Return its key as run. If the record has no key, return { lost: true } for it, or nothing if it is not a step. If the runs follow each other, start each with [{ run: key }, event].",
 };
 
 const NEVER_NAMED: Text = {

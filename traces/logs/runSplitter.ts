@@ -12,7 +12,7 @@ import type { LineMap } from "./lineMap.ts";
 import { detached, type EntryLocation, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { LogEvent } from "./logEvent.ts";
 import type { ReaderContext } from "./logReader.ts";
-import { describeLossBefore, isNumericId } from "./logRuns.ts";
+import { describeLossBefore, isNumericId, withLateness } from "./logRuns.ts";
 import { RunAssigner, type AssignedRun, type AssignerOptions, type LogFacts } from "./runAssigner.ts";
 import { compareKeys } from "./sortEntries.ts";
 import type { SplitReason } from "./splitReason.ts";
@@ -57,8 +57,7 @@ export interface SplitOptions extends AssignerOptions {
   readonly lines: LineMap;
   readonly spec: string;
   readonly skew?: number | undefined;
-  /** Returns whether a lost record may have been late. */
-  readonly mayBeLate?: () => boolean;
+  readonly mayBeLate?: ReaderContext["mayBeLate"];
 }
 
 class RunState implements SplitRun {
@@ -92,6 +91,7 @@ export class RunSplitter {
   readonly #assigner: RunAssigner<RunState>;
   /** Runs with the same constants share a header. */
   readonly #headers = new Map<string, TraceHeader>();
+  #mayBeLate = false;
 
   constructor(options: SplitOptions, listener: SplitListener) {
     this.#options = options;
@@ -124,6 +124,10 @@ export class RunSplitter {
   }
 
   push(batch: LogBatch): void {
+    // A late record of any run shows that the records lost earlier may have been late too.
+    if (!this.#mayBeLate && (this.#mayBeLate = this.#options.mayBeLate?.() === true))
+      for (const run of this.#assigner.runs)
+        if (run.gap !== undefined && !run.isHeld) this.#hold(run, "late");
     this.#assigner.push(batch);
   }
 
@@ -165,7 +169,10 @@ export class RunSplitter {
 
   #advance(entry: LogEntry, run: RunState): void {
     const reason = run.isHeld ? undefined : this.#accept(entry, run);
-    if (reason === undefined) return;
+    if (reason !== undefined) this.#hold(run, reason);
+  }
+
+  #hold(run: RunState, reason: SplitReason): void {
     run.isHeld = true;
     this.#listener.hold(run, reason);
   }
@@ -179,9 +186,13 @@ export class RunSplitter {
     if (!acceptId(event, run)) return "needs";
     if (event.constants !== undefined && !this.#acceptConstants(event.constants, run)) return "lateConstants";
     if (gapReason === undefined) return isTraceLine ? this.#acceptStep(event, location.line, run) : undefined;
-    if (this.#options.mayBeLate?.() === true) return "late";
+    const { mayBeLate = () => false } = this.#options;
+    if (mayBeLate() === true) return "late";
     if (run.gap !== undefined) return undefined;
-    const gap = { line: location.line, reason: gapReason.slice(0, MAX_REASON_LENGTH), skipped: 0 };
+    const gap = withLateness(
+      { line: location.line, reason: gapReason.slice(0, MAX_REASON_LENGTH), skipped: 0 },
+      mayBeLate(),
+    );
     run.gap = run.name === undefined ? gap : { file: this.#options.file, ...gap };
     this.#listener.gap(run);
     return undefined;

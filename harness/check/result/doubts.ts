@@ -1,7 +1,7 @@
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { Divergence } from "../checkReport.ts";
+import type { Divergence, TraceReport } from "../checkReport.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { Doubt, SegmentResult } from "../search/segmentResult.ts";
@@ -28,6 +28,14 @@ const describeGaps = ({ gap, midRunStart }: Gaps): string | null => {
   const end = gap === undefined ? "" : ` up to the gap at ${formatGapLocation(gap)} (${gap.reason})`;
   return `the log starts mid-run (line ${midRunStart.gap.line}: ${midRunStart.gap.reason}); all events match from the state at line ${midRunStart.line}${end}`;
 };
+
+/** A mismatch above a gap is a divergence only if the lost steps came after it. */
+export const assumptionAtGap = ({ gap }: Gaps): Pick<TraceReport, "assumption"> =>
+  gap?.isAssumedInOrder === true
+    ? {
+        assumption: `no line lost at ${formatGapLocation(gap)} was late; declare that with lateEvents: false, or else lateEvents: true`,
+      }
+    : {};
 
 const formatGapLocation = ({ file, line }: NonNullable<TraceSource["gap"]>): string =>
   file === undefined ? `line ${line}` : `${file}:${line}`;

@@ -8,7 +8,14 @@ import { locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
-import { doubtOfGaps, doubtOfImpureSpec, doubtOfLostEvents, doubtOfMapping, withTypeHint } from "./doubts.ts";
+import {
+  doubtOfGaps,
+  doubtOfImpureSpec,
+  doubtOfLostEvents,
+  doubtOfMapping,
+  withTypeHint,
+  assumptionAtGap,
+} from "./doubts.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
 
 /**
@@ -266,6 +273,7 @@ const buildTraceReport = (
     events: events + (gap?.skipped ?? 0) + (midRunStart?.gap.skipped ?? 0),
     matched,
     ...decided,
+    ...(verdict === "diverges" && assumptionAtGap(source)),
     ...toLoggedValues(source, {
       ...(silent && { silent }),
       ...(stuttering > 0 && { stuttering }),

@@ -1,4 +1,6 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
@@ -172,6 +174,7 @@ export const buildCheckReport = (
         ...collectVacuityWarnings(collectVacuityInput(traces, coverage, totals), spec),
         ...timeWarnings(counted, spec.times),
         ...createLikelyCauseWarnings(failureReasons, spec),
+        ...readerWarnings(traces),
         ...warnings,
       ],
       spec.acknowledge,
@@ -215,10 +218,19 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
   ];
 };
 
+/** Many logs have the same converter, so only the first log with a warning is named. */
+const readerWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
+  const all = traces.flatMap(({ outcome }) => outcome.facts.records?.warnings ?? []);
+  return [...groupBy(all, ({ message }) => message).values()].map(([first]) => first);
+};
+
+const withoutWarnings = (counts: RecordCounts): RecordCounts =>
+  counts.warnings === undefined ? counts : { ...counts, warnings: undefined };
+
 const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => ({
   file,
   ...report,
-  ...(facts.records && { records: facts.records }),
+  ...(facts.records && { records: withoutWarnings(facts.records) }),
 });
 
 /**

@@ -254,7 +254,7 @@ const LOG_KEYS = {
   ),
   lateEvents: optional(
     Schema.Boolean,
-    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/logs.md#gaps). Default: false only if the converter's source rules it out.",
+    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/logs.md#gaps). If unset, the report states that it assumes false.",
   ),
   fromRun: optional(
     functionOf("RunFunction<Spec>"),

@@ -189,7 +189,7 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly maySkip?: readonly string[] | SkipFunction;
   /**
    * Whether the converter may set `late`, which makes a divergence before a gap inconclusive
-   * (docs/reference/logs.md#gaps). Default: false only if the converter's source rules it out.
+   * (docs/reference/logs.md#gaps). If unset, the report states that it assumes false.
    */
   readonly lateEvents?: boolean;
   /**

@@ -13,17 +13,16 @@ import {
 } from "../../../traces/format/jsonSchemaValidator.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import { readInput } from "../../spec/load/readInput.ts";
 import { suggestName } from "../../text.ts";
 import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
-import { configMaySetLate, programMaySetLate } from "./lateSources.ts";
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
-import { withExactNumbers } from "../../../traces/logs/exactCallbacks.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
+import { ExactFunctions, type Functions } from "../../../traces/logs/exactFunctions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 
@@ -189,9 +188,8 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
   };
 };
 
-const sharedSettings = (
-  file: string,
-  {
+const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared"] => {
+  const {
     quint,
     libraries = [],
     acknowledge = [],
@@ -200,19 +198,8 @@ const sharedSettings = (
     compose = {},
     complete,
     deadlines,
-    definitions,
-    skew,
-    merge,
-    fromLog,
-    maySkip,
-    lateEvents,
-    mustReach,
-    fromRun,
-    values,
-    constants,
-    start,
-  }: PartialSystem,
-): ConfigFile["shared"] => {
+  } = system;
+  const { definitions, skew, merge, mustReach, values, start } = system;
   const steps = Object.entries(compose).map(
     ([name, eventSteps]) =>
       [
@@ -230,11 +217,8 @@ const sharedSettings = (
       skew,
       merge,
       values,
-      fromRun: fromRun && withExactNumbers(fromRun),
-      constantsOf: constants && withExactNumbers(constants),
       start: start && "logged",
-      startOf: typeof start === "function" ? withExactNumbers(start) : undefined,
-      fromLog: fromLog && toConverter(file, { fromLog, fromRun, maySkip, lateEvents }),
+      ...toFunctions(file, system),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       complete,
@@ -244,21 +228,28 @@ const sharedSettings = (
   };
 };
 
-const toConverter = (
-  file: string,
-  { fromLog, fromRun, maySkip, lateEvents }: PartialSystem,
-): LogConverter => {
-  const program =
-    typeof fromLog === "object" ? { ...fromLog, directory: path.dirname(path.resolve(file)) } : undefined;
-  // The cast is unchecked: a log record can also be a string, which a function that expects objects may fail on.
-  const converter = program ? registerLogProgram(program) : withExactNumbers(fromLog as FromLog);
-  let setsLate = lateEvents;
-  const functions = [fromLog, fromRun].filter((callback) => typeof callback === "function");
-  const mayBeLate = (): boolean =>
-    (setsLate ??=
-      (functions.length > 0 && configMaySetLate(file, functions)) ||
-      (!!program && programMaySetLate(program)));
-  return Object.assign(converter, { maySkip: maySkip as LogConverter["maySkip"], mayBeLate });
+const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
+  const { fromLog, fromRun, constants, start, maySkip, lateEvents } = system;
+  const exact = new ExactFunctions({ ...system }, () => reloadSystem(file, system.name));
+  const converter =
+    typeof fromLog === "object"
+      ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
+      : fromLog && exact.fromLog();
+  const skips: LogConverter["maySkip"] = typeof maySkip === "function" ? exact.current("maySkip") : maySkip;
+  return {
+    fromLog: converter && Object.assign(converter, { maySkip: skips, lateEvents }),
+    fromRun: fromRun && exact.ofRecords("fromRun"),
+    constantsOf: constants && exact.ofRecords("constants"),
+    startOf: typeof start === "function" ? exact.ofRecords("start") : undefined,
+  };
+};
+
+/** Returns a new copy of the functions of a system, with their state as it is before the first record. */
+const reloadSystem = async (file: string, name: string | undefined): Promise<Functions | undefined> => {
+  const content = await loadModule(file, { code: "CFG060", repair: CONFIG_HINT, isCopy: true });
+  if (!content.ok) return undefined;
+  const { projects = [content.value] } = content.value as { readonly projects?: readonly unknown[] };
+  return (projects as readonly Functions[]).find((system) => system["name"] === name);
 };
 
 const logPrograms = new WeakMap<FromLog, SpawnOptions>();

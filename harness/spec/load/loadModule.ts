@@ -7,6 +7,7 @@ import { readInput } from "./readInput.ts";
 import { cacheDirectory, errorCode } from "../../files.ts";
 import { trustedFiles } from "../../searchUpwards.ts";
 import { errorToString } from "../../text.ts";
+import { prepareCopy } from "./moduleCopy.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
 export interface ModuleKind {
@@ -14,6 +15,8 @@ export interface ModuleKind {
   readonly code: string;
   /** The suggested fix, which describes what the module should look like. */
   readonly repair: string;
+  /** Set to execute the module and the files that it imports by a relative path again, even if they are loaded. */
+  readonly isCopy?: boolean;
 }
 
 const MAX_BYTES = 1024 * 1024;
@@ -33,7 +36,9 @@ export const loadModule = async (
   if (!source.ok) return source;
   try {
     provideOwnPackage(file, source.value);
-    const namespace: unknown = await withTimeLimit(limitMs, () => importModule(path.resolve(file)));
+    const namespace: unknown = await withTimeLimit(limitMs, () =>
+      importModule(path.resolve(file), kind.isCopy === true ? prepareCopy() : ""),
+    );
     const hasDefaultExport = typeof namespace === "object" && namespace !== null && "default" in namespace;
     return hasDefaultExport
       ? success(namespace.default)
@@ -47,10 +52,10 @@ export const loadModule = async (
 /**
  * Imports a module in the same way on every Node version, whether or not that version supports TypeScript.
  */
-const importModule = async (file: string): Promise<unknown> => {
+const importModule = async (file: string, query: string): Promise<unknown> => {
   if (/\.[cm]?ts$/.test(file)) return importTypeScript(file);
   try {
-    return await import(pathToFileURL(file).href);
+    return await import(pathToFileURL(file).href + query);
   } catch (error) {
     if (isTypeScriptImportError(error)) return importTypeScript(file);
     throw error;

@@ -1,0 +1,185 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
+import type { Trace } from "../format/trace.ts";
+import type { Result } from "../problem.ts";
+import { ExactFunctions, type Functions } from "./exactFunctions.ts";
+import { readRunLogs } from "./fromRun.ts";
+import type { FromRun, LogPlace } from "./logEvent.ts";
+import { readLog } from "./readLog.ts";
+
+const directory = directoryForSuite();
+
+/** The types claim numbers, as the released converters do. */
+type Fields = Readonly<{ op: string; id: number; ts: number; inner: string }>;
+type Converter = (record: Fields, place: LogPlace) => unknown;
+
+const [ID, TIME] = [1541815603606036481n, 1767225600123456789n];
+
+const recordOf = (op: string, index: number): string => {
+  const fields = `"id":${ID + BigInt(index)},"ts":${TIME + BigInt(index) * 2_000_000n}`;
+  return `{"op":"${op}",${fields},"inner":${JSON.stringify(`{${fields}}`)}}\n`;
+};
+
+const write = (name: string, ops: readonly string[]): string => {
+  writeFileSync(path.join(directory, name), ops.map(recordOf).join(""));
+  return path.join(directory, name);
+};
+
+/** `load` stands for a config file: each call has its own state. */
+const open = (load: () => Functions): ExactFunctions =>
+  new ExactFunctions(load(), () => Promise.resolve(load()));
+
+const summarize = (traces: Result<readonly Trace[]>) =>
+  traces.ok
+    ? {
+        args: traces.value.flatMap(({ events }) => events.map(({ event }) => event.args)),
+        rounded:
+          traces.value[0]?.records?.warnings?.map(({ message }) => /"(\w+)"/u.exec(message)?.[1]) ?? [],
+      }
+    : traces.problems.map(({ message }) => message).join();
+
+const read = async (create: () => Converter, ops = ["A", "B", "C"]) => {
+  const fromLog = open(() => ({ fromLog: create() })).fromLog();
+  return summarize(await readLog(write("app.log", ops), { spec: "S", fromLog }));
+};
+
+const IDS = [0n, 1n, 2n].map((index) => ({ id: { "#bigint": String(ID + index) } }));
+const toMillis = (nanoseconds: number): number => nanoseconds / 1e6;
+const timeOf = (id: number): number => Number(BigInt(id) >> 22n);
+
+test("a converter that computes with bigints gets all digits, however it is written", async () => {
+  const converter: Converter = ({ op, id }) => ({
+    action: op,
+    args: { id: id.toString(16) },
+    at: timeOf(id),
+  });
+  expect(await read(() => converter)).toEqual({
+    args: [0n, 1n, 2n].map((index) => ({ id: (ID + index).toString(16) })),
+    rounded: [],
+  });
+});
+
+describe("a timestamp that is used as a number is rounded, and nothing else", () => {
+  test.each<readonly [string, Converter]>([
+    ["divided", ({ op, id, ts }) => ({ action: op, args: { id }, at: ts / 1e6 })],
+    [
+      "by another function",
+      (record) => ({ action: "A", args: { id: record.id }, order: toMillis(record.ts) }),
+    ],
+    ["as a date", ({ op, id, ts }) => ({ action: op, args: { id }, at: new Date(Math.floor(ts / 1e6)) })],
+    [
+      "in embedded JSON",
+      ({ op, inner }) => {
+        const { id, ts } = JSON.parse(inner) as Fields;
+        return { action: op, args: { id }, at: ts * 1e-6 };
+      },
+    ],
+    [
+      "relative to an earlier record",
+      ({ op, id, ts }, { earlier }) => {
+        const first = earlier[0] as Fields | undefined;
+        return { action: op, args: { id }, at: first === undefined ? 0 : (ts - first.ts) / 1e6 };
+      },
+    ],
+    [
+      "where the converter catches the error",
+      ({ op, id, ts }) => {
+        try {
+          return { action: op, args: { id }, at: op === "A" ? 0 : ts / 1e6 };
+        } catch {
+          return null;
+        }
+      },
+    ],
+    [
+      "where a rounded id would be ignored",
+      ({ op, id, ts }) => typeof id === "bigint" && { action: op, args: { id }, at: ts / 1e6 },
+    ],
+  ])("%s", async (_, converter) =>
+    expect(await read(() => converter)).toEqual({ args: IDS, rounded: ["ts"] }),
+  );
+
+  test("for a converter with state, wherever the first timestamp is", async () => {
+    const create = (): Converter => {
+      let [count, start] = [0, undefined as number | undefined];
+      return ({ op, ts }) => {
+        count += 1;
+        start ??= ts;
+        return op === "A" ? null : { action: op, args: { count, ms: Math.round((ts - start) / 1e6) } };
+      };
+    };
+    expect(await read(create, [...Array<string>(500).fill("A"), "B", "C"])).toEqual({
+      args: [
+        { count: 501, ms: 1000 },
+        { count: 502, ms: 1002 },
+      ],
+      rounded: ["ts"],
+    });
+  });
+
+  test("for state that spans several logs", async () => {
+    const fromLog = open(() => {
+      let count = 0;
+      const converter: Converter = ({ op, ts }) => ({
+        action: op,
+        args: { n: (count += 1) },
+        at: op === "A" ? 0 : ts / 1e6,
+      });
+      return { fromLog: converter };
+    }).fromLog();
+    await readLog(write("first.log", ["A", "A"]), { spec: "S", fromLog });
+    const second = await readLog(write("second.log", ["A", "B"]), { spec: "S", fromLog });
+    expect(summarize(second)).toMatchObject({ args: [{ n: 3 }, { n: 4 }] });
+  });
+
+  test.each<readonly [string, Converter, (record: Fields) => number]>([
+    ["fromLog", (record) => ({ ...record, inner: record.ts / 1e6 }), ({ inner }) => Number(inner)],
+    ["fromRun", (record) => record, ({ ts }) => ts / 1e6],
+  ])("with fromRun, in %s", async (_, extract, at) => {
+    const convert = (records: Fields[]) =>
+      records.splice(0).map((record) => ({ action: record.op, args: { id: record.id }, at: at(record) }));
+    const functions = open(() => ({ fromLog: extract, fromRun: convert }));
+    const converters = {
+      spec: "S",
+      fromLog: functions.fromLog(),
+      fromRun: functions.ofRecords("fromRun") as FromRun,
+    };
+    const run = await readRunLogs([write("app.log", ["A", "B", "C"])], converters);
+    expect(summarize(run.ok ? { ok: true, value: run.value.traces } : run)).toEqual({
+      args: IDS,
+      rounded: ["ts"],
+    });
+  });
+});
+
+test.each<readonly [string, Converter]>([
+  ["a remainder", ({ op, id }) => ({ action: op, args: { shard: id % 16 } })],
+  ["a mask", ({ op, id }) => ({ action: op, args: { low: id & 255 } })],
+  ["a binary shift", ({ op, id }) => ({ action: op, args: { high: Math.floor(id / 4096) } })],
+  ["a sum", ({ op, id }) => ({ action: op, args: { next: id + 1 } })],
+  ["a text", ({ op, id }) => ({ action: op, args: { id: id.toString(16) }, at: id / 1e6 })],
+  ["a key", ({ op, id }) => ({ action: op, run: id % 4, at: id / 1e6 })],
+  ["a later record", ({ op, id }) => ({ action: op, args: { n: op === "C" ? id % 2 : 0 }, at: id / 1e6 })],
+  ["a value called at", ({ op, id }) => ({ action: op, args: { at: id % 10 } })],
+  [
+    "the converter's own bigint",
+    ({ op, ts }) => ({ action: op, at: (BigInt(ts) as unknown as number) / 1e6 }),
+  ],
+])("a field is not rounded if its last digits reach %s", async (_, converter) =>
+  expect(await read(() => converter)).toContain("arrives as a bigint"),
+);
+
+test("a rounded timestamp is refused as a value", async () => {
+  const converter: Converter = ({ op, ts }) => ({ action: op, args: { ts }, at: ts / 1e6 });
+  expect(await read(() => converter)).toContain("loses precision");
+});
+
+test("earlier is never silently empty", async () => {
+  const converter = ({ op }: Fields, { earlier }: Partial<LogPlace> = {}) => ({
+    action: op,
+    args: { n: earlier?.length },
+  });
+  expect(await read(() => converter)).toContain("earlier is kept only for");
+});

@@ -1,0 +1,160 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
+import type { LogConverter } from "./logEvent.ts";
+import { readLog } from "./readLog.ts";
+
+const file = path.join(directoryForSuite(), "app.log");
+
+type Declared = Pick<LogConverter, "maySkip" | "lateEvents">;
+
+const read = async (
+  lines: readonly unknown[],
+  convert: (record: never) => unknown,
+  declared: Declared = {},
+) => {
+  writeFileSync(
+    file,
+    lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
+  );
+  const fromLog = Object.assign((record: unknown) => convert(record as never), declared) as LogConverter;
+  return readLog(file, { spec: "S", fromLog });
+};
+
+/** Returns the codes of the errors, or else those of the warnings, each with its line. */
+const problemsOf = async (...args: Parameters<typeof read>): Promise<readonly string[]> => {
+  const traces = await read(...args);
+  const problems = traces.ok
+    ? traces.value.flatMap(({ records }) => records?.warnings ?? [])
+    : traces.problems;
+  return problems.map(({ code, line }) => `${code}:${line}`);
+};
+
+const same = (record: unknown): unknown => record;
+
+describe("late", () => {
+  const lines = [{ action: "A" }, { action: "B", late: 1 }, { action: "C", late: 0 }];
+
+  test("gets one warning unless it is declared", async () => {
+    expect(await problemsOf(lines, same)).toEqual(["CFG099:2"]);
+    expect(await problemsOf(lines, same, { lateEvents: true })).toEqual([]);
+  });
+
+  test.each([
+    [undefined, { isAssumedInOrder: true }],
+    [false, {}],
+    [true, { unread: ["late"] }],
+  ])("with lateEvents: %s, a gap has %o", async (lateEvents, fields) => {
+    const traces = await read([{ action: "A" }, { lost: true }], same, { lateEvents });
+    const { line: _, reason: __, skipped: ___, ...others } = (traces.ok && traces.value[0]?.gap) || {};
+    expect(others).toEqual(fields);
+  });
+});
+
+describe("a step without a key, after a step with one", () => {
+  type Line = Readonly<{ key?: string | null; op?: string }>;
+  const keyed = ({ key, op }: Line): unknown => ({ run: key, action: op });
+  const lines = [{ key: "a", op: "A" }, { op: "B" }, { key: "b", op: "A" }];
+
+  test.each([
+    [lines],
+    [
+      [
+        { key: "a", op: "A" },
+        { key: null, op: "B" },
+      ],
+    ],
+  ])("is refused with maySkip, and otherwise gets a warning: %j", async (log) => {
+    expect(await problemsOf(log, keyed, { maySkip: [] })).toEqual(["CFG073:2"]);
+    expect(await problemsOf(log, keyed)).toEqual(["CFG100:2"]);
+  });
+
+  test("is noticed after a skipped record with the key", async () => {
+    const log = [{ key: "a", op: "A" }, { key: "a" }, { op: "B" }];
+    expect(await problemsOf(log, keyed, { maySkip: ["*"] })).toEqual(["CFG073:3"]);
+  });
+
+  test("gets a warning if the converter leaves out the field", async () => {
+    const convert = ({ key, op }: Line): unknown => ({ ...(key && { run: key }), action: op });
+    expect(await problemsOf(lines, convert, { maySkip: [] })).toEqual(["CFG100:2"]);
+  });
+
+  test.each<readonly [string, (line: Line) => unknown]>([
+    ["an event of its own", ({ key, op }) => (key ? [{ run: key }, { action: op }] : { action: op })],
+    ["Init", ({ key, op }) => ({ run: key, action: key ? "Init" : op, state: { x: 1 } })],
+  ])("is accepted if %s starts each run", async (_, convert) =>
+    expect(await problemsOf(lines, convert, { maySkip: [] })).toEqual([]),
+  );
+});
+
+describe("the parts of a text", () => {
+  const split = (text: string): unknown =>
+    text.split(";").flatMap((op) => (op === "?" ? [] : { action: op }));
+
+  test("get a warning with maySkip, because they cannot be counted", async () => {
+    expect(await problemsOf(["A;?", "B;C"], split, { maySkip: [] })).toEqual(["CFG101:1"]);
+    expect(await problemsOf([{ log: "A;?;B" }], ({ log }) => split(log), { maySkip: [] })).toEqual([
+      "CFG101:1",
+    ]);
+    expect(await problemsOf(["A;?;B"], split)).toEqual([]);
+  });
+
+  test("unlike those of a list", async () =>
+    expect(
+      await problemsOf([{ ops: [{ action: "A" }, { action: "B" }] }], ({ ops }) => ops, { maySkip: [] }),
+    ).toEqual([]));
+});
+
+describe("an empty list on a line", () => {
+  test("is a record", async () => {
+    const traces = await read([[1], [], [[]], [[], []]], (x) => ({ state: { x } }), { maySkip: [] });
+    expect(traces.ok && traces.value[0]?.events.map(({ event }) => event.state?.["x"])).toEqual([
+      [1],
+      [],
+      [[]],
+      [[], []],
+    ]);
+  });
+
+  test("that gives no event is skipped, unless the other lines are lists of records", async () => {
+    const nonEmpty = (x: readonly unknown[]): unknown => x.length > 0 && { state: { x } };
+    expect(await problemsOf([[1], []], nonEmpty, { maySkip: [] })).toEqual(["CFG095:2"]);
+    const step = ({ action }: { readonly action?: string }): unknown => ({ action });
+    expect(await problemsOf([[], [{ action: "A" }], []], step, { maySkip: [] })).toEqual([]);
+  });
+});
+
+describe("different keys are different runs", () => {
+  const countRuns = async (keys: readonly unknown[]): Promise<unknown> => {
+    const traces = await read([{ n: 0 }, { n: 1 }], ({ n }) => ({ run: keys[n], action: "A" }));
+    return traces.ok
+      ? traces.value.filter(({ records }) => records?.mapped === 1).length
+      : traces.problems[0]?.code;
+  };
+
+  test.each([
+    [[new Date(1000), new Date(1001)]],
+    [
+      [
+        ["a,b", "c"],
+        ["a", "b,c"],
+      ],
+    ],
+    [
+      [
+        [["a", "b"], "c"],
+        ["a", ["b", "c"]],
+      ],
+    ],
+    [[[new Date(1000)], [new Date(1001)]]],
+    [[Buffer.from([0xfe]), Buffer.from([0xff])]],
+  ])("%o", async (keys) => expect(await countRuns(keys)).toBe(2));
+
+  test.each([
+    [[[{ a: 1 }], [{ a: 2 }]]],
+    [[new Date(NaN), new Date(NaN)]],
+    [[Symbol("a"), Symbol("a")]],
+    [[[2 ** 60], [2 ** 60]]],
+  ])("or are refused: %o", async (keys) => expect(await countRuns(keys)).toBe("CFG073"));
+});

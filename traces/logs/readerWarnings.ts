@@ -1,0 +1,30 @@
+import type { Problem } from "../problem.ts";
+
+// What a reader must assume about a log, because only the config file can say. Each warning names the line that says
+// it. They are advisory, so that `--strict` keeps its exit code for a config file from before they existed.
+
+export const UNDECLARED_LATE: Problem = {
+  code: "CFG099",
+  message: "this event has late, but the config file does not declare lateEvents",
+  repair:
+    "Add lateEvents: true. Otherwise a log that has lost its only late lines may diverge instead of being inconclusive.",
+  advisory: true,
+};
+
+export const UNNAMED_STEP: Problem = {
+  code: "CFG100",
+  message:
+    "this step names no run, and is taken to continue the run above, although only an ordinary step has named that run",
+  repair:
+    "If runs can be interleaved, return the key of every step as run. If they follow each other, start each with [{ run: key }, event].",
+  advisory: true,
+};
+
+export const UNSEEN_PARTS: Problem = {
+  code: "CFG101",
+  message:
+    "fromLog returned a list that matches no list in this record, so maySkip cannot notice a part that it left out",
+  repair:
+    'For a part that is no step, return { action: undefined }, or throw if it is unknown. Then add acknowledge: [{ code: "CFG101", reason: "..." }] to the config file.',
+  advisory: true,
+};

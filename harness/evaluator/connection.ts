@@ -138,7 +138,15 @@ export class Connection {
     if (reply.kind === "ready") this.#checkLoad();
     const request = this.#pending.get(Number(id));
     if (request === undefined || this.#isRejected) return false;
-    request.onReply(reply);
+    try {
+      request.onReply(reply);
+    } catch (error) {
+      // Nothing could catch it in a handler of TLC's output.
+      this.#pending.delete(Number(id));
+      this.kill();
+      request.finish(Promise.reject(error instanceof Error ? error : new Error(String(error))));
+      return false;
+    }
     if (reply.kind === "answer" || reply.kind === "error") {
       this.#pending.delete(Number(id));
       request.finish();

@@ -24,6 +24,7 @@ export class LoadedModule {
   /** Absent if the answers may depend on more than the modules. */
   readonly #key: string | undefined;
   #connection: Connection | undefined;
+  #isAbandoned = false;
 
   static async write(module: EvaluatorModule, spec: LoadedSpec, session: TlcSession): Promise<LoadedModule> {
     const files = await writeModule(spec, { ...toGeneratedModule(module), runDir: session.runDir });
@@ -47,11 +48,19 @@ export class LoadedModule {
   }
 
   connect(): Connection {
+    if (this.#isAbandoned) throw new Error("another part of the command has failed");
     return (this.#connection ??= new Connection(this.#load, this.#spec, this.#session));
   }
 
   cacheKey(method: string, args: string): string | undefined {
     return this.#key && digestOf(this.#key, this.#load.settings, method, args);
+  }
+
+  /** Ends TLC at once, and never starts it again. */
+  async abandon(): Promise<void> {
+    this.#isAbandoned = true;
+    this.#connection?.kill();
+    await this.#connection?.ended;
   }
 
   async close(): Promise<void> {

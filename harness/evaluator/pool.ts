@@ -14,16 +14,26 @@ interface PoolEntry {
   readonly modules: LoadedSpec["modules"];
 }
 
+interface Taken {
+  readonly entry: PoolEntry;
+  /** False if the module was already loaded. */
+  readonly isNew: boolean;
+}
+
 /** Keeps modules loaded between uses. It never holds more of them than were in use at the same time. */
 export class EvaluatorPool {
   readonly #idle: PoolEntry[] = [];
+  readonly #busy = new Set<PoolEntry>();
+  #isAbandoned = false;
 
-  /** `isNew` is false if the module was already loaded. */
-  async take(
-    module: EvaluatorModule,
-    spec: LoadedSpec,
-    session: TlcSession,
-  ): Promise<{ readonly entry: PoolEntry; readonly isNew: boolean }> {
+  async take(module: EvaluatorModule, spec: LoadedSpec, session: TlcSession): Promise<Taken> {
+    const taken = await this.#findOrWrite(module, spec, session);
+    this.#busy.add(taken.entry);
+    if (this.#isAbandoned) await this.abandon();
+    return taken;
+  }
+
+  async #findOrWrite(module: EvaluatorModule, spec: LoadedSpec, session: TlcSession): Promise<Taken> {
     const identity = identityOf(module, spec, session);
     const index = this.#idle.findLastIndex(
       (idle) => idle.modules === spec.modules && idle.identity === identity,
@@ -38,7 +48,14 @@ export class EvaluatorPool {
   }
 
   put(entry: PoolEntry): void {
+    this.#busy.delete(entry);
     this.#idle.push(entry);
+  }
+
+  /** Ends the concurrent uses after one has thrown. They fail at their next request, and nobody awaits them. */
+  async abandon(): Promise<void> {
+    this.#isAbandoned = true;
+    await Promise.allSettled([...this.#busy, ...this.#idle].map(({ loaded }) => loaded.abandon()));
   }
 
   async close(): Promise<void> {
@@ -54,6 +71,9 @@ export const withEvaluatorPool = async <Session extends EvaluatorSession, Result
   const evaluators = session.evaluators ?? new EvaluatorPool();
   try {
     return await use({ ...session, evaluators });
+  } catch (error) {
+    if (session.evaluators === undefined) await evaluators.abandon();
+    throw error;
   } finally {
     if (session.evaluators === undefined) await evaluators.close();
   }

@@ -193,7 +193,7 @@ const writeError = (problem: Problem): void => writeLineSync(2, problemLines("er
 
 /**
  * Handles an error thrown by a command. Commander has already printed usage errors. Any other error is
- * reported as a tool failure, without a stack trace.
+ * reported as a tool failure, without a stack trace, and ends the process with whatever the command still has running.
  */
 const handleError = (error: unknown): void => {
   if (error instanceof CommanderError) {
@@ -204,12 +204,11 @@ const handleError = (error: unknown): void => {
   }
   if (interruptSignal.aborted) {
     reportError(INTERRUPTED);
-    process.exitCode = EXIT_CODES.inconclusive;
-    return;
+    process.exit(EXIT_CODES.inconclusive);
   }
   reportError(errorToProblem(error));
   if (process.env["CONFORMANCE_DEBUG"] !== undefined) console.error(error);
-  process.exitCode = EXIT_CODES.tool;
+  process.exit(EXIT_CODES.tool);
 };
 
 /** Prints a problem as JSON, because `--json` must produce a document even if no command started. */

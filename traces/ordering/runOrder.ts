@@ -1,7 +1,7 @@
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { countEndedBefore, monotonicRanges } from "./times.ts";
-import type { RunOrder, Trace } from "../format/trace.ts";
+import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
 
 /** Maps each event to its predecessor in program order. */
 export const programOrderPredecessors = (
@@ -76,10 +76,10 @@ export const addTimestampOrder = (trace: Trace, skew: number): Result<Trace> => 
 };
 
 /** Sorts the events topologically and renumbers them. Returns undefined if there is a cycle. */
-const sortTopologically = (
-  events: Trace["events"],
+export const sortTopologically = <Located extends LocatedEvent>(
+  events: readonly Located[],
   { processes, predecessors }: RunOrder,
-): Pick<Trace, "events" | "order"> | undefined => {
+): { readonly events: readonly Located[]; readonly order: RunOrder } | undefined => {
   const newIndexes = new Map<number, number>();
   const remaining = processes.map((sequence) => sequence.toReversed());
   const isReady = (eventIndex = -1): boolean =>

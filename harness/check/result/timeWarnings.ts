@@ -48,6 +48,30 @@ export const timeWarnings = (
   return warnings.length > 0 ? warnings : warnShortRuns(spans, settings);
 };
 
+/** Warns about the first trace that conforms only if operations of one node, with equal times, are swapped. */
+export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
+  const [trace, ...others] = traces
+    .flatMap(({ file, outcome: { swapped, report } }) =>
+      swapped && report.verdict === "conforms" ? { file, ...swapped } : [],
+    )
+    .toSorted((left, right) => (left.file < right.file ? -1 : 1));
+  if (trace === undefined) return [];
+  const { file, node, time, first, second, isNeeded } = trace;
+  const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
+  const earlier = first.file === second.file ? `line ${first.line}` : `${first.file ?? file}:${first.line}`;
+  const claim = isNeeded ? "conforms only" : "may conform only";
+  return [
+    {
+      code: "VAC017",
+      file: second.file ?? file,
+      line: second.line,
+      message: `the run ${claim} because equal times count as overlapping, even for one node: this event of ${JSON.stringify(node)} begins at ${time}, when ${earlier} ends, but was ordered before it${suffix}`,
+      repair:
+        'If each node is one thread, do not trust this pass: use a finer clock, or list the id of the thread\'s previous operation in after. If a node has several threads, add acknowledge: [{ code: "VAC017", reason: "A node has several threads." }] to the config file.',
+    },
+  ];
+};
+
 const UNITS = { seconds: 1e3, microseconds: 1e-3, nanoseconds: 1e-6 };
 
 const usesDurations = ({ late }: TimeStats, { deadline, skew = 0 }: TimeSettings): boolean =>

@@ -5,7 +5,7 @@ import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../che
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
 import { locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
-import type { SegmentResult } from "../search/segmentResult.ts";
+import type { SegmentResult, SwappedOperations } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
 import { doubtOfGaps, doubtOfImpureSpec, doubtOfLostEvents, doubtOfMapping, withTypeHint } from "./doubts.ts";
@@ -30,6 +30,8 @@ export interface TraceOutcome {
   readonly violated?: readonly string[];
   /** Set if the logged start is an initial state of the spec, so that nothing is assumed. */
   readonly isStartInitial?: true;
+  /** Set if the trace may only conform because operations of one node have equal times (VAC017). */
+  readonly swapped?: SwappedOperations;
   /** Set in the cache if the file has no header. A config file with `fromLog` reads such a file as a log. */
   readonly isHeaderless?: true;
   /** Whether this is a negative trace, whose header expects a divergence. */
@@ -152,7 +154,12 @@ export const createTraceAccumulator = (
       ...(violatedProperties.length > 0 && { violated: violatedProperties }),
     });
     const totals = { matched, stuttering, silent, search };
-    return { report: buildTraceReport(source, lastSegment, totals, spec), ...details };
+    const { swapped } = lastSegment.result;
+    return {
+      report: buildTraceReport(source, lastSegment, totals, spec),
+      ...details,
+      ...(swapped && { swapped }),
+    };
   };
   return { add, matched: () => matched, outcome };
 };
@@ -162,6 +169,7 @@ const withEarlierCaveats = (result: SegmentResult, earlier: SegmentResult | unde
   ...result,
   isStartInitial: (earlier ?? result).isStartInitial,
   doubt: result.outcome === "accepted" ? (earlier?.doubt ?? result.doubt) : result.doubt,
+  swapped: earlier?.swapped ?? result.swapped,
   untracked: [...new Set([...(earlier?.untracked ?? []), ...(result.untracked ?? [])])],
 });
 

@@ -15,7 +15,7 @@ import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { combineRequirements, unmetRequirementProblems } from "./requirements.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
-import { timeSettingsOf, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
+import { swappedOperationWarnings, timeSettingsOf, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { compareByFile, collectVacuityInput, collectVacuityWarnings, type SpecShape } from "./vacuity.ts";
@@ -171,6 +171,7 @@ export const buildCheckReport = (
         ...cycleWarnings(cycles.toSorted(compareByFile)),
         ...collectVacuityWarnings(collectVacuityInput(traces, coverage, totals), spec),
         ...timeWarnings(counted, spec.times),
+        ...swappedOperationWarnings(traces),
         ...createLikelyCauseWarnings(failureReasons, spec),
         ...warnings,
       ],

@@ -6,8 +6,9 @@ import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
 import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
+import { findThreadOrderDoubt } from "./threadOrder.ts";
 
-/** Searches a batch of segments. Some rejections are only reported after a second search has confirmed them. */
+/** Searches a batch of segments. Some results are only reported after a second search has confirmed them. */
 export const searchAndConfirm = async (
   segments: readonly Segment[],
   spec: LoadedSpec,
@@ -17,10 +18,14 @@ export const searchAndConfirm = async (
     confirm(await searchBatch(batch, spec, current), confirmOrder, (doubtful) =>
       searchBatch(doubtful, spec, { ...inSubdirectory(current, "confirm"), everyOrder: false }),
     );
-  return confirm(
+  const decided = await confirm(
     await search(segments, session),
     (result) => confirmFromAllInitialStates(result, spec),
     (doubtful) => search(doubtful, inSubdirectory(session, "initial")),
+  );
+  if (session.everyOrder === true) return decided;
+  return confirm(decided, confirmThreadOrder, (doubtful) =>
+    searchBatch(doubtful, spec, inSubdirectory(session, "threads")),
   );
 };
 
@@ -86,6 +91,20 @@ const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): C
       second.outcome === "unknown" && second.matched <= 0 && second.doubt?.cause !== "interrupted"
         ? undecided(result, { cause: "open-initial-state", reason })
         : { ...second, input },
+  };
+};
+
+/** Returns the search that shows whether a pass depends on swapping operations of one node. It changes no verdict. */
+const confirmThreadOrder = (result: SegmentResult): Confirmation | undefined => {
+  const doubt = findThreadOrderDoubt(result);
+  if (doubt === undefined) return undefined;
+  const { segment, swapped } = doubt;
+  return {
+    segment,
+    combine: ({ outcome, hitSilentBound }) =>
+      outcome === "accepted"
+        ? result
+        : { ...result, swapped: { ...swapped, isNeeded: outcome === "rejected" && !hitSilentBound } },
   };
 };
 

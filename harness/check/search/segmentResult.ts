@@ -76,6 +76,9 @@ export interface SegmentResult {
   /** The warning (INC071) that lists the unlogged values, if they made the search slow. */
   readonly slowSearchWarning?: Problem;
 
+  /** Set if no witness was found that keeps the operations of each node in order. */
+  readonly swapped?: SwappedOperations | undefined;
+
   /** The obligations that are pending after the last event. */
   readonly pending?: readonly PendingObligation[];
   /** The reasons why `pending` may be incomplete. */
@@ -109,6 +112,16 @@ export interface SegmentResult {
   /** Set if value merging has refuted the history. */
   readonly merged?: MergedRefutation;
   readonly explanation?: Explanation;
+}
+
+/** Two operations of one node that a witness has swapped. The second begins at the time at which the first ends. */
+export interface SwappedOperations {
+  readonly node: string;
+  readonly time: number;
+  readonly first: { readonly file?: string; readonly line: number };
+  readonly second: SwappedOperations["first"];
+  /** False if the search for a witness without such a swap did not run to its end. */
+  readonly isNeeded: boolean;
 }
 
 /** The branch numbers of one step on the path. */

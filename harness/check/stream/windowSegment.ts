@@ -71,9 +71,10 @@ export const validateWindowSegment = async (
     return validate({ ...run, order: undefined, hasNextSegment: true });
   // The next segment starts from the end states of one matching interleaving.
   const interleaved = await validate(run);
-  return interleaved.segmentResult?.outcome === "accepted"
-    ? validate({ ...interleaved.segmentResult.trace, hasNextSegment: true })
-    : interleaved;
+  if (interleaved.segmentResult?.outcome !== "accepted") return interleaved;
+  const { trace, swapped } = interleaved.segmentResult;
+  const { segmentResult, problems } = await validate({ ...trace, hasNextSegment: true });
+  return { segmentResult: segmentResult && { ...segmentResult, swapped }, problems };
 };
 
 /** Returns the ids by which other events may refer to an event. */

@@ -1,0 +1,55 @@
+import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import { sortTopologically } from "../../../traces/ordering/runOrder.ts";
+import { hasOperations, rangeOf } from "../../../traces/ordering/times.ts";
+import { findTouchingOperations } from "../../../traces/ordering/touchingOperations.ts";
+import { groupSteps, type Segment } from "../input/composition.ts";
+import type { SegmentResult, SwappedOperations } from "./segmentResult.ts";
+
+/** A witness that is none if each node is one thread. */
+interface ThreadOrderDoubt {
+  readonly swapped: Omit<SwappedOperations, "isNeeded">;
+  /** The run with the operations of each node in order. */
+  readonly segment: Segment;
+}
+
+/** Returns undefined unless a witness reorders operations of one node that touch in time. */
+export const findThreadOrderDoubt = ({
+  input,
+  outcome,
+  order,
+}: SegmentResult): ThreadOrderDoubt | undefined => {
+  if (outcome !== "accepted" || input.order === undefined || !hasOperations(input.events)) return undefined;
+  const { processes, predecessors } = input.order;
+  const events = groupSteps(input.events).map(({ steps }) => {
+    const [{ file, line, rank, hasInferredTime, event, checkedEvent }] = steps;
+    return { file, line, rank, hasInferredTime, event: checkedEvent ?? event, steps };
+  });
+  const pairs = findTouchingOperations(events).filter(
+    ([first, second]) => predecessors[first]?.includes(second) !== true,
+  );
+  if (pairs.length === 0) return undefined;
+  // An operation without effect comes last in every order.
+  const positions = new Map(
+    order.map(({ index, tookEffect }, position) => [index, tookEffect === false ? undefined : position]),
+  );
+  const [first, second] = (
+    pairs.find(([left, right]) => (positions.get(right) ?? Infinity) < (positions.get(left) ?? -1)) ?? []
+  ).map((index) => events[index]);
+  if (first === undefined || second === undefined) return undefined;
+  const extended = predecessors.map((direct) => [...direct]);
+  for (const [left, right] of pairs) extended[right]?.push(left);
+  const sorted = sortTopologically(events, { processes, predecessors: extended });
+  // If the causal order contradicts that order, the log itself says that a node has several threads.
+  if (sorted === undefined) return undefined;
+  const locate = ({ file, line }: LocatedEvent): SwappedOperations["first"] =>
+    file === undefined || file === input.file ? { line } : { file, line };
+  return {
+    swapped: {
+      node: first.event.node ?? "",
+      time: rangeOf(first.event).latest,
+      first: locate(first),
+      second: locate(second),
+    },
+    segment: { ...input, order: sorted.order, events: sorted.events.flatMap(({ steps }) => steps) },
+  };
+};

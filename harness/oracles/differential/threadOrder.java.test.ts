@@ -1,0 +1,73 @@
+// @module-tag nightly
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { event, loadTestSpec, traceText } from "../../check/fixtures/runs.ts";
+import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { buildCheckReport } from "../../check/result/validationResult.ts";
+import { validateRuns } from "../../check/validate/validateRuns.ts";
+import { createRandom, type Random } from "./fixtures/random.ts";
+import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+
+interface Operation {
+  readonly node: string;
+  readonly isWrite: boolean;
+  readonly value: number;
+  readonly began: number;
+  readonly ended: number | undefined;
+}
+
+/** Returns the operations of two threads on a register, with a coarse clock. */
+const generateHistory = (random: Random): readonly Operation[] =>
+  ["a", "b"].flatMap((node) => {
+    let time = random.between(1, 3);
+    return Array.from({ length: random.between(1, 3) }, (): Operation => {
+      const [began, isWrite] = [time, random.chance(0.6)];
+      const ended = isWrite && random.chance(0.15) ? undefined : began + random.between(0, 2);
+      time = (ended ?? began + 1) + random.pick([0, 0, 1]);
+      return { node, isWrite, value: random.between(0, 2), began, ended };
+    });
+  });
+
+const isLinearizable = (pending: readonly Operation[], keepsThreads: boolean, value = 0): boolean =>
+  pending.every(({ ended }) => ended === undefined) ||
+  pending.some((next, index) => {
+    const isEarlier = ({ ended, node }: Operation, position: number): boolean =>
+      ended !== undefined && (ended < next.began || (keepsThreads && node === next.node && position < index));
+    if (pending.some(isEarlier) || (!next.isWrite && next.value !== value)) return false;
+    return isLinearizable(pending.toSpliced(index, 1), keepsThreads, next.value);
+  });
+
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+
+test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () =>
+  withTempDir(async (directory) => {
+    const random = createRandom(seed);
+    const histories = Array.from({ length: 600 }, () => generateHistory(random));
+    const files = histories.map((operations, index) => {
+      const file = path.join(directory, `${index}.ndjson`);
+      const lines = operations.map(({ isWrite, value, ...fields }) =>
+        isWrite
+          ? event("SetX", { ...fields, args: { v: value } })
+          : event("GetX", {
+              ...fields,
+              ...(index % 2 === 0 ? { args: { v: value } } : { before: { x: value } }),
+            }),
+      );
+      writeFileSync(file, traceText(lines));
+      return file;
+    });
+    const session = { ...createTestSession(path.join(directory, "out")), reasons: "conforms" } as const;
+    const result = await validateRuns(files, await loadTestSpec(directory, {}), session);
+    const outcomes = new Map(result.traces.map(({ file, outcome }) => [file, outcome]));
+    const found = files.map((file) =>
+      outcomes.get(file)?.swapped?.isNeeded === true ? "flagged" : outcomes.get(file)?.report.verdict,
+    );
+    const expected = histories.map((operations) => {
+      if (isLinearizable(operations, true)) return "conforms";
+      return isLinearizable(operations, false) ? "flagged" : "diverges";
+    });
+    expect(found).toEqual(expected);
+    expect(buildCheckReport(result).warnings.map(({ code }) => code)).toContain("VAC017");
+  }),
+);

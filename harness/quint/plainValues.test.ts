@@ -128,13 +128,16 @@ describe("findAmbiguity", () => {
       "same key",
     ],
     [at([0, 1], ["0", 2]), [list(INT)], "same key"],
-    [[{ "#size": 1 }], [set(set(INT))], "partial element"],
     [[1], [set(INT), list(INT)], "several types"],
     [at([0, 1]), [map(INT, INT), list(INT)], "several types"],
     [at(["value", [1]]), [MESSAGE], "several types"],
   ])("refuses %j, also after its conversion", (value, types, reason) => {
     expect(findAmbiguity(value, eitherType(types))).toContain(reason);
     expect(findAmbiguity(fromPlainJson(value, eitherType(types)), eitherType(types))).toContain(reason);
+  });
+
+  it("reads an array of partial elements as a set", () => {
+    expect(fromPlainJson([{ "#size": 1 }], set(set(INT)))).toEqual({ "#set": [{ "#size": 1 }] });
   });
 
   it("accepts a value that can have only one of several types", () => {

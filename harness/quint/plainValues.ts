@@ -1,4 +1,4 @@
-import { DECIMAL, isCompleteValue, isInt32, type ItfRecord, type ItfValue } from "../../traces/format/itf.ts";
+import { DECIMAL, isInt32, type ItfRecord, type ItfValue } from "../../traces/format/itf.ts";
 import { canonicalText, hasDuplicateKey, isBigInt, isList } from "../../traces/format/jsonValue.ts";
 import type { QuintType } from "./translation.ts";
 
@@ -56,10 +56,7 @@ class PlainReader {
       return type.alternatives ? this.#readEither(value, type.alternatives) : value;
     if (typeof value === "object" && isList(value)) {
       const items = value.map((item, index) => this.read(item, partType(type, index + 1)));
-      if (type.kind !== "set") return items;
-      if (isCompleteValue(items)) return { "#set": items };
-      this.ambiguity ??= "a set with a partial element";
-      return items;
+      return type.kind === "set" ? { "#set": items } : items;
     }
     if (typeof value === "object" && Object.keys(value).some((key) => key.startsWith("#")))
       return mapFields(value, (tag, content) => this.#readTagged(tag, content, type));

@@ -99,7 +99,7 @@ const REJECTED: readonly RejectedCase[] = [
   ["#tup with another key", "TRC032:2", traceWithValue('{"#tup":[],"a":1}')],
   ["#map of triples", "TRC032:2", traceWithValue('{"#map":[[1,2,3]]}')],
   ["#map with a duplicate key", "TRC032:2", traceWithValue('{"#map":[[1,"a"],[{"#bigint":"1"},"b"]]}')],
-  ["#at inside a set", "TRC032:2", traceWithValue('{"#set":[{"#at":[[1,2]]}]}')],
+  ["#at inside a key", "TRC032:2", traceWithValue('{"#map":[[{"#at":[[1,2]]},1]]}')],
   ["a change in args", "TRC032:2", file(event(1, ',"args":{"i":{"#added":[1]}}'))],
   ["a change inside a record", "TRC032:2", traceWithValue('{"a":{"#appended":[1]}}')],
   ["#at with another key", "TRC032:2", traceWithValue('{"#at":[[1,2]],"a":1}')],

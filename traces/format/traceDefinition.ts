@@ -62,6 +62,7 @@ const PartialValue: Schema.Codec<ItfValue> = Schema.Union([
   Schema.Struct({ "#noneOf": Schema.Array(ValueRef) }),
   Schema.Array(PartialValueRef),
   Schema.Struct({ "#tup": Schema.Array(PartialValueRef) }),
+  Schema.Struct({ "#set": Schema.Array(PartialValueRef) }),
   Schema.Struct({ "#map": entriesOf(PartialValueRef) }),
   recordOf(PartialValueRef),
   Value,

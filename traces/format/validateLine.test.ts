@@ -70,10 +70,10 @@ test.each([
     ['TRC032 state.x["a b"]: expected #bigint, #tup, #set, #map or keys without #, found "#odd"'],
   ],
   [
-    eventWith({ "#set": [{ "#at": [[1, 2]] }], a: 1 }),
+    eventWith({ "#noneOf": [{ "#at": [[1, 2]] }], a: 1 }),
     [
-      'TRC032 state.x: expected no keys other than #set, found ["a"]',
-      'TRC032 state.x["#set"][0]: expected a complete value (#at is not allowed here), found {"#at":[[1,2]]}',
+      'TRC032 state.x: expected no keys other than #noneOf, found ["a"]',
+      'TRC032 state.x["#noneOf"][0]: expected a complete value (#at is not allowed here), found {"#at":[[1,2]]}',
     ],
   ],
   [

@@ -1,4 +1,4 @@
-import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
+import { type ItfValue } from "../../../traces/format/itf.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { success, type Result } from "../../../traces/problem.ts";
@@ -10,7 +10,7 @@ import { fromAuthoredEvent, fromAuthoredTrace } from "./authoredForms.ts";
 
 /**
  * Converts the arrays that `fromLog` returned to sets wherever the spec has a set, because JSON has none. The
- * result is an ordinary trace, so sets and sequences are both compared as complete values.
+ * result is an ordinary trace. The elements of an array may be partial.
  */
 export const withListsAsSets = (logged: Trace, spec: LoadedSpec): Trace => {
   const trace = fromAuthoredTrace(logged, spec);
@@ -43,7 +43,7 @@ export const eventWithListsAsSets = (
 const TO_SETS: AtomVisitor = {
   replace: (atom) => atom,
   replaceList: (list, { valueClass }): ItfValue =>
-    valueClass !== undefined && isSetClass(valueClass) && isCompleteValue(list) ? { "#set": list } : list,
+    valueClass !== undefined && isSetClass(valueClass) ? { "#set": list } : list,
 };
 
 export const allWithListsAsSets = (

@@ -4,6 +4,7 @@ import {
   isCompleteValue,
   type ItfValue,
 } from "../../../traces/format/itf.ts";
+import { isSet } from "../../../traces/format/jsonValue.ts";
 import { isRepresentable } from "../../spec/values/comparable.ts";
 import { entriesOf, fromItf, string, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { asChange, loggedEntries, type Change } from "./requiredValue.ts";
@@ -14,6 +15,8 @@ import { tlaBoolean, tuple } from "./tlaText.ts";
 
 /** The kinds, numbered as in Patterns.java. Those from 7 on also depend on the value before the step. */
 const KIND = {
+  /** The elements of a set, of which some are partial. They are listed as in `addedAndRemoved`. */
+  partialSet: 0,
   value: 1,
   /** A text that may be either a model value or a string. */
   name: 2,
@@ -68,6 +71,8 @@ export class PatternEncoder {
     const excluded = excludedValues(logged);
     if (excluded !== undefined) return pattern("noneOf", tuple(excluded.map(this.ofLogged)));
     if (typeof logged === "object" && "#size" in logged) return pattern("size", Number(logged["#size"]));
+    if (typeof logged === "object" && isSet(logged))
+      return pattern("partialSet", this.#elements(logged["#set"]));
     const { entries, isComplete } = loggedEntries(logged, this.decode);
     return pattern(
       containsChange(logged) ? "entriesWithChange" : "entries",
@@ -84,8 +89,10 @@ export class PatternEncoder {
       const entries = new Map(changed.map(([key, image]) => [this.ofLogged(key), this.ofLogged(image)]));
       return pattern("changed", tuple([...entries].map(tuple)));
     }
-    const elements = (items: readonly ItfValue[] = []): string =>
-      tuple(items.map((item) => tuple([this.ofLogged(item), tlaBoolean(isCompleteValue(item))])));
-    return pattern("addedAndRemoved", elements(change["#added"]), elements(change["#removed"]));
+    return pattern("addedAndRemoved", this.#elements(change["#added"]), this.#elements(change["#removed"]));
+  }
+
+  #elements(items: readonly ItfValue[] = []): string {
+    return tuple(items.map((item) => tuple([this.ofLogged(item), tlaBoolean(isCompleteValue(item))])));
   }
 }

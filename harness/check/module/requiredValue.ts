@@ -21,6 +21,7 @@ import {
   type TlaValue,
   entriesOf,
 } from "../../spec/values/value.ts";
+import { isSet } from "../../../traces/format/jsonValue.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
@@ -76,6 +77,7 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
       ? specValues.after
       : model(`${count} elements`);
   }
+  if (typeof logged === "object" && isSet(logged)) return requiredSet(logged["#set"], specValues);
   const { entries, isComplete } = loggedEntries(logged, decode);
   if (entries.length === 0 && specValues.after !== undefined) return specValues.after;
   const requiredEntries = entries.map(
@@ -86,6 +88,25 @@ export const requiredValue = (logged: LoggedValue, specValues: SpecValues): TlaV
     ...requiredEntries,
   ]);
 };
+
+/** A set with partial elements is what adding them to the empty set yields. */
+const requiredSet = (items: readonly ItfValue[], { after, modelValues }: SpecValues): TlaValue => {
+  const { added } = findUnpaired(
+    { added: items, removed: [] },
+    set([]),
+    after?.kind === "set" ? after : set([]),
+    elementMatcher(modelValues),
+  );
+  return set([
+    ...(after?.kind === "set" ? after.elements : []).filter((element) => !added.actual.includes(element)),
+    ...added.logged.map((item) => model(formatLoggedValue(item, modelValues))),
+  ]);
+};
+
+const elementMatcher =
+  (modelValues: ReadonlySet<string>) =>
+  (logged: ItfValue, element: TlaValue): boolean =>
+    sameValue(requiredValue(logged, { after: element, before: element, modelValues }), element);
 
 /** Returns the leaves at which a value of the spec differs from a complete or partial value. */
 export const partialDifferences = (
@@ -315,9 +336,7 @@ const partialChangeDifferences = (
 ): readonly ValueDifference[] | undefined => {
   if (before === undefined || [...added, ...removed].every(isCompleteValue)) return undefined;
   if (!(before.kind === "set" ? after.kind === "set" : isBag(before) && isBag(after))) return undefined;
-  const matches = (logged: ItfValue, element: TlaValue): boolean =>
-    sameValue(requiredValue(logged, { after: element, before: element, modelValues }), element);
-  const unpaired = findUnpaired({ added, removed }, before, after, matches);
+  const unpaired = findUnpaired({ added, removed }, before, after, elementMatcher(modelValues));
   return [
     ...unpairedDifferences(`added to ${path}`, unpaired.added, modelValues),
     ...unpairedDifferences(`removed from ${path}`, unpaired.removed, modelValues),

@@ -6,7 +6,7 @@ import {
   type ItfValue,
   type LoggedValue,
 } from "../../../traces/format/itf.ts";
-import { isList, isMap, isTuple } from "../../../traces/format/jsonValue.ts";
+import { isList, isMap, isSet, isTuple } from "../../../traces/format/jsonValue.ts";
 import {
   canonicalText,
   fn,
@@ -47,6 +47,7 @@ export const formatLoggedValue = (logged: LoggedValue, modelValues: ModelValues)
     return `[${fields.join(", ")}, ...]`;
   }
   if (isList(logged)) return canonicalText(seq(logged.map(verbatim)));
+  if (isSet(logged)) return `{${logged["#set"].map(format).join(", ")}}`;
   if (isTuple(logged)) return format(logged["#tup"]);
   if (isMap(logged))
     return canonicalText(

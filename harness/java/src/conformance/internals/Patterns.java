@@ -9,6 +9,7 @@ import java.util.List;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.FcnLambdaValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
@@ -20,7 +21,8 @@ public final class Patterns {
     SET = 3,
     ENTRIES = 4,
     SIZE = 5,
-    NONE_OF = 6;
+    NONE_OF = 6,
+    PARTIAL_SET = 0;
   private static final int ENTRIES_WITH_CHANGE = 7,
     APPENDED = 8,
     CHANGED = 9,
@@ -42,6 +44,8 @@ public final class Patterns {
         return Cells.nameOf(parts[1]).equals(Cells.nameOf(value));
       case SET:
         return type == Type.SET && hasElements(Cells.of(value).keys, itemsOf(parts[1]));
+      case PARTIAL_SET:
+        return new ElementChange(itemsOf(parts[1]), new Value[0]).leadsTo(value, SetEnumValue.EmptySet);
       case ENTRIES:
       case ENTRIES_WITH_CHANGE:
         return hasEntries(value, kind == ENTRIES ? null : old, itemsOf(parts[1]), ((BoolValue) parts[2]).val);
@@ -74,6 +78,15 @@ public final class Patterns {
   /** Whether a pattern depends on the value before the step. */
   static boolean isChange(Value pattern) {
     return ((IntValue) itemsOf(pattern)[0]).val >= ENTRIES_WITH_CHANGE;
+  }
+
+  /** Whether a pattern omits no part of the value. A change counts as whole. This is only for advice. */
+  static boolean isWhole(Value pattern) {
+    Value[] parts = itemsOf(pattern);
+    int kind = ((IntValue) parts[0]).val;
+    if (kind != ENTRIES && kind != ENTRIES_WITH_CHANGE) return kind != SIZE && kind != NONE_OF && kind != PARTIAL_SET;
+    for (Value entry : itemsOf(parts[1])) if (!isWhole(itemsOf(entry)[1])) return false;
+    return ((BoolValue) parts[2]).val;
   }
 
   /** Returns keys that every match has, each with the pattern of its image. Null for other kinds of pattern. */

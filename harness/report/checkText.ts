@@ -316,8 +316,10 @@ const formatInconclusiveReason = ({
     `    ${reason}`,
     formatListLine("    where", formatBindings(evaluationError.values ?? {})),
     formatListLine("    in state", formatBindings(evaluationError.state)),
+    evaluationError.kind === "assertion" &&
+      "    try: An assertion of the spec has failed, so check this event and the preceding ones. To make that a divergence, make the assertion a conjunct of an action, or write its condition, without the assertion, as an invariant.",
     // The reason for a choice that the trace leaves open has its own advice.
-    !reason.includes("the trace does not determine") &&
+    evaluationError.kind === undefined &&
       "    try: Guard the expression in the spec so that it is only evaluated where it is defined. If the system should never reach this state, check the preceding events.",
   );
 };

@@ -334,9 +334,14 @@ const withFailure = (result: SegmentResult, failure: SearchFailure, spec: Loaded
     };
   const position = result.order.findIndex(({ index }) => index === failure.event);
   const event = (groupSteps(result.trace.events)[position]?.offset ?? 0) + (failure.step ?? 0) + 1;
+  const lacksResult =
+    evaluationError.kind === "open-choice" && result.order[position]?.tookEffect !== undefined;
+  const hint = lacksResult
+    ? ". If it is the result of this indeterminate operation, name an action that has no such parameter"
+    : "";
   return {
     ...result,
-    doubt: { cause: "evaluation", reason: formatEvaluationError(evaluationError) },
+    doubt: { cause: "evaluation", reason: formatEvaluationError(evaluationError) + hint },
     evaluationError: { ...evaluationError, event },
   };
 };

@@ -1,3 +1,4 @@
+import { isCompleteValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { parametersOf } from "../../spec/actions/actionContext.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
@@ -46,7 +47,18 @@ export const slowSearchWarning = (
   const located = groupSteps(trace.events)[event - 1]?.steps[0];
   const names = spec.model.variables.map(({ name }) => name);
   const states = stateCounts.states.map((index) => elementsOf(valueAt(index)).slice(0, names.length));
-  const variables = distinguishingVariables(states).flatMap((index) => names[index] ?? []);
+  // The states between silent steps also differ in variables that every event logs.
+  const isAlwaysLogged = (name: string): boolean =>
+    trace.events.every(({ event: { state }, hasNextStep, checkedEvent }) => {
+      const logged = state?.[name];
+      return (hasNextStep ?? checkedEvent) !== undefined || (logged !== undefined && isCompleteValue(logged));
+    });
+  const variables = distinguishingVariables(states)
+    .flatMap((index) => names[index] ?? [])
+    .filter((name) => !isAlwaysLogged(name));
+  const otherRepair = names.every(isAlwaysLogged)
+    ? "The events log the whole state, so allow fewer silent or optional steps between them."
+    : "Log more of the state after each event.";
   const unloggedArgs = located === undefined ? [] : unloggedArguments(located, spec);
   const unloggedNames = [...variables, ...unloggedArgs.map((name) => `the argument ${name}`)];
   const actionName = located?.part?.event ?? located?.event.action ?? "an unnamed step";
@@ -59,7 +71,7 @@ export const slowSearchWarning = (
       `${counts[stateCounts.events] ?? 0} states match the log${unloggedNames.length === 0 ? "" : `, which does not determine ${unloggedNames.join(", ")}`}`,
     repair:
       unloggedNames.length === 0
-        ? "Log more of the state after each event."
+        ? otherRepair
         : `Log ${unloggedNames.join(" and ")} with these events: the fewer states match, the faster the check.`,
   };
 };

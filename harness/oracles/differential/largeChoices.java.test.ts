@@ -38,7 +38,9 @@ const enumerate = (actions: readonly string[]): Promise<readonly (readonly State
       (_, index) => String.raw`(A${index} /\ PrintT(ToString(<<${index}, n', s', f'[1], f'[2], f'[3]>>)))`,
     );
     const list = String.raw`List == (${steps.join(" \\/ ")}) /\ FALSE`;
-    writeFileSync(module, `---- MODULE Listed ----\n${moduleWith(START, actions)}\n${list}\n====\n`);
+    // For trace validation, a failed assertion is a false guard.
+    const guarded = actions.map((action) => action.replaceAll("Assert(", "Holds("));
+    writeFileSync(module, `---- MODULE Listed ----\n${moduleWith(START, guarded)}\n${list}\n====\n`);
     writeFileSync(config, `INIT Init\nNEXT List\n${CHOICE_CONSTANTS}\n`);
     writeFileSync(path.join(root, "Inner.tla"), INNER_MODULE);
     const lines = new Set<string>();

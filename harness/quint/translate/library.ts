@@ -5,7 +5,7 @@
  * ("Open results" in docs/maintainers/search.md). Their parameter `call` is a string that is unique to the call.
  */
 const LIBRARY = String.raw`
-Quint_Fail(message) == Assert(FALSE, message)
+Quint_Fail(message) == IF Assert(FALSE, message) THEN TRUE ELSE FALSE
 
 Quint_Abs(n) == IF n < 0 THEN -n ELSE n
 

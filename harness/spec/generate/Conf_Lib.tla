@@ -55,6 +55,8 @@ Conf_MatchesChange(v, o, p) == IF p[1] < 7 THEN Conf_Is(v, p) ELSE Conf_Became(v
 (***************************************************************************)
 \* ToolCopy.java evaluates the operand without listing the intervals from which it is built.
 Conf_Symbolic(s) == s
+\* ToolCopy.java evaluates this in place of x' \in s, so that the choice is narrowed like any other.
+Conf_Choose(x, s) == \E v \in s : x = v
 Conf_IsLarge(s) == Conf_InJava(s)
 Conf_Members(s, values) == Conf_InJava(<<s, values>>)
 Conf_Matching(s, c) == Conf_InJava(<<s, c>>)

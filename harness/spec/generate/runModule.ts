@@ -8,7 +8,7 @@ import { runTlc, type TlcRun } from "../../tlc/run.ts";
 import { withoutChecksums, writeModules } from "../load/modules.ts";
 import { mapToUserFiles } from "../load/loadModel.ts";
 import { isStandardModule } from "../syntax/specModel.ts";
-import { findLocation, type SourceRange } from "../../tlc/messages.ts";
+import { CODE, findLocation, type SourceRange } from "../../tlc/messages.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
@@ -107,11 +107,23 @@ export const readEvaluationFailure = (failure: EvaluationFailure, spec: LoadedSp
     return value === undefined ? [] : [[name, value] as const];
   });
   const states = [{ action: null, values }];
-  return toEvaluationError(
+  const error = toEvaluationError(
     { message, locations: original === undefined ? locations : [original.at], states },
     spec,
   );
+  if (UNDETERMINED_SYMBOL.test(message)) return { ...error, kind: "open-choice" };
+  return isFailedAssertion(failure, locations, spec) ? { ...error, kind: "assertion" } : error;
 };
+
+/** The translation of Quint also uses `Assert` for runtime errors, which all pass through one operator. */
+const isFailedAssertion = (
+  { message }: EvaluationFailure,
+  locations: readonly SourceRange[],
+  { model, modules }: LoadedSpec,
+): boolean =>
+  message.includes(`@!@!@STARTMSG ${CODE.assertFailed}`) &&
+  (modules.quint === undefined ||
+    (locations.length > 0 && locations.every((location) => operatorAt(location, model) !== "Quint_Fail")));
 
 /**
  * Formats an error with its location:

@@ -112,6 +112,8 @@ final class FalsePart {
     boolean isFalse = Boolean.FALSE.equals(truth);
     if (formula.is(Formula.NOT)) {
       addTerms(formula.operand(0), truth == null ? null : isFalse, terms, operands);
+    } else if (formula.isStandard("Assert")) {
+      addTerms(formula.operand(0), truth, terms, operands);
     } else if (truth != null && (truth ? formula.isConjunction() : formula.isDisjunction())) {
       for (Formula operand : formula.operands()) addTerms(operand, truth, terms, operands);
     } else if (isFalse && formula.is(Formula.IMPLIES)) {

@@ -36,9 +36,26 @@ final class FalseParts {
   /** Returns an empty list if the formula has the required value. */
   List<FalsePart> of(Formula formula, boolean required) {
     boolean isEvaluable = formula.isEvaluable();
-    if (isEvaluable ? formula.holds() == required : !required) return List.of();
+    try {
+      if (isEvaluable ? formula.holds() == required : !required) return List.of();
+    } catch (RuntimeException error) {
+      Failure.rethrowIfExhausted(error);
+      List<FalsePart> parts = required ? ofFailing(formula) : List.of();
+      if (parts.isEmpty()) throw error;
+      return parts;
+    }
     List<FalsePart> parts = split(formula, required, isEvaluable);
     return parts.isEmpty() && isEvaluable ? List.of(new FalsePart(formula, required)) : parts;
+  }
+
+  /** A failed Assert counts as a false guard, so a formula that cannot be evaluated as a whole is evaluated in parts. */
+  private List<FalsePart> ofFailing(Formula formula) {
+    if (formula.isStandard("Assert")) {
+      return formula.operand(0).holds() ? List.of() : List.of(new FalsePart(formula, true));
+    }
+    if (formula.is(Formula.IMPLIES)) return formula.operand(0).holds() ? of(formula.operand(1), true) : List.of();
+    Formula body = formula.finiteExpansion();
+    return body == null ? split(formula, true, false) : of(body, true);
   }
 
   /** Returns the false parts of the first condition that has any. */

@@ -48,6 +48,19 @@ public final class LoggedState {
     return true;
   }
 
+  /** Returns the variables of which the event could log more. */
+  List<String> openVariables() {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < patterns.length; i++) {
+      if (patternOf(i) == null || !Patterns.isWhole(patternOf(i))) names.add(variables[i].toString());
+    }
+    return names;
+  }
+
+  UniqueString nameOf(int variable) {
+    return variables[variable];
+  }
+
   boolean matches(int variable, Value value) {
     Value pattern = patternOf(variable);
     return pattern == null || Patterns.matches(value, before == null ? null : before.values()[variable], pattern);

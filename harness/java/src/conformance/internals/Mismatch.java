@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.util.List;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpDeclNode;
+import tlc2.tool.TLCState;
 import tlc2.tool.ToolGlobals;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
@@ -38,6 +39,8 @@ final class Mismatch {
   private final boolean countsAll;
   /** Whether the action has a further choice whose values were too many to try, or not known. */
   boolean hasOpenQuantifier;
+  /** The values that some variables are assumed to have in the next state, or null. */
+  private TLCState assumed;
 
   Mismatch(PickTool tool, LoggedState logged, boolean countsAll) {
     this.tool = tool;
@@ -51,6 +54,27 @@ final class Mismatch {
     } catch (RuntimeException | StackOverflowError error) {
       Failure.rethrowIfOutOfMemory(error);
       return OPEN;
+    }
+  }
+
+  /**
+   * Like `of`, but the formulas can read the variables that the action assigns, as in `x' = x + 1 /\ result = x'`.
+   * Returns EXCLUDED if that is the result for all values that the action may assign, and otherwise OPEN.
+   */
+  int ofEachNextState(Formula action, TLCState from, TLCState to) {
+    tool.isAssuming = true;
+    try {
+      for (TLCState next : new NextStates(tool, from, MOST_CASES).after(action, to)) {
+        assumed = next;
+        if (of(action.in(from, next)) < EXCLUDED) return OPEN;
+      }
+      return EXCLUDED;
+    } catch (RuntimeException | StackOverflowError error) {
+      Failure.rethrowIfOutOfMemory(error);
+      return OPEN;
+    } finally {
+      tool.isAssuming = false;
+      assumed = null;
     }
   }
 
@@ -143,6 +167,8 @@ final class Mismatch {
 
   private int ofAssignment(int variable, Formula expression) {
     Value pattern = logged.patternOf(variable);
+    Value next = assumed == null ? null : (Value) assumed.lookup(logged.nameOf(variable));
+    if (next != null) return logged.matches(variable, next) ? ofValue(expression, Patterns.of(next)) : EXCLUDED;
     if (pattern != null && !Patterns.isChange(pattern)) return ofValue(expression, pattern);
     // If the other variable depends on open cells, its own assignment is OPEN.
     if (pattern == null && variableOf(simplify(expression, tool)) >= 0) return SETTLED;
@@ -179,6 +205,12 @@ final class Mismatch {
         right = tool.valueOf(guard.operand(1));
       if (left == null && right != null) result = ofValue(guard.operand(0), Patterns.of(right));
       if (right == null && left != null) result = ofValue(guard.operand(1), Patterns.of(left));
+    } else if (guard.is("\\in") && assumed != null) {
+      Value[] elements = tool.elementsOf(guard.operand(1), cases);
+      if (elements != null) result = WORST;
+      for (int i = 0; elements != null && i < elements.length; i++) {
+        result = either(result, ofValue(guard.operand(0), Patterns.of(elements[i])));
+      }
     } else if (guard.is(Formula.FORALL) && guard.onlySymbol() != null) {
       for (Value element : SetBounds.of(guard.domains().get(0), tool).certain.values()) {
         if (result < EXCLUDED) result = ofAction(guard.bodyWith(element), cases);

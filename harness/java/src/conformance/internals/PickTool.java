@@ -10,6 +10,7 @@ import tlc2.tool.impl.ToolCopy;
 import tlc2.util.Context;
 import tlc2.util.FP64;
 import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.LazyValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
@@ -34,6 +35,10 @@ final class PickTool extends ToolCopy {
 
   private final Definitions definitions = new Definitions(this, true);
   private boolean isInitial;
+  /** Set while the next state is only assumed, so that no argument may remember a value that depends on it. */
+  boolean isAssuming;
+  /** The number of arguments that the current evaluation has computed without remembering them. */
+  private int arguments;
   /** Some Java operators hide exceptions, so the reads are also counted. */
   private long openReads;
 
@@ -66,6 +71,7 @@ final class PickTool extends ToolCopy {
   /** Evaluates all parts of the value, unless `mostElements` is negative. A larger set counts as unknown. */
   private Value evaluate(Formula expression, int mostElements) {
     long reads = openReads;
+    arguments = 0;
     try {
       Value value = expression.value();
       if (mostElements >= 0 && value instanceof Enumerable && Sets.sizeOf(value) > mostElements) return null;
@@ -102,6 +108,15 @@ final class PickTool extends ToolCopy {
     if (node.getOperator() instanceof FormalParamNode) {
       Object binding = context.lookup(node.getOperator());
       if (binding instanceof Pick) return read((Pick) binding, ((Pick) binding).firstOpen()).value();
+    }
+    Object meaning = isAssuming ? lookup(node.getOperator(), context, EvalControl.isPrimed(control)) : null;
+    if (meaning instanceof LazyValue) {
+      // Without the remembered values, a recursion may take exponential time.
+      if (++arguments > MOST_ELEMENTS) {
+        openReads++;
+        throw OPEN_CELL;
+      }
+      return eval(((LazyValue) meaning).expr, ((LazyValue) meaning).con, from, to, control, costs);
     }
     String operator = node.getOperator().getName().toString();
     // The primed variables of a composed action may belong to its intermediate state.

@@ -5,6 +5,7 @@ import java.util.List;
 import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SymbolNode;
 import tlc2.tool.impl.ToolCopy;
 import tlc2.tool.impl.ToolCopy.Exists;
 import tlc2.util.Context;
@@ -65,7 +66,8 @@ final class Quantifiers implements ToolCopy.Enumerator {
     Binding choice = busiest;
     boolean isSlow = System.nanoTime() - startTime > SLOW_NANOSECONDS;
     if (choice == null || values < (isSlow ? SOME_VALUES : MANY_VALUES)) return null;
-    return new SlowChoice(choice.symbol, choice.domain, choice.size, choice.exists.to == null);
+    List<String> unlogged = logged == null ? null : logged.openVariables();
+    return new SlowChoice(choice.subject(), choice.domain, choice.size, choice.exists.to == null, unlogged);
   }
 
   @Override
@@ -97,11 +99,14 @@ final class Quantifiers implements ToolCopy.Enumerator {
   }
 
   /** `readEvaluationFailure` in runModule.ts finds the symbol and the location in this text. */
-  static String unlistedMessage(FormalParamNode symbol, SemanticNode domain) {
+  static String unlistedMessage(SymbolNode symbol, SemanticNode domain) {
+    String advice = symbol instanceof FormalParamNode ? "Pass it to the action and log the argument" : "Log all of it";
     return (
       "TLC cannot list this set, and the trace does not determine the value of " +
       symbol.getName() +
-      ". Pass it to the action and log the argument, or make the set smaller\n" +
+      ". " +
+      advice +
+      ", or make the set smaller\n" +
       domain.getLocation()
     );
   }
@@ -125,7 +130,8 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
     final Exists exists;
     final FormalParamNode symbol;
-    final ExprNode domain;
+    /** The set in the text of the spec. */
+    final SemanticNode domain;
     final double size;
     private final Value set;
     /** The next symbol of the same quantifier, or null. */
@@ -142,11 +148,16 @@ final class Quantifiers implements ToolCopy.Enumerator {
     Binding(Exists exists, FormalParamNode symbol, ExprNode domain, Value set, Binding inner) {
       this.exists = exists;
       this.symbol = symbol;
-      this.domain = domain;
+      this.domain = exists.set == null ? domain : exists.set;
       this.set = set;
       this.inner = inner;
       size = Sets.sizeOf(set);
       nextState = exists.states.size();
+    }
+
+    /** Returns the name in the spec whose value is chosen. */
+    SymbolNode subject() {
+      return exists.variable == null ? symbol : exists.variable;
     }
 
     void count(double more) {
@@ -174,7 +185,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
       // Only the last of several choices with the same name is logged, so a small set need not have a pick.
       if (goal == Goal.MATCHING || (picks != null && picks.isEmpty() && size < PickSearch.LARGE)) {
         boolean isDone = search.takeMatching();
-        if (!isDone && exists.to != null) throw new IllegalStateException(unlistedMessage(symbol, domain));
+        if (!isDone && exists.to != null) throw new IllegalStateException(unlistedMessage(subject(), domain));
         return isDone && !hasFailed;
       }
       if (picks != null) search.takeAmong(picks);
@@ -195,7 +206,10 @@ final class Quantifiers implements ToolCopy.Enumerator {
       Mismatch mismatch = new Mismatch(tool, logged, goal == Goal.CLOSEST);
       int result = mismatch.of(body);
       hasOpenQuantifier |= mismatch.hasOpenQuantifier;
-      return result;
+      // Following the assignments repeats the test, which only pays if it saves listing a large range.
+      boolean isLargeProbe = pick.probed >= 0 && Sets.sizeOf(pick.ranges[pick.probed]) >= PickSearch.LARGE;
+      boolean mayFollow = result == Mismatch.OPEN && isLargeProbe && goal != Goal.CLOSEST && exists.to != null;
+      return mayFollow ? mismatch.ofEachNextState(body, exists.from, exists.to) : result;
     }
 
     /** In the initial predicate, TLC does not compare a state with the log, so it would reject nothing. */

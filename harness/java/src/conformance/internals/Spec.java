@@ -40,6 +40,8 @@ public final class Spec {
     final Value given;
     /** The combinations of choices that the evaluation has narrowed, which a repetition has to enumerate. */
     double narrowed;
+    /** Whether the evaluation has gone on after a failed Assert, at which a repetition ends. */
+    boolean hasFailedAssert;
 
     Query(String name, boolean isAction, SpecState from, SpecState to, Value given) {
       this.name = name;
@@ -139,7 +141,10 @@ public final class Spec {
     return states;
   }
 
-  /** Returns successors, among them all that match `logged`, which may be null. Not for concurrent use. */
+  /**
+   * Returns successors for a trace, among them all that match `logged`, which may be null. A step in which an Assert
+   * fails is no successor. Not for concurrent use.
+   */
   public List<SpecState> successors(String name, SpecState from, Value given, Observer observer, LoggedState logged) {
     Query query = new Query(name, true, from, null, given);
     List<SpecState> states = pickedStates(query, observer, logged);
@@ -190,10 +195,13 @@ public final class Spec {
     enumerator.observer = observer;
     evaluator.resetUnlisted();
     evaluator.enumerator = quantifiers = enumerator;
+    evaluator.assertsAreGuards = true;
     try {
       return statesOf((StateVec) evaluate(query, evaluator), query.from);
     } finally {
       query.narrowed = Math.max(enumerator.narrowedCombinations, evaluator.largestUnlisted / LISTED_PER_CHOICE);
+      query.hasFailedAssert = evaluator.hasFailedAssert;
+      evaluator.assertsAreGuards = evaluator.hasFailedAssert = false;
       evaluator.enumerator = quantifiers = null;
     }
   }
@@ -241,7 +249,8 @@ public final class Spec {
       evaluate(query, recording);
     } catch (Failure again) {
       // A value that narrowing has omitted may fail in another expression.
-      if (query.narrowed == 0 || again.description().equals(failure.description())) return recording.toString();
+      boolean isSame = query.narrowed == 0 && !query.hasFailedAssert;
+      if (isSame || again.description().equals(failure.description())) return recording.toString();
     }
     return "";
   }

@@ -130,7 +130,20 @@ final class Watchdog extends Thread {
       "endColumn",
       choice.endColumn
     );
-    return Json.object("symbol", choice.symbol, "at", at, "size", choice.size, "isInitial", choice.isInitial);
+    return Json.object(
+      "symbol",
+      choice.symbol,
+      "at",
+      at,
+      "size",
+      choice.size,
+      "isInitial",
+      choice.isInitial,
+      "isVariable",
+      choice.isVariable,
+      "openVariables",
+      choice.openVariables
+    );
   }
 
   /** Detects a nearly full heap early, because the JVM would collect garbage for minutes before it failed. */

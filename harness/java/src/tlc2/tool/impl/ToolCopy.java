@@ -4,6 +4,7 @@ import java.util.Set;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SymbolNode;
 import tlc2.tool.Action;
 import tlc2.tool.BuiltInOPs;
 import tlc2.tool.EvalControl;
@@ -14,12 +15,14 @@ import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
 import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.LazyValue;
 import tlc2.value.impl.OpValue;
 import tlc2.value.impl.SetCupValue;
 import tlc2.value.impl.SetDiffValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.SubsetValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
 
@@ -45,6 +48,9 @@ public class ToolCopy extends Tool {
     /** In the initial predicate, `from` has the variables that are assigned so far, and `to` is null. */
     public final TLCState from;
     public TLCState to;
+    /** If the quantifier stands for `x' \in S`, these are x and S. Otherwise they are null. */
+    public SymbolNode variable;
+    public SemanticNode set;
     private Action action;
     private ActionItemList rest;
     private CostModel costs;
@@ -88,6 +94,10 @@ public class ToolCopy extends Tool {
 
   /** May be null. */
   public Enumerator enumerator;
+  /** Whether a failed Assert that is a conjunct of an action only ends its own branch, like a false guard. */
+  public boolean assertsAreGuards;
+  /** Whether that has happened. */
+  public boolean hasFailedAssert;
   /** The size of the largest interval that TLC would have listed, but this tool has not. */
   public double largestUnlisted;
   /** Whether such an interval has occurred outside Conf_Symbolic. */
@@ -104,6 +114,10 @@ public class ToolCopy extends Tool {
   private final boolean isObserved;
   private final UniqueString exists = UniqueString.uniqueStringOf("$BoundedExists");
   private final UniqueString composition = UniqueString.uniqueStringOf("\\cdot");
+  private final UniqueString membership = UniqueString.uniqueStringOf("\\in");
+  private final UniqueString inclusion = UniqueString.uniqueStringOf("\\subseteq");
+  private final UniqueString assertion = UniqueString.uniqueStringOf("Assert");
+  private final UniqueString choose = UniqueString.uniqueStringOf("Conf_Choose");
 
   /** `enter` and `leave` are only called if `isObserved` is set. */
   public ToolCopy(Tool original, boolean isObserved) {
@@ -204,16 +218,41 @@ public class ToolCopy extends Tool {
     UniqueString operator = node.getOperator().getName();
     // The first part of a composed action does not lead to the next state.
     if (operator == composition) enumerator = null;
-    if (enumerator != null && operator == exists && out instanceof StateVec) {
-      Exists quantifier = new Exists(node, context, from, (StateVec) out);
-      quantifier.to = to;
-      quantifier.action = action;
-      quantifier.rest = rest;
-      quantifier.costs = costs;
-      if (enumerator.enumerate(quantifier)) return quantifier.to;
-      to = quantifier.to;
+    if (assertsAreGuards && operator == assertion && lookup(node.getOperator(), context, false) instanceof OpValue) {
+      Value condition = eval(node.getArgs()[0], context, from, to, EvalControl.Clear, costs);
+      if (condition instanceof BoolValue && !((BoolValue) condition).val) {
+        hasFailedAssert = true;
+        return to;
+      }
     }
-    return getNextStatesApplImpl(action, node, rest, context, from, to, out, costs);
+    Exists quantifier =
+      enumerator != null && out instanceof StateVec ? choiceOf(node, context, from, to, (StateVec) out, costs) : null;
+    if (quantifier == null) return getNextStatesApplImpl(action, node, rest, context, from, to, out, costs);
+    quantifier.to = to;
+    quantifier.action = action;
+    quantifier.rest = rest;
+    quantifier.costs = costs;
+    if (enumerator.enumerate(quantifier)) return quantifier.to;
+    return getNextStatesApplImpl(action, quantifier.node, rest, quantifier.context, from, quantifier.to, out, costs);
+  }
+
+  /** Returns the choice that a formula makes, or null. While x' has no value, `x' \in S` is `\E v \in S : x' = v`. */
+  private Exists choiceOf(OpApplNode node, Context context, TLCState from, TLCState to, StateVec out, CostModel costs) {
+    UniqueString operator = node.getOperator().getName();
+    if (operator == exists) return new Exists(node, context, from, out);
+    if (operator != membership && operator != inclusion) return null;
+    SymbolNode variable = getPrimedVar(node.getArgs()[0], context, false);
+    if (variable == null || to.lookup(variable.getName()) != null) return null;
+    Value set = eval(node.getArgs()[1], context, from, to, EvalControl.Clear, costs);
+    OpDefNode definition = getSpecProcessor().getRootModule().getOpDef(choose);
+    Context operands = Context.Empty.cons(definition.getParams()[0], getVal(node.getArgs()[0], context, false)).cons(
+      definition.getParams()[1],
+      operator == inclusion ? new SubsetValue(set) : set
+    );
+    Exists quantifier = new Exists((OpApplNode) definition.getBody(), operands, from, out);
+    quantifier.variable = variable;
+    quantifier.set = node.getArgs()[1];
+    return quantifier;
   }
 
   @Override

@@ -79,3 +79,6 @@ export interface Translation {
   readonly cfg: string;
   readonly sourceMap: QuintSourceMap;
 }
+
+/** The operator that lists the states of the chains in an initializer, if it has any. See translate/initChains.ts. */
+export const INIT_CHAINS = "Quint_InitChains";

@@ -20,6 +20,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "./composition.ts";
 import { checkHeaderNames } from "./checkNames.ts";
+import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/tlcDump.ts";
+import { withoutChainLinks } from "./initChains.ts";
 import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { MAX_EVENTS, OMITTED_HEADER, readTrace } from "../../../traces/format/decode.ts";
@@ -304,7 +306,7 @@ export const readAsLog = async (
   // Unreadable files are reported later, by the trace reader.
   const prefix = await readTextPrefix(file);
   if (prefix === undefined || isTraceStart(prefix)) return undefined;
-  if (isItfFile(file)) return toTraceList(await readItf(file, toItfSpec(spec)));
+  if (isItfFile(file)) return readItfRun(file, spec);
   const converter = (await findFromLog?.()) ?? success(fromLog);
   if (!converter.ok) return converter;
   if (converter.value)
@@ -312,7 +314,13 @@ export const readAsLog = async (
       await readLog(file, { spec: spec.model.rootModule, fromLog: converter.value, onRecord }),
       spec,
     );
-  return isItfStart(prefix) ? toTraceList(await readItf(file, toItfSpec(spec))) : undefined;
+  if (isTlcDumpStart(prefix)) return failure(tlcDumpProblem(file));
+  return isItfStart(prefix) ? readItfRun(file, spec) : undefined;
+};
+
+const readItfRun = async (file: string, spec: LoadedSpec): Promise<Result<readonly Trace[]>> => {
+  const run = await readItf(file, toItfSpec(spec));
+  return run.ok ? success([await withoutChainLinks(run.value, spec)]) : run;
 };
 
 /** Returns whether the file name alone identifies a trace, so that the file need not be opened. */

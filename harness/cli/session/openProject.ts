@@ -3,6 +3,7 @@ import path from "node:path";
 import type { FromLog } from "../../../traces/logs/logEvent.ts";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
+import { withInitChains } from "../../check/input/initChains.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
@@ -111,7 +112,8 @@ export const openSpecForTraces = async (
   session: Session & Pick<SpecSource, "whileParsing">,
 ): Promise<Result<LoadedSpec>> => {
   const spec = await openSpec({ ...project, needsAllDefinitions: true }, session);
-  return spec.ok ? applyDeclarations(spec.value, project.declarations, project.declaredIn) : spec;
+  if (!spec.ok) return spec;
+  return applyDeclarations(withInitChains(spec.value, session), project.declarations, project.declaredIn);
 };
 
 /** Returns the system that `--spec` or `--project` selects, or else the first system in the config file. */

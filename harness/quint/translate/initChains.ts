@@ -6,6 +6,7 @@
  * A state has a field for each variable, which is a tuple that is empty until the variable is assigned. Definitions
  * that use variables are inlined, because they read the store.
  */
+import { INIT_CHAINS } from "../translation.ts";
 import { isEffect } from "./expressions.ts";
 import { Refusal } from "./refusal.ts";
 import {
@@ -32,7 +33,7 @@ export const withoutChains = (init: Binding): Binding => {
   const { id, body } = init;
   if (body === undefined || !hasChain(body)) return init;
   const variables = [...new Set(variablesOf(init))];
-  const rewriter = new ChainRewriter(variables, id);
+  const rewriter = new ChainRewriter(variables, id, (variable) => `variable${variables.indexOf(variable)}`);
   const assigned = [...reachableFrom(body)].flatMap((part) =>
     part.kind === "builtin" && part.name === "assign" ? part.args.slice(0, 1) : [],
   );
@@ -44,6 +45,23 @@ export const withoutChains = (init: Binding): Binding => {
   return {
     ...init,
     body: { kind: "pick", id, binding: last, set, body: builtin(id, "actionAll", ...assignments) },
+  };
+};
+
+/**
+ * Returns the definition of the set of the lists of states that the chains of an initializer pass through, or undefined
+ * if it has none. Its parameter is unused, and keeps TLC from evaluating it at every start.
+ */
+export const chainsOf = (init: Binding, identifierOf: (variable: Binding) => string): Binding | undefined => {
+  const { id, body } = init;
+  if (body === undefined || !hasChain(body)) return undefined;
+  const rewriter = new ChainRewriter([...new Set(variablesOf(init))], id, identifierOf, true);
+  return {
+    ...newName(INIT_CHAINS, id),
+    kind: "definition",
+    arity: 1,
+    parameters: [newName("unused", id)],
+    body: rewriter.pathsOf({ expression: body, env: new Map() }),
   };
 };
 
@@ -72,15 +90,29 @@ type Rewrite = (term: Term) => Expression;
 class ChainRewriter {
   readonly #variables: readonly Binding[];
   readonly #id: NodeId;
+  readonly #fieldName: (variable: Binding) => string;
+  /** Whether a store also has `path`, the list of the states after the earlier links. */
+  readonly #keepsPath: boolean;
 
-  constructor(variables: readonly Binding[], id: NodeId) {
+  constructor(
+    variables: readonly Binding[],
+    id: NodeId,
+    fieldName: (variable: Binding) => string,
+    keepsPath = false,
+  ) {
+    this.#fieldName = fieldName;
+    this.#keepsPath = keepsPath;
     this.#variables = variables;
     this.#id = id;
   }
 
   emptyStore(): Expression {
     const fields = this.#variables.flatMap((variable) => [this.#fieldOf(variable), this.#op("Tup")]);
-    return this.#store(this.#op("Rec", ...fields));
+    return this.#store(this.#op("Rec", ...fields), this.#op("List"));
+  }
+
+  pathsOf(action: Term): Expression {
+    return this.#each("map", this.storesAfter(action, this.emptyStore()), (store) => this.#pathTo(store));
   }
 
   read(store: Expression, state: "now" | "next", variable: Binding): Expression {
@@ -258,19 +290,25 @@ class ChainRewriter {
 
   /** A variable keeps its value until an action assigns it again. */
   #shift(store: Expression): Expression {
-    return this.#store(this.#op("field", store, this.#literal("next")));
+    return this.#store(this.#op("field", store, this.#literal("next")), this.#pathTo(store));
+  }
+
+  #pathTo(store: Expression): Expression {
+    const field = (name: string): Expression => this.#op("field", store, this.#literal(name));
+    return this.#op("append", field("path"), field("next"));
   }
 
   #shifted(stores: Expression): Expression {
     return this.#each("map", stores, (store) => this.#shift(store));
   }
 
-  #store(state: Expression): Expression {
-    return this.#op("Rec", this.#literal("now"), state, this.#literal("next"), state);
+  #store(state: Expression, path: Expression): Expression {
+    const more = this.#keepsPath ? [this.#literal("path"), path] : [];
+    return this.#op("Rec", this.#literal("now"), state, this.#literal("next"), state, ...more);
   }
 
   #fieldOf(variable: Binding): Expression {
-    return this.#literal(`variable${this.#variables.indexOf(variable)}`);
+    return this.#literal(this.#fieldName(variable));
   }
 
   #literal(value: string | bigint): Expression {

@@ -65,6 +65,7 @@ export class ModuleBuilder {
   readonly #valueParameters = new Set<Binding>();
   /** The definitions that the roots do not reach. */
   readonly #unused = new Set<Binding>();
+  readonly #internal = new Set<Binding>();
   readonly #library = { used: new Set<string>(), unused: new Set<string>() };
   readonly #definitions = new Map<string, Translated>();
   readonly #localActions: (Pick<Translated, "binding" | "parameters"> & { readonly name: string })[] = [];
@@ -127,6 +128,12 @@ export class ModuleBuilder {
     );
     this.#definitions.set(identifier, { binding, ...defined, picks });
     return identifier;
+  }
+
+  /** Adds a definition for the tool's own use, which the tables omit. It may use what `init` uses. */
+  includeInternal(binding: Binding): void {
+    this.#internal.add(binding);
+    this.include(binding, "init");
   }
 
   /**
@@ -200,7 +207,9 @@ export class ModuleBuilder {
     ): Record<string, Value> =>
       Object.fromEntries(
         [...this.#definitions].flatMap(([name, definition]) =>
-          isSelected(definition) ? [[name, valueOf(definition)]] : [],
+          isSelected(definition) && !this.#internal.has(definition.binding)
+            ? [[name, valueOf(definition)]]
+            : [],
         ),
       );
     const parametersOf = ({

@@ -1,7 +1,7 @@
 import { failure, nearestName, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { QuintSources, TranslateOptions, Translation } from "../translation.ts";
 import { hasEffects } from "./expressions.ts";
-import { withoutChains } from "./initChains.ts";
+import { chainsOf, withoutChains } from "./initChains.ts";
 import { Printer } from "./layout.ts";
 import { ModuleBuilder } from "./moduleBuilder.ts";
 import { moduleNameOf } from "./names.ts";
@@ -80,6 +80,8 @@ const build = (
     `NEXT ${builder.include(step, "step")}`,
     ...invariants.map((invariant) => `INVARIANT ${builder.include(invariant, "step")}`),
   ];
+  const chains = chainsOf(init, (variable) => builder.include(variable, "step"));
+  if (chains !== undefined) builder.includeInternal(chains);
   builder.requireAssignments("init", init);
   builder.requireAssignments("step", step);
   const inference = new TypeInference(types, [init, step, ...invariants], builder.includeUnused());

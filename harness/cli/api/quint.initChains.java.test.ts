@@ -1,0 +1,54 @@
+// @module-tag nightly
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { check } from "./index.ts";
+import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+
+const specWith = (init: string): string => `module oven {
+  var heat: int
+  var racks: Set[int]
+  action cold = all { heat' = 0, racks' = Set() }
+  action add(n: int): bool = all { heat' = heat + n, racks' = racks }
+  action init = ${init}
+  action step = add(10)
+}`;
+
+/** Each file is the list of its values of heat. */
+test.runIf(toolchain.ok).each<[string, readonly string[], readonly string[]]>([
+  [
+    "cold.then(add(1)).then(add(1))",
+    ["0 1 2", "0 1 2 12", "2 12"],
+    ["0 1", "0 7 2 12", "0 1 3 13", "0 1 2 13", "1 2"],
+  ],
+  ["cold.then(3.reps(i => add(i + 1))).expect(heat == 6)", ["0 1 3 6 16"], ["0 1 6 16"]],
+  [
+    "{ nondet n = 1.to(3).oneOf()  cold.then(n.reps(_ => add(1))) }",
+    ["0 1 11", "0 1 2 3 13"],
+    ["0 1 2 3 4", "0 3 13"],
+  ],
+  [
+    "any { cold, cold.then(add(1)), cold.then(add(2)).then(add(2)) }",
+    ["0 10", "0 1 11", "0 2 4"],
+    ["0 4 14", "0 2 1"],
+  ],
+])("the states of the links of %s precede the initial state", (init, conforming, diverging) =>
+  withTempDir(async (directory) => {
+    const spec = path.join(directory, "oven.qnt");
+    writeFileSync(spec, specWith(init));
+    const files = [...conforming, ...diverging].map((values, index) => {
+      const file = path.join(directory, `${index}.itf.json`);
+      const states = values.split(" ").map((value) => ({
+        heat: { "#bigint": value },
+        racks: { "#set": [] },
+      }));
+      writeFileSync(file, JSON.stringify({ states }));
+      return file;
+    });
+    const { traces } = await check(files, { spec, outDir: directory });
+    expect(traces.map(({ verdict }) => verdict)).toEqual([
+      ...conforming.map(() => "conforms"),
+      ...diverging.map(() => "diverges"),
+    ]);
+  }),
+);

@@ -56,7 +56,7 @@ describe("the published JSON Schema", () => {
     '{"seq":1,"action":"A","node":null}',
     '{"seq":1,"action":"","node":"A"}',
     '{"seq":1,"action":"A","args":{"x":{"#added":[1]}}}',
-    '{"seq":1,"state":{"x":{"#set":[{"#at":[[1,2]]}]}}}',
+    '{"seq":1,"state":{"x":{"#noneOf":[{"#at":[[1,2]]}]}}}',
     '{"seq":1,"state":{"x":null}}',
     '{"seq":1,"state":{"x":{"#set":1}}}',
     '{"seq":1,"state":{"x":{"#map":[[1]]}}}',

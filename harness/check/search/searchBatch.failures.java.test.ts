@@ -92,10 +92,10 @@ describe.skipIf(!toolchain.ok)("TLC runs that do not finish", { tags: "nightly" 
     expect(fault).toMatchObject({ line: 3, event: 2, action: "Fail", state: { n: "1" } });
   });
 
-  test("a failed assertion in the spec is inconclusive", () => {
-    const { verdict, matched, reason } = timedResult.reportFor("claims");
-    expect({ verdict, matched }).toEqual({ verdict: "inconclusive", matched: 2 });
-    expect(reason).toMatch(/n is small/);
+  test("a failed assertion in the spec is a divergence", () => {
+    const { verdict, matched, divergence } = timedResult.reportFor("claims");
+    expect({ verdict, matched }).toEqual({ verdict: "diverges", matched: 2 });
+    expect(JSON.stringify(divergence)).toMatch(/n is small/);
   });
 
   test("a divergence that TLC could not fully explain is not cached", async () => {

@@ -1,4 +1,5 @@
 import type { LocatedEvent } from "../format/trace.ts";
+import type { TraceEvent } from "../format/traceTypes.ts";
 import { groupBy } from "../groupBy.ts";
 import { compare, isOperation, rangeOf } from "./times.ts";
 
@@ -7,6 +8,17 @@ import { compare, isOperation, rangeOf } from "./times.ts";
 
 /** The indexes of two events of one node, of which the second begins at the time at which the first ends. */
 export type TouchingPair = readonly [first: number, second: number];
+
+/** A cheap test that rules out most histories. It is true if `findTouchingOperations` can find a pair. */
+export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolean => {
+  if (!events.some(isOperation)) return false;
+  const endsByNode = new Map<string | undefined, Set<number>>();
+  for (const event of events) {
+    const ends = endsByNode.get(event.node) ?? new Set();
+    endsByNode.set(event.node, ends.add(rangeOf(event).latest));
+  }
+  return events.some((event) => endsByNode.get(event.node)?.has(rangeOf(event).earliest) === true);
+};
 
 /**
  * Returns the pairs of consecutive events that would be ordered if their node were one thread, and that only their

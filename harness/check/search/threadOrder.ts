@@ -1,8 +1,12 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortTopologically } from "../../../traces/ordering/runOrder.ts";
-import { hasOperations, rangeOf } from "../../../traces/ordering/times.ts";
-import { findTouchingOperations } from "../../../traces/ordering/touchingOperations.ts";
-import { groupSteps, type Segment } from "../input/composition.ts";
+import { rangeOf } from "../../../traces/ordering/times.ts";
+import {
+  findTouchingOperations,
+  mayHaveTouchingOperations,
+} from "../../../traces/ordering/touchingOperations.ts";
+import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
 import type { SegmentResult, SwappedOperations } from "./segmentResult.ts";
 
 /** A witness that is none if each node is one thread. */
@@ -12,17 +16,21 @@ interface ThreadOrderDoubt {
   readonly segment: Segment;
 }
 
+/** The last step of an event has its node and times, unless that step only checks the state. */
+const eventOf = ({ event, checkedEvent }: ExpandedStep): TraceEvent => checkedEvent ?? event;
+
 /** Returns undefined unless a witness reorders operations of one node that touch in time. */
 export const findThreadOrderDoubt = ({
   input,
   outcome,
   order,
 }: SegmentResult): ThreadOrderDoubt | undefined => {
-  if (outcome !== "accepted" || input.order === undefined || !hasOperations(input.events)) return undefined;
+  if (outcome !== "accepted" || input.order === undefined) return undefined;
+  if (!mayHaveTouchingOperations(input.events.map(eventOf))) return undefined;
   const { processes, predecessors } = input.order;
   const events = groupSteps(input.events).map(({ steps }) => {
-    const [{ file, line, rank, hasInferredTime, event, checkedEvent }] = steps;
-    return { file, line, rank, hasInferredTime, event: checkedEvent ?? event, steps };
+    const [{ file, line, rank, hasInferredTime }] = steps;
+    return { file, line, rank, hasInferredTime, event: eventOf(steps.at(-1) ?? steps[0]), steps };
   });
   const pairs = findTouchingOperations(events).filter(
     ([first, second]) => predecessors[first]?.includes(second) !== true,

@@ -46,14 +46,12 @@ test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread 
     const histories = Array.from({ length: 600 }, () => generateHistory(random));
     const files = histories.map((operations, index) => {
       const file = path.join(directory, `${index}.ndjson`);
-      const lines = operations.map(({ isWrite, value, ...fields }) =>
-        isWrite
-          ? event("SetX", { ...fields, args: { v: value } })
-          : event("GetX", {
-              ...fields,
-              ...(index % 2 === 0 ? { args: { v: value } } : { before: { x: value } }),
-            }),
-      );
+      const lines = operations.map(({ isWrite, value, ...fields }) => {
+        // State assertions and silent rules add steps that have no times.
+        if (!isWrite && index % 3 === 1) return { ...fields, before: { x: value } };
+        const silent = index % 3 === 2 ? [{ action: "IncY", times: [0, 1] }] : undefined;
+        return event(isWrite ? "SetX" : "GetX", { ...fields, args: { v: value }, silent });
+      });
       writeFileSync(file, traceText(lines));
       return file;
     });

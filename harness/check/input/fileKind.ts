@@ -1,7 +1,8 @@
 import { isItfFile, isItfStart, isTraceStart } from "../../../traces/files/fileStart.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import type { LogConverter } from "../../../traces/logs/logEvent.ts";
-import { success, type Result } from "../../../traces/problem.ts";
+import { success, type Result, failure } from "../../../traces/problem.ts";
+import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/tlcDump.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 
@@ -25,7 +26,9 @@ export const classifyFile = async (
   if (text === undefined || isTraceStart(text)) return success("trace");
   if (isItfFile(file)) return success("itf");
   const converter = (await findFromLog?.()) ?? success(fromLog);
-  return converter.ok ? success(converter.value ?? (isItfStart(text) ? "itf" : "trace")) : converter;
+  if (!converter.ok) return converter;
+  if (converter.value !== undefined) return success(converter.value);
+  return isTlcDumpStart(text) ? failure(tlcDumpProblem(file)) : success(isItfStart(text) ? "itf" : "trace");
 };
 
 /** Returns the converter of files that are all logs. If it cannot be loaded, `classifyFile` reports why. */

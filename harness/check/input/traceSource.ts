@@ -15,6 +15,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "./composition.ts";
 import { checkHeaderNames } from "./checkNames.ts";
+import { withoutChainLinks } from "./initChains.ts";
 import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { MAX_EVENTS, OMITTED_HEADER, readTrace } from "../../../traces/format/decode.ts";
@@ -290,7 +291,10 @@ export const readAsLog = async (
   const kind = knownKind ?? (await classifyFile(file, spec));
   if (!kind.ok) return kind;
   if (kind.value === "trace") return undefined;
-  if (kind.value === "itf") return toTraceList(await readItf(file, toItfSpec(spec)));
+  if (kind.value === "itf") {
+    const run = await readItf(file, toItfSpec(spec));
+    return run.ok ? success([await withoutChainLinks(run.value, spec)]) : run;
+  }
   return allWithListsAsSets(
     await readLog(file, { spec: spec.model.rootModule, fromLog: kind.value, onRecord }),
     spec,

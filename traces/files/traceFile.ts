@@ -137,6 +137,7 @@ async function* readEvents(
  */
 class RawEvent implements LocatedEvent {
   readonly line: number;
+  declare readonly event: TraceEvent;
   readonly #seq: number;
   readonly #memory: ArrayBufferLike;
   readonly #start: number;
@@ -147,8 +148,18 @@ class RawEvent implements LocatedEvent {
     this.#memory = buffer;
     this.#start = byteOffset;
     this.#length = length;
+    Object.defineProperty(this, "event", RawEvent.#EVENT);
   }
-  get event(): TraceEvent {
+
+  /** The getter is an own property, so that `{ ...located }` keeps the event, as it does for a short trace. */
+  static readonly #EVENT = {
+    enumerable: true,
+    get(this: RawEvent): TraceEvent {
+      return this.#decode();
+    },
+  };
+
+  #decode(): TraceEvent {
     const bytes = Buffer.from(this.#memory, this.#start, this.#length);
     const value = withSeq(parseTraceLine(bytes.toString("utf8")), this.#seq);
     if (!isTraceEvent(value)) throw new Error("a previously validated event is no longer valid");

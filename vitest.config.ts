@@ -45,7 +45,11 @@ const common = {
   // A repeated run transforms only the modules that have changed.
   experimental: { fsModuleCache: true },
   globalSetup: ["scripts/testSetup/build.ts"],
-  setupFiles: ["scripts/testSetup/seedProperties.ts", "scripts/testSetup/childProcesses.ts"],
+  setupFiles: [
+    "scripts/testSetup/seedProperties.ts",
+    "scripts/testSetup/childProcesses.ts",
+    "scripts/testSetup/lowerThresholds.ts",
+  ],
 };
 
 // Resolves this package's own name to its sources (see tsconfig.json).

@@ -46,6 +46,8 @@ export const THRESHOLD_TABLE = {
   /** The records and the runs that are rebuilt from the journal together. A longer run is a group of its own. */
   groupRecords: [20_000, 1],
   groupRuns: [2000, 1],
+  /** Up to this many rejected runs are each searched. Of more runs with the same rejection, only one is. */
+  searchedRejections: [20, 0],
   /** Up to this number of records, the statistics of conforming runs come from all of them, and not from a sample. */
   fullStatsRecords: [100_000, 0],
   /** The steps after which it is decided whether that sample suffices. */

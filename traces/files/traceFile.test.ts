@@ -45,9 +45,7 @@ describe("rereading a scanned trace file", () => {
     if (!expected.ok) throw new Error("unreadable");
     const reads = [await readAll(read()), await readAll(read())];
     for (const readEvents of reads) {
-      expect(readEvents.map(({ line: lineNumber, event }) => ({ line: lineNumber, event }))).toEqual(
-        expected.value.events,
-      );
+      expect(readEvents.map((located) => ({ ...located }))).toEqual(expected.value.events);
     }
     expect({ count, header }).toEqual({ count: events, header: expected.value.header });
     expect(bytes > 256 * 1024).toBe(name === "large");

@@ -5,7 +5,6 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName } from "../input/mergedRuns.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
-import { FEW_FAILURES } from "../result/causes.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateSource, type Problems } from "../validate/validateSources.ts";
@@ -70,7 +69,10 @@ export class FinalVerdicts {
     onDecision: (decision: Decision) => void,
   ): Promise<void> {
     const causes = (this.#examples ??= new CauseExamples(literalsOf(spec.model)));
-    if (causes.count + runs.length <= FEW_FAILURES || (this.#session.reasons ?? "all") !== "all")
+    if (
+      causes.count + runs.length <= thresholds.searchedRejections ||
+      (this.#session.reasons ?? "all") !== "all"
+    )
       return this.#searchWhole(runs, spec, this.#nextSession(), (decision) => {
         causes.addExplained(decision);
         onDecision(decision);

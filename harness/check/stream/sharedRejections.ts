@@ -1,6 +1,6 @@
 import { groupBy } from "../../../traces/groupBy.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { FEW_FAILURES } from "../result/causes.ts";
 import { decideTraceVerdict } from "../result/traceVerdict.ts";
 import { NO_STATS } from "../result/outcomeFolder.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
@@ -41,7 +41,7 @@ export const groupByRejection = (
     );
   for (const group of groupBy(runs.filter(isPlain), ({ monitored }) => monitored?.refusal).values()) {
     const [first, ...others] = group.toSorted((left, right) => matchedOf(left) - matchedOf(right));
-    if (first !== undefined && others.length > FEW_FAILURES) groups.set(first, others);
+    if (first !== undefined && others.length > thresholds.searchedRejections) groups.set(first, others);
   }
   return groups;
 };

@@ -11,8 +11,8 @@ import { createModelValueNames, RESERVED_PREFIX, stringLiteral } from "../spec/g
 import { canonicalText } from "../spec/values/value.ts";
 import { tryParseTlaValue, unescapeTlaString } from "../spec/values/valueParser.ts";
 import { describeStop, type QueryContext, type StateValues } from "./state.ts";
-import { definingModule } from "../spec/syntax/specModel.ts";
-import { PURE_MODULES } from "../tlc/outputCache.ts";
+import { definingModule, definitionEffect } from "../spec/syntax/specModel.ts";
+import { isImpureOperator } from "../spec/syntax/variablesRead.ts";
 
 /**
  * Evaluates an expression in a state and returns the value in TLA+ syntax. Fails with USE060 if SANY or TLC
@@ -174,22 +174,18 @@ const createTokenChecker = (spec: Spec) => {
  * Maps each operator that may have side effects to its module. A module's Java overrides may write files or
  * start processes.
  */
-const findImpureOperators = ({ model, modules }: Spec): ReadonlyMap<string, string> => {
-  const isPure = (module: string): boolean => {
-    const file = modules.byName.get(module)?.file;
-    const hasClasses = modules.classPath.some((directory) => path.resolve(file ?? "").startsWith(directory));
-    return PURE_MODULES.has(module) || (file !== undefined && !hasClasses);
-  };
-  const impureDefinitions = [...model.exported.values()].filter(
-    (definition) => !isPure(definingModule(definition)),
+const findImpureOperators = ({ model, modules }: Spec): ReadonlyMap<string, string> =>
+  new Map(
+    [...model.exported.values()].flatMap((definition) => {
+      const module = definingModule(definition);
+      const file = path.resolve(modules.byName.get(module)?.file ?? "");
+      const hasClasses =
+        definitionEffect(definition) !== "none" &&
+        modules.classPath.some((library) => file.startsWith(library));
+      const isImpure = module !== "TLC" && (hasClasses || isImpureOperator(definition, { modules }));
+      return isImpure ? [[definition.name.split("!").at(-1) ?? "", module]] : [];
+    }),
   );
-  return new Map(
-    impureDefinitions.map((definition) => [
-      definition.name.split("!").at(-1) ?? "",
-      definingModule(definition),
-    ]),
-  );
-};
 
 const isDeclared = (name: string, { model }: Spec): boolean =>
   model.exported.has(name) || [...model.constants, ...model.variables].some((symbol) => symbol.name === name);

@@ -6,10 +6,17 @@ import type { TlcOutcome } from "../tlc/outcome.ts";
 
 /** The reason why a request has no answer. */
 export type Stop =
-  /** TLC has rejected the spec or its constants. */
-  | { readonly cause: "input"; readonly problems: readonly Problem[] }
+  /** TLC has rejected the spec or its constants, or the evaluator has refused one event. */
+  | { readonly cause: "input"; readonly problems: readonly Problem[]; readonly isRefusal?: true }
   | { readonly cause: "evaluation"; readonly error: EvaluationError }
   | { readonly cause: "timeout" | "memory" | "interrupted" | "tool-failure"; readonly reason: string };
+
+/** The operator `name` of an event of this kind has called the I/O operator `operator`. See EventGuard.java. */
+export interface RefusedCall extends Readonly<Record<"name" | "operator", string>> {
+  readonly kind: number;
+  /** The number of parts that the request had sent. */
+  readonly parts: number;
+}
 
 export type Answer<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly stop: Stop };

@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { outcomeOf, runGenerated } from "../spec/generate/runModule.ts";
 import type { GeneratedFiles } from "../spec/generate/writeModule.ts";
 import type { TlcSession } from "../tlc/job.ts";
-import { isError, type ToolMessage } from "../tlc/messages.ts";
+import { CODE, isError, type ToolMessage } from "../tlc/messages.ts";
 import { emptyRun } from "../tlc/run.ts";
 import { toStop, type Stop } from "./answer.ts";
 
@@ -42,6 +42,8 @@ export class Connection {
   readonly ended: Promise<Stop>;
   /** The error of an ASSUME that TLC could not evaluate. TLC continues after it. */
   assumptionError: EvaluationError | undefined;
+  /** Whether the spec has called an operator that may have side effects. Any later answer may depend on that. */
+  hasSideEffects = false;
 
   readonly #spec: LoadedSpec;
   readonly #files: GeneratedFiles;
@@ -76,6 +78,7 @@ export class Connection {
     };
     const onMessage = (message: ToolMessage): void => {
       if (isError(message)) this.#errors.push(message);
+      this.hasSideEffects ||= message.code === CODE.sideEffect;
     };
     // The limits apply to each use of the evaluator, not to the whole run.
     const limits = {

@@ -3,7 +3,7 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../spec/generate/runModule.ts";
 import { interruptedText, outOfMemoryText, outOfTimeText } from "../tlc/outcome.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
-import type { Answer, Stop } from "./answer.ts";
+import type { Answer, RefusedCall, Stop } from "./answer.ts";
 import type { Connection, Reply } from "./connection.ts";
 import { encodeFields, type Fields } from "./fields.ts";
 import type { LoadedModule } from "./loadedModule.ts";
@@ -22,6 +22,7 @@ export interface RequestOptions {
 type ErrorReply =
   | { readonly cause: "cancelled" | "memory" }
   | { readonly cause: "evaluation"; readonly failure: EvaluationFailure }
+  | { readonly cause: "refusal"; readonly call: RefusedCall }
   | { readonly cause: "bug"; readonly message: string };
 
 /** How long a cancelled request may take to end. An evaluation may never terminate, so TLC is then killed. */
@@ -88,7 +89,8 @@ export class Evaluator {
     const { kind, json = "null" } = replies.at(-1) ?? {};
     if (kind !== "answer") return { ok: false, stop: this.#readError(JSON.parse(json) as ErrorReply) };
     const isLimited = this.#isCancelled || replies.some((reply) => reply.kind === "limited");
-    const isRepeatable = cached === undefined && !isLimited && this.assumptionError === undefined;
+    const isPure = this.assumptionError === undefined && this.#loaded.connection?.hasSideEffects !== true;
+    const isRepeatable = cached === undefined && !isLimited && isPure;
     // The cache itself refuses an answer in which a run has ended at a limit.
     if (key !== undefined && isRepeatable) cache?.putText(key, JSON.stringify(replies));
     return { ok: true, value: JSON.parse(json) as Value };
@@ -143,6 +145,8 @@ export class Evaluator {
       return { cause: "evaluation", error: readEvaluationFailure(error.failure, this.#spec) };
     // The JVM may be in any state.
     this.#loaded.connection?.close();
+    if (error.cause === "refusal")
+      return { cause: "input", problems: this.#session.explainRefusal?.(error.call) ?? [], isRefusal: true };
     if (error.cause === "bug")
       return { cause: "tool-failure", reason: `the evaluator failed: ${error.message}` };
     const heap = `-Xmx${this.#session.memoryMiB}m`;

@@ -1,11 +1,14 @@
+import type { Problem } from "../../traces/problem.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
+import type { RefusedCall } from "./answer.ts";
 import { identityOf, LoadedModule } from "./loadedModule.ts";
 import type { EvaluatorModule } from "./module.ts";
 
 export interface EvaluatorSession extends TlcSession {
   /** Without a pool, TLC loads the module again for each use. */
   readonly evaluators?: EvaluatorPool;
+  readonly explainRefusal?: (call: RefusedCall) => readonly Problem[];
 }
 
 interface PoolEntry {

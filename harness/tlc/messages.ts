@@ -104,6 +104,8 @@ export const readMessages = (text: string): readonly ToolMessage[] => {
  * versions that have them. README.md lists the codes that were observed in experiments.
  */
 export const CODE = {
+  /** Conf_SideEffects.java prints this before the first call of an operator that may have side effects. */
+  sideEffect: 9100,
   general: 1000,
   outOfMemory: 1001,
   outOfMemoryInitial: 1002,

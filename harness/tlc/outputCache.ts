@@ -11,6 +11,7 @@ import type { OutputCache } from "./toolchain.ts";
 import { moduleCode } from "./comments.ts";
 import { findImports } from "./imports.ts";
 import type { TlcBuild } from "./probe.ts";
+import { effectOf } from "./sideEffects.ts";
 import { digestOf, openStore, type StoreLimits } from "./cache/store.ts";
 
 /**
@@ -78,14 +79,6 @@ export const outputKey = async (job: TlcJob, modules: ModuleTexts): Promise<stri
   return key && digestOf(key, job.workers, job.checkDeadlock, job.coverage ?? false);
 };
 
-/** The standard and community modules whose operators are pure. Other modules may read files or the clock. */
-export const PURE_MODULES: ReadonlySet<string> = new Set(
-  (
-    "Naturals Integers Reals Sequences FiniteSets Bags TLC RealTime Toolbox BagsExt Bitwise Combinatorics " +
-    "DyadicRationals FiniteSetsExt Folds Functions Graphs Relation SequencesExt UndirectedGraphs"
-  ).split(" "),
-);
-
 /** The operators of the TLC module that depend on randomness, the time or the state of the search. */
 export const IMPURE_OPERATORS: readonly string[] = ["RandomElement", "JavaTime", "TLCGet"];
 
@@ -93,13 +86,11 @@ export const IMPURE_OPERATORS: readonly string[] = ["RandomElement", "JavaTime",
 const GENERATED_PREFIX = "Conf_";
 
 /**
- * Returns the impure operators that the user's modules mention, and the impure modules that they import from
- * TLC's jars. The test has false positives but no false negatives, and needs no parser.
+ * Returns the impure operators that the user's modules mention, and the impure modules of TLC's jars that they
+ * import. A copy of such a module counts too. The test has false positives, and needs no parser.
  */
 export const findImpureNames = ({ names, texts }: ModuleTexts, jar: TlcBuild): readonly string[] => {
-  const impureModules = jar.support.modules.filter(
-    (name) => !PURE_MODULES.has(name) && !names.includes(`${name}.tla`),
-  );
+  const impureModules = jar.support.modules.filter((name) => effectOf(name) !== "none");
   const specTexts = texts.filter((_, index) => names[index]?.startsWith(GENERATED_PREFIX) !== true);
   return specTexts.flatMap((text) => {
     const imported = findImports(moduleCode(text)).map(({ module }) => module);

@@ -113,7 +113,9 @@ const runInJvm = async (
           hasInput: job.dialogue !== undefined,
         });
   const { end, ...output } = await readOutput(cached ?? (await start()), job);
-  if (key !== undefined && cached === undefined && end.stopped === undefined && output.stderrTail === "")
+  const isRepeatable =
+    output.stderrTail === "" && output.messages.every(({ code }) => code !== CODE.sideEffect);
+  if (key !== undefined && cached === undefined && end.stopped === undefined && isRepeatable)
     outputCache?.put(key, end.status, outFileOf(job));
   return {
     ...emptyRun(job),

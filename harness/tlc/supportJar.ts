@@ -9,6 +9,7 @@ import {
   INTEGER_PATCHES,
   INTEGERS_ENTRY,
   JSON_PATCHES,
+  OVERRIDES_PATCH,
   PATCHED_ONLY_CLASSES,
 } from "./integers/integerPatches.ts";
 import { JAR_MODULE_PATH, jarFiles, type Jar } from "./jar.ts";
@@ -19,6 +20,7 @@ import { applyPatches, PATCHES } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
 import { REMOVE_OPTIONS } from "./shutdown.ts";
+import { EFFECTS, OBSERVER_PATCH } from "./sideEffects.ts";
 import { readZip, writeZip, zipEntries } from "./zip.ts";
 
 /**
@@ -44,6 +46,8 @@ export interface SupportJar {
 /** Part of the cache key. Increment it if the same inputs lead to a different jar. */
 const FORMAT = 4;
 
+const LIBRARY_PATCHES = [...JSON_PATCHES, OVERRIDES_PATCH, OBSERVER_PATCH];
+
 /**
  * Returns the support jar from the cache directory, building it if necessary. Rejects if TLC's classes cannot
  * be read.
@@ -54,8 +58,8 @@ export const findSupportJar = async (
   allowsLargeIntegers = true,
 ): Promise<SupportJar> => {
   const inputs = [...jarFiles(jar).map((file) => file.sha256), sha256(await readFile(bundledJarPath()))];
-  const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...JSON_PATCHES];
-  const digest = digestOf(inputs, patches, packageVersion(), FORMAT);
+  const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...LIBRARY_PATCHES];
+  const digest = digestOf(inputs, patches, [...EFFECTS], packageVersion(), FORMAT);
   // Caches that link to one directory also share the class archive, which is valid for one path of the jar.
   const directory = realPath(path.join(realPath(cacheDirectory), "support"));
   const file = path.join(directory, `support-${digest.slice(0, 16)}.jar`);
@@ -140,25 +144,30 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
     ownClasses.every((file) => !needsIntegerPatches(file) || findLinkageErrors(file, classes).length === 0);
   const bugs = applyPatches(PATCHES, classes);
   const integers = applyPatches(
-    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...JSON_PATCHES],
+    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...LIBRARY_PATCHES],
     withClasses(classes, bugs.classes),
   );
   const included = ownClasses.filter(({ name }) => hasLargeIntegers || !PATCHED_ONLY_CLASSES.test(name));
   const entries = new Map<string, Buffer>(toEntries([...included, ...bugs.classes, ...integers.classes]));
   entries.set(STATEFUL_CLASSES_ENTRY, Buffer.from(listStatefulClasses(originals.values())));
+  entries.set("effects.txt", Buffer.from([...EFFECTS].map((entry) => entry.join("=")).join("\n")));
   for (const [name, text] of await readCorrectedNaturals(jar)) entries.set(name, text);
   if (hasLargeIntegers) entries.set(INTEGERS_ENTRY, Buffer.alloc(0));
   const issues = bugs.applied.map(({ issue }) => issue);
+  const linkage = checkLinkage(
+    included.filter((file) => !needsIntegerPatches(file)),
+    withClasses(originals, included),
+    issues,
+  );
+  // Without this patch, nothing would refuse I/O.
+  if (classes.has(OBSERVER_PATCH.className) && !integers.applied.includes(OBSERVER_PATCH))
+    linkage.missingMembers = [...linkage.missingMembers, "tlc2.tool.impl.SpecProcessor.processConstantDefns"];
   return {
     bytes: writeZip(entries),
     patchedIssues: issues,
     hasLargeIntegers,
     modules,
-    ...checkLinkage(
-      included.filter((file) => !needsIntegerPatches(file)),
-      withClasses(originals, included),
-      issues,
-    ),
+    ...linkage,
   };
 };
 
@@ -172,7 +181,7 @@ const needsIntegerPatches = ({ name }: ClassFile): boolean =>
  */
 export const buildIntegerJar = async (jar: Jar, note: string): Promise<Buffer> => {
   const { ownClasses, classes } = await readClasses(jar);
-  const patched = applyPatches([...INTEGER_PATCHES, ...JSON_PATCHES], classes).classes;
+  const patched = applyPatches([...INTEGER_PATCHES, ...JSON_PATCHES, OVERRIDES_PATCH], classes).classes;
   const files = [...ownClasses.filter(({ name }) => INTEGER_CLASSES.test(name)), ...patched];
   return writeZip(new Map([[INTEGERS_ENTRY, Buffer.from(note)], ...toEntries(files)]));
 };

@@ -32,6 +32,8 @@ export interface Toolchain {
   readonly translationCache?: Pick<Store, "get" | "put">;
   /** Called if a limit has shortened an answer of the evaluator, so that results which rest on it are not cached. */
   readonly onLimitedAnswer?: () => void;
+  /** Called with the modules of a spec whose evaluation may have side effects, so that its results are not cached. */
+  readonly onSideEffect?: (modules: object) => void;
 }
 
 export interface ToolchainRequest {

@@ -42,7 +42,8 @@ export const whyNot = (
   session: TraceSession,
 ): Promise<WhyNotAnswer> => {
   const segments = results.flatMap((result) => [eventSegment(result), initialSegment(result, spec)]);
-  return withTraceEvaluator(segments, spec, session, async (traceEvaluator) => {
+  const loggedSegments = results.map((result) => ({ ...result.trace, events: [unmatchedStep(result)] }));
+  return withTraceEvaluator(segments, spec, { ...session, loggedSegments }, async (traceEvaluator) => {
     // Many histories of a small object fail at the same operation in the same states.
     const distinct = createNumbering();
     const queries = results.map((result, index) => {

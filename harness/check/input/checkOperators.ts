@@ -7,12 +7,11 @@ import {
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoize, memoizeByIdentity } from "../../collections.ts";
-import { findImpureCalls } from "../../spec/actions/actionContext.ts";
 import { isRepresentable } from "../../spec/values/comparable.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
-import { findExternalAccess } from "../../spec/syntax/externalAccess.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isNonBoolean, loggableOperators, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
+import { definitionEffect } from "../../spec/syntax/specModel.ts";
 import { fromItf } from "../../spec/values/value.ts";
 import { suggestName } from "../../text.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
@@ -121,25 +120,24 @@ const loggedProblem = (name: string, spec: LoadedSpec): Problem | null =>
   accessProblem(name, spec) ??
   (operatorParameters(name, spec.model).length > 0 ? impurityProblem(name, spec) : null);
 
-/** A trace is data, so it must not choose a file or a command. */
-const accessProblem = (name: string, spec: LoadedSpec): Problem | null => {
-  const definition = spec.model.exported.get(name);
-  const external = definition && findExternalAccess(definition, spec);
-  if (external === undefined) return null;
-  return operatorProblem(
-    `an event cannot name ${name}: it would evaluate ${external}, which can access files, processes or the environment`,
-    `Call ${external} with constant arguments in a definition of the spec, and use that definition.`,
+/** A trace is data, so it must not choose a file or a command. EventGuard.java refuses the indirect calls. */
+const accessProblem = (name: string, { model }: LoadedSpec): Problem | null =>
+  ["io", "process"].includes(definitionEffect(model.exported.get(name)) ?? "") ? ioProblem(name, name) : null;
+
+export const ioProblem = (name: string, operator: string): Problem =>
+  operatorProblem(
+    `an event cannot name ${name}: it would evaluate ${operator}, which can access files, processes or the environment`,
+    `Call ${operator} with constant arguments in a definition of the spec, and use that definition.`,
   );
-};
 
 /** The search caches and reorders steps, which requires that an operator always gives the same result. */
 const impurityProblem = (name: string, { model }: LoadedSpec): Problem | null => {
   const roots = [model.exported.get(name)?.body ?? []].flat();
-  const impure =
-    findImpureCalls(roots, model)[0]?.name ??
-    collectReachable(roots, model)
-      .expressions.flatMap((expression) => (expression.kind === "apply" ? expression.operator.name : []))
-      .find((operator) => /(?:^|!)(?:TLC[GS]et|IO(?:Env)?Exec\w*)$/.test(operator));
+  const impure = collectReachable(roots, model)
+    .expressions.flatMap((part) => ("operator" in part && model.definitions.get(part.operator.uid)) || [])
+    .find((used) =>
+      ["randomness", "time", "registers", "process"].includes(definitionEffect(used) ?? ""),
+    )?.name;
   return impure === undefined
     ? null
     : operatorProblem(

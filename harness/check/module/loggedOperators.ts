@@ -2,7 +2,7 @@ import { isPartialFunction, type LoggedValue } from "../../../traces/format/itf.
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { applicationText, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
-import { fromItf, seq, set, type TlaValue } from "../../spec/values/value.ts";
+import { fromItf, quote, seq, set, type TlaValue } from "../../spec/values/value.ts";
 
 // Applies operators to logged values: the predicates in `where`, and operators with parameters in `state`. The
 // values stay data in the tables, and input/checkOperators.ts has checked that the spec defines the names.
@@ -20,10 +20,15 @@ export const predicateOperands = (
 /** Returns the TLA+ sequence of `<<predicate number, operands>>` in an argument vector. */
 export const predicatesInVector = (vector: string): string => `${vector}[Conf_Len(${vector})]`;
 
+/** Every formula that applies an operator which an event names must be marked by this. */
+export const guardedText = (name: string, formula: string): string =>
+  `Conf_OfEvent(${quote(name)}, ${formula})`;
+
 /** Defines `Conf_Satisfies`, which evaluates one `<<predicate number, operands>>`. */
 export const satisfiesDefinition = (predicates: readonly string[], { model }: LoadedSpec): string => {
   const cases = predicates.map(
-    (name, index) => `Conf_p[1] = ${index + 1} -> ${applicationText(name, "Conf_p[2]", model)}`,
+    (name, index) =>
+      `Conf_p[1] = ${index + 1} -> ${guardedText(name, applicationText(name, "Conf_p[2]", model))}`,
   );
   return `Conf_Satisfies(Conf_p) == CASE ${cases.join(" [] ")}`;
 };

@@ -4,7 +4,7 @@ import { branchPicksOf, hasArgument, splitAtPicks } from "../../spec/actions/bra
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
-import { loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
+import { guardedText, loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
 import { MODE } from "./tables.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
@@ -78,13 +78,17 @@ const stepWithArguments = (
  * Defines `Conf_Patterns`. It is evaluated after the action, because a variable must have a value before it
  * can be matched against a pattern or tested by a predicate.
  */
-const patternsDefinition = (spec: LoadedSpec, { variables, predicates }: Vocabulary): readonly string[] =>
+const patternsDefinition = (
+  spec: LoadedSpec,
+  { variables, stateVariables, predicates }: Vocabulary,
+): readonly string[] =>
   conjunctionLines("Conf_Patterns(Conf_e)", [
     "TRUE",
     ...variables.map((name, index) => {
       const entry = entryText(index);
       const value = loggedNameText(name, `${entry}[3]`, spec);
-      return `(IF ${entry}[1] = ${MODE.matched} THEN Conf_MatchesChange((${value})', ${value}, ${entry}[2]) ELSE TRUE)`;
+      const matches = `Conf_MatchesChange((${value})', ${value}, ${entry}[2])`;
+      return `(IF ${entry}[1] = ${MODE.matched} THEN ${stateVariables.includes(name) ? matches : guardedText(name, matches)} ELSE TRUE)`;
     }),
     ...(predicates.length === 0 ? [] : [PREDICATES_HOLD]),
   ]);

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -37,6 +38,7 @@ export const searchBatch = async (
 ): Promise<BatchResult> => {
   const results = new Map<Segment, SegmentResult>();
   const deferred: Segment[] = [];
+  const problems: Problem[] = [];
   const isBatch = segments.length > 1;
   const startTime = performance.now();
   let pending = segments;
@@ -48,8 +50,13 @@ export const searchBatch = async (
     const search = await runSearch(pending, spec, { ...currentSession, runDir }, stallPolicy);
     const { outputs, progress, isStalled, assumptionError } = search;
     tlcRuns += search.tlcRuns;
-    if (search.stop?.cause === "input")
-      return { results: [...results.values()], deferred, runs: tlcRuns, problems: search.stop.problems };
+    if (search.stop?.cause === "input") {
+      problems.push(...search.stop.problems);
+      if (search.stop.isRefusal !== true) break;
+      // The other segments are searched again without the refused one.
+      pending = pending.toSpliced(outputs.length, 1);
+      continue;
+    }
     const elapsed = performance.now() - startTime;
     const limitOutput = outputs.find(({ end }) => end === "OutOfTime" || end === "OutOfMemoryError");
     const stop = limitOutput ? limitReason(limitOutput, elapsed, session) : stopReason(search.stop);
@@ -80,7 +87,7 @@ export const searchBatch = async (
     pending = pending.filter((segment) => !results.has(segment) && !deferred.includes(segment));
   }
   const orderedResults = segments.flatMap((segment) => results.get(segment) ?? []);
-  return { results: orderedResults, deferred, runs: tlcRuns, problems: [] };
+  return { results: orderedResults, deferred, runs: tlcRuns, problems };
 };
 
 /** TLC continues after an ASSUME that it cannot evaluate. That error has a location, and comes first. */

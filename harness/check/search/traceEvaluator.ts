@@ -1,3 +1,5 @@
+import type { Problem } from "../../../traces/problem.ts";
+import type { RefusedCall } from "../../evaluator/answer.ts";
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { Fields } from "../../evaluator/fields.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
@@ -8,6 +10,7 @@ import type { Segment } from "../input/composition.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import { buildTables, type BatchTables } from "../module/tables.ts";
 import { completeVocabulary, type Vocabulary } from "../module/vocabulary.ts";
+import { refusalProblem } from "./refusal.ts";
 import { relevantSilentSteps } from "./relevantSilentSteps.ts";
 import { createTraceModule } from "./traceModule.ts";
 
@@ -18,6 +21,10 @@ export interface TraceSession extends EvaluatorSession {
   readonly isLong?: boolean | undefined;
   /** The search mode. `exhaustive` disables all reductions, and the narrowing of large choices. */
   readonly search?: SearchReport["mode"] | undefined;
+  /** Called if an event is refused, in any request. */
+  readonly onRefusal?: (problem: Problem) => void;
+  /** The events as they were logged, if the segments of the request have only parts of them. */
+  readonly loggedSegments?: readonly Segment[];
 }
 
 /** An evaluator that can match the events of some segments. */
@@ -57,7 +64,15 @@ export const withTraceEvaluator = <Result>(
     ...tables.eventFields,
   };
   const module = createTraceModule(segments, spec, { vocabulary, tableNames: [...values.keys()] });
-  return withEvaluator({ ...module, isLongRun: session.isLong }, spec, session, (evaluator) =>
-    use({ evaluator, tables, batchFields }),
+  const explainRefusal = (call: RefusedCall): readonly Problem[] => {
+    const problem = refusalProblem(call, session.loggedSegments ?? segments, tables);
+    session.onRefusal?.(problem);
+    return [problem];
+  };
+  return withEvaluator(
+    { ...module, isLongRun: session.isLong },
+    spec,
+    { ...session, explainRefusal },
+    (evaluator) => use({ evaluator, tables, batchFields }),
   );
 };

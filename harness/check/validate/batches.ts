@@ -205,6 +205,7 @@ const searchAndExplain = async (
   spec: LoadedSpec,
   { onAccepted, onWitness, ...options }: SingleBatchSession,
 ): Promise<BatchResult> => {
+  const refusals: Problem[] = [];
   const session = {
     ...options,
     vocabulary: completeVocabulary(segments, spec, options.vocabulary),
@@ -220,10 +221,11 @@ const searchAndExplain = async (
   if (session.counter !== undefined && (session.reasons ?? "all") === "all")
     for (const result of unmatched.filter(isUnexpectedMismatch).slice(0, MAX_EARLY_MISMATCH_REPORTS))
       session.progress(`${formatMismatch(result)}; looking for the reason`);
+  const explaining = { ...session, onRefusal: (problem: Problem) => refusals.push(problem) };
   const explanations =
     unmatched.length === 0
       ? undefined
-      : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, session), spec, session);
+      : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, explaining), spec, explaining);
   const explained = new Map(explanations?.explained.map((result) => [result.input, result]));
   const runs = searchResult.runs + (explanations?.runs ?? 0);
   const withExplanation = (result: SegmentResult): SegmentResult => ({
@@ -231,7 +233,8 @@ const searchAndExplain = async (
     ...explained.get(result.input),
     hitSilentBound: result.hitSilentBound,
   });
-  return { ...searchResult, results: results.map(withExplanation), runs };
+  const problems = [...searchResult.problems, ...refusals];
+  return { ...searchResult, results: results.map(withExplanation), runs, problems };
 };
 
 /** The maximum number of mismatches reported as progress while their explanations are being computed. */

@@ -71,8 +71,10 @@ export const openResultCache = async (
     const version = modelCache.versionOf(spec.modules);
     return version && contextKey(toolCacheKey, { spec, version }, request);
   };
+  const isRepeatable = (spec: LoadedSpec): boolean => modelCache.versionOf(spec.modules) !== undefined;
   return {
     loadModel: modelCache.load,
+    forgetModules: modelCache.forget,
     translationCache: {
       get: (key, decode) => specs.get(digestOf("translation", codeDigest, key), decode),
       put: (key, payload) => specs.put(digestOf("translation", codeDigest, key), payload),
@@ -82,12 +84,15 @@ export const openResultCache = async (
       const context = contextKeyFor(spec, { ...request, search });
       if (context === undefined) return undefined;
       const { find, save } = createVerdictStore(verdicts, { context, isUnchanged: isSameJar });
-      return { find, save: (digest, outcome) => (savesVerdicts ? save(digest, outcome) : undefined) };
+      return {
+        find,
+        save: (digest, outcome) => (savesVerdicts && isRepeatable(spec) ? save(digest, outcome) : undefined),
+      };
     },
     /** Accesses a result that depends only on a spec and on `keyParts`, unless the spec reads anything else. */
     result: <T>(spec: LoadedSpec, ...keyParts: readonly unknown[]) => {
       const context = contextKeyFor(spec, { coverage: false, search });
-      const maySave = (): boolean => savesVerdicts && isSameJar();
+      const maySave = (): boolean => savesVerdicts && isRepeatable(spec) && isSameJar();
       return context === undefined
         ? undefined
         : entryOf<T>(verdicts, ["result", context, ...keyParts], maySave);
@@ -100,7 +105,8 @@ export const openResultCache = async (
      */
     graphs: (spec: LoadedSpec, limits: GraphLimits): GraphCacheEntry | undefined => {
       const context = contextKeyFor(spec, { coverage: false });
-      return context === undefined ? undefined : graphEntry(graphs, { context, spec, limits, isSameJar });
+      const maySave = (): boolean => isRepeatable(spec) && isSameJar();
+      return context === undefined ? undefined : graphEntry(graphs, { context, spec, limits, maySave });
     },
     /** Accesses the results of scanning the source files of a project. */
     sourceScan: <T>(directory: string) => entryOf<T>(specs, ["sources", codeDigest, directory]),
@@ -136,12 +142,12 @@ interface GraphKey {
   readonly context: string;
   readonly spec: LoadedSpec;
   readonly limits: GraphLimits;
-  readonly isSameJar: () => boolean;
+  readonly maySave: () => boolean;
 }
 
 const graphEntry = (
   graphs: ReturnType<typeof openGraphStore>,
-  { context, spec, limits, isSameJar }: GraphKey,
+  { context, spec, limits, maySave }: GraphKey,
 ): GraphCacheEntry => {
   const keyFor = (bounds: GraphLimits): string =>
     digestOf("graph", context, spec.actionNames ?? "inner", bounds, ...(spec.openActions ?? []));
@@ -156,7 +162,7 @@ const graphEntry = (
       return isWithinLimits || key === completeKey ? graph : graphs.get(key);
     },
     put: async (graph) => {
-      if (isSameJar()) await graphs.put(graph.problems.length === 0 ? completeKey : key, graph);
+      if (maySave()) await graphs.put(graph.problems.length === 0 ? completeKey : key, graph);
     },
     claimWorkDirectory: () => graphs.claimWorkDirectory(key),
   };

@@ -23,7 +23,7 @@ import {
   substitutionScope,
 } from "../syntax/printExpression.ts";
 import { freshName, unqualifiedName, bindExpressions, type Scope } from "../syntax/scope.ts";
-import { definingModule } from "../syntax/specModel.ts";
+import { definitionEffect } from "../syntax/specModel.ts";
 import type { FromLog, LogConverter, FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
 import type { Result } from "../../../traces/problem.ts";
 
@@ -423,11 +423,10 @@ const toImpureCall = (call: Application, model: SpecModel): ImpureCall | null =>
   const definition = model.definitions.get(call.operator.uid);
   if (definition === undefined) return null;
   const name = unqualifiedName(definition.name);
-  if (definingModule(definition) === "Randomization") return { call, name, dependsOn: "randomness" };
-  if (definingModule(definition) !== "TLC") return null;
-  if (name === "RandomElement") return { call, name, dependsOn: "randomness" };
-  if (name === "JavaTime") return { call, name, dependsOn: "the time" };
-  if (name !== "TLCGet" && name !== "TLCSet") return null;
+  const effect = definitionEffect(definition);
+  if (effect === "randomness") return { call, name, dependsOn: "randomness" };
+  if (effect === "time") return { call, name, dependsOn: "the time" };
+  if (effect !== "registers") return null;
   const [first] = call.operands;
   if (first?.kind === "string")
     return { call, name: `TLCGet("${first.text}")`, dependsOn: "how TLC searches" };

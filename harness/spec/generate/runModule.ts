@@ -8,7 +8,7 @@ import { runTlc, type TlcRun } from "../../tlc/run.ts";
 import { withoutChecksums, writeModules } from "../load/modules.ts";
 import { mapToUserFiles } from "../load/loadModel.ts";
 import { isStandardModule } from "../syntax/specModel.ts";
-import { findLocation, type SourceRange } from "../../tlc/messages.ts";
+import { CODE, findLocation, type SourceRange } from "../../tlc/messages.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
@@ -38,7 +38,10 @@ export const runGenerated = async (
     module,
     config,
     dialogue: run.dialogue,
-    onMessage: run.onMessage,
+    onMessage: (message) => {
+      if (message.code === CODE.sideEffect) session.toolchain.onSideEffect?.(spec.modules);
+      run.onMessage?.(message);
+    },
     workingDirectory: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
     workers: 1,

@@ -4,7 +4,7 @@ import type { SpecModules } from "./modules.ts";
 import { loadModel, type ModelSource } from "./loadModel.ts";
 import type { SpecModel } from "../syntax/expression.ts";
 import { RESERVED_PREFIX } from "../generate/moduleText.ts";
-import { PURE_MODULES } from "../../tlc/outputCache.ts";
+import { effectOf } from "../../tlc/sideEffects.ts";
 import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
 import { type Declarations, NO_DECLARATIONS } from "../actions/actionContext.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
@@ -20,6 +20,8 @@ export interface ModelCache {
    * may be cached.
    */
   readonly versionOf: (modules: SpecModules) => SpecVersion | undefined;
+  /** Makes the inputs unknown, because an evaluation has read more than the modules. */
+  readonly forget: (modules: object) => void;
 }
 
 /**
@@ -42,7 +44,7 @@ interface ModuleFile {
  * default, `parse` runs SANY.
  */
 export const createModelCache = (store: Store, toolId: string, parse = loadModel): ModelCache => {
-  const versions = new WeakMap<SpecModules, SpecVersion>();
+  const versions = new WeakMap<object, SpecVersion>();
   const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
     const { root, byName } = source.modules;
     const key = digestOf(toolId, process.versions.v8, root, moduleFiles([...byName.keys()], source));
@@ -52,14 +54,25 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
     // Exclude the modules that were generated in order to parse the spec.
     const specModules = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
     const files = moduleFiles(specModules, source);
-    if (files.some(({ module, digest }) => digest === null && !PURE_MODULES.has(module))) return model;
+    if (files.some(({ module, digest }) => digest === null && effectOf(module) !== "none")) return model;
     // The user's Java classes may read files or the clock, so results that use them cannot be cached.
-    if (source.modules.classPath.length === 0) versions.set(source.modules, { root, files });
+    if (source.modules.classPath.length === 0 && !mayReadClock(source.modules))
+      versions.set(source.modules, { root, files });
     if (cached === undefined) store.put(key, { model: serialize(model.value).toString("base64") });
     return model;
   };
-  return { load, versionOf: (modules) => versions.get(modules) };
+  return {
+    load,
+    versionOf: (modules) => versions.get(modules),
+    forget: (modules) => versions.delete(modules),
+  };
 };
+
+/** The operators of the module TLC are not observed, because every generated module uses them. */
+const mayReadClock = ({ byName }: SpecModules): boolean =>
+  [...byName.values()].some(({ bytes }) =>
+    /JavaTime|TLCGet\s*\(\s*(?!\d|"(?:level|diameter)")/.test(bytes.toString("latin1")),
+  );
 
 const moduleFiles = (names: readonly string[], { modules: { byName } }: ModelSource): readonly ModuleFile[] =>
   names.toSorted().map((module) => {

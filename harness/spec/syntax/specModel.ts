@@ -9,6 +9,8 @@ import {
   type OperatorRef,
 } from "./expression.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
+import { effectOf, type Effect } from "../../tlc/sideEffects.ts";
+import { unqualifiedName } from "./scope.ts";
 import { child, childrenOf, childText, parseXml, type XmlNode } from "./xml.ts";
 
 /** The modules that ship with TLC. Their definitions are used by name and never expanded. */
@@ -68,6 +70,10 @@ export const isStandardModule = (module: string): boolean => STANDARD_MODULES.ha
  * the INSTANCE.
  */
 export const definingModule = ({ body }: Definition): string => unwrapSubstitutions(body).inner.at.module;
+
+/** Returns the effect of an operator itself, not counting what its body uses. */
+export const definitionEffect = (definition: Definition | undefined): Effect | undefined =>
+  definition && effectOf(definingModule(definition), unqualifiedName(definition.name));
 
 /**
  * Returns the names of the spec's state functions and constant definitions without parameters. An event may

@@ -4,8 +4,7 @@ import { restrictionExpressions } from "../actions/behaviour.ts";
 import { makeCall, subexpressionsOf, type Definition, type Expression } from "./expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { unqualifiedName } from "./scope.ts";
-import { globalDefinition, definingModule } from "./specModel.ts";
-import { PURE_MODULES } from "../../tlc/outputCache.ts";
+import { globalDefinition, definingModule, definitionEffect } from "./specModel.ts";
 
 /**
  * Returns a superset of the variables, primed or unprimed, on which a state or action formula depends, in the
@@ -119,33 +118,21 @@ const overridesOf = (definition: Definition, { cfg, model }: LoadedSpec): readon
     .flatMap(({ text }) => globalDefinition(text, model) ?? [])
     .map((replacement) => makeCall(replacement));
 
-const IMPURE_TLC_OPERATORS: ReadonlySet<string> = new Set(["TLCGet", "TLCSet", "RandomElement", "JavaTime"]);
-
-/**
- * The modules for which TLC may use Java code with side effects, even if the user has a copy of their source.
- */
-const IMPURE_MODULES: ReadonlySet<string> = new Set(["Randomization", "TLCExt", "Json", "IOUtils", "CSV"]);
-
-/** The operators in these modules that have no side effects. */
-const PURE_OPERATORS: ReadonlySet<string> = new Set([
-  "ToJson",
-  "ToJsonArray",
-  "ToJsonObject",
-  "AssertEq",
-  "atoi",
-]);
-
 /**
  * Returns whether an operator itself, not counting what its body uses, may depend on more than its operands
  * and the state.
  */
-export const isImpureOperator = (definition: Definition, { modules }: LoadedSpec): boolean => {
-  const [module, name] = [definingModule(definition), unqualifiedName(definition.name)];
+export const isImpureOperator = (
+  definition: Definition,
+  { modules }: Pick<LoadedSpec, "modules">,
+): boolean => {
+  const [module, effect = "unverified"] = [definingModule(definition), definitionEffect(definition)];
   // If the cfg overrides the operator, its body is an application of the replacement.
-  if (module === "TLC") return IMPURE_TLC_OPERATORS.has(name) && definition.body.kind === "opaque";
-  if (IMPURE_MODULES.has(module)) return !PURE_OPERATORS.has(name);
+  if (module === "TLC" && definition.body.kind !== "opaque") return false;
   // A module that is not among the user's files comes from TLC's jar.
-  return !PURE_MODULES.has(module) && !modules.byName.has(module) && !module.startsWith("--");
+  return effect === "unverified"
+    ? !modules.byName.has(module) && !module.startsWith("--")
+    : effect !== "none";
 };
 
 /**

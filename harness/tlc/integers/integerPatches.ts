@@ -49,11 +49,18 @@ export const jsonPatch = (className: string): Patch => ({
 /** For the module Json of TLC 1.8 and that of the CommunityModules. A build need not have either. */
 export const JSON_PATCHES: readonly Patch[] = ["tlc2/module/Json", "tlc2/overrides/Json"].map(jsonPatch);
 
+/** Restricts the Java operators of the CommunityModules to the operands for which they are exact. */
+export const OVERRIDES_PATCH: Patch = {
+  className: "tlc2/tool/impl/SpecProcessor",
+  methods: ["processConstantDefns()V"],
+  filter: { className: `${VALUES}Conf_BigOverrides`, name: "restrict", replaces: "last argument" },
+};
+
 /** The jar entry that tells Conf_BigInt.java that the patches are applied. */
 export const INTEGERS_ENTRY = "integers.txt";
 
 /** Matches the names of our classes that give TLC large integers. They use no other class of ours. */
-export const INTEGER_CLASSES: RegExp = /^tlc2\/(?:module\/|value\/impl\/Conf_Big)/;
+export const INTEGER_CLASSES: RegExp = /^tlc2\/(?:module\/|value\/impl\/Conf_(?:Big|Override))/;
 
 /** Matches those of them that are left out for a build that cannot be patched. */
 export const PATCHED_ONLY_CLASSES: RegExp =

@@ -2,6 +2,7 @@ package conformance.protocol;
 
 import conformance.internals.Cells;
 import conformance.internals.Choices;
+import conformance.internals.EventGuard;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class Model {
     if (mayChoose) {
       spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
     }
+    EventGuard.install(spec);
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

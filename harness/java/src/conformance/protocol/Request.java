@@ -18,6 +18,7 @@ public final class Request {
   /** The fields. */
   public final Input in;
   public volatile boolean isCancelled;
+  public int sentParts;
   private final Replies replies;
   private boolean isLimited;
 
@@ -43,6 +44,7 @@ public final class Request {
   public void sendPart(Object part) {
     if (Failure.takeOverflow()) sendLimited();
     replies.send(id, "part", part);
+    sentParts++;
   }
 
   public void sendAnswer(Object answer) {

@@ -3,6 +3,7 @@ package conformance.search;
 import conformance.internals.Choice;
 import conformance.internals.Choices;
 import conformance.internals.Choices.Mode;
+import conformance.internals.EventGuard;
 import conformance.internals.Failure;
 import conformance.internals.LoggedState;
 import conformance.internals.Observer;
@@ -187,7 +188,12 @@ final class Evaluator extends Choices.Policy {
   /** Returns the successors of a state under an event. `kind` is the index of the event among the distinct events. */
   Successors step(State from, int action, int kind) {
     long key = ((long) from.id << 32) | ((long) kind << 2) | action;
-    return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], key);
+    try {
+      return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], key);
+    } catch (EventGuard.Refusal refusal) {
+      refusal.kind = kind;
+      throw refusal;
+    }
   }
 
   /** Returns the silent steps that may be relevant to the given kinds of events. */

@@ -8,6 +8,7 @@ import conformance.internals.Definitions;
 import conformance.internals.DisabledAction;
 import conformance.internals.DisabledAction.Binding;
 import conformance.internals.DisabledAction.Target;
+import conformance.internals.EventGuard;
 import conformance.internals.Failure;
 import conformance.internals.SafetyConditions;
 import conformance.internals.SpecState;
@@ -156,11 +157,7 @@ public final class WhyNot {
       }
       written.putAll(object("predicate", predicate, "violationParts", violations));
       if (wantsParts && predicate >= 0) {
-        Value[] call = itemsOf(predicateCalls[predicate]);
-        written.put(
-          "predicateParts",
-          SafetyConditions.falsePartsOf(definitions, textOf(call[0]), itemsOf(call[1]), from.source, step.successor)
-        );
+        written.put("predicateParts", predicateParts(itemsOf(predicateCalls[predicate]), from.source, step.successor));
       }
       if (predicate >= 0 || !step.violated.isEmpty()) explainedSteps++;
     } finally {
@@ -169,12 +166,21 @@ public final class WhyNot {
     return written;
   }
 
+  private List<Object> predicateParts(Value[] call, SpecState from, SpecState to) {
+    EventGuard.enter();
+    try {
+      return SafetyConditions.falsePartsOf(definitions, textOf(call[0]), itemsOf(call[1]), from, to);
+    } finally {
+      EventGuard.leave(textOf(call[0]));
+    }
+  }
+
   /** Returns the index of a state, and those of the logged definitions in it. One that is undefined has -1. */
   private List<Integer> writeState(Value values, SpecState state, Choice choices) {
     List<Integer> indexes = new ArrayList<>(List.of(table.index(values)));
     beginChoices(choices);
     try {
-      for (Value call : definitionCalls) indexes.add(indexOf(apply(call, state, null)));
+      for (Value call : definitionCalls) indexes.add(indexOf(call, state));
     } finally {
       endChoices();
     }
@@ -182,12 +188,16 @@ public final class WhyNot {
   }
 
   /** TLC computes the elements of some values only on demand, which may fail. */
-  private int indexOf(Value value) {
+  private int indexOf(Value call, SpecState state) {
+    Value value = apply(call, state, null);
+    EventGuard.enter();
     try {
       return value == null ? -1 : table.index((Value) value.initialize());
     } catch (RuntimeException error) {
       Failure.rethrowIfOutOfMemory(error);
       return -1;
+    } finally {
+      EventGuard.leave(textOf(itemsOf(call)[0]));
     }
   }
 
@@ -265,7 +275,12 @@ public final class WhyNot {
   }
 
   private Value apply(Value call, SpecState from, SpecState to) {
-    return definitions.apply(textOf(itemsOf(call)[0]), itemsOf(itemsOf(call)[1]), from, to);
+    EventGuard.enter();
+    try {
+      return definitions.apply(textOf(itemsOf(call)[0]), itemsOf(itemsOf(call)[1]), from, to);
+    } finally {
+      EventGuard.leave(textOf(itemsOf(call)[0]));
+    }
   }
 
   private Target readTarget() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conformance.graph.BranchCensus;
 import conformance.graph.GraphWriter;
 import conformance.graph.Instances;
+import conformance.internals.EventGuard.Refusal;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
@@ -143,6 +144,10 @@ public final class Server {
       request.sendAnswer(answer);
     } catch (Request.Cancelled cancelled) {
       replies.send(request.id, "error", Json.object("cause", "cancelled"));
+    } catch (Refusal refusal) {
+      Map<String, Object> call = Json.object("name", refusal.name, "operator", refusal.operator, "kind", refusal.kind);
+      call.put("parts", request.sentParts);
+      replies.send(request.id, "error", Json.object("cause", "refusal", "call", call));
     } catch (InterruptedException | RuntimeException | Error error) {
       replies.send(request.id, "error", describe(error));
     } finally {

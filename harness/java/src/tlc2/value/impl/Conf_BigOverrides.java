@@ -1,0 +1,117 @@
+package tlc2.value.impl;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import java.lang.invoke.MethodHandle;
+import java.util.List;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDefNode;
+import tlc2.tool.impl.SpecProcessor;
+
+/**
+ * Restricts a Java operator of the CommunityModules to the operands for which it agrees with its TLA+ definition.
+ * harness/tlc/integers/README.md lists the differences.
+ */
+public final class Conf_BigOverrides extends Conf_Override {
+
+  private static final List<String> OPERATORS = List.of(
+    "Bitwise!And",
+    "Bitwise!Or",
+    "Bitwise!Xor",
+    "Bitwise!Not",
+    "Bitwise!shiftR",
+    "Combinatorics!choose",
+    "SVG!PointOnLine"
+  );
+  /** The documentation of these describes the Java code, so neither result can be preferred if they differ. */
+  private static final List<String> AMBIGUOUS_OPERATORS = List.of(
+    "BagsExt!FoldBag",
+    "SequencesExt!SelectInSubSeq",
+    "SequencesExt!SelectLastInSubSeq"
+  );
+
+  private final String name;
+  private final boolean isAmbiguous;
+  private final MethodHandle java;
+
+  /** The filter of processConstantDefns, which runs after TLC has loaded the overrides. */
+  public static SpecProcessor restrict(SpecProcessor processor) throws ReflectiveOperationException {
+    int toolId = field(processor, "toolId").getInt(processor);
+    for (ModuleNode module : processor.getModuleTbl().getModuleNodes()) {
+      for (OpDefNode definition : module.getOpDefs()) {
+        Object code = definition.getBody() == null ? null : definition.getBody().getToolObject(toolId);
+        if (!(code instanceof MethodValue)) continue;
+        String name = module.getName() + "!" + definition.getName();
+        boolean isAmbiguous = AMBIGUOUS_OPERATORS.contains(name);
+        if (isAmbiguous || OPERATORS.contains(name)) new Conf_BigOverrides(processor, definition, code, isAmbiguous);
+      }
+    }
+    return processor;
+  }
+
+  private Conf_BigOverrides(SpecProcessor processor, OpDefNode definition, Object code, boolean isAmbiguous)
+    throws ReflectiveOperationException {
+    super(processor, definition);
+    this.isAmbiguous = isAmbiguous;
+    name = definition.getName().toString();
+    MethodHandle replacement = handle("apply", methodType(Value.class, Value[].class));
+    java = ((MethodHandle) field(code, HANDLE).get(code)).asType(replacement.type());
+    field(code, HANDLE).set(code, replacement);
+  }
+
+  Value apply(Value[] operands) throws Throwable {
+    if (isJavaExact(operands)) return (Value) java.invokeExact(operands);
+    if (!isAmbiguous) return evaluateDefinition(operands);
+    Value result = (Value) java.invokeExact(operands),
+      defined;
+    if (!isInteger(result)) return result;
+    try {
+      defined = evaluateDefinition(operands);
+    } catch (RuntimeException | StackOverflowError undefined) {
+      return result;
+    }
+    if (!isInteger(defined) || defined.equals(result)) return result;
+    throw Conf_BigInt.error(
+      name +
+        " is " +
+        defined +
+        " by its TLA+ definition, but " +
+        result +
+        " by its Java code. Define your own operator."
+    );
+  }
+
+  private boolean isJavaExact(Value[] operands) {
+    int first = naturalOf(operands[0]),
+      second = operands.length > 1 ? naturalOf(operands[1]) : 0;
+    switch (name) {
+      case "shiftR":
+        return first >= 0 && second >= 0 && second < 32;
+      case "choose":
+        int smaller = Math.min(second, first - second);
+        return first >= 0 && second >= 0 && (first <= 33 || smaller < 2 || (smaller == 2 && first <= 46_000));
+      case "PointOnLine":
+        return false;
+      case "FoldBag":
+        // SumBag and ProductBag start from the identity of a commutative operator.
+        return (
+          operands[0] instanceof OpLambdaValue &&
+          ((OpLambdaValue) operands[0]).opDef.getLocation().source().equals("BagsExt")
+        );
+      case "SelectInSubSeq":
+      case "SelectLastInSubSeq":
+        return second == 1;
+      default:
+        return first >= 0 && second >= 0;
+    }
+  }
+
+  /** Returns a negative number for any value but a natural number of 31 bits. */
+  private static int naturalOf(Value value) {
+    return value instanceof IntValue ? ((IntValue) value).val : -1;
+  }
+
+  private static boolean isInteger(Value value) {
+    return value instanceof IntValue || value instanceof Conf_BigInt;
+  }
+}

@@ -42,6 +42,7 @@ const spec = {
     root: "Lock",
     byName: new Map([
       ["Lock", { file: "spec/Lock.tla", bytes: Buffer.from("") }],
+      ["IOUtils", { file: "spec/IOUtils.tla", bytes: Buffer.from("") }],
       ["Disk", { file: "/libraries/disk.jar!/Disk.tla", bytes: Buffer.from("") }],
     ]),
     warnings: [],

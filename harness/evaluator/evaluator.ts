@@ -143,10 +143,10 @@ export class Evaluator {
     if (error.cause === "cancelled") return this.#cancellation();
     if (error.cause === "evaluation")
       return { cause: "evaluation", error: readEvaluationFailure(error.failure, this.#spec) };
-    // The JVM may be in any state.
-    this.#loaded.connection?.close();
     if (error.cause === "refusal")
       return { cause: "input", problems: this.#session.explainRefusal?.(error.call) ?? [], isRefusal: true };
+    // The JVM may be in any state.
+    this.#loaded.connection?.close();
     if (error.cause === "bug")
       return { cause: "tool-failure", reason: `the evaluator failed: ${error.message}` };
     const heap = `-Xmx${this.#session.memoryMiB}m`;

@@ -287,7 +287,7 @@ export const TRACE_CODES = {
   ),
   TRC072: code(
     "invalid use of an operator",
-    "a predicate in `where`, or an operator with parameters in `state` or `before`, cannot be applied to the logged values",
+    "a predicate in `where`, or an operator with parameters in `state` or `before`, cannot be applied to the logged values, or would pass them to an I/O operator",
     "Name an operator of the spec or of `definitions`, with a value for each parameter (docs/reference/trace-specs.md#predicates).",
   ),
   TRC073: code(

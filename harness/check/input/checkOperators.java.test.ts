@@ -24,16 +24,8 @@ describe.skipIf(!toolchain.ok)("the operators that an event names", () => {
     [{ before: { IOExec: at(["ls"]) } }, "IOExec"],
     [{ state: { "U!IOExec": at(["ls"]) } }, "IOExec"],
     [{ state: { IOEnv: 0 } }, "IOEnv"],
-    [{ where: { Save: { file: "f" } } }, "IOSerialize"],
-    [{ where: { SaveIndirectly: { file: "f" } } }, "IOSerialize"],
-    [{ where: { SaveEach: { files: { "#set": ["f"] } } } }, "IOSerialize"],
-    [{ state: { Read: at("f") } }, "IODeserialize"],
-    [{ state: { ReadInInstance: at("f") } }, "IODeserialize"],
-    [{ state: { ReadReplaced: at("f") } }, "IODeserialize"],
-    [{ state: { Replaced: at(["f", false]) } }, "IODeserialize"],
-    [{ state: { ReadByState: 0 } }, "IODeserialize"],
-    [{ silent: [{ action: "Next", times: [0, 1], where: { Save: { file: "f" } } }] }, "IOSerialize"],
-  ])("%j cannot reach a file, a process or the environment", (fields, operator) => {
+    [{ silent: [{ action: "Next", times: [0, 1], state: { IOEnv: 0 } }] }, "IOEnv"],
+  ])("%j names an I/O operator itself", (fields, operator) => {
     expect(messagesFor(fields)).toEqual([expect.stringMatching(`^TRC072 .*${operator}, which can access`)]);
   });
 
@@ -43,6 +35,8 @@ describe.skipIf(!toolchain.ok)("the operators that an event names", () => {
 
   test.each<[Partial<TraceEvent>, string]>([
     [{ where: { IsLucky: { n: 1 } } }, "IsLucky uses RandomElement"],
+    [{ where: { IsInRegister: { n: 1 } } }, "IsInRegister uses TLCGet"],
+    [{ where: { IsStatus: { n: 1 } } }, "IsStatus uses IOExec"],
     [{ where: { Double: { n: 1 } } }, "Double is not a predicate"],
     [{ where: { IsKnown: {} } }, "the predicate IsKnown lacks a value for n"],
     [{ where: { Apply: {} } }, "Apply cannot be applied"],

@@ -27,6 +27,9 @@ const deferralPolicy = (deferredCount: number): StallPolicy => ({
 const restartPolicy = ({ isLong = false, timeoutSeconds = Infinity }: SearchSession): StallPolicy =>
   isLong ? NEVER_STALLS : { timeoutMs: 30_000, latestMs: (timeoutSeconds * 1000) / 5 };
 
+/** Each refused event costs another request, so the rest of the batch is not searched after this many. */
+const MAX_REFUSALS = 30;
+
 /**
  * Searches all segments of a batch in one request. A segment that needs too much time or memory ends that request
  * and is deferred, and the remaining segments get another one.
@@ -52,7 +55,7 @@ export const searchBatch = async (
     tlcRuns += search.tlcRuns;
     if (search.stop?.cause === "input") {
       problems.push(...search.stop.problems);
-      if (search.stop.isRefusal !== true) break;
+      if (search.stop.isRefusal !== true || problems.length >= MAX_REFUSALS) break;
       // The other segments are searched again without the refused one.
       pending = pending.toSpliced(outputs.length, 1);
       continue;

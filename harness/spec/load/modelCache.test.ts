@@ -119,6 +119,16 @@ describe("the model of a spec", () => {
     },
   );
 
+  it.each([
+    ["JavaTime", false],
+    ['TLCGet("duration")', false],
+    ["TLCGet(Key)", false],
+    ['TLCGet( "level") + TLCGet( 1)', true],
+  ])("with %s, results may be cached: %s", async (text, isCached) => {
+    writeFileSync(tempPath("Other.tla"), text);
+    expect((await load()).version !== undefined).toBe(isCached);
+  });
+
   it("is cached under the old version if a module changes during parsing", async () => {
     const before = await load();
     parseResult = success({ ...model, theoremInvariants: [] });

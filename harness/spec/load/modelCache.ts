@@ -71,7 +71,7 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
 /** The operators of the module TLC are not observed, because every generated module uses them. */
 const mayReadClock = ({ byName }: SpecModules): boolean =>
   [...byName.values()].some(({ bytes }) =>
-    /JavaTime|TLCGet\s*\(\s*(?!\d|"(?:level|diameter)")/.test(bytes.toString("latin1")),
+    /JavaTime|TLCGet\s*\((?!\s*(?:\d|"(?:level|diameter)"))/.test(bytes.toString("latin1")),
   );
 
 const moduleFiles = (names: readonly string[], { modules: { byName } }: ModelSource): readonly ModuleFile[] =>

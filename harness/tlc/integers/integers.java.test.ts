@@ -1,10 +1,10 @@
-import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { doctor } from "../doctor.ts";
+import { canCompileJava, compileJava } from "../fixtures/compileJava.ts";
 import { installedToolchain as found, SHARED_MEMORY_MIB } from "../fixtures/installedToolchain.ts";
 import { classifyRun } from "../outcome.ts";
 import { runTlc } from "../run.ts";
@@ -118,11 +118,8 @@ describe.skipIf(!found.ok)("integers outside 32 bits", () => {
   });
 
   it("are read by the module Json of a library", { tags: "nightly" }, async ({ skip }) => {
-    if (spawnSync("javac", ["-version"]).status !== 0) skip("there is no Java compiler");
-    const library = mkdtempSync(path.join(root, "library-"));
-    for (const [name, text] of Object.entries(JSON_LIBRARY)) writeFileSync(path.join(library, name), text);
-    const options = ["--release", "11", "-cp", installed().jar.path, "-d", "."];
-    execFileSync("javac", [...options, ...Object.keys(JSON_LIBRARY)], { cwd: library });
+    if (!canCompileJava()) skip("there is no Java compiler");
+    const library = compileJava(mkdtempSync(path.join(root, "library-")), JSON_LIBRARY);
     const jar = path.join(root, "library.jar");
     const names = globSync("**/*.class", { cwd: library });
     writeFileSync(

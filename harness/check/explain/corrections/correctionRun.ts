@@ -54,7 +54,7 @@ export const runCorrections = (
   );
   const segments = tasks.flatMap(({ trace }, index): readonly Segment[] => [
     trace,
-    { file: "", header: trace.header, events: itemAt(openSteps, index).flat() },
+    { file: trace.file, header: trace.header, events: itemAt(openSteps, index).flat() },
   ]);
   return withTraceEvaluator(segments, spec, session, async ({ evaluator, tables, batchFields }) => {
     const traces = tasks.map((task, index) => {

@@ -3,7 +3,6 @@ package tlc2.value.impl;
 import static java.lang.invoke.MethodType.methodType;
 
 import java.lang.invoke.MethodHandle;
-import java.util.List;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tlc2.tool.impl.SpecProcessor;
@@ -14,24 +13,41 @@ import tlc2.tool.impl.SpecProcessor;
  */
 public final class Conf_BigOverrides extends Conf_Override {
 
-  private static final List<String> OPERATORS = List.of(
-    "Bitwise!And",
-    "Bitwise!Or",
-    "Bitwise!Xor",
-    "Bitwise!Not",
-    "Bitwise!shiftR",
-    "Combinatorics!choose",
-    "SVG!PointOnLine"
-  );
-  /** The documentation of these describes the Java code, so neither result can be preferred if they differ. */
-  private static final List<String> AMBIGUOUS_OPERATORS = List.of(
-    "BagsExt!FoldBag",
-    "SequencesExt!SelectInSubSeq",
-    "SequencesExt!SelectLastInSubSeq"
-  );
+  private enum Kind {
+    /** The definition is evaluated where the Java code is not exact. */
+    DEFINED,
+    /** The documentation describes the Java code, so neither result can be preferred if they differ. */
+    AMBIGUOUS,
+    /** The Java code is exact once the last operand is listed. */
+    FOLD,
+  }
+
+  private static Kind kindOf(String operator) {
+    switch (operator) {
+      case "Bitwise!And":
+      case "Bitwise!Or":
+      case "Bitwise!Xor":
+      case "Bitwise!Not":
+      case "Bitwise!shiftR":
+      case "Combinatorics!choose":
+      case "SVG!PointOnLine":
+        return Kind.DEFINED;
+      case "BagsExt!FoldBag":
+      case "SequencesExt!SelectInSubSeq":
+      case "SequencesExt!SelectLastInSubSeq":
+        return Kind.AMBIGUOUS;
+      case "FiniteSetsExt!FoldSet":
+      case "Functions!FoldFunction":
+      case "Functions!FoldFunctionOnSet":
+      case "SequencesExt!FoldSeq":
+        return Kind.FOLD;
+      default:
+        return null;
+    }
+  }
 
   private final String name;
-  private final boolean isAmbiguous;
+  private final Kind kind;
   private final MethodHandle java;
 
   /** The filter of processConstantDefns, which runs after TLC has loaded the overrides. */
@@ -41,18 +57,17 @@ public final class Conf_BigOverrides extends Conf_Override {
       for (OpDefNode definition : module.getOpDefs()) {
         Object code = definition.getBody() == null ? null : definition.getBody().getToolObject(toolId);
         if (!(code instanceof MethodValue)) continue;
-        String name = module.getName() + "!" + definition.getName();
-        boolean isAmbiguous = AMBIGUOUS_OPERATORS.contains(name);
-        if (isAmbiguous || OPERATORS.contains(name)) new Conf_BigOverrides(processor, definition, code, isAmbiguous);
+        Kind kind = kindOf(module.getName() + "!" + definition.getName());
+        if (kind != null) new Conf_BigOverrides(processor, definition, code, kind);
       }
     }
     return processor;
   }
 
-  private Conf_BigOverrides(SpecProcessor processor, OpDefNode definition, Object code, boolean isAmbiguous)
+  private Conf_BigOverrides(SpecProcessor processor, OpDefNode definition, Object code, Kind kind)
     throws ReflectiveOperationException {
     super(processor, definition);
-    this.isAmbiguous = isAmbiguous;
+    this.kind = kind;
     name = definition.getName().toString();
     MethodHandle replacement = handle("apply", methodType(Value.class, Value[].class));
     java = ((MethodHandle) field(code, HANDLE).get(code)).asType(replacement.type());
@@ -60,8 +75,9 @@ public final class Conf_BigOverrides extends Conf_Override {
   }
 
   Value apply(Value[] operands) throws Throwable {
+    if (kind == Kind.FOLD) return (Value) java.invokeExact(withLastListed(operands));
     if (isJavaExact(operands)) return (Value) java.invokeExact(operands);
-    if (!isAmbiguous) return evaluateDefinition(operands);
+    if (kind == Kind.DEFINED) return evaluateDefinition(operands);
     Value result = (Value) java.invokeExact(operands),
       defined;
     if (!isInteger(result)) return result;
@@ -104,6 +120,17 @@ public final class Conf_BigOverrides extends Conf_Override {
       default:
         return first >= 0 && second >= 0;
     }
+  }
+
+  /** TLC enumerates the common elements of a union repeatedly unless it has listed it, even if it is a domain. */
+  private static Value[] withLastListed(Value[] operands) {
+    Value last = operands[operands.length - 1];
+    Value[] listed = operands.clone();
+    if (last instanceof FcnLambdaValue) listed[listed.length - 1] = last.toFcnRcd();
+    else if (last instanceof Enumerable && !(last instanceof IntervalValue || last instanceof Conf_BigRange)) {
+      listed[listed.length - 1] = last.toSetEnum().normalize();
+    }
+    return listed;
   }
 
   /** Returns a negative number for any value but a natural number of 31 bits. */

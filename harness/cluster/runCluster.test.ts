@@ -9,6 +9,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { readTrace } from "../../traces/format/decode.ts";
 import { withTempDir } from "../check/fixtures/validate.ts";
 import { packageFile } from "../files.ts";
+import { listeningAddresses } from "../tlc/fixtures/sockets.ts";
 import { REGISTER, registerCluster, request } from "./fixtures/registerCluster.ts";
 import type { ClusterOptions, OperationContext, ScheduleSource } from "./options.ts";
 import { listenOnFreePort } from "./ports.ts";
@@ -52,6 +53,7 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
       async (step, [a, b]) => {
         const becomes = (value: number) =>
           expect.poll(() => request(b, "read"), { timeout: 20_000 }).toBe(value);
+        expect(listeningAddresses(process.pid)).toEqual(["127.0.0.1"]);
         await step("cut follower1>leader");
         await request(a, "write 1");
         await becomes(1);

@@ -104,6 +104,8 @@ const REFUSABLE: readonly Comparison[] = [
 
 /** TLC cannot evaluate the definitions for these operands, so the formulas state the result. */
 const NEVER_FALSE: readonly Comparison[] = [
+  ["Bitwise", "M!shiftR(a, b) = (IF a < 0 THEN -1 ELSE 0)", ALL, [-1n, 2n ** 31n - 1n, 2n ** 63n]],
+  ["Bitwise", "<<M!&(a, b), M!Not(a)>> = <<1, 0>>", [-2n, -1n, 1n], [-1n]],
   ["IOUtils", "M!atoi(ToString(a)) = a", ALL, [0n]],
   ["Json", 'M!ToJson(<<a>>) = "[" \\o ToString(a) \\o "]"', ALL, [0n]],
   [

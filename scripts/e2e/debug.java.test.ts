@@ -4,6 +4,7 @@ import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
+import { canListSockets, listeningAddresses } from "../../harness/tlc/fixtures/sockets.ts";
 import { serveTrace, openDebugger } from "../../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
 import type { Debugger } from "../../harness/debug/debugger.ts";
@@ -76,6 +77,10 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
     await page.getByLabel("File name").fill("/tmp/elsewhere.ndjson");
     await page.getByRole("button", { name: "Save", exact: true }).click();
     expect(await page.getByRole("alert").textContent()).toContain("is outside the working directory");
+  });
+
+  test.runIf(canListSockets)("listens only on 127.0.0.1", () => {
+    expect(listeningAddresses(process.pid)).toEqual(["127.0.0.1"]);
   });
 
   test("rejects requests with a wrong path, host or origin", async () => {

@@ -8,6 +8,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
 import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
+import { canListSockets, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
 
 const root = directoryForSuite();
 
@@ -33,10 +34,17 @@ const connect = async (directory: string, revision?: string): Promise<Client> =>
   const client = new Client({ name: "test", version: "1" }, { versionNegotiation: { mode } });
   const args = [packageFile("dist", "cli.js"), "mcp"];
   const env = { ...process.env, ...emptyCacheEnv(path.join(root, "cache")) } as Record<string, string>;
-  await client.connect(
-    new StdioClientTransport({ command: process.execPath, args, cwd: directory, env, stderr: "ignore" }),
-  );
+  const transport = new StdioClientTransport({
+    command: process.execPath,
+    args,
+    cwd: directory,
+    env,
+    stderr: "ignore",
+  });
+  await client.connect(transport);
   openClients.push(client);
+  // The server opens no port.
+  if (canListSockets) expect(listeningAddresses(transport.pid ?? 0)).toEqual([]);
   return client;
 };
 

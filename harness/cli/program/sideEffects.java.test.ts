@@ -4,7 +4,7 @@ import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { fixtureFile, toolchain, validateFixture } from "../../check/fixtures/validate.ts";
+import { fixtureFile, isNightly, toolchain, validateFixture } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../files.ts";
 import { canCompileJava, compileJava } from "../../tlc/fixtures/compileJava.ts";
 import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
@@ -12,6 +12,7 @@ import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 // Tests what SECURITY.md says about operators with side effects, and that the cache notices them.
 
 const NIGHTLY = { tags: "nightly", timeout: 300_000 };
+const CAN_COMPILE = isNightly && canCompileJava();
 const root = directoryForSuite();
 
 const step = (fields: object = {}): object => ({ action: "Step", ...fields });
@@ -116,7 +117,7 @@ const run = (...args: readonly string[]) => runWithInput("", ...args);
 
 const filesOf = (spec: string): readonly string[] => ["--spec", `${spec}.tla`, "--cfg", `${spec}.cfg`];
 
-describe.runIf(canCompileJava())("I/O operators in Java", NIGHTLY, () => {
+describe.runIf(CAN_COMPILE)("I/O operators in Java", NIGHTLY, () => {
   const effects = (library = "a class"): readonly string[] => [...filesOf("Effects"), "--library", library];
   beforeAll(() => {
     for (const name of ["Effects.tla", "Effects.cfg", "IOUtils.tla"])
@@ -179,6 +180,18 @@ describe.runIf(canCompileJava())("I/O operators in Java", NIGHTLY, () => {
     expect(output).toContain("long.ndjson:30001");
   });
 
+  test("run in the definitions of the config file", () => {
+    const settings = {
+      spec: "Effects.tla",
+      cfg: "Effects.cfg",
+      libraries: ["a class"],
+      definitions: 'Data == Read("defined")',
+    };
+    const config = write("definitions.json", JSON.stringify(settings));
+    const { status, calls } = run("check", writeTrace("one", [step()]), "--config", config);
+    expect([status, calls]).toEqual([0, expect.stringContaining("defined")]);
+  });
+
   test("run if the debugger evaluates a definition that calls one, but not if it names one", () => {
     const evaluate = (text: string) =>
       runWithInput(`print ${text}\n`, "debug", writeTrace("one", [step()]), ...effects(), "--terminal");
@@ -207,7 +220,7 @@ const writeCounter = (directory: string, limit: string): readonly string[] => {
   return filesOf(`${directory}/Count`);
 };
 
-describe.runIf(canCompileJava())("an unknown Java operator", NIGHTLY, () => {
+describe.runIf(CAN_COMPILE)("an unknown Java operator", NIGHTLY, () => {
   const classes = path.join(root, "classes");
   const jar = ["--tla2tools", path.join(root, "extended.jar")];
   beforeAll(() => {

@@ -49,7 +49,6 @@ public final class EventGuard extends OpRcdValue {
   }
 
   public static void install(Spec spec) {
-    Conf_SideEffects.isInEvent = false;
     if (!Conf_SideEffects.IS_GUARDED.containsValue(true)) return;
     spec.define("Conf_OfEvent", new EventGuard(null));
     Set<SemanticNode> visited = Collections.newSetFromMap(new IdentityHashMap<>());

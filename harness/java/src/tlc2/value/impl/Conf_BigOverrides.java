@@ -3,8 +3,11 @@ package tlc2.value.impl;
 import static java.lang.invoke.MethodType.methodType;
 
 import java.lang.invoke.MethodHandle;
+import java.math.BigInteger;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
+import tlc2.output.EC;
+import tlc2.tool.EvalException;
 import tlc2.tool.impl.SpecProcessor;
 
 /**
@@ -16,6 +19,8 @@ public final class Conf_BigOverrides extends Conf_Override {
   private enum Kind {
     /** The definition is evaluated where the Java code is not exact. */
     DEFINED,
+    /** Likewise, but the definition recurses until its last operand is 0. */
+    BITWISE,
     /** The documentation describes the Java code, so neither result can be preferred if they differ. */
     AMBIGUOUS,
     /** The Java code is exact once the last operand is listed. */
@@ -29,6 +34,7 @@ public final class Conf_BigOverrides extends Conf_Override {
       case "Bitwise!Xor":
       case "Bitwise!Not":
       case "Bitwise!shiftR":
+        return Kind.BITWISE;
       case "Combinatorics!choose":
       case "SVG!PointOnLine":
         return Kind.DEFINED;
@@ -77,6 +83,7 @@ public final class Conf_BigOverrides extends Conf_Override {
   Value apply(Value[] operands) throws Throwable {
     if (kind == Kind.FOLD) return (Value) java.invokeExact(withLastListed(operands));
     if (isJavaExact(operands)) return (Value) java.invokeExact(operands);
+    if (kind == Kind.BITWISE) return evaluateDefinition(withShortRecursion(operands));
     if (kind == Kind.DEFINED) return evaluateDefinition(operands);
     Value result = (Value) java.invokeExact(operands),
       defined;
@@ -87,14 +94,23 @@ public final class Conf_BigOverrides extends Conf_Override {
       return result;
     }
     if (!isInteger(defined) || defined.equals(result)) return result;
-    throw Conf_BigInt.error(
-      name +
-        " is " +
-        defined +
-        " by its TLA+ definition, but " +
-        result +
-        " by its Java code. Define your own operator."
-    );
+    throw refusal("is " + defined + " by its TLA+ definition, but " + result + " by its Java code. Define your own");
+  }
+
+  /** Unlike other exceptions, TLC does not put the signature of the method before this one. */
+  private EvalException refusal(String reason) {
+    return new EvalException(EC.GENERAL, "The operator " + name + " " + reason + ".");
+  }
+
+  /** A recursion that ends with an overflow of the stack would take a minute. */
+  private Value[] withShortRecursion(Value[] operands) {
+    if (!isInteger(operands[0]) || !isInteger(operands[operands.length - 1])) return operands;
+    BigInteger last = Conf_BigInt.integerOf(operands[operands.length - 1]);
+    if (last.signum() < 0) throw refusal("of the module Bitwise is not defined for the negative number " + last);
+    if (!name.equals("shiftR")) return operands;
+    // Once all bits are shifted out, further shifts change nothing.
+    BigInteger bits = BigInteger.valueOf(Conf_BigInt.integerOf(operands[0]).bitLength());
+    return new Value[] { operands[0], Conf_BigInt.of(last.min(bits)) };
   }
 
   private boolean isJavaExact(Value[] operands) {

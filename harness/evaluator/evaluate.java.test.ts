@@ -9,6 +9,7 @@ import {
 } from "../check/fixtures/validate.ts";
 import { createModelValueNames } from "../spec/generate/moduleText.ts";
 import { int } from "../spec/values/value.ts";
+import { canListSockets, childProcesses, listeningAddresses } from "../tlc/fixtures/sockets.ts";
 import { evaluateDefinition } from "./evaluate.ts";
 import { withEvaluator, type Evaluator } from "./evaluator.ts";
 import type { EvaluatorModule } from "./module.ts";
@@ -38,6 +39,13 @@ describe.skipIf(!toolchain.ok)("evaluate", () => {
       evaluateDefinition(evaluator, "Conf_Sum", [1, 2, 0, 0].map(int)),
     );
     expect(answer).toEqual({ ok: true, value: int(3) });
+  });
+
+  test.runIf(canListSockets)("opens no port", async () => {
+    const { answer } = await ask(
+      async (evaluator) => (await evaluator.load()) ?? childProcesses().flatMap(listeningAddresses),
+    );
+    expect(answer).toEqual([]);
   });
 
   const [definition, state] = ["Conf_Sum", "<<1, 2, 0, 0>>"];

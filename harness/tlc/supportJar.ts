@@ -16,7 +16,7 @@ import { JAR_MODULE_PATH, jarFiles, type Jar } from "./jar.ts";
 import { readCachedJson, writeCachedJson } from "./java.ts";
 import { findLinkageErrors, TLC_PACKAGES } from "./linkage.ts";
 import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile.ts";
-import { applyPatches, PATCHES } from "./patches/patches.ts";
+import { applyPatches, NO_PORTS_PATCH, PATCHES } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
 import { REMOVE_OPTIONS } from "./shutdown.ts";
@@ -46,7 +46,8 @@ export interface SupportJar {
 /** Part of the cache key. Increment it if the same inputs lead to a different jar. */
 const FORMAT = 4;
 
-const LIBRARY_PATCHES = [...JSON_PATCHES, OVERRIDES_PATCH, OBSERVER_PATCH];
+/** The patches that are neither for a bug of TLC nor for its own integers. */
+const OTHER_PATCHES = [...JSON_PATCHES, OVERRIDES_PATCH, OBSERVER_PATCH, NO_PORTS_PATCH];
 
 /**
  * Returns the support jar from the cache directory, building it if necessary. Rejects if TLC's classes cannot
@@ -58,7 +59,7 @@ export const findSupportJar = async (
   allowsLargeIntegers = true,
 ): Promise<SupportJar> => {
   const inputs = [...jarFiles(jar).map((file) => file.sha256), sha256(await readFile(bundledJarPath()))];
-  const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...LIBRARY_PATCHES];
+  const patches = [...PATCHES, ...(allowsLargeIntegers ? INTEGER_PATCHES : []), ...OTHER_PATCHES];
   const digest = digestOf(inputs, patches, [...EFFECTS], packageVersion(), FORMAT);
   // Caches that link to one directory also share the class archive, which is valid for one path of the jar.
   const directory = realPath(path.join(realPath(cacheDirectory), "support"));
@@ -144,7 +145,7 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
     ownClasses.every((file) => !needsIntegerPatches(file) || findLinkageErrors(file, classes).length === 0);
   const bugs = applyPatches(PATCHES, classes);
   const integers = applyPatches(
-    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...LIBRARY_PATCHES],
+    [...(hasLargeIntegers ? INTEGER_PATCHES : []), ...OTHER_PATCHES],
     withClasses(classes, bugs.classes),
   );
   const included = ownClasses.filter(({ name }) => hasLargeIntegers || !PATCHED_ONLY_CLASSES.test(name));

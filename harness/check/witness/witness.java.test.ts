@@ -347,7 +347,9 @@ describe.skipIf(!toolchain.ok)("a witness with large integers", () => {
       ...((await readZip(integerJar, { filter: () => true, maxBytes: Infinity }))?.keys() ?? []),
     ];
     expect(
-      names.filter((name) => !/^(?:tlc2|tla2sany)\/|^integers/.test(name) || /Conf_(?!Big)/.test(name)),
+      names.filter(
+        (name) => !/^(?:tlc2|tla2sany)\/|^integers/.test(name) || /Conf_(?!Big|Override)/.test(name),
+      ),
     ).toEqual([]);
     expect(await checkWithTlc(written)).toBe("accepted");
     await removeWitness("run.ndjson", target);

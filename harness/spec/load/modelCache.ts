@@ -68,11 +68,12 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
   };
 };
 
+/** Matches JavaTime, and TLCGet with an argument that may select the time or a property of the JVM. */
+const CLOCK = /JavaTime|TLCGet\s*\((?!\s*(?:\d|"(?!duration|stats|-D)))/;
+
 /** The operators of the module TLC are not observed, because every generated module uses them. */
 const mayReadClock = ({ byName }: SpecModules): boolean =>
-  [...byName.values()].some(({ bytes }) =>
-    /JavaTime|TLCGet\s*\((?!\s*(?:\d|"(?:level|diameter)"))/.test(bytes.toString("latin1")),
-  );
+  [...byName].some(([name, { bytes }]) => name !== "TLC" && CLOCK.test(bytes.toString("latin1")));
 
 const moduleFiles = (names: readonly string[], { modules: { byName } }: ModelSource): readonly ModuleFile[] =>
   names.toSorted().map((module) => {

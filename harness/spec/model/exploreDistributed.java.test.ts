@@ -1,11 +1,10 @@
 // @module-tag nightly
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { withTempDir, createTestSession, toolchain } from "../../check/fixtures/validate.ts";
-import { canListSockets, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
+import { canListSockets, childProcesses, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
 import { LOOPBACK } from "../../tlc/distributed/distributedArguments.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
 
@@ -59,9 +58,7 @@ describe.skipIf(!toolchain.ok)("model checking in TLC's distributed mode", () =>
     withTempDir(async (directory) => {
       const addresses = new Set<string>();
       const timer = setInterval(() => {
-        const children =
-          readFileSync(`/proc/${process.pid}/task/${process.pid}/children`, "utf8").match(/\d+/g) ?? [];
-        for (const address of children.map(Number).flatMap(listeningAddresses)) addresses.add(address);
+        for (const address of childProcesses().flatMap(listeningAddresses)) addresses.add(address);
       }, 20);
       await checkRelay(directory, RUNNERS).finally(() => clearInterval(timer));
       expect([...addresses]).toEqual(["127.0.0.1"]);

@@ -52,12 +52,12 @@ public final class Conf_SideEffects extends Conf_Override {
 
   private static void observe(SpecProcessor processor, OpDefNode node, int toolId) throws ReflectiveOperationException {
     if (node.getBody() == null) return;
-    String module = node.getSource().getLocation().source(),
-      name = node.getSource().getName().toString();
     Object code = node.getBody().getToolObject(toolId);
     boolean isJava = code instanceof MethodValue || code instanceof EvaluatingValue;
-    if (module.equals("TLC") || module.startsWith("Conf_") || IS_GUARDED.containsKey(code)) return;
     if (!isJava && (code != null || node != node.getSource() || node.getArity() == 0 || node.getLevel() > 0)) return;
+    String module = node.getSource().getLocation().source(),
+      name = node.getSource().getName().toString();
+    if (module.equals("TLC") || module.startsWith("Conf_") || IS_GUARDED.containsKey(code)) return;
     String effect = EFFECTS.getProperty(module + "!" + name, EFFECTS.getProperty(module, "unknown"));
     boolean isIo = effect.equals("io") || effect.equals("process");
     // A build without the Java code of an I/O operator refuses the same events.

@@ -38,7 +38,10 @@ export const runGenerated = async (
     module,
     config,
     dialogue: run.dialogue,
-    onMessage: run.onMessage,
+    onMessage: (message) => {
+      if (message.code === CODE.sideEffect) session.toolchain.onSideEffect?.(spec.modules);
+      run.onMessage?.(message);
+    },
     workingDirectory: path.dirname(spec.specFile),
     classPath: spec.modules.classPath,
     workers: 1,

@@ -6,7 +6,7 @@ import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
 import { ExactFunctions, type Functions } from "./exactFunctions.ts";
 import { readRunLogs } from "./fromRun.ts";
-import type { FromRun, LogPlace } from "./logEvent.ts";
+import type { LogPlace } from "./logEvent.ts";
 import { readLog } from "./readLog.ts";
 
 const directory = directoryForSuite();
@@ -144,7 +144,7 @@ describe("a timestamp that is used as a number is rounded, and nothing else", ()
     const converters = {
       spec: "S",
       fromLog: functions.fromLog(),
-      fromRun: functions.ofRecords("fromRun") as FromRun,
+      fromRun: functions.ofRecords("fromRun"),
     };
     const run = await readRunLogs([write("app.log", ["A", "B", "C"])], converters);
     expect(summarize(run.ok ? { ok: true, value: run.value.traces } : run)).toEqual({

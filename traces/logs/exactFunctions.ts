@@ -3,7 +3,7 @@ import type { Problem } from "../problem.ts";
 import { DeferredResult } from "./deferredResults.ts";
 import { callExactly, roundFields, type Call, type Rounding } from "./exactCallbacks.ts";
 import { findTimestamps, toNumbers } from "./findTimestamps.ts";
-import type { FromLog, LogConverter, LogPlace, Reread } from "./logEvent.ts";
+import type { FromLog, FromRecords, FromRun, LogConverter, LogPlace, Reread } from "./logEvent.ts";
 import { snapshotRecords } from "./snapshot.ts";
 import { hasParsedBigInt } from "../format/exactJson.ts";
 
@@ -65,7 +65,7 @@ export class ExactFunctions {
   }
 
   /** Adapts a function of all records of a run. It may be called any number of times, so it needs no new copy. */
-  ofRecords<Callback>(name: string): Callback {
+  ofRecords(name: "fromRun" | "constants" | "start"): FromRun & FromRecords {
     const call = (records: unknown, rounding: Rounding | undefined): Call =>
       callExactly(this.#functions[name] as AnyFunction, copyIfLarge(records), rounding);
     return ((records: unknown): unknown => {
@@ -78,13 +78,11 @@ export class ExactFunctions {
         step = search.next(trial.hasMixedTypes ? undefined : [resultOf(trial)]);
       }
       return (step.value === undefined ? first : call(records, this.#adopt(step.value))).result();
-    }) as Callback;
+    }) as FromRun & FromRecords;
   }
 
-  /** Returns a function that calls the current copy. */
-  current<Callback>(name: string): Callback {
-    return ((input: unknown) => (this.#functions[name] as AnyFunction)(input)) as Callback;
-  }
+  /** Calls the `maySkip` of the copy that shares its state with `fromLog`. */
+  readonly maySkip = (record: unknown): unknown => (this.#functions["maySkip"] as AnyFunction)(record);
 
   #adopt(timestamps: readonly string[]): Rounding {
     this.#timestamps = timestamps;

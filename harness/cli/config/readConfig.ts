@@ -235,7 +235,7 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
       : fromLog && exact.fromLog();
-  const skips: LogConverter["maySkip"] = typeof maySkip === "function" ? exact.current("maySkip") : maySkip;
+  const skips: LogConverter["maySkip"] = typeof maySkip === "function" ? exact.maySkip : maySkip;
   return {
     fromLog: converter && Object.assign(converter, { maySkip: skips, lateEvents }),
     fromRun: fromRun && exact.ofRecords("fromRun"),

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
-import { cacheDirectory, errorCode } from "../../files.ts";
+import { cacheDirectory, errorCode, tryOrNull } from "../../files.ts";
 import { trustedFiles } from "../../searchUpwards.ts";
 import { errorToString } from "../../text.ts";
 import { prepareCopy } from "./moduleCopy.ts";
@@ -53,11 +53,11 @@ export const loadModule = async (
  * Imports a module in the same way on every Node version, whether or not that version supports TypeScript.
  */
 const importModule = async (file: string, query: string): Promise<unknown> => {
-  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file);
+  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file, query !== "");
   try {
     return await import(pathToFileURL(file).href + query);
   } catch (error) {
-    if (isTypeScriptImportError(error)) return importTypeScript(file);
+    if (isTypeScriptImportError(error)) return importTypeScript(file, query !== "");
     throw error;
   }
 };
@@ -67,18 +67,22 @@ const importModule = async (file: string, query: string): Promise<unknown> => {
  * `./lock.js` as a name for lock.ts, imports without an extension and the path aliases of a tsconfig.json.
  * All of these are common in code written for a compiler or a bundler.
  */
-const importTypeScript = async (file: string): Promise<unknown> => {
+const importTypeScript = async (file: string, isCopy: boolean): Promise<unknown> => {
   const { createJiti } = await import("jiti");
   // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
   const fsCache = path.join(cacheDirectory(process.env), "jiti");
   const [tsconfig] = trustedFiles(path.dirname(file), ["tsconfig.json"]);
-  const createLoader = (tsconfigPaths: string | false) =>
-    createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
+  const load = (tsconfigPaths: string | false): unknown => {
+    const jiti = createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
+    // `import` leaves ES modules to Node, whose cache cannot be cleared. Only it supports a top-level await.
+    // oxlint-disable-next-line typescript/no-deprecated -- No other call also compiles those modules.
+    return (isCopy ? tryOrNull((): unknown => jiti(file)) : null) ?? jiti.import(file);
+  };
   try {
-    return await createLoader(tsconfig ?? false).import(file);
+    return await load(tsconfig ?? false);
   } catch (error) {
     // A tsconfig.json may extend the tsconfig of a package that is not installed.
-    if (/tsconfig.*\bnot found/.test(errorToString(error))) return createLoader(false).import(file);
+    if (/tsconfig.*\bnot found/.test(errorToString(error))) return load(false);
     throw error;
   }
 };

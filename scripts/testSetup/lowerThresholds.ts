@@ -1,11 +1,17 @@
 import { createRandom } from "../../harness/oracles/differential/fixtures/random.ts";
 import { MINIMUM_THRESHOLDS, randomThresholds, withoutCostly } from "../../traces/fixtures/thresholds.ts";
-import { thresholds } from "../../traces/thresholds.ts";
+import { thresholds, type Thresholds } from "../../traces/thresholds.ts";
 
-// TEST_THRESHOLDS=lowest, or a seed for random values, runs any test with the code paths of large inputs.
+// TEST_THRESHOLDS runs any test with the code paths of large inputs. It is `lowest`, a seed for random values, or the
+// names of the thresholds to lower, separated by commas.
 const choice = process.env["TEST_THRESHOLDS"];
-if (choice !== undefined) {
-  if (!/^(?:lowest|\d+)$/u.test(choice)) throw new Error("TEST_THRESHOLDS must be lowest or a seed");
-  const values = choice === "lowest" ? MINIMUM_THRESHOLDS : randomThresholds(createRandom(Number(choice)));
-  Object.assign(thresholds, withoutCostly(values));
-}
+
+const lowest = (name: string): readonly [string, number] => {
+  if (!(name in MINIMUM_THRESHOLDS)) throw new Error(`TEST_THRESHOLDS: there is no threshold ${name}`);
+  return [name, MINIMUM_THRESHOLDS[name as keyof Thresholds]];
+};
+
+if (choice === "lowest") Object.assign(thresholds, withoutCostly(MINIMUM_THRESHOLDS));
+else if (Number(choice) > 0)
+  Object.assign(thresholds, withoutCostly(randomThresholds(createRandom(Number(choice)))));
+else if (choice !== undefined) Object.assign(thresholds, Object.fromEntries(choice.split(",").map(lowest)));

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { CompressionError, decompressChunks } from "./compression.ts";
-import { normalizeChunks } from "./textEncoding.ts";
+import { normalizeChunks, MAX_FIRST_LINE_BYTES } from "./textEncoding.ts";
 import { thresholds } from "../thresholds.ts";
 
 /** The consumer's result for a file, and a TRC004 problem if the file changed while it was being read. */
@@ -113,11 +113,9 @@ async function* readChunks(
 
 const PREFIX_BYTES = 64 * 1024;
 
-/** The limit of a trace's header, whose `format` may follow its constants. */
-const MAX_FIRST_LINE_BYTES = 8 * 1024 * 1024;
-
 /**
- * Returns the start of a file with its first line, decompressed if necessary, or undefined if the file cannot be read.
+ * Returns the start of a file, decompressed if necessary, or undefined if the file cannot be read. It has the whole
+ * first line, because the `format` of a header may follow its constants.
  */
 export const readTextPrefix = async (file: string): Promise<string | undefined> => {
   const result = await readRegularFile(file, async (text) => {

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import * as fc from "fast-check";
@@ -5,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
-import { createTextNormalizer, findEncodingError, normalizeText } from "./textEncoding.ts";
+import { createTextNormalizer, findEncodingError, normalizeText, normalizeChunks } from "./textEncoding.ts";
 import type { LocatedEvent } from "../format/trace.ts";
 import { scanTraceFile } from "./traceFile.ts";
 
@@ -95,4 +96,17 @@ describe("encoding errors", () => {
   test("reports no error for valid UTF-8", () => {
     expect(encodingErrorOf(Buffer.from("caf\u00e9 \ufffd"))).toBeUndefined();
   });
+});
+
+test("carriage returns end lines also after a long first line, whatever the size of the reads", async () => {
+  const text = Buffer.from(`${"a".repeat(100_000)}\rb\r`);
+  for (const size of [1000, 100_001, 200_000]) {
+    const starts = Array.from({ length: Math.ceil(text.length / size) }, (_, index) => index * size);
+    let normalized = "";
+    for await (const chunk of normalizeChunks(
+      Readable.from(starts.map((start) => text.subarray(start, start + size))),
+    ))
+      normalized += chunk.toString();
+    expect(normalized.slice(99_999)).toBe("a\nb\n");
+  }
 });

@@ -35,7 +35,7 @@ export const createTextNormalizer = (): TextNormalizer => {
     const text = decoded.subarray(0, BYTE_ORDER_MARK.length).equals(BYTE_ORDER_MARK)
       ? decoded.subarray(BYTE_ORDER_MARK.length)
       : decoded;
-    usesCarriageReturns = hasBareCarriageReturns(text.subarray(0, SAMPLE_BYTES / 2));
+    usesCarriageReturns = hasBareCarriageReturns(text);
     return text;
   };
   const convertLineEnds = (text: Buffer): Buffer => (usesCarriageReturns ? withNewlines(text) : text);
@@ -51,7 +51,19 @@ export const createTextNormalizer = (): TextNormalizer => {
 /** Normalizes a file that arrives in chunks. */
 export async function* normalizeChunks(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const normalizer = createTextNormalizer();
-  for await (const chunk of bytes) yield normalizer.push(chunk);
+  // The normalizer decides by its first chunk, which must therefore not depend on the size of the reads.
+  const start: Buffer[] = [];
+  let [length, limit] = [0, MAX_FIRST_LINE_BYTES];
+  for await (const chunk of bytes) {
+    const isStart = length <= limit;
+    if (isStart && chunk.includes(NEWLINE)) limit = 0;
+    else if (isStart && chunk.includes(CARRIAGE_RETURN))
+      limit = Math.min(limit, length + chunk.length + SAMPLE_BYTES);
+    length += chunk.length;
+    if (length <= limit) start.push(Buffer.from(chunk));
+    else yield normalizer.push(start.length === 0 ? chunk : Buffer.concat([...start.splice(0), chunk]));
+  }
+  if (start.length > 0) yield normalizer.push(Buffer.concat(start));
   yield normalizer.end();
 }
 
@@ -78,8 +90,13 @@ const CARRIAGE_RETURN = 0x0d;
  */
 const hasBareCarriageReturns = (text: Buffer): boolean => {
   const index = text.indexOf(CARRIAGE_RETURN);
-  return index !== -1 && index < text.length - 1 && !text.includes(NEWLINE);
+  return (
+    index !== -1 && index < text.length - 1 && !text.subarray(0, index + SAMPLE_BYTES / 2).includes(NEWLINE)
+  );
 };
+
+/** No line of a trace is longer. */
+export const MAX_FIRST_LINE_BYTES = 8 * 1024 * 1024;
 
 const withNewlines = (text: Buffer): Buffer =>
   text.map((byte) => (byte === CARRIAGE_RETURN ? NEWLINE : byte)) as Buffer;

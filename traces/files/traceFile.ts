@@ -118,7 +118,7 @@ export const listCursor = (events: readonly LocatedEvent[]): EventCursor => {
 /** Yields the events of a trace's text that precede its first gap. */
 async function* readEvents(
   text: Iterable<Buffer> | AsyncIterable<Buffer>,
-  { header, gap }: DecodedEvents,
+  { header, gap, events }: DecodedEvents,
 ): AsyncGenerator<LocatedEvent, undefined> {
   const end = gap?.line ?? Infinity;
   let seq = header === OMITTED_HEADER ? 1 : 0;
@@ -129,6 +129,9 @@ async function* readEvents(
       if (seq > 0) yield new RawEvent(number, seq, bytes);
       seq += 1;
     }
+  // A trace whose last events were not validated would conform.
+  if (seq !== events + 1)
+    throw new Error(`a trace of ${events} events had ${seq - 1} when it was read again`);
 }
 
 /**

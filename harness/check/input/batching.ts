@@ -3,7 +3,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { type TlaValue, canonicalText, fromItf } from "../../spec/values/value.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { AuthoredSpec } from "./authoredForms.ts";
-import { expandEvent, groupSteps, type ExpandedStep, type Segment } from "./composition.ts";
+import { expandEvent, groupSteps, type ExpandedStep, type Segment, isInitialStep } from "./composition.ts";
 import type { TraceSource } from "./traceSource.ts";
 import type { TraceHeader, TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
@@ -28,7 +28,7 @@ export interface PendingTrace {
 type EventSteps = readonly ExpandedStep[];
 
 /** The parts of a spec that the batcher needs. */
-type BatchedSpec = AuthoredSpec & Pick<LoadedSpec, "modelValues">;
+type BatchedSpec = AuthoredSpec & Pick<LoadedSpec, "modelValues" | "shape">;
 
 export interface BatchLimits {
   /** The limit on the estimated size of the events, which this process and TLC keep in memory. */
@@ -204,7 +204,9 @@ const readSegment = async (
   for (let steps = await next(); steps !== undefined; steps = await next()) {
     const isOversized =
       limits.maxBytes < Infinity && steps.reduce((_, { event }) => estimator.add(event), 0) > limits.maxBytes;
-    if (taken.length > 0 && (isOversized || stepCount + steps.length > limits.maxSteps))
+    // The Init events of a logged start give one state together.
+    const isStart = spec.declarations?.start !== undefined && steps.some((step) => isInitialStep(step, spec));
+    if (taken.length > 0 && !isStart && (isOversized || stepCount + steps.length > limits.maxSteps))
       return { taken, remaining: [steps, ...bufferedEvents], isOversized };
     taken.push(steps);
     stepCount += steps.length;

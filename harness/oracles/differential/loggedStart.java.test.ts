@@ -47,7 +47,10 @@ test("a logged start agrees with an enumeration of the initial states", options,
   expect(Math.abs(Object.keys(runs).filter((name) => name.startsWith("conforms")).length - 100)).toBeLessThan(
     70,
   );
-  expect(wrongVerdicts(await checkRuns(runs, { module, declarations, cfg: "INVARIANT Small" }))).toEqual([]);
+  for (const segmentEvents of [undefined, 1]) {
+    const reports = await checkRuns(runs, { module, declarations, cfg: "INVARIANT Small", segmentEvents });
+    expect(wrongVerdicts(reports)).toEqual([]);
+  }
 });
 
 test("a logged start works with infinite sets, and rejects contradictions", options, async () => {

@@ -103,10 +103,12 @@ export const THRESHOLD_TABLE = {
   largeSetSize: [1000, 1],
   /** From this size on, the set of a quantifier is split into cells. */
   splitSetSize: [256, 2],
+  /** A range of cells with more elements is not listed in advance. */
+  listedRangeSize: [1000, 0],
   /** After this many values, the small sets of nested quantifiers are also narrowed. */
   quantifierValues: [2000, 1],
 
-  // State graphs
+  // Model-based testing
 
   /** The values, states and steps of one part of a graph that Java sends. */
   graphPartSize: [100_000, 1],
@@ -116,6 +118,10 @@ export const THRESHOLD_TABLE = {
   queueStatesPerMiB: [8, 0],
   /** Branches are first looked for in a sample of a graph with this many states. A smaller one is explored as fast. */
   sampledGraphStates: [5000, 0],
+  /** The states of a graph for which the driver's requests are sent ahead together. */
+  prefetchStates: [64, 1],
+  /** The steps of a simulated behaviour that Java generates at once. */
+  simulationPartSteps: [500, 1],
 } as const;
 
 export type Thresholds = Readonly<Record<keyof typeof THRESHOLD_TABLE, number>>;

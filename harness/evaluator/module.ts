@@ -58,6 +58,7 @@ const JAVA_THRESHOLDS = [
   "cachedMonitorStates",
   "largeSetSize",
   "splitSetSize",
+  "listedRangeSize",
   "quantifierValues",
   "graphPartSize",
   "queueFileStates",

@@ -5,6 +5,7 @@ import type { ReplayEngine, ReplayPoint } from "./checkStep.ts";
 import type { PausableTask } from "./pausableTask.ts";
 import { runPath, startPath, type CheckedStep, type RunOptions } from "./runPath.ts";
 import { alongEdges, incrementCount, pathOfTrail, type Finding } from "./testPath.ts";
+import { thresholds } from "../../traces/thresholds.ts";
 
 /** Callbacks for the events of a replay. */
 export interface ReplayObserver<World> {
@@ -299,15 +300,12 @@ function* rerunPath<World>(run: CoverRun<World>, testIndex: number, test: Int32A
   }
 }
 
-/** The number of states whose requests are predicted together. */
-const PREFETCH_STATES = 64;
-
 /** Tests the missed edges of a state, and of each new state that they lead to. */
 function* testMissedFrom<World>(run: CoverRun<World>, origin: ReplayPoint<World>): PausableTask<void> {
   const { firstVisits, observer } = run;
   const queue = [origin];
   while (queue.length > 0) {
-    const batch = queue.splice(-PREFETCH_STATES).reverse();
+    const batch = queue.splice(-thresholds.prefetchStates).reverse();
     for (const [index, point] of batch.entries())
       for (const edge of missedEdges(run, point.state))
         for (const step of runEdges(run, point, [edge], () =>

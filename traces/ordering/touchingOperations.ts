@@ -11,7 +11,7 @@ export type TouchingPair = readonly [first: number, second: number];
 
 /** A cheap test that rules out most histories. It is true if `findTouchingOperations` can find a pair. */
 export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolean => {
-  if (!events.some(isOperation)) return false;
+  if (!events.some(isOperation) || events.every(({ node }) => node === undefined)) return false;
   const endsByNode = new Map<string | undefined, Set<number>>();
   for (const event of events) {
     const ends = endsByNode.get(event.node) ?? new Set();

@@ -1,4 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import type { ReplayDriver } from "../driver.ts";
 import { earlyEndProblem } from "../earlyEnd.ts";
 import { NegativeCounts } from "../negativeTests.ts";
@@ -21,9 +22,6 @@ export interface ReplayedSimulation extends Simulation {
   /** The reason why the driver could not continue. */
   readonly endReason?: Problem;
 }
-
-/** A long behaviour is generated in parts of this length, which bounds the memory for those that wait. */
-const MAX_PART_LENGTH = 500;
 
 /** The length of the part after the implementation chose another outcome, which it may soon do again. */
 const DIVERTED_PART_LENGTH = 4;
@@ -79,7 +77,7 @@ export const replaySimulation = async <World>(
     return behaviour;
   };
   const isDone = (): boolean => request.seconds !== undefined && findings.failures.size > 0;
-  const length = Math.min(request.depth, MAX_PART_LENGTH);
+  const length = Math.min(request.depth, thresholds.simulationPartSteps);
   const simulation = await simulate(generator, request, { ...detail, length, run, isDone }, session);
   const deviations = driver.deviations.map(({ id, reason, where }) => ({ id, reason, where }));
   const chooses = [...(driver.chooses ?? [])];
@@ -101,9 +99,9 @@ const createPartGenerator = (
   depth: number,
   walk: (after: Behaviour, length: number) => Promise<Behaviour>,
 ) => {
-  let partLength = MAX_PART_LENGTH;
+  let partLength = thresholds.simulationPartSteps;
   return (executed: Behaviour, isDiverted: boolean): Promise<Behaviour> | null => {
-    partLength = isDiverted ? DIVERTED_PART_LENGTH : Math.min(2 * partLength, MAX_PART_LENGTH);
+    partLength = isDiverted ? DIVERTED_PART_LENGTH : Math.min(2 * partLength, thresholds.simulationPartSteps);
     const length = Math.min(partLength, depth - executed.transitions.length);
     // Even an empty part checks the invariants of the state that the implementation chose.
     return length > 0 || isDiverted ? walk(executed, length) : null;

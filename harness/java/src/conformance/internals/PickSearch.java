@@ -23,8 +23,6 @@ final class PickSearch {
     boolean isCheap();
   }
 
-  /** A larger range is not listed in advance. */
-  private static final int MOST_LISTED = 1_000;
   /** If the body is cheap, a test has to stand for more elements than this. */
   private static final int MOST_UNTESTED = 16;
 
@@ -90,7 +88,7 @@ final class PickSearch {
     for (int cell = 0; cell < options.length; cell++) {
       List<Value> values = pick.kind == Pick.Kind.SUBSET ? null : requiredValues(cell);
       double count = Sets.sizeOf(options[cell]);
-      if (values == null && (count > MOST_LISTED || !isWorthTesting(Sets.sizeOf(set) / count))) continue;
+      if (values == null && (count > Thresholds.listedRangeSize || !isWorthTesting(Sets.sizeOf(set) / count))) continue;
       List<Value> remaining = new ArrayList<>();
       for (Value value : values == null ? Sets.firstElements(options[cell], Integer.MAX_VALUE) : values) {
         pick.cells[cell] = value;

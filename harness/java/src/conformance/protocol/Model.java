@@ -31,6 +31,7 @@ public final class Model {
     Thresholds.cachedMonitorStates = in.number("cachedMonitorStates");
     Thresholds.largeSetSize = in.number("largeSetSize");
     Thresholds.splitSetSize = in.number("splitSetSize");
+    Thresholds.listedRangeSize = in.number("listedRangeSize");
     Thresholds.quantifierValues = in.number("quantifierValues");
     Thresholds.graphPartSize = in.number("graphPartSize");
     Thresholds.queueFileStates = in.number("queueFileStates");

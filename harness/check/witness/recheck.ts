@@ -27,7 +27,12 @@ export const recheckWitness = (
         "-XX:TieredStopAtLevel=1",
         `-Djava.io.tmpdir=${scratch}`,
       ];
-      const args = [...jvmOptions, ...javaArguments, "-metadir", scratch];
+      const args = [
+        ...jvmOptions,
+        ...withoutPorts(javaArguments, toolchain.jar.support.path),
+        "-metadir",
+        scratch,
+      ];
       const request = { file: toolchain.java.path, args, cwd: process.cwd(), timeoutSeconds, signal };
       const { status, stdout, stderr } = await runProgram(request);
       const result =
@@ -35,6 +40,13 @@ export const recheckWitness = (
       return { result, output: stdout + stderr, isFinished: status !== null };
     }),
   );
+
+/** Keeps TLC 1.7 from listening on the network. Our jar comes last, so that none of its classes replaces one of TLC. */
+const withoutPorts = (javaArguments: readonly string[], supportJar: string): readonly string[] =>
+  javaArguments.map((word, index) => {
+    if (javaArguments[index - 1] === "-cp") return `${word}${path.delimiter}${supportJar}`;
+    return word === "tlc2.TLC" ? "tlc2.tool.fp.Conf_NoPorts" : word;
+  });
 
 /** Returns whether TLC accepts a witness once its known bugs are patched. They can make it reject a correct one. */
 export const isAcceptedWithPatches = async (

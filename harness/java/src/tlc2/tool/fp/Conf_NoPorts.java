@@ -6,7 +6,13 @@ import java.net.Socket;
 import java.rmi.server.RMISocketFactory;
 
 /** Up to TLC 1.7, every fingerprint set is a remote object, for which RMI would listen on all network interfaces. */
-final class Conf_NoPorts extends RMISocketFactory {
+public final class Conf_NoPorts extends RMISocketFactory {
+
+  /** Runs a TLC that has none of our patches, as the check of a witness does. */
+  public static void main(String[] args) throws Exception {
+    preventListening(null);
+    tlc2.TLC.main(args);
+  }
 
   /** The filter of getFPSet. The distributed mode has set its own factory by then. */
   static synchronized FPSetConfiguration preventListening(FPSetConfiguration configuration) throws IOException {

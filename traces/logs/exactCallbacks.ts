@@ -1,6 +1,7 @@
 import { hasParsedBigInt, parseExactJson, stringifyExactJson } from "../format/exactJson.ts";
 import { countBigIntErrors, isBigIntError } from "./bigIntErrors.ts";
-import { hasFields } from "./eventFields.ts";
+import { hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
+import { TIME_FIELDS } from "../ordering/exactTimes.ts";
 
 /** Returns what a function of the config file receives for a bigint in the field with this name. */
 export type Rounding = (name: string, value: bigint) => bigint | number;
@@ -8,7 +9,7 @@ export type Rounding = (name: string, value: bigint) => bigint | number;
 export interface Call {
   /** Returns what the function has returned, or throws what it has thrown. */
   readonly result: () => unknown;
-  /** Whether it used a bigint as a number, and then threw the error, or caught it and returned no event. */
+  /** Whether it used a bigint as a number, and threw, caught the error and returned no event, or returned NaN as a time. */
   readonly hasMixedTypes: boolean;
 }
 
@@ -42,8 +43,10 @@ export const callExactly = <Input>(
   JSON.stringify = exactStringify;
   try {
     const value = callback(prepare(input));
-    const hasCaughtError = errorsBefore !== undefined && countBigIntErrors() > errorsBefore;
-    return { result: () => value, hasMixedTypes: hasCaughtError && !hasEvent(value) };
+    const hasMixedTypes =
+      errorsBefore !== undefined &&
+      ((countBigIntErrors() > errorsBefore && !hasEvent(value)) || hasInvalidTime(value));
+    return { result: () => value, hasMixedTypes };
   } catch (error) {
     const hasMixedTypes = isBigIntError(error);
     if (hasMixedTypes) error.message += BIGINT_HINT;
@@ -59,6 +62,17 @@ export const callExactly = <Input>(
 
 export const hasEvent = (returned: unknown): boolean =>
   [returned].flat().some((event) => hasFields(event) && event["lost"] === undefined);
+
+/** A function that accepts a number or a text takes a bigint for a text, and returns NaN. */
+const hasInvalidTime = (returned: unknown): boolean =>
+  Array.isArray(returned)
+    ? returned.some(hasInvalidTime)
+    : hasFields(returned) &&
+      TIME_FIELDS.some(
+        (name) => name in returned && Number.isNaN(Object.getOwnPropertyDescriptor(returned, name)?.value),
+      ) &&
+      returned["action"] !== undefined &&
+      !hasOnlyUndefinedValues(returned);
 
 const BIGINT_HINT =
   ". An integer that a number cannot hold arrives as a bigint: return it as it is, compute with BigInt(x), or convert a time with Number(x) / 1e6";

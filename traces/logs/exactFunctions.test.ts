@@ -94,6 +94,14 @@ describe("a timestamp that is used as a number is rounded, and nothing else", ()
       },
     ],
     [
+      "by a function that also accepts a text",
+      ({ op, id, ts }) => ({
+        action: op,
+        args: { id },
+        at: typeof ts === "number" ? ts / 1e6 : Date.parse(ts),
+      }),
+    ],
+    [
       "where a rounded id would be ignored",
       ({ op, id, ts }) => typeof id === "bigint" && { action: op, args: { id }, at: ts / 1e6 },
     ],

@@ -8,7 +8,9 @@ type Item = number | string;
 export type Fields = Readonly<Record<string, Item | boolean | readonly Item[]>>;
 
 /** Writes the length of a list, and then its items. */
-export const encodeList = (items: readonly Item[]): string => `${items.length} ${items.join(" ")}`;
+export const encodeList = (items: readonly Item[]): string =>
+  // Each event has several lists of at most one item, for which `join` is slow.
+  `${items.length} ${items.length > 1 ? items.join(" ") : (items[0] ?? "")}`;
 
 export const encodeFields = (fields: Fields): string =>
   Object.entries(fields)

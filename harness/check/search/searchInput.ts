@@ -125,8 +125,12 @@ const serializeRuns = (
     const rules = events.map(
       ({ offset, steps }) => (steps[1] && tables.silentRules[runIndex]?.get(offset + 1)) ?? [],
     );
-    const withRules = (indexes: readonly number[], index: number): Footprint =>
-      footprintOf([...indexes, ...(rules[index] ?? []).map(([number]) => number - 1)]);
+    const withRules = (indexes: readonly number[], index: number): Footprint => {
+      const ownRules = rules[index] ?? [];
+      return footprintOf(
+        ownRules.length === 0 ? indexes : [...indexes, ...ownRules.map(([number]) => number - 1)],
+      );
+    };
     // A single trace is totally ordered, so its verdict needs no footprints.
     const footprints =
       usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(withRules) : undefined;

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { CounterexampleStep, ModelResult } from "../spec/model/modelReport.ts";
 import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts";
-import { loadSpec, type LoadedSpec } from "../spec/load/loadSpec.ts";
+import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/load/loadSpec.ts";
 import { fromItf, canonicalText, stateText } from "../spec/values/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
@@ -24,7 +24,7 @@ const MAX_STEPS = 200;
 export const addActionArguments = async (
   model: ModelResult,
   { libraries, quint }: Pick<SpecFiles, "libraries" | "quint">,
-  session: TlcSession,
+  session: TlcSession & Pick<SpecSource, "loadModel">,
 ): Promise<ModelResult> => {
   const { counterexample, spec: specFile, cfg: cfgFile, name } = model;
   if (counterexample.length < 2 || counterexample.length > MAX_STEPS) return model;

@@ -4,6 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHost } from "../threads.ts";
+import { createParseCache } from "../tlc/cache/parseCache.ts";
+import { openStore, type Store } from "../tlc/cache/store.ts";
 import { compileQuint } from "./compile.ts";
 import { findQuint } from "./findQuint.ts";
 
@@ -61,22 +63,16 @@ describe("compileQuint", () => {
         action step = n' = (n + 1) % MAX
       }`,
       );
-      const entries = new Map<string, unknown>();
-      let compilations = 0;
-      const cache = {
-        get: <T>(key: string, decode: (payload: unknown) => T): T | undefined =>
-          entries.has(key) ? decode(entries.get(key)) : undefined,
-        put: (key: string, payload: unknown): void => {
-          entries.set(key, payload);
-          compilations += 1;
-        },
-      };
+      const limits = { maxEntries: 10, maxTotalBytes: 1e6, maxEntryBytes: 1e6, isSharded: false };
+      const store = await openStore(path.join(directory, "cache"), limits);
+      const put = vi.fn<Store["put"]>(store.put);
+      const cache = createParseCache({ ...store, put }, "tool");
       const first = await compileQuint(spec, {}, { cache });
       expect(first).toMatchObject({
         value: { moduleName: "counter", warnings: [{ code: "SPC096", file: library, line: 2 }] },
       });
       expect(await compileQuint(spec, {}, { cache })).toEqual(first);
-      expect(compilations).toBe(1);
+      expect(put).toHaveBeenCalledOnce();
       writeFileSync(library, 'module limits {\n  pure val MAX = 3 + "a"\n}');
       const changed = await compileQuint(spec, {}, { cache });
       expect(!changed.ok && changed.problems[0]).toMatchObject({ code: "SPC093", file: library, line: 2 });

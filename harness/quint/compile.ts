@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { failure, type Problem, type Result } from "../../traces/problem.ts";
 import { tryOrNull } from "../files.ts";
 import { errorToString } from "../text.ts";
 import { startHost } from "../threads.ts";
@@ -44,10 +44,8 @@ export const compileQuint = async (
   const file = path.resolve(specFile);
   const { main, init, step, invariants } = options;
   const key = digestOf(quint.value.version, file, main, init, step, invariants);
-  const cached = cache?.get(key, (payload) => payload as CompiledSpec);
-  if (cached !== undefined && isCurrent(cached)) return success(cached);
-  const compiled = await runQuint({ file, packageDirectory: quint.value.directory, options }, signal);
-  if (compiled.ok) cache?.put(key, compiled.value);
+  const compile = () => runQuint({ file, packageDirectory: quint.value.directory, options }, signal);
+  const compiled = await (cache === undefined ? compile() : cache(key, compile, isCurrent));
   return withVersionProblem(compiled, quint.value);
 };
 

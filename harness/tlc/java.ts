@@ -188,6 +188,10 @@ export const javaIdentity = async (file: string, env: Environment): Promise<stri
 export const javaOptions = (env: Environment): readonly (string | null)[] =>
   ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"].map((name) => env[name] ?? null);
 
+/** Returns whether a JVM property adds a directory of modules, which no cache key covers. */
+export const addsModuleDirectory = (env: Environment): boolean =>
+  javaOptions(env).some((options) => options?.includes("TLA-Library"));
+
 const RUNTIME_FILES = [
   "lib/modules",
   "lib/server/libjvm.so",

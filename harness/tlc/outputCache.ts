@@ -3,15 +3,15 @@ import { readdir, readFile } from "node:fs/promises";
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { Readable } from "node:stream";
-import { gunzipSync, gzipSync } from "node:zlib";
 import type { Child } from "./supervise.ts";
 import type { TlcJob } from "./job.ts";
-import { javaOptions } from "./java.ts";
+import { addsModuleDirectory } from "./java.ts";
 import type { OutputCache } from "./toolchain.ts";
 import { moduleCode } from "./comments.ts";
 import { findImports } from "./imports.ts";
 import type { TlcBuild } from "./probe.ts";
 import { effectOf } from "./sideEffects.ts";
+import { compressPayload, decompressPayload } from "./cache/compression.ts";
 import { digestOf, openStore, type StoreLimits } from "./cache/store.ts";
 
 /**
@@ -64,8 +64,7 @@ export const moduleKey = async (
 ): Promise<string | undefined> => {
   const { java, jar } = job.toolchain;
   if (java.identity === undefined || (job.classPath ?? []).length > 0) return undefined;
-  // This JVM property adds a directory of modules that the key does not cover.
-  if (javaOptions(process.env).some((options) => options?.includes("TLA-Library"))) return undefined;
+  if (addsModuleDirectory(process.env)) return undefined;
   if (findImpureNames({ names, texts }, jar).length > 0) return undefined;
   const config = withoutMark(await readFile(job.config, "latin1"));
   const root = path.basename(job.module);
@@ -121,13 +120,11 @@ export const outputCacheDirectory = (cacheDirectory: string): string => path.joi
 export const openOutputCache = async (cacheDirectory: string): Promise<OutputCache> => {
   const store = await openStore(outputCacheDirectory(cacheDirectory), SHARD_LIMITS);
   const getText: OutputCache["getText"] = (key) =>
-    store.get(key, (payload) =>
-      withMark(gunzipSync(Buffer.from(payload as string, "base64")).toString("latin1")),
-    );
+    store.get(key, (payload) => withMark(decompressPayload(payload).toString("latin1")));
   const putText: OutputCache["putText"] = (key, text) => {
     if (text.length > MAX_BYTES || [...RESOURCE_ERRORS, PLACEHOLDER_MARK].some((word) => text.includes(word)))
       return;
-    store.put(key, gzipSync(Buffer.from(withoutMark(text), "latin1"), { level: 1 }).toString("base64"));
+    store.put(key, compressPayload(Buffer.from(withoutMark(text), "latin1")));
     store.close();
   };
   return {

@@ -7,7 +7,7 @@ import { findJava, type Java } from "./java.ts";
 import { prepareBuild, type TlcBuild } from "./probe.ts";
 import { scratchProblem } from "./shutdown.ts";
 import type { Child } from "./supervise.ts";
-import type { Store } from "./cache/store.ts";
+import type { ParseCache } from "./cache/parseCache.ts";
 
 /** A cache of the output of earlier TLC runs, under keys that cover everything that the output depends on. */
 export interface OutputCache {
@@ -29,7 +29,7 @@ export interface Toolchain {
   /** The output cache. If it is absent, every run needs a JVM. */
   readonly outputCache?: OutputCache;
   /** The translations of Quint specs that this build of the tool has made. */
-  readonly translationCache?: Pick<Store, "get" | "put">;
+  readonly translationCache?: ParseCache;
   /** Called if a limit has shortened an answer of the evaluator, so that results which rest on it are not cached. */
   readonly onLimitedAnswer?: () => void;
   /** Called with the modules of a spec whose evaluation may have side effects, so that its results are not cached. */

@@ -102,7 +102,6 @@ export const openSpec = (
     definitions,
     needsAllDefinitions,
     ...session,
-    ...session.cache,
   });
 };
 

@@ -9,6 +9,7 @@ import { openGraphStore } from "../../replay/graph/graphStore.ts";
 import { NO_LIMITS, type GraphLimits } from "../../replay/graph/stateGraph.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { contextKey, toolKey, type VerdictOptions, createModelCache } from "../../spec/load/modelCache.ts";
+import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, openStore, type Store, type StoreLimits } from "../../tlc/cache/store.ts";
 import { toolDigest } from "../../tlc/cache/toolDigest.ts";
 import { outputCacheDirectory } from "../../tlc/outputCache.ts";
@@ -34,11 +35,11 @@ const VERDICT_LIMITS: StoreLimits = {
   isSharded: true,
 };
 
-/** Limits the cache of parsed specs, of which there are few. */
+/** Limits the cache of parsed specs, of which there are few. An entry has up to six times the size of its modules. */
 const SPEC_LIMITS: StoreLimits = {
   maxEntries: 200,
-  maxTotalBytes: 64 * MIB,
-  maxEntryBytes: 8 * MIB,
+  maxTotalBytes: 256 * MIB,
+  maxEntryBytes: 64 * MIB,
   isSharded: false,
 };
 
@@ -75,10 +76,7 @@ export const openResultCache = async (
   return {
     loadModel: modelCache.load,
     forgetModules: modelCache.forget,
-    translationCache: {
-      get: (key, decode) => specs.get(digestOf("translation", codeDigest, key), decode),
-      put: (key, payload) => specs.put(digestOf("translation", codeDigest, key), payload),
-    } satisfies Toolchain["translationCache"],
+    translationCache: createParseCache(specs, digestOf("translation", codeDigest)),
     /** Returns the store of cached verdicts for the traces of a spec. */
     verdicts: (spec: LoadedSpec, request: VerdictOptions): VerdictStore | undefined => {
       const context = contextKeyFor(spec, { ...request, search });

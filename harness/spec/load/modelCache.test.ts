@@ -1,7 +1,7 @@
 import { readdirSync, truncateSync, writeFileSync } from "node:fs";
 import { appendFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { readModules } from "./modules.ts";
@@ -109,15 +109,41 @@ describe("the model of a spec", () => {
   });
 
   it.each(["Json", "IOUtils", "Randomization", "Nobody"])(
-    "is not cached if it uses %s, which may read files or the clock",
+    "is cached without its results if it uses %s, which may read files or the clock",
     async (name) => {
       parseResult = success({ ...model, modules: [...model.modules, name] });
       expect([(await load()).version, (await load()).version]).toEqual([undefined, undefined]);
-      expect(parseCount).toBe(2);
-      parseResult = success(model);
-      expect((await load()).version).toBeDefined();
+      expect(parseCount).toBe(1);
     },
   );
+
+  it("is parsed every time if a JVM property adds a directory of modules", async () => {
+    await load();
+    vi.stubEnv("JAVA_TOOL_OPTIONS", "-DTLA-Library=modules");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await load();
+    await load();
+    expect(parseCount).toBe(3);
+  });
+
+  it("is parsed once for concurrent loads, which each get their own problems", async () => {
+    const modelSource = await source();
+    const loadTwice = async (tool: string) => {
+      const cache = await openCache(tool);
+      return Promise.all([cache.load(modelSource), cache.load(modelSource)]);
+    };
+    expect([await loadTwice("tool"), parseCount]).toEqual([[parseResult, parseResult], 1]);
+    parseResult = failure({ code: "SPC030", message: "" });
+    expect([await loadTwice("another tool"), parseCount]).toEqual([[parseResult, parseResult], 3]);
+  });
+
+  it("is cached if only its compressed form fits into an entry", async () => {
+    const theoremInvariants = Array.from({ length: 200_000 }, (_, index) => `Invariant${index % 100}`);
+    parseResult = success({ ...model, theoremInvariants });
+    await load();
+    await load();
+    expect(parseCount).toBe(1);
+  });
 
   it.each([
     ["JavaTime", false],
@@ -148,7 +174,7 @@ describe("the model of a spec", () => {
   it("is parsed again, with a warning, if its cache entry is corrupt", async () => {
     await load();
     const [name = ""] = readdirSync(tempPath("cache"));
-    truncateSync(tempPath(`cache/${name}`), 500);
+    truncateSync(tempPath(`cache/${name}`), 250);
     const { loaded, problems } = await load();
     expect([loaded, parseCount, problems.map(({ code }) => code)]).toEqual([parseResult, 2, ["CAC001"]]);
   });

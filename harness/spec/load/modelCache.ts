@@ -1,15 +1,15 @@
-import { deserialize, serialize } from "node:v8";
-import { type Result, success } from "../../../traces/problem.ts";
+import type { Result } from "../../../traces/problem.ts";
 import type { SpecModules } from "./modules.ts";
 import { loadModel, type ModelSource } from "./loadModel.ts";
 import type { SpecModel } from "../syntax/expression.ts";
 import { RESERVED_PREFIX } from "../generate/moduleText.ts";
 import { effectOf } from "../../tlc/sideEffects.ts";
+import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
 import { type Declarations, NO_DECLARATIONS } from "../actions/actionContext.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 import type { Environment } from "../../files.ts";
-import { javaOptions } from "../../tlc/java.ts";
+import { addsModuleDirectory, javaOptions } from "../../tlc/java.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 
 /** A cache of the semantic models that SANY produced, keyed by all of their inputs. */
@@ -45,11 +45,14 @@ interface ModuleFile {
  */
 export const createModelCache = (store: Store, toolId: string, parse = loadModel): ModelCache => {
   const versions = new WeakMap<object, SpecVersion>();
+  const parseCache = createParseCache(store, toolId);
   const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
     const { root, byName } = source.modules;
-    const key = digestOf(toolId, process.versions.v8, root, moduleFiles([...byName.keys()], source));
-    const cached = store.get(key, decodeModel);
-    const model = cached === undefined ? await parse(source) : success(cached);
+    // SANY reads only these modules and those in TLC's jars. It evaluates nothing, so their effects do not matter.
+    const key = digestOf(root, moduleFiles([...byName.keys()], source));
+    const model = await (addsModuleDirectory(process.env)
+      ? parse(source)
+      : parseCache(key, () => parse(source)));
     if (!model.ok) return model;
     // Exclude the modules that were generated in order to parse the spec.
     const specModules = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
@@ -58,7 +61,6 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
     // The user's Java classes may read files or the clock, so results that use them cannot be cached.
     if (source.modules.classPath.length === 0 && !mayReadClock(source.modules))
       versions.set(source.modules, { root, files });
-    if (cached === undefined) store.put(key, { model: serialize(model.value).toString("base64") });
     return model;
   };
   return {
@@ -80,10 +82,6 @@ const moduleFiles = (names: readonly string[], { modules: { byName } }: ModelSou
     const file = byName.get(module);
     return { module, digest: file === undefined ? null : sha256(file.bytes) };
   });
-
-/** Decodes a cached model. V8's serialization format preserves maps and shared subtrees. */
-const decodeModel = (payload: unknown): SpecModel =>
-  deserialize(Buffer.from((payload as { readonly model: string }).model, "base64")) as SpecModel;
 
 /** The options that affect the result of validating a trace. */
 export interface VerdictOptions {

@@ -1,0 +1,38 @@
+import { deserialize, serialize } from "node:v8";
+import { success, type Result } from "../../../traces/problem.ts";
+import { compressPayload, decompressPayload } from "./compression.ts";
+import { digestOf, type Store } from "./store.ts";
+
+/**
+ * Returns what SANY or Quint has made of a spec, and calls `parse` only if the store does not have it. A value that
+ * fails `isValid` is neither used nor stored. Problems are never stored.
+ */
+export type ParseCache = <T>(
+  key: string,
+  parse: () => Promise<Result<T>>,
+  isValid?: (value: T) => boolean,
+) => Promise<Result<T>>;
+
+/** `toolId` identifies everything that the values depend on, apart from their keys. */
+export const createParseCache = (store: Store, toolId: string): ParseCache => {
+  const running = new Map<string, Promise<unknown>>();
+  return async <T>(ownKey: string, parse: () => Promise<Result<T>>, isValid = (_value: T) => true) => {
+    // V8's format preserves maps and shared subtrees, but may change with its version.
+    const key = digestOf(toolId, process.versions.v8, ownKey);
+    // The models of a project are loaded concurrently, and most share their modules.
+    if (running.has(key)) await running.get(key);
+    const cached = store.get(key, (payload) => deserialize(decompressPayload(payload)) as T);
+    if (cached !== undefined && isValid(cached)) return success(cached);
+    const parsing = parse().then((result) => {
+      if (!result.ok || !isValid(result.value)) return result;
+      store.put(key, compressPayload(serialize(result.value)));
+      store.close();
+      return result;
+    });
+    running.set(
+      key,
+      Promise.allSettled([parsing]).then(() => running.delete(key)),
+    );
+    return parsing;
+  };
+};

@@ -13,3 +13,12 @@ export const throttleProgress = (report: (text: string) => void): ((text: () => 
     report(text());
   };
 };
+
+/** Reports progress every five seconds, for work that gives no sign of its own. Returns a function that stops it. */
+export const repeatProgress = (
+  report: ((text: string) => void) | undefined,
+  text: () => string,
+): (() => void) => {
+  const timer = setInterval(() => report?.(text()), INTERVAL_MS).unref();
+  return () => clearInterval(timer);
+};

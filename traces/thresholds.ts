@@ -72,6 +72,8 @@ export const THRESHOLD_TABLE = {
 
   /** The steps of a segment of a trace. The search keeps all states of a segment in memory. */
   segmentEvents: [20_000, 1],
+  /** The size of the modules that SANY exports in a resident JVM, for each MiB of its heap. Larger ones get their own JVM. */
+  parseBytesPerMiB: [500, 0],
   /** The size of a batch's events for each MiB of TLC's heap. */
   batchBytesPerMiB: [2000, 0],
   /** Less input is not divided among jobs, because starting a second JVM costs more than it saves. */

@@ -64,7 +64,7 @@ const translateAndEvaluate = async (
   const { spec, session } = context;
   const error = findUnsafePart(text);
   if (error !== null) return rejectExpression(error);
-  const compiled = await compileExpression(spec.specFile, spec.quint ?? {}, text, session.signal);
+  const compiled = await compileExpression(spec.specFile, spec.quint ?? {}, text, session);
   if (!compiled.ok) {
     const [{ message } = { message: "" }] = compiled.problems;
     if (message.includes("q::inv is an action"))

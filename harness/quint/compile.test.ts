@@ -2,10 +2,12 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHost } from "../threads.ts";
 import { createParseCache } from "../tlc/cache/parseCache.ts";
 import { openStore, type Store } from "../tlc/cache/store.ts";
+import type { ParseLimits } from "../tlc/parseLimits.ts";
 import { compileQuint } from "./compile.ts";
 import { findQuint } from "./findQuint.ts";
 
@@ -78,6 +80,43 @@ describe("compileQuint", () => {
       expect(!changed.ok && changed.problems[0]).toMatchObject({ code: "SPC093", file: library, line: 2 });
     },
   );
+});
+
+describe("a long compilation", () => {
+  /** Compiles with a Quint whose type checker never returns. Its version is not to be blamed for a stop. */
+  const compileForever = (limits: ParseLimits) => {
+    const manifest = write("slow/node_modules/@informalsystems/quint/package.json", '{"version":"0.36.0"}');
+    write(
+      "slow/node_modules/@informalsystems/quint/dist/src/cliCommands.js",
+      "exports.load = exports.parse = () => ({ isLeft: () => false }); exports.typecheck = () => { for (;;); };",
+    );
+    const cwd = vi.spyOn(process, "cwd").mockReturnValue(path.dirname(manifest));
+    onTestFinished(() => cwd.mockRestore());
+    return compileQuint(write("slow/a.qnt", "module a {}"), {}, limits);
+  };
+
+  it("shows its stage until it is interrupted", { timeout: 120_000 }, async () => {
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const controller = new AbortController();
+    const progress = (text: string): void => {
+      if (text === "compiling a.qnt: checking types") controller.abort();
+    };
+    const result = compileForever({ signal: controller.signal, progress });
+    while (!controller.signal.aborted) {
+      await setTimeout(10);
+      vi.advanceTimersToNextTimer();
+    }
+    expect(await result).toMatchObject({ problems: [{ code: "INC061" }] });
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
+  it.each([
+    ["INC061", { signal: AbortSignal.abort() }],
+    ["INC064", { parseTimeoutSeconds: 0.001 }],
+  ])("is inconclusive (%s) if it is stopped", async (code, limits) => {
+    expect(await compileForever(limits)).toMatchObject({ problems: [{ code }] });
+  });
 });
 
 describe("the main module and the invariants", { timeout: 120_000 }, () => {

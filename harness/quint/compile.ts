@@ -1,11 +1,14 @@
-import { once } from "node:events";
+import { on } from "node:events";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { failure, type Problem, type Result } from "../../traces/problem.ts";
 import { tryOrNull } from "../files.ts";
 import { errorToString } from "../text.ts";
 import { startHost } from "../threads.ts";
+import { repeatProgress } from "../throttleProgress.ts";
 import { digestOf } from "../tlc/cache/store.ts";
+import { DEFAULT_PARSE_SECONDS, stoppedParseProblem, type ParseLimits } from "../tlc/parseLimits.ts";
+import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import type { Toolchain } from "../tlc/toolchain.ts";
 import { findQuint, quintSearchPath, withVersionProblem } from "./findQuint.ts";
 import type { QuintOptions, QuintOrigin } from "./origin.ts";
@@ -25,26 +28,28 @@ export interface CompiledSpec extends Translation, Pick<QuintOrigin, "files" | "
   readonly expressionType?: QuintType | undefined;
 }
 
-interface CompileContext {
+/** The worker announces each stage after the first, and finally sends the result. */
+export type CompileStage = "parsing" | "checking types" | "translating to TLA+";
+
+interface CompileContext extends ParseLimits {
   readonly cache?: Toolchain["translationCache"];
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Translates a Quint spec to TLA+. A cached translation is reused while the spec and all files that it imports are
- * unchanged. Problems: SPC090 to SPC094.
+ * unchanged. Problems: SPC090 to SPC094, or an INC problem if it is stopped.
  */
 export const compileQuint = async (
   specFile: string,
   options: QuintOptions,
-  { cache, signal }: CompileContext = {},
+  { cache, ...limits }: CompileContext = {},
 ): Promise<Result<CompiledSpec>> => {
   const quint = findQuint(specFile, quintSearchPath(specFile, process.env));
   if (!quint.ok) return quint;
   const file = path.resolve(specFile);
   const { main, init, step, invariants } = options;
   const key = digestOf(quint.value.version, file, main, init, step, invariants);
-  const compile = () => runQuint({ file, packageDirectory: quint.value.directory, options }, signal);
+  const compile = () => runQuint({ file, packageDirectory: quint.value.directory, options }, limits);
   const compiled = await (cache === undefined ? compile() : cache(key, compile, isCurrent));
   return withVersionProblem(compiled, quint.value);
 };
@@ -54,13 +59,13 @@ export const compileExpression = async (
   specFile: string,
   options: QuintOptions,
   expression: string,
-  signal?: AbortSignal,
+  limits: ParseLimits = {},
 ): Promise<Result<CompiledSpec>> => {
   const quint = findQuint(specFile, quintSearchPath(specFile, process.env));
   if (!quint.ok) return quint;
   return runQuint(
     { file: path.resolve(specFile), packageDirectory: quint.value.directory, options, expression },
-    signal,
+    limits,
   );
 };
 
@@ -73,12 +78,12 @@ const isCurrent = ({ files }: CompiledSpec): boolean =>
 /** Quint converts the line ends of the files that it imports. */
 const withUnixLineEnds = (text: string): string => text.replaceAll("\r\n", "\n");
 
-const TIME_LIMIT_SECONDS = 600;
-
 /** Quint and the translator recurse over the syntax tree. */
 const STACK_MIB = 64;
 
-const runQuint = async (request: CompileRequest, signal?: AbortSignal): Promise<Result<CompiledSpec>> => {
+const runQuint = async (request: CompileRequest, limits: ParseLimits): Promise<Result<CompiledSpec>> => {
+  const { signal, progress, parseTimeoutSeconds = DEFAULT_PARSE_SECONDS } = limits;
+  const name = path.basename(request.file);
   const worker = startHost("quintHost", import.meta.url, {
     workerData: request,
     resourceLimits: { stackSizeMb: STACK_MIB },
@@ -86,15 +91,23 @@ const runQuint = async (request: CompileRequest, signal?: AbortSignal): Promise<
     stdout: true,
     stderr: true,
   });
+  let stage: CompileStage = "parsing";
+  const stopProgress = repeatProgress(progress, () => `compiling ${name}: ${stage}`);
+  const timeLimit = AbortSignal.timeout(Math.min(parseTimeoutSeconds * 1000, MAX_TIMER_MILLISECONDS));
   const exit = new AbortController();
   worker.once("exit", (status) => exit.abort(`it ended with status ${status}`));
-  const stop = AbortSignal.any(
-    [exit.signal, AbortSignal.timeout(TIME_LIMIT_SECONDS * 1000), signal ?? []].flat(),
-  );
+  const stop = AbortSignal.any([exit.signal, timeLimit, signal ?? []].flat());
   try {
-    const [result] = (await once(worker, "message", { signal: stop })) as [Result<CompiledSpec>];
-    return result;
+    for await (const event of on(worker, "message", { signal: stop })) {
+      const [message] = event as [CompileStage | Result<CompiledSpec>];
+      if (typeof message !== "string") return message;
+      stage = message;
+    }
+    throw new Error("expected a result");
   } catch (error) {
+    const activity = `Quint was compiling ${name}`;
+    if (signal?.aborted === true) return failure(stoppedParseProblem("aborted", activity, limits));
+    if (timeLimit.aborted) return failure(stoppedParseProblem("timeout", activity, limits));
     return failure({
       code: "SPC094",
       file: request.file,
@@ -103,6 +116,7 @@ const runQuint = async (request: CompileRequest, signal?: AbortSignal): Promise<
         "If `quint compile --target json` accepts the spec, please report this bug with your version of Quint.",
     });
   } finally {
+    stopProgress();
     await worker.terminate();
   }
 };

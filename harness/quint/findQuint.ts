@@ -49,9 +49,9 @@ export const findQuint = (specFile: string, searchPath: readonly string[]): Resu
   });
 };
 
-/** A newer Quint is used if it works. If it fails, adds its version as a possible cause (SPC092). */
+/** A newer Quint is used if it works. If it fails without being stopped, adds its version as a possible cause (SPC092). */
 export const withVersionProblem = <T>(result: Result<T>, quint: QuintPackage): Result<T> =>
-  result.ok || compareToSupported(quint) <= 0
+  result.ok || compareToSupported(quint) <= 0 || result.problems.some(({ code }) => code.startsWith("INC"))
     ? result
     : failure(...result.problems, {
         code: "SPC092",

@@ -3,7 +3,7 @@ import path from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { errorToString } from "../text.ts";
-import type { CompileRequest, CompiledSpec } from "./compile.ts";
+import type { CompileRequest, CompiledSpec, CompileStage } from "./compile.ts";
 import { toCompiledQuint, type AliasInliner, type CheckedSpec } from "./compiledTree.ts";
 import { findUncheckedVals, suggestMainModules } from "./outline.ts";
 import { translate } from "./translate/translate.ts";
@@ -58,6 +58,8 @@ type Stages = Readonly<
   Record<"load" | "parse" | "typecheck" | "compile", (input: unknown) => Promise<StageResult>>
 >;
 
+const announce = (stage: CompileStage): void => parentPort?.postMessage(stage);
+
 const compileAndTranslate = async (request: CompileRequest): Promise<Result<CompiledSpec>> => {
   const { file, packageDirectory, options, expression } = request;
   const stagesFile = path.join(packageDirectory, "dist", "src", "cliCommands.js");
@@ -67,6 +69,7 @@ const compileAndTranslate = async (request: CompileRequest): Promise<Result<Comp
   const invariant = invariants?.length === 0 ? false : invariants?.join(",");
   let value: unknown = { input: file, main, init, step, invariant, target: "json", flatten: false };
   for (const runStage of [load, parse, typecheck, compile]) {
+    if (runStage === typecheck) announce("checking types");
     try {
       const result = await runStage(value);
       if (result.isLeft()) {
@@ -78,6 +81,7 @@ const compileAndTranslate = async (request: CompileRequest): Promise<Result<Comp
       return failure(crashProblem(error, file));
     }
   }
+  announce("translating to TLA+");
   return translateStage(value as Stage, request);
 };
 

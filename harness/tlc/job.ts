@@ -32,6 +32,8 @@ export interface TlcSession {
  * if necessary and receives tlc.out, user.out and command.txt.
  */
 export interface TlcJob extends Omit<TlcSession, "jobs" | "progress" | "progressBar"> {
+  /** Receives progress while TLC parses a large spec. */
+  readonly progress?: TlcSession["progress"];
   /** The root module, a `.tla` file. */
   readonly module: string;
   /** The path of the `.cfg` file. */

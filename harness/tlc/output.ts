@@ -2,6 +2,7 @@ import { appendFileSync, closeSync, openSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { createLineSplitter, lineText } from "../../traces/files/textEncoding.ts";
+import { repeatProgress } from "../throttleProgress.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
@@ -34,7 +35,9 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
   const outFile = openSync(outFileOf(job), "w");
   const userFile = openSync(path.join(job.runDir, "user.out"), "w");
   const isLastMessage = createLastMessageDetector();
+  const stopProgress = repeatProgress(job.progress, () => "TLC is parsing the spec");
   const router = createOutputRouter((message) => {
+    if (message.code === CODE.sanyEnd) stopProgress();
     job.onMessage?.(message);
     if (isLastMessage(message)) child.finishEarly();
   });
@@ -71,6 +74,7 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
     await child.ended;
     throw error;
   } finally {
+    stopProgress();
     [outFile, userFile].forEach((file) => closeSync(file));
   }
 };

@@ -4,7 +4,7 @@ import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
-import { exitCode } from "../verdict.ts";
+import { EXIT_CODES, exitCode } from "../verdict.ts";
 import { exportXml } from "./sany.ts";
 import { doctor } from "./doctor.ts";
 
@@ -99,9 +99,12 @@ describe.skipIf(!toolchain.ok)("exportXml", () => {
     });
   });
 
-  it("reports a SANY timeout as a failure of the tool", async () => {
-    const result = await exportXml({ ...request(path.join(SPECS, "Counter.tla")), timeoutSeconds: 0.05 });
-    expect(result).toMatchObject({ ok: false, problems: [{ code: "TLC002" }] });
-    expect(exitCode([], result.ok ? [] : result.problems)).toBe(70);
+  it("reports a SANY timeout as inconclusive", async () => {
+    const result = await exportXml({
+      ...request(path.join(SPECS, "Counter.tla")),
+      parseTimeoutSeconds: 0.05,
+    });
+    expect(result).toMatchObject({ ok: false, problems: [{ code: "INC064" }] });
+    expect(exitCode([], result.ok ? [] : result.problems)).toBe(EXIT_CODES.inconclusive);
   });
 });

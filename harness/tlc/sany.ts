@@ -1,16 +1,19 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
+import { thresholds } from "../../traces/thresholds.ts";
 import { archiveOptions } from "./classArchive.ts";
 import { collectOutput, shortRunJavaArguments, startProcess, type ProgramRun } from "./program.ts";
 import { canUseResidentJvm, startInResidentJvm } from "./resident/residents.ts";
 import { checkInputFile } from "./job.ts";
 import { memoryProblem } from "./java.ts";
+import { DEFAULT_PARSE_SECONDS, stoppedParseProblem, type ParseLimits } from "./parseLimits.ts";
 import { sanyProblems, sanyWarnings } from "./sanyText.ts";
 import { withScratch } from "./shutdown.ts";
+import type { StopReason } from "./supervise.ts";
 import type { Toolchain } from "./toolchain.ts";
 
-export interface SanyRequest {
+export interface SanyRequest extends Omit<ParseLimits, "progress"> {
   readonly toolchain: Toolchain;
   /** The root module, a `.tla` file. */
   readonly module: string;
@@ -21,7 +24,8 @@ export interface SanyRequest {
   readonly extendedModule?: string;
   /** The directory for SANY's output (sany.out) and its XML (sany.xml). */
   readonly runDir: string;
-  readonly timeoutSeconds?: number;
+  /** The total size of the modules. */
+  readonly sourceBytes?: number;
   /** The heap size of the TLC runs that follow, so that they can share a JVM with SANY. */
   readonly memoryMiB?: number;
   /**
@@ -30,15 +34,12 @@ export interface SanyRequest {
   readonly onStarted?: () => void;
   /** Whether SANY may have warnings. Collecting them takes a second run, which only happens if this is true. */
   readonly mayWarn?: boolean;
-  readonly signal?: AbortSignal;
 }
 
 interface XmlExport {
   readonly xml: string;
   readonly warnings: readonly string[];
 }
-
-const TIMEOUT_SECONDS = 120;
 
 /**
  * Exports a module and all its dependencies as SANY's XML. Fails with SPC03x for each error in the modules,
@@ -48,7 +49,7 @@ const TIMEOUT_SECONDS = 120;
 export const exportXml = async (request: SanyRequest): Promise<Result<XmlExport>> => {
   const fileProblems = await checkInputFile(request.module, ".tla");
   if (fileProblems.length > 0) return failure(...fileProblems);
-  if (request.signal?.aborted === true) return failure(INTERRUPTED);
+  if (request.signal?.aborted === true) return failure(stoppedSanyProblem("aborted", request));
   await mkdir(request.runDir, { recursive: true });
   return withScratch((scratch) => exportInScratch(scratch, request));
 };
@@ -60,13 +61,12 @@ const exportInScratch = async (scratch: string, request: SanyRequest): Promise<R
     await writeFile(path.join(request.runDir, "sany.xml"), exportRun.stdout);
     return success({ xml: exportRun.stdout, warnings: sanyWarnings(warningText) });
   }
-  if (exportRun.stopped === "aborted") return failure(INTERRUPTED);
-  if (exportRun.stopped === "timeout")
-    return failure({ ...exportProblemBase(request), message: "SANY did not finish in time" });
+  if (exportRun.stopped !== undefined) return failure(stoppedSanyProblem(exportRun.stopped, request));
   const { extendedModule, module } = request;
   let text = extendedModule === undefined ? "" : await runParser(scratch, request, extendedModule);
   if (sanyProblems(text).length === 0) text = await runParser(scratch, request, module);
   await writeFile(path.join(request.runDir, "sany.out"), text);
+  if (request.signal?.aborted === true) return failure(stoppedSanyProblem("aborted", request));
   const problems = diagnoseFailure(request, exportRun, text);
   const scratchProblem = problems.find(({ file }) => file?.startsWith(scratch));
   return failure(
@@ -82,7 +82,7 @@ const runExporter = async (scratch: string, request: SanyRequest): Promise<[Prog
   // The exporter only finds the modules next to the root module if their directory is passed with -I.
   // -t turns off the indentation of newer builds. Older builds ignore it, provided that another option follows.
   const program = ["tla2sany.xml.XMLExporter", "-t", "-I", path.dirname(file), "-o", file];
-  const residentRun = canUseResidentJvm(request) ? await runSany(scratch, request, program, true) : undefined;
+  const residentRun = fitsResidentJvm(request) ? await runSany(scratch, request, program, true) : undefined;
   // If the resident JVM ran out of memory, retry in a separate JVM, which may use a larger heap.
   const isUsable = residentRun?.stderr.includes("OutOfMemoryError") === false;
   return Promise.all([
@@ -92,6 +92,11 @@ const runExporter = async (scratch: string, request: SanyRequest): Promise<[Prog
       : "",
   ]);
 };
+
+/** In a heap that is nearly full, the JVM would collect garbage for minutes before it gives up. */
+const fitsResidentJvm = (request: SanyRequest): boolean =>
+  canUseResidentJvm(request) &&
+  (request.sourceBytes ?? 0) <= (request.memoryMiB ?? 0) * thresholds.parseBytesPerMiB;
 
 const collectWarnings = async (
   scratch: string,
@@ -110,7 +115,7 @@ const runParser = async (scratch: string, request: SanyRequest, module: string):
 };
 
 const runSany = async (scratch: string, request: SanyRequest, program: string[], usesResidentJvm = false) => {
-  const { toolchain, timeoutSeconds = TIMEOUT_SECONDS, signal } = request;
+  const { toolchain, parseTimeoutSeconds: timeoutSeconds = DEFAULT_PARSE_SECONDS, signal } = request;
   const cwd = path.dirname(path.resolve(request.module));
   // SANY gains too little from the class archive to wait for it to be built.
   const archive = usesResidentJvm ? undefined : await toolchain.classArchive?.getIfBuilt();
@@ -150,11 +155,8 @@ const unpackFailedProblem = ({ file = "" }: Problem, scratch: string): Problem =
   repair: "Free some disk space, or set TMPDIR to another directory.",
 });
 
-const INTERRUPTED: Problem = {
-  code: "INC061",
-  message: "the command was interrupted while SANY was parsing the spec",
-  repair: "Run it again.",
-};
+export const stoppedSanyProblem = (reason: StopReason, limits: ParseLimits): Problem =>
+  stoppedParseProblem(reason, "SANY was parsing the spec", limits);
 
 const exportProblemBase = ({ module, extendedModule = module }: SanyRequest) => ({
   code: "TLC002",

@@ -1,7 +1,7 @@
-import { setImmediate } from "node:timers/promises";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
+import { createYielder } from "../../createYielder.ts";
 import { fileSize } from "../../files.ts";
 import type { RunFilter } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -144,18 +144,3 @@ export class RunReader {
     }
   }
 }
-
-const YIELD_INTERVAL_MS = 4;
-
-/**
- * Creates a function that yields to the event loop every few milliseconds. Small files are read
- * synchronously, which would otherwise delay TLC's startup, its output and signal handling.
- */
-const createYielder = (): (() => Promise<void>) => {
-  let lastYield = performance.now();
-  return async () => {
-    if (performance.now() - lastYield < YIELD_INTERVAL_MS) return;
-    await setImmediate();
-    lastYield = performance.now();
-  };
-};

@@ -5,7 +5,9 @@ import type { SpecModel } from "../syntax/expression.ts";
 import { moduleText, RESERVED_PREFIX } from "../generate/moduleText.ts";
 import { parseSpecModel } from "../syntax/specModel.ts";
 import { isIdentifier } from "../values/value.ts";
-import { exportXml } from "../../tlc/sany.ts";
+import { repeatProgress } from "../../throttleProgress.ts";
+import type { ParseLimits } from "../../tlc/parseLimits.ts";
+import { exportXml, stoppedSanyProblem } from "../../tlc/sany.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import { createModuleDirectory, writeModules, type SpecModules, hasChecksums } from "./modules.ts";
 import { quoteDefinition, type ConfigDefinitions } from "./configDefinitions.ts";
@@ -31,7 +33,7 @@ export const modelName = ({ cfgFile, quint }: Pick<SpecFiles, "cfgFile" | "quint
   quint?.main ?? path.basename(cfgFile).replace(/\.(?:cfg|qnt)$/, "");
 
 /** The options for parsing a spec with SANY. */
-export interface ParseOptions {
+export interface ParseOptions extends ParseLimits {
   readonly toolchain: Toolchain;
   /** The directory for SANY's output. */
   readonly runDir: string;
@@ -39,7 +41,6 @@ export interface ParseOptions {
   readonly memoryMiB?: number;
   /** Called once SANY is running, so that the caller can do other work in the meantime. */
   readonly whileParsing?: () => void;
-  readonly signal?: AbortSignal;
 }
 
 export interface ModelSource extends SpecFiles, ParseOptions {
@@ -58,7 +59,23 @@ const WRAPPER_MODULE = `${RESERVED_PREFIX}View`;
  * that the problems (SPC03x, TLC002) refer to the spec.
  */
 export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>> => {
-  const { specFile, modules, runDir, toolchain, memoryMiB, whileParsing, signal } = source;
+  const stopProgress = repeatProgress(
+    source.progress,
+    () => `parsing ${path.basename(source.specFile)} with SANY`,
+  );
+  try {
+    return await parseModules(source);
+  } catch (error) {
+    if (source.signal?.aborted !== true) throw error;
+    return failure(stoppedSanyProblem("aborted", source));
+  } finally {
+    stopProgress();
+  }
+};
+
+const parseModules = async (source: ModelSource): Promise<Result<SpecModel>> => {
+  const { specFile, modules, runDir, toolchain, memoryMiB, whileParsing, signal, parseTimeoutSeconds } =
+    source;
   const { root, extension } = modules;
   if (!isIdentifier(root)) return failure(invalidNameProblem(specFile, root));
   const absoluteRunDir = path.resolve(runDir);
@@ -72,6 +89,8 @@ export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>>
     runDir,
     memoryMiB,
     signal,
+    parseTimeoutSeconds,
+    sourceBytes: [...modules.byName.values()].reduce((total, { bytes }) => total + bytes.length, 0),
     module: wrapperFile,
     extendedModule: extension === undefined ? rootCopy : path.join(directory, `${extension}.tla`),
     onStarted: whileParsing,
@@ -79,7 +98,7 @@ export const loadModel = async (source: ModelSource): Promise<Result<SpecModel>>
   });
   if (!exportResult.ok) return failure(...mapToUserFiles(exportResult.problems, source));
   return success({
-    ...parseSpecModel(exportResult.value.xml, root),
+    ...(await parseSpecModel(exportResult.value.xml, root, signal)),
     staleTranslationWarnings: exportResult.value.warnings,
   });
 };

@@ -137,6 +137,15 @@ describe("the model of a spec", () => {
     expect([await loadTwice("another tool"), parseCount]).toEqual([[parseResult, parseResult], 3]);
   });
 
+  it("is not parsed again by a command that has reached the time limit, but by the next command", async () => {
+    parseResult = failure({ code: "INC064", message: "" });
+    const cache = await openCache();
+    await cache.load(await source());
+    expect([await cache.load(await source()), parseCount]).toEqual([parseResult, 1]);
+    await load();
+    expect(parseCount).toBe(2);
+  });
+
   it("is cached if only its compressed form fits into an entry", async () => {
     const theoremInvariants = Array.from({ length: 200_000 }, (_, index) => `Invariant${index % 100}`);
     parseResult = success({ ...model, theoremInvariants });

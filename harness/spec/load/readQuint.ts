@@ -23,11 +23,11 @@ const QUINT_FILE: InputKind = {
 export const readQuint = async (
   source: SpecFiles & ParseOptions,
 ): Promise<Result<{ readonly cfg: Cfg; readonly modules: SpecModules }>> => {
-  const { specFile, cfgFile, quint = {}, libraries, definitions, toolchain, runDir, signal } = source;
+  const { specFile, cfgFile, quint = {}, libraries, definitions, toolchain, runDir } = source;
   if (path.resolve(cfgFile) !== path.resolve(specFile)) return failure(needlessCfgProblem(cfgFile));
   const text = await readInput(specFile, QUINT_FILE);
   if (!text.ok) return text;
-  const compiled = await compileQuint(specFile, quint, { cache: toolchain.translationCache, signal });
+  const compiled = await compileQuint(specFile, quint, { ...source, cache: toolchain.translationCache });
   if (!compiled.ok) return compiled;
   const { moduleName, files, sourceMap, uncheckedVals } = compiled.value;
   const { module, cfg: cfgText } = withStepBound(

@@ -1,7 +1,8 @@
 declare module "saxen" {
   export class Parser {
     on(event: "openTag" | "closeTag" | "text", listener: (nameOrText: string) => void): this;
-    /** Throws on text that is not XML. */
-    parse(xml: string): void;
+    /** Both throw on text that is not XML. A chunk may end anywhere. */
+    write(chunk: string): this;
+    end(): void;
   }
 }

@@ -18,18 +18,20 @@ const caseWith = (other: string): string =>
   apply(1, apply(2, apply(3), string("$Other")), apply(2, other, string("b")));
 
 const SYMBOLS: Symbols = new Map(
-  ["$Case", "$Pair", "TRUE"].map((name, index) => {
-    const uid = String(index + 1);
-    const node = parseXml(`<BuiltInKind><uniquename>${name}</uniquename></BuiltInKind>`);
-    return [uid, { uid, node }] as const;
-  }),
+  await Promise.all(
+    ["$Case", "$Pair", "TRUE"].map(async (name, index) => {
+      const uid = String(index + 1);
+      const node = await parseXml(`<BuiltInKind><uniquename>${name}</uniquename></BuiltInKind>`);
+      return [uid, { uid, node }] as const;
+    }),
+  ),
 );
 
 it.each([
   ["without a value (SANY up to January 2026)", "<StringNode>$Other</StringNode>"],
   ["with a value (SANY since February 2026)", "<StringNode><StringValue>$Other</StringValue></StringNode>"],
   ["with a location, like any other string", string("$Other")],
-])("decodes the OTHER of a CASE %s", (_, other) => {
-  const expression = decodeExpression(parseXml(caseWith(other)), SYMBOLS);
+])("decodes the OTHER of a CASE %s", async (_, other) => {
+  const expression = decodeExpression(await parseXml(caseWith(other)), SYMBOLS);
   expect(printExpression(expression, rootScope(modelOf({})))).toBe('(CASE TRUE -> "$Other" [] OTHER -> "b")');
 });

@@ -25,11 +25,11 @@ const apply = (uid: number, ...operands: readonly string[]): string => {
   );
 };
 
-const invariantsOf = (body: string): readonly string[] => {
+const invariantsOf = async (body: string): Promise<readonly string[]> => {
   const entries = Object.entries(NAMES).map(
     ([uid, name]) => `<N><UID>${uid}</UID><uniquename>${name}</uniquename></N>`,
   );
-  const root = parseXml(`<x>${entries.join("")}<TheoremNode><body>${body}</body></TheoremNode></x>`);
+  const root = await parseXml(`<x>${entries.join("")}<TheoremNode><body>${body}</body></TheoremNode></x>`);
   const [node, ...rest] = root.children.toReversed();
   const symbols: Symbols = new Map(rest.map((entry) => [uidOf(entry), { uid: uidOf(entry), node: entry }]));
   return node === undefined ? [] : theoremInvariants({ uid: "0", node }, symbols);
@@ -50,6 +50,6 @@ test.each<readonly [string, string, readonly string[]]>([
   ["[]Inv => Spec", apply(1, apply(2, apply(11)), apply(10)), []],
   ["a proof step", "<AssumeProveNode><assumes/></AssumeProveNode>", []],
   ["a symbol that is missing from the table", apply(1, apply(10), apply(2, apply(99))), []],
-])("extracts the invariants of %s", (_formula, body, expected) => {
-  expect(invariantsOf(body)).toEqual(expected);
+])("extracts the invariants of %s", async (_formula, body, expected) => {
+  expect(await invariantsOf(body)).toEqual(expected);
 });

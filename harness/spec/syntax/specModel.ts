@@ -8,6 +8,7 @@ import {
   type BoundGroup,
   type OperatorRef,
 } from "./expression.ts";
+import { createYielder } from "../../createYielder.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { effectOf, type Effect } from "../../tlc/sideEffects.ts";
 import { unqualifiedName } from "./scope.ts";
@@ -22,10 +23,15 @@ const STANDARD_MODULES = new Set([
 
 /**
  * Builds the semantic model of a spec from SANY's XML export. If the XML is that of a module which only
- * extends the spec, it also reveals which definitions are LOCAL. Throws on XML that SANY would not produce.
+ * extends the spec, it also reveals which definitions are LOCAL. Rejects on XML that SANY would not produce,
+ * and if `signal` is aborted.
  */
-export const parseSpecModel = (xml: string, rootModule: string): SpecModel => {
-  const root = parseXml(xml);
+export const parseSpecModel = async (
+  xml: string,
+  rootModule: string,
+  signal?: AbortSignal,
+): Promise<SpecModel> => {
+  const root = await parseXml(xml, signal);
   const symbols = symbolsOf(root);
   const symbolsOfKind = (kind: string) => [...symbols.values()].filter(({ node }) => node.name === kind);
   // A module lists only what it declares, defines, extends or instantiates (`Inst!Op`).
@@ -40,7 +46,13 @@ export const parseSpecModel = (xml: string, rootModule: string): SpecModel => {
   const modules = [...membersByModule.keys()];
   const exportedUids = new Set(listMembers(childText(root, "RootModule")));
   const localUids = new Set(listMembers(rootModule).filter((uid) => !exportedUids.has(uid)));
-  const definitions = symbolsOfKind("UserDefinedOpKind").flatMap((symbol) => definitionOf(symbol, symbols));
+  const definitions: Definition[] = [];
+  const yieldToEventLoop = createYielder();
+  for (const symbol of symbolsOfKind("UserDefinedOpKind")) {
+    definitions.push(...definitionOf(symbol, symbols));
+    await yieldToEventLoop();
+    signal?.throwIfAborted();
+  }
   const declarations = listMembers(childText(root, "RootModule"), "OpDeclNodeRef")
     .flatMap((uid) => symbols.get(uid) ?? [])
     .map(declarationOf);

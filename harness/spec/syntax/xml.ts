@@ -1,4 +1,7 @@
 import { Parser } from "saxen";
+import { thresholds } from "../../../traces/thresholds.ts";
+import { memoize } from "../../collections.ts";
+import { createYielder } from "../../createYielder.ts";
 
 /** An XML element with its children in document order. SANY's output has no attributes. */
 export interface XmlNode {
@@ -7,28 +10,46 @@ export interface XmlNode {
   readonly children: readonly XmlNode[];
 }
 
+const NO_CHILDREN: readonly XmlNode[] = [];
+
 /**
- * Parses SANY's XML, which is about ten times the size of the spec. Throws if the text is not well-formed
- * XML.
+ * Parses SANY's XML. Rejects if the text is not well-formed XML, or if `signal` is aborted.
+ *
+ * The XML has up to 70 times the size of the spec, and most of the time would go to garbage collection. Equal leaves
+ * are therefore shared, and each list of children is allocated once, with its final length.
  */
-export const parseXml = (xml: string): XmlNode => {
-  const createElement = (name: string) => ({ name, text: "", children: [] as XmlNode[] });
-  const document = createElement("");
-  const ancestors: (typeof document)[] = [];
-  let current = document;
-  new Parser()
-    .on("openTag", (name) => {
-      const node = createElement(name);
-      current.children.push(node);
-      ancestors.push(current);
-      current = node;
+export const parseXml = async (xml: string, signal?: AbortSignal): Promise<XmlNode> => {
+  const leavesNamed = memoize(
+    (name: string) => memoize((text: string): XmlNode => ({ name, text, children: NO_CHILDREN }), String),
+    String,
+  );
+  /** The complete children of all open elements. */
+  const nodes: XmlNode[] = [];
+  const openElements: { readonly firstChild: number; text: string }[] = [];
+  const parser = new Parser()
+    .on("openTag", () => openElements.push({ firstChild: nodes.length, text: "" }))
+    .on("closeTag", (name) => {
+      const { firstChild = 0, text = "" } = openElements.pop() ?? {};
+      nodes.push(
+        firstChild === nodes.length
+          ? leavesNamed(name)(text)
+          : { name, text, children: nodes.splice(firstChild) },
+      );
     })
-    .on("closeTag", () => (current = ancestors.pop() ?? document))
     // Whitespace is significant, because a string in the spec may be a single space.
-    .on("text", (text) => (current.text += text.includes("&") ? decodeEntities(text) : text))
-    .parse(xml);
-  const [root] = document.children;
-  if (root === undefined || current !== document) throw new Error("SANY's XML is incomplete");
+    .on("text", (text) => {
+      const element = openElements.at(-1);
+      if (element !== undefined) element.text += text.includes("&") ? decodeEntities(text) : text;
+    });
+  const yieldToEventLoop = createYielder();
+  for (let start = 0; start < xml.length; start += thresholds.chunkBytes) {
+    parser.write(xml.slice(start, start + thresholds.chunkBytes));
+    await yieldToEventLoop();
+    signal?.throwIfAborted();
+  }
+  parser.end();
+  const [root] = nodes;
+  if (root === undefined || openElements.length > 0) throw new Error("SANY's XML is incomplete");
   return root;
 };
 

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { CompressionError, decompressChunks } from "./compression.ts";
-import { normalizeChunks, MAX_FIRST_LINE_BYTES } from "./textEncoding.ts";
+import { normalizeChunks, MAX_LINE_BYTES } from "./textEncoding.ts";
 import { thresholds } from "../thresholds.ts";
 
 /** The consumer's result for a file, and a TRC004 problem if the file changed while it was being read. */
@@ -122,9 +122,9 @@ export const readTextPrefix = async (file: string): Promise<string | undefined> 
     let prefix = Buffer.alloc(0);
     for await (const chunk of text) {
       prefix = Buffer.concat([prefix, chunk]);
-      if (prefix.length >= (prefix.includes("\n") ? PREFIX_BYTES : MAX_FIRST_LINE_BYTES)) break;
+      if (prefix.length >= (prefix.includes("\n") ? PREFIX_BYTES : MAX_LINE_BYTES)) break;
     }
-    const lineLength = prefix.includes("\n") ? prefix.indexOf("\n") + 1 : MAX_FIRST_LINE_BYTES;
+    const lineLength = prefix.includes("\n") ? prefix.indexOf("\n") + 1 : MAX_LINE_BYTES;
     return prefix.toString("utf8", 0, Math.max(PREFIX_BYTES, lineLength));
   });
   return result.ok ? result.value.value : undefined;

@@ -4,7 +4,7 @@ import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { decompressChunks } from "./compression.ts";
 import { systemProblem } from "./regularFile.ts";
-import { createTextNormalizer } from "./textEncoding.ts";
+import { createTextNormalizer, MAX_LINE_BYTES } from "./textEncoding.ts";
 
 // A stream is standard input or a named pipe. Unlike a file, it can be read only once. The generators here read
 // only as fast as their consumer asks for data, so a faster producer blocks on the full pipe.
@@ -23,7 +23,6 @@ export const isStream = (path: string): boolean => {
   }
 };
 
-const MAX_LINE_BYTES = 8 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
 /**

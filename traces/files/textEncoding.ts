@@ -53,7 +53,7 @@ export async function* normalizeChunks(bytes: AsyncIterable<Buffer>): AsyncGener
   const normalizer = createTextNormalizer();
   // The normalizer decides by its first chunk, which must therefore not depend on the size of the reads.
   const start: Buffer[] = [];
-  let [length, limit] = [0, MAX_FIRST_LINE_BYTES];
+  let [length, limit] = [0, MAX_LINE_BYTES];
   for await (const chunk of bytes) {
     const isStart = length <= limit;
     if (isStart && chunk.includes(NEWLINE)) limit = 0;
@@ -96,7 +96,7 @@ const hasBareCarriageReturns = (text: Buffer): boolean => {
 };
 
 /** No line of a trace is longer. */
-export const MAX_FIRST_LINE_BYTES = 8 * 1024 * 1024;
+export const MAX_LINE_BYTES = 8 * 1024 * 1024;
 
 const withNewlines = (text: Buffer): Buffer =>
   text.map((byte) => (byte === CARRIAGE_RETURN ? NEWLINE : byte)) as Buffer;

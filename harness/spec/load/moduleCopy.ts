@@ -1,9 +1,8 @@
-import Module, { createRequire } from "node:module";
-
-type Resolve = (specifier: string, context: { readonly parentURL?: string }) => unknown;
+import { createRequire } from "node:module";
+import { registerResolveHook, type ResolveHook } from "./registerResolveHook.ts";
 
 /** Gives the query of a copy to its relative imports. It refers to nothing outside, because Node may run its text. */
-const resolve = (specifier: string, context: { readonly parentURL?: string }, next: Resolve): unknown => {
+const resolve: ResolveHook = (specifier, context, next) => {
   const [query = ""] = /^\.\.?\//.test(specifier) ? (/\?copy=\d+$/.exec(context.parentURL ?? "") ?? []) : [];
   return next(specifier + query, context);
 };
@@ -16,14 +15,6 @@ export const prepareCopy = (): string => {
   const { cache } = createRequire(process.execPath);
   for (const file of Object.keys(cache))
     if (!/[\\/]node_modules[\\/]/.test(file)) Reflect.deleteProperty(cache, file);
-  if ((copies += 1) === 1) {
-    // `registerHooks` replaces `register` from Node 22.15 on.
-    const { registerHooks } = Module as { readonly registerHooks?: (hooks: object) => void };
-    if (registerHooks !== undefined) registerHooks({ resolve });
-    else
-      Module.register(
-        `data:text/javascript,${encodeURIComponent(`export const resolve = ${String(resolve)}`)}`,
-      );
-  }
+  if ((copies += 1) === 1) registerResolveHook(resolve, String(resolve));
   return `?copy=${copies}`;
 };

@@ -3,6 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageFile, packageRoot, realPath, tryOrNull } from "../../files.ts";
 import { searchUpwards } from "../../searchUpwards.ts";
+import { registerResolveHook } from "./registerResolveHook.ts";
 
 /**
  * Lets a user's module, and everything that it loads in this thread, import `tla-conformance` although the
@@ -31,14 +32,9 @@ const OWN_SPECIFIER = /^tla-conformance(?:\/|$)/;
 const mayImportPackages = (source: string): boolean =>
   /\bimport\b|require|\bfrom\s*["']/i.test(source.replaceAll(/^import [\w\s,{}*]+["']node:/gm, ""));
 
-type Resolve = (specifier: string, context: object) => unknown;
-
-/** The parts of `node:module` that the types for Node 20 do not declare. */
+/** The part of `node:module` that the types for Node 20 do not declare. */
 const loader = Module as unknown as {
   _resolveFilename: (specifier: string, ...rest: readonly unknown[]) => string;
-  readonly registerHooks?: (hooks: {
-    readonly resolve: (specifier: string, context: object, next: Resolve) => unknown;
-  }) => void;
 };
 
 /** Hooks `require` and `require.resolve`, on which jiti falls back. Node 20 has no public hook for them. */
@@ -51,20 +47,14 @@ const hookRequire = (manifestUrl: string): void => {
       : resolve(specifier, ...rest);
 };
 
-/** Hooks `import`. `registerHooks` replaces `register` from Node 22.15 on. */
-const hookImport = (parentURL: string): void => {
-  if (loader.registerHooks !== undefined) {
-    loader.registerHooks({
-      resolve: (specifier, context, next) =>
-        OWN_SPECIFIER.test(specifier)
-          ? (tryOrNull(() => next(specifier, context)) ?? next(specifier, { ...context, parentURL }))
-          : next(specifier, context),
-    });
-    return;
-  }
-  const hook = `export const resolve = (specifier, context, next) =>
+const hookImport = (parentURL: string): void =>
+  registerResolveHook(
+    (specifier, context, next) =>
+      OWN_SPECIFIER.test(specifier)
+        ? (tryOrNull(() => next(specifier, context)) ?? next(specifier, { ...context, parentURL }))
+        : next(specifier, context),
+    `(specifier, context, next) =>
     ${String(OWN_SPECIFIER)}.test(specifier)
       ? next(specifier, context).catch(() => next(specifier, { ...context, parentURL: ${JSON.stringify(parentURL)} }))
-      : next(specifier, context);`;
-  Module.register(`data:text/javascript,${encodeURIComponent(hook)}`);
-};
+      : next(specifier, context)`,
+  );

@@ -80,5 +80,8 @@ export interface Translation {
   readonly sourceMap: QuintSourceMap;
 }
 
+/** The message of Quint's `assert` as a TLA+ string, by which it differs from the other uses of `Assert`. */
+export const FAILED_ASSERT = '"assert: the condition is false"';
+
 /** The operator that lists the states of the chains in an initializer, if it has any. See translate/initChains.ts. */
 export const INIT_CHAINS = "Quint_InitChains";

@@ -146,6 +146,13 @@ describe("the model of a spec", () => {
     expect(parseCount).toBe(2);
   });
 
+  it("is loaded although it is too deep to be stored", async () => {
+    let body = {};
+    for (let depth = 0; depth < 100_000; depth += 1) body = { body };
+    parseResult = success({ ...model, local: new Map([["Deep", body as Definition]]) });
+    expect((await load()).loaded.ok).toBe(true);
+  });
+
   it("is cached if only its compressed form fits into an entry", async () => {
     const theoremInvariants = Array.from({ length: 200_000 }, (_, index) => `Invariant${index % 100}`);
     parseResult = success({ ...model, theoremInvariants });

@@ -1,5 +1,6 @@
 import { deserialize, serialize } from "node:v8";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { tryOrNull } from "../../files.ts";
 import { compressPayload, decompressPayload } from "./compression.ts";
 import { digestOf, type Store } from "./store.ts";
 
@@ -25,13 +26,16 @@ export const createParseCache = (store: Store, toolId: string): ParseCache => {
     if (running.has(key)) await running.get(key);
     const timeout = timeouts.get(key);
     if (timeout !== undefined) return failure(...timeout);
-    const cached = store.get(key, (payload) => deserialize(decompressPayload(payload)) as T);
+    // Both directions of the serialization overflow the stack on a very deep expression.
+    const cached =
+      store.get(key, (payload) => tryOrNull(() => deserialize(decompressPayload(payload)) as T)) ?? undefined;
     if (cached !== undefined && isValid(cached)) return success(cached);
     const parsing = parse().then((result) => {
       if (!result.ok && result.problems.some(({ code }) => code === "INC064"))
         timeouts.set(key, result.problems);
-      if (!result.ok || !isValid(result.value)) return result;
-      store.put(key, compressPayload(serialize(result.value)));
+      const bytes = result.ok && isValid(result.value) ? tryOrNull(() => serialize(result.value)) : null;
+      if (bytes === null) return result;
+      store.put(key, compressPayload(bytes));
       store.close();
       return result;
     });

@@ -97,6 +97,16 @@ const NO_COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0
 /** The main method of SANY's lexer is so long that the JVM would otherwise only interpret it. */
 const COMPILE_HUGE_METHODS = "-XX:-DontCompileHugeMethods";
 
+/** TLC and SANY recurse over operators and long conjunctions, and the default stack overflows at a depth of about 500. */
+const LARGE_STACK = "-Xss32m";
+
+/** The options for SANY in a JVM of its own. Its XML export needs up to 800 times the size of the modules. */
+export const SANY_JAVA_OPTIONS: readonly string[] = [
+  LARGE_STACK,
+  COMPILE_HUGE_METHODS,
+  "-XX:MaxRAMPercentage=50",
+];
+
 /** Selects the default fingerprint set, whatever the environment says. The off-heap one has tlaplus#1112. */
 const HEAP_FINGERPRINT_SET = "-Dtlc2.tool.fp.FPSet.impl=tlc2.tool.fp.MSBDiskFPSet";
 
@@ -104,9 +114,7 @@ const HEAP_FINGERPRINT_SET = "-Dtlc2.tool.fp.FPSet.impl=tlc2.tool.fp.MSBDiskFPSe
 export const tlcJavaArguments = (options: TlcJvmOptions, scratch: string): readonly string[] => [
   "-XX:+UseParallelGC",
   `-Xmx${Math.max(1, Math.floor(options.memoryMiB))}m`,
-  // TLC evaluates recursive operators and long conjunctions recursively, and the default stack overflows at a
-  // depth of about 500.
-  "-Xss32m",
+  LARGE_STACK,
   HEAP_FINGERPRINT_SET,
   ...(options.isShortRun ? ["-XX:TieredStopAtLevel=1", COMPILE_HUGE_METHODS, NO_COMMON_POOL] : []),
   ...commonJavaArguments(scratch),

@@ -3,7 +3,13 @@ import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 import { archiveOptions } from "./classArchive.ts";
-import { collectOutput, shortRunJavaArguments, startProcess, type ProgramRun } from "./program.ts";
+import {
+  collectOutput,
+  SANY_JAVA_OPTIONS,
+  shortRunJavaArguments,
+  startProcess,
+  type ProgramRun,
+} from "./program.ts";
 import { canUseResidentJvm, startInResidentJvm } from "./resident/residents.ts";
 import { checkInputFile } from "./job.ts";
 import { memoryProblem } from "./java.ts";
@@ -119,7 +125,12 @@ const runSany = async (scratch: string, request: SanyRequest, program: string[],
   const cwd = path.dirname(path.resolve(request.module));
   // SANY gains too little from the class archive to wait for it to be built.
   const archive = usesResidentJvm ? undefined : await toolchain.classArchive?.getIfBuilt();
-  const args = [...archiveOptions(archive), ...shortRunJavaArguments(toolchain.jar, scratch), ...program];
+  const args = [
+    ...archiveOptions(archive),
+    ...SANY_JAVA_OPTIONS,
+    ...shortRunJavaArguments(toolchain.jar, scratch),
+    ...program,
+  ];
   const child = await (usesResidentJvm
     ? startInResidentJvm({ ...request, timeoutSeconds }, cwd, program)
     : startProcess({ file: toolchain.java.path, args, cwd, timeoutSeconds, signal }));

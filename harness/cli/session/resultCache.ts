@@ -35,7 +35,7 @@ const VERDICT_LIMITS: StoreLimits = {
   isSharded: true,
 };
 
-/** Limits the cache of parsed specs, of which there are few. An entry has up to six times the size of its modules. */
+/** Limits the cache of parsed specs, of which there are few. A dense module of 2 MiB takes about 10 MiB. */
 const SPEC_LIMITS: StoreLimits = {
   maxEntries: 200,
   maxTotalBytes: 256 * MIB,

@@ -77,9 +77,9 @@ export const TRACE_CODES = {
 
   // Fields of the header and of events
   TRC020: code(
-    "no header",
-    "the first line is neither a header nor an event",
-    'Start the file with {"format":"tla-trace","version":1,"spec":"..."}.',
+    "no header, or not a trace",
+    "the first line is neither a header nor an event, or the whole file is not a trace",
+    'Start a trace with {"format":"tla-trace","version":1,"spec":"..."}. For a log in another format, write fromLog, or generate it with init --log.',
   ),
   TRC021: code(
     "wrong format",
@@ -332,6 +332,7 @@ export const createProblemList = (file: string, limit: number = MAX_PROBLEMS) =>
   const reported: Problem[] = [];
   let omittedCount = 0;
   return {
+    file,
     /** Adds a problem. `line` is 1-based, and is omitted if the problem concerns the whole file. */
     add: (code: TraceCodeName, message: string, line?: number): void => {
       if (reported.length >= limit) omittedCount++;

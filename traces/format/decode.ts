@@ -11,7 +11,7 @@ import {
   type ProblemList,
   type TraceCodeName,
 } from "./codes.ts";
-import { failure, success, type Result } from "../problem.ts";
+import { failure, success, type Problem, type Result } from "../problem.ts";
 import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "./itf.ts";
 import type { TraceHeader } from "./traceTypes.ts";
@@ -30,6 +30,7 @@ import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck } from "../ordering/exactTimes.ts";
 import { InexactFraction, parseExactJson } from "./exactJson.ts";
 import { parseTraceLine } from "./exactLine.ts";
+import { foreignFileProblem, resemblesTraceText, resemblesTraceValue } from "./foreignFile.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
 
 export interface DecodeOptions {
@@ -43,6 +44,8 @@ export const MAX_EVENTS = 2_000_000;
 export const MAX_LINE_BYTES = 8 * 1024 * 1024;
 /** The maximum nesting depth of objects and arrays, including the line's top-level object. */
 const MAX_DEPTH = 64;
+/** The number of lines after which a file that does not resemble a trace is read no further. */
+const MAX_FOREIGN_LINES = 100;
 
 /** The header of a trace that starts with an event. It names no spec, and so can be checked against any. */
 export const OMITTED_HEADER: TraceHeader = { format: TRACE_FORMAT, version: TRACE_VERSION, spec: "" };
@@ -143,6 +146,8 @@ export class TraceReader {
   #lines = 0;
   #header: TraceHeader | undefined;
   #headerLine = 1;
+  /** Whether no line so far resembles a line of a trace. Undefined before the first line. */
+  #isForeign: boolean | undefined;
   /** Stays true after an invalid first line, so that a comment above the header causes only one problem. */
   #isHeaderPending = true;
   /** The number of events before the first gap. */
@@ -171,7 +176,27 @@ export class TraceReader {
   /** Returns false if the rest of the file cannot be interpreted. */
   readLine(line: RawLine): boolean {
     // Editors and shells leave blank lines. Skipping them cannot hide a lost event, because `seq` is contiguous.
-    return (!line.tooLong && isBlank(line.bytes)) || this.read(line, parseLine(line));
+    if (!line.tooLong && isBlank(line.bytes)) return true;
+    const parsed = parseLine(line);
+    if (this.#isForeign !== false) this.#isForeign = !this.#mayBeTrace(line, parsed);
+    return (
+      this.read(line, parsed) &&
+      !(this.#isForeign && this.#header === undefined && this.#lines >= MAX_FOREIGN_LINES)
+    );
+  }
+
+  #mayBeTrace(line: RawLine, parsed: JsonLine): boolean {
+    if (parsed.ok) return resemblesTraceValue(parsed.value);
+    // The format of a file is unknown if its first line has another encoding, or is truncated.
+    const isUnknown = this.#lines === 0 && (parsed.code === "TRC013" || parsed.code === "TRC019");
+    return isUnknown || resemblesTraceText(line);
+  }
+
+  /** Returns the problems so far. A file that is not a trace has only one. */
+  problems(): readonly Problem[] {
+    const problems = this.#problems.problems();
+    const isForeign = this.#isForeign === true && this.#header === undefined && problems.length > 0;
+    return isForeign ? [foreignFileProblem(this.#problems.file)] : problems;
   }
 
   /** Like `readLine`, for a line that is already parsed. */
@@ -282,7 +307,7 @@ export class TraceReader {
     const header = this.#header;
     if (this.#lines === 0) this.#problems.add("TRC010", "expected a header, found an empty file");
     if (header !== undefined) this.#checkCompleteTrace(header);
-    const problems = this.#problems.problems();
+    const problems = this.problems();
     if (header === undefined || problems.length > 0) return failure(...problems);
     const gap = this.#gap && this.#hasLateField ? withLateLoss(this.#gap) : this.#gap;
     return success({ header, events: this.#events, gap, secondGap: this.#secondGap });

@@ -42,7 +42,6 @@ class Incarnation implements LogRun {
   readonly gap = undefined;
   readonly lossBefore = undefined;
   readonly index: number;
-  readonly problems: ReturnType<typeof createProblemList>;
   readonly reader: TraceReader;
   header: TraceHeader = OMITTED_HEADER;
   isHeld = false;
@@ -56,8 +55,7 @@ class Incarnation implements LogRun {
 
   constructor(index: number, file: string, spec: LoadedSpec) {
     this.index = index;
-    this.problems = createProblemList(file);
-    this.reader = createReader(this.problems, spec, {
+    this.reader = createReader(createProblemList(file), spec, {
       maxEvents: Infinity,
       onHeader: (header) => (this.header = header),
       onEvent: (located) => (this.latest = located),
@@ -180,7 +178,7 @@ export class TraceLog implements SplitLog {
     for (const line of lines) if (line.tooLong || !isBlank(line.bytes)) this.#readLine(line);
     return [
       ...this.#refusals.slice(0, 1),
-      ...this.#incarnations.flatMap(({ problems }) => problems.problems()),
+      ...this.#incarnations.flatMap(({ reader }) => reader.problems()),
     ].map((problem) => this.lines.locate(problem));
   }
 

@@ -24,8 +24,9 @@ export const formatAnomaly = (
       .flatMap((operation) => {
         const { file = traceFile, line, node, server } = operation;
         const place = server === undefined ? "" : ` on node ${server}`;
+        const number = sharesLine(operation, anomaly) ? `event ${operation.event}, ` : "";
         return flattenLines(
-          `    ${file}:${line}: ${formatOperation(operation, anomaly)}${node === undefined ? "" : ` by ${node}${place}`}`,
+          `    ${file}:${line}: ${number}${formatOperation(operation, anomaly)}${node === undefined ? "" : ` by ${node}${place}`}`,
           [
             ...describeOperation(operation, anomaly, formatReason),
             ...describeContents(operation, anomaly, keptValues),
@@ -40,6 +41,10 @@ export const formatAnomaly = (
     related,
   );
 };
+
+/** One record of a log may hold many operations, which are then told apart by their event numbers. */
+export const sharesLine = ({ event, file, line }: AnomalyOperation, { operations }: Anomaly): boolean =>
+  operations.some((other) => other.event !== event && other.line === line && other.file === file);
 
 /** In an operation with more values than this, a reader cannot see at once whether it has a particular one. */
 const MAX_EVIDENT_VALUES = 10;
@@ -96,15 +101,19 @@ export const formatOperation = (
 /** Describes how an operation relates to the other operations of the anomaly. */
 export const describeOperation = (
   operation: AnomalyOperation,
-  { operations }: Anomaly,
+  anomaly: Anomaly,
   formatReason: ReasonFormatter,
 ): readonly string[] => {
+  const { operations } = anomaly;
   const { event, after, enables, values, indeterminate, conflicts, blockedAfter } = operation;
   const mention = (matches: (other: AnomalyOperation) => boolean): string =>
     joinWithAnd(
       operations
         .filter((other) => other !== operation && matches(other))
-        .map(({ file, line }) => (file === operation.file ? `line ${line}` : `${file}:${line}`)),
+        .map((other) => {
+          if (sharesLine(other, anomaly)) return `event ${other.event}`;
+          return other.file === operation.file ? `line ${other.line}` : `${other.file}:${other.line}`;
+        }),
     );
   const earlier = operations.filter((other) => after.includes(other.event));
   const previous = mention(

@@ -1,5 +1,10 @@
 import type { Anomaly } from "../../check/checkReport.ts";
-import { describeOperation, formatOperation, summarizeAnomaly } from "../../report/anomalyText.ts";
+import {
+  describeOperation,
+  formatOperation,
+  sharesLine,
+  summarizeAnomaly,
+} from "../../report/anomalyText.ts";
 import { formatReason } from "../../report/divergenceText.ts";
 
 export const AnomalyHeading = ({ anomaly }: { readonly anomaly: Anomaly }) => (
@@ -13,7 +18,7 @@ export const AnomalyTable = ({ anomaly }: { readonly anomaly: Anomaly }) => (
       {anomaly.operations.map((operation) => (
         <tr key={operation.event} class={operation.conflicts ? "conflicts" : ""}>
           <th scope="row" title={operation.file}>
-            line {operation.line}
+            {sharesLine(operation, anomaly) ? `event ${operation.event}` : `line ${operation.line}`}
           </th>
           <td>
             <code>{formatOperation(operation, anomaly)}</code>

@@ -133,6 +133,13 @@ export interface TraceReport {
   /** The records of the run's logs. Absent for a trace file, in which every line is an event. */
   readonly records?: RecordCounts;
   readonly divergence?: Divergence;
+  /** A change of the config file with which more events match. It is only tried for a few runs of a check. */
+  readonly advice?: ConfigAdvice;
+  /**
+   * Set if the run conforms, but its logs also allow an interleaving that does not match. Only one other interleaving
+   * of a few runs is tried, so the absence of this key proves nothing.
+   */
+  readonly dependsOnOrder?: true;
   /** Set for most of many diverging runs of a large log. The divergence then has only its event, and at most one reason. */
   readonly abridged?: true;
   /**
@@ -189,6 +196,23 @@ export interface TraceReport {
   };
   /** Present for a conforming run if `--witness` is set. */
   readonly witness?: WitnessReport;
+}
+
+/** A change of the config file that was tried on a diverging run. The divergence may still be a real bug. */
+export interface ConfigAdvice {
+  /** The keys to set. `silent` includes the actions that are already silent. */
+  readonly config: { readonly silent?: readonly string[]; readonly start?: "logged" };
+  /**
+   * With `start`, where the variables of the first state come from:
+   * - `init`: the Init events that the run already has.
+   * - `before`: an additional Init event, whose `state` is the `before` of the first event.
+   * - `state`: the first event, with Init as its action. The step of that event is then not checked.
+   */
+  readonly startFrom?: "init" | "before" | "state";
+  /** The result of the run with this change. Unless it conforms, more events match than without the change. */
+  readonly verdict: Verdict;
+  readonly matched: number;
+  readonly events: number;
 }
 
 /** An instance of a liveness property whose goal has not been reached. */

@@ -63,21 +63,25 @@ const COMPRESSION_RATIO = 20;
 
 const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [run] : run.files);
 
+/** Estimates the size of a run's files after decompression. */
+export const estimateBytes = (run: string | MergedRun): number =>
+  filesOf(run).reduce(
+    (sum, file) => sum + fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO),
+    0,
+  );
+
 /** Returns the runs whose files are logs for `fromLog` that are too large to be read whole. */
 const selectLargeLogs = async (
   runs: readonly Run[],
   spec: LoadedSpec,
 ): Promise<readonly (string | MergedRun)[]> => {
   if (spec.declarations?.fromRun !== undefined) return [];
-  const sizeOf = (file: string): number =>
-    fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO);
   const largeLogs: (string | MergedRun)[] = [];
   for (const run of runs) {
     if (!isFile(run) && "events" in run) continue;
-    const files = filesOf(run);
-    if (files.reduce((sum, file) => sum + sizeOf(file), 0) <= thresholds.smallLogBytes) continue;
+    if (estimateBytes(run) <= thresholds.smallLogBytes) continue;
     const { converterOf } = await import("./input/fileKind.ts");
-    if ((await converterOf(files, spec)) !== undefined) largeLogs.push(run);
+    if ((await converterOf(filesOf(run), spec)) !== undefined) largeLogs.push(run);
   }
   return largeLogs;
 };

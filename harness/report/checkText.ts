@@ -31,6 +31,7 @@ import {
   type Lines,
   formatListLine,
 } from "./lines.ts";
+import { formatAdvice, formatOrderDependence } from "./adviceText.ts";
 import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatHeldRuns } from "./heldRunsText.ts";
 import { formatPending } from "./obligationText.ts";
@@ -215,6 +216,7 @@ export const formatTrace = (
       formatDivergence(file, divergence, { verbose, command }),
     (verbose || !isExplainedByAnomaly(divergence)) && formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
+    formatAdvice(trace),
     trace.assumption !== undefined && `  this assumes that ${trace.assumption}`,
     trace.abridged && `  to explain this run in full, ${CHECK_ALONE}`,
     records,
@@ -289,6 +291,7 @@ const formatSummary = (report: CheckReport): readonly string[] => {
     // Report indeterminate operations, because an implementation that hung or crashed may still conform.
     sum("unanswered") > 0 &&
       `indeterminate: ${pluralize(sum("unanswered"), "operation")} had no response and may or may not have taken effect`,
+    formatOrderDependence(traces),
     pendingCount > 0 &&
       `pending: ${pluralize(pendingCount, "trace")} ended with a liveness property not yet met`,
     count("inconclusive") > 0 &&

@@ -219,7 +219,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   VAC007: ["no event logs an action", "Log each event's action. Otherwise any step of the spec that reaches the logged state is accepted."],
   VAC008: ["traces are identical", "Record different runs: duplicates add no coverage."],
   VAC009: ["more than half of all steps are silent", "Log more actions, or declare fewer actions as silent."],
-  VAC010: ["no event matched in any trace", "Fix any reported errors, and compare the spec's initial state and constants with those of the implementation. A log that starts mid-run must start with a gap."],
+  VAC010: ["no event matched in any trace", "Fix any reported errors, and compare the spec's initial state and constants with those of the implementation. If it starts in another state, set `start` in the config file. A log that starts mid-run must start with a gap."],
   VAC011: ["arguments are never logged, or Quint choices are not arguments", "Any value is accepted for them. Log each action's arguments. Make a Quint choice in Next, and pass it to the action."],
   VAC012: ["a trace conforms, although `expect` in its header requires a divergence", "Correct `expect`, or find out why the spec allows the faulty behaviour."],
   VAC013: ["most events of a trace have no action and match stuttering steps", "Log an event only when the implementation takes a step, and include its action."],

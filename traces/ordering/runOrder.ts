@@ -75,10 +75,14 @@ export const addTimestampOrder = (trace: Trace, skew: number): Result<Trace> => 
   return sorted === undefined ? failure(problem) : success({ ...trace, ...sorted });
 };
 
-/** Sorts the events topologically and renumbers them. Returns undefined if there is a cycle. */
+/**
+ * Sorts the events topologically and renumbers them. Of the events that may come next, the one with the lowest rank
+ * does. Returns undefined if there is a cycle.
+ */
 export const sortTopologically = <Located extends LocatedEvent>(
   events: readonly Located[],
   { processes, predecessors }: RunOrder,
+  rankOf = (eventIndex: number): number => eventIndex,
 ): { readonly events: readonly Located[]; readonly order: RunOrder } | undefined => {
   const newIndexes = new Map<number, number>();
   const remaining = processes.map((sequence) => sequence.toReversed());
@@ -86,7 +90,9 @@ export const sortTopologically = <Located extends LocatedEvent>(
     predecessors[eventIndex]?.every((oldIndex) => newIndexes.has(oldIndex)) === true;
   while (newIndexes.size < events.length) {
     const ready = remaining.filter((sequence) => isReady(sequence.at(-1)));
-    const next = ready.toSorted((left, right) => (left.at(-1) ?? 0) - (right.at(-1) ?? 0))[0]?.pop();
+    const next = ready
+      .toSorted((left, right) => rankOf(left.at(-1) ?? 0) - rankOf(right.at(-1) ?? 0))[0]
+      ?.pop();
     if (next === undefined) return undefined;
     newIndexes.set(next, newIndexes.size);
   }

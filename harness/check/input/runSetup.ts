@@ -1,5 +1,6 @@
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { RunOrder, Trace } from "../../../traces/format/trace.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { callUserFunction } from "../../../traces/logs/callUserFunction.ts";
 import { describeValue, hasFields } from "../../../traces/logs/eventFields.ts";
 import type { FromRecords } from "../../../traces/logs/logEvent.ts";
@@ -108,7 +109,12 @@ const withConstants = (trace: Trace, constants: Values): Result<Trace> => {
   return success({ ...trace, header: { ...trace.header, constants: { ...logged, ...constants } } });
 };
 
-const withInitialEvent = (trace: Trace, state: Values, { shape }: LoadedSpec): Trace => {
+/** Inserts an Init event with the given variables before all other events. */
+export const withInitialEvent = (
+  trace: Trace,
+  state: NonNullable<TraceEvent["state"]>,
+  { shape }: LoadedSpec,
+): Trace => {
   if (Object.keys(state).length === 0) return trace;
   const { events, order } = trace;
   const action =

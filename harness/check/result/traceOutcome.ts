@@ -282,6 +282,7 @@ const buildTraceReport = (
     matched,
     ...decided,
     ...(verdict === "diverges" && assumptionAtGap(source)),
+    ...(verdict === "conforms" && result.dependsOnOrder && { dependsOnOrder: true }),
     ...toLoggedValues(source, {
       ...(silent && { silent }),
       ...(stuttering > 0 && { stuttering }),

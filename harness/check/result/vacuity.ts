@@ -168,7 +168,7 @@ const warnNothingMatched = ({
     validatedCount === 0 ? "no trace was validated" : "no event matched in any trace",
     validatedCount === 0
       ? "See the error reported for each file."
-      : "Compare the spec's initial state and constants with those of the implementation. A log that starts mid-run must start with a gap (traces/README.md).",
+      : "Compare the spec's initial state and constants with those of the implementation. If it starts in another state, set `start` in the config file. A log that starts mid-run must start with a gap (traces/README.md).",
   );
 };
 

@@ -21,6 +21,8 @@ export interface SearchOptions extends Pick<TraceSession, "isLong" | "search"> {
    * enough.
    */
   readonly everyOrder?: boolean | undefined;
+  /** Whether to try a second interleaving of a few accepted runs, to report if their passes depend on the order. */
+  readonly triesOtherOrder?: boolean | undefined;
   /** Whether the results include the states of their witnesses. */
   readonly wantsWitness?: boolean | undefined;
 }

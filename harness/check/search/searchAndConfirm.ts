@@ -2,6 +2,7 @@ import path from "node:path";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isSingleProcess, type Segment } from "../input/composition.ts";
 import { mayOmitInitialStates } from "../module/initialValues.ts";
+import { markOrderDependence } from "./orderDependence.ts";
 import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
@@ -24,9 +25,10 @@ export const searchAndConfirm = async (
     (doubtful) => search(doubtful, inSubdirectory(session, "initial")),
   );
   if (session.everyOrder === true) return decided;
-  return confirm(decided, confirmThreadOrder, (doubtful) =>
+  const confirmed = await confirm(decided, confirmThreadOrder, (doubtful) =>
     searchBatch(doubtful, spec, inSubdirectory(session, "threads")),
   );
+  return session.triesOtherOrder === true ? markOrderDependence(confirmed, spec, session) : confirmed;
 };
 
 const inSubdirectory = (session: SearchSession, name: string): SearchSession => ({

@@ -78,6 +78,8 @@ export interface SegmentResult {
 
   /** Set if no witness was found that keeps the operations of each node in order. */
   readonly swapped?: SwappedOperations | undefined;
+  /** Set if the segment is accepted, but another interleaving that its logs allow is not. */
+  readonly dependsOnOrder?: true;
 
   /** The obligations that are pending after the last event. */
   readonly pending?: readonly PendingObligation[];

@@ -47,6 +47,7 @@ import {
   type CommonOptions,
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { addAdvice } from "./advice.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
@@ -113,11 +114,10 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     resolveInput: (project) => findInput(paths, project, options, context.previouslyFailed),
     prefetch: ({ prefetcher, runPrefetcher }) => prefetcher ?? runPrefetcher,
   });
-  const { cache } = session;
   const { prefetcher, runs, plan, traces, files } = input;
-  const verdicts = cache?.verdicts(spec, { coverage });
-  const { ownsRun } = plan;
-  const runSession = { ...session, prefetcher, coverage, everyOrder, verdicts, ownsRun, showProgress: true };
+  const verdicts = session.cache?.verdicts(spec, { coverage });
+  const searchOptions = { everyOrder, triesOtherOrder: true, showProgress: true };
+  const runSession = { ...session, ...searchOptions, prefetcher, coverage, verdicts, ownsRun: plan.ownsRun };
   const { reordered, ...runResults } = await (options.witness === undefined
     ? validateTraces(runs, spec, runSession)
     : (await import("./witnesses.ts")).validateWithWitnesses(
@@ -126,7 +126,9 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
         runSession,
       ));
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
-  const explained = options.isExplaining === true ? marked : await addEvidence(marked, runs, spec, session);
+  // `--every-order` allows no silent actions.
+  const advised = everyOrder === true ? marked : await addAdvice(marked, runs, spec, session);
+  const explained = options.isExplaining === true ? advised : await addEvidence(advised, runs, spec, session);
   const unreadWarnings = await warnUnreadFiles(paths, files, project);
   const validation = withProjectWarnings(explained, project, [...input.warnings, ...unreadWarnings]);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
@@ -143,7 +145,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     report: {
       ...validation.report,
       explain: formatExplainCommand(options),
-      warnings: [...validation.report.warnings, ...truncationWarnings, ...(cache?.close() ?? [])],
+      warnings: [...validation.report.warnings, ...truncationWarnings, ...(session.cache?.close() ?? [])],
       errors: [...validation.report.errors, ...writeErrors],
     },
   };

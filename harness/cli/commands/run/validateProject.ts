@@ -24,6 +24,7 @@ import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { addAdvice } from "../check/advice.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import { mutateSample } from "./mutateSample.ts";
@@ -99,12 +100,8 @@ export const validateProject = async (
     spec,
     inSubdirectory(session, "reasons"),
   );
-  const withEvidence = await addEvidence(
-    await markNegativeRuns(explained, project, runs),
-    runs,
-    spec,
-    session,
-  );
+  const marked = await markNegativeRuns(explained, project, runs);
+  const withEvidence = await addEvidence(await addAdvice(marked, runs, spec, session), runs, spec, session);
   const validation = withProjectWarnings(withEvidence, project, [...warnings, ...unread]);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };

@@ -1,0 +1,162 @@
+import path from "node:path";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { ConfigAdvice } from "../checkReport.ts";
+import { toTraceSource } from "../input/traceSource.ts";
+import { listCauses } from "../result/causes.ts";
+import type { ValidatedTrace } from "../result/traceOutcome.ts";
+import type { ValidationResult } from "../result/validationResult.ts";
+import type { ValidationSession } from "../validate/session.ts";
+import { validateRuns } from "../validate/validateRuns.ts";
+import { applyChange, findStart, findUnloggedActions, toConfigKeys } from "./configChanges.ts";
+import { findAdvice, hasMismatch, type TryChange } from "./findAdvice.ts";
+
+// Advice is added to finished results, and changes no verdict. Whereas a correction (explain/corrections) edits a few
+// events near the divergence, advice changes the generated module, so each trial validates the whole run again.
+
+/** The cached advice for a run. Null stands for trials that found none. */
+export interface AdviceEntry {
+  readonly previous: ConfigAdvice | null | undefined;
+  readonly save: (advice: ConfigAdvice | null) => void;
+}
+
+export interface AdviceSession extends ValidationSession {
+  /** Reads a run again by its name in reports. Returns null if it is too large, or no longer readable. */
+  readonly readRun: (name: string) => Promise<Trace | null>;
+  /** Returns the cache entry for a run and the actions to try, if the run can be cached. */
+  readonly findEntry?: (
+    trace: ValidatedTrace,
+    unlogged: readonly string[],
+  ) => Promise<AdviceEntry | undefined>;
+}
+
+/** The maximum number of runs that get advice: the examples of the most frequent causes. */
+const MAX_RUNS = 3;
+
+/** All trials together may take as long as the check itself, within these limits. */
+const [MIN_BUDGET_MS, MAX_BUDGET_MS] = [8000, 30_000];
+
+/** Adds to some diverging runs a change of the config file with which they match. */
+export const withAdvice = async (
+  result: ValidationResult,
+  spec: LoadedSpec,
+  session: AdviceSession,
+): Promise<ValidationResult> => {
+  const { traces, totals = [], report } = result;
+  const started = performance.now();
+  const budgetMs = Math.min(MAX_BUDGET_MS, Math.max(MIN_BUDGET_MS, report.durationMs));
+  const logged = [...traces, ...totals].flatMap(({ outcome: { facts, actions } }) => [
+    ...Object.keys(facts.actions),
+    ...Object.keys(actions).filter((name) => actions[name]?.matched !== 0),
+  ]);
+  const advised = new Map<ValidatedTrace, ValidatedTrace>();
+  const tlcRuns = await withEvaluatorPool(session, async (pooled) => {
+    const adviser = new Adviser(spec, [...new Set(logged)], started + budgetMs, pooled);
+    for (const trace of selectRuns(result)) {
+      const { outcome } = trace;
+      const advice = await adviser.adviceFor(trace);
+      if (advice)
+        advised.set(trace, { ...trace, outcome: { ...outcome, report: { ...outcome.report, advice } } });
+    }
+    return adviser.tlcRuns;
+  });
+  return {
+    ...result,
+    traces: traces.map((trace) => advised.get(trace) ?? trace),
+    report: {
+      ...report,
+      durationMs: report.durationMs + Math.round(performance.now() - started),
+      tlc: { ...report.tlc, runs: report.tlc.runs + tlcRuns },
+    },
+  };
+};
+
+/** Selects runs that reports explain. A negative trace is meant to diverge. */
+const selectRuns = ({ traces, spec }: ValidationResult): readonly ValidatedTrace[] => {
+  const failures = traces.filter(({ outcome }) => !outcome.expected && hasMismatch(outcome.report));
+  const byName = new Map(failures.map((trace) => [trace.file, trace]));
+  return listCauses(traces, spec.literals)
+    .flatMap(({ example }) => byName.get(example) ?? [])
+    .slice(0, MAX_RUNS);
+};
+
+class Adviser {
+  tlcRuns = 0;
+  readonly #spec: LoadedSpec;
+  readonly #loggedActions: readonly string[];
+  readonly #deadline: number;
+  readonly #session: AdviceSession;
+  #trialCount = 0;
+  /** Set once a limit has been reached. No more trials are made, and their absence is not cached. */
+  #isStopped = false;
+
+  constructor(spec: LoadedSpec, loggedActions: readonly string[], deadline: number, session: AdviceSession) {
+    this.#spec = spec;
+    this.#loggedActions = loggedActions;
+    this.#deadline = deadline;
+    this.#session = session;
+  }
+
+  async adviceFor(trace: ValidatedTrace): Promise<ConfigAdvice | null> {
+    const unlogged = findUnloggedActions(this.#loggedActions, this.#spec);
+    if (unlogged.length === 0 && trace.outcome.report.matched > 0) return null;
+    const entry = await this.#session.findEntry?.(trace, unlogged);
+    if (entry?.previous !== undefined) return entry.previous;
+    const advice = this.#remainingMs() === 0 ? null : await this.#search(trace);
+    if (!this.#isStopped) entry?.save(advice);
+    return advice;
+  }
+
+  async #search({ file, outcome: { report, facts } }: ValidatedTrace): Promise<ConfigAdvice | null> {
+    const spec = this.#spec;
+    const trace = await this.#session.readRun(file);
+    const source = trace && toTraceSource(trace, spec);
+    if (trace === null || source?.ok !== true) return null;
+    const { content, actions } = source.value.stats;
+    // The log may have grown, or `fromLog` may keep state. The runs of a large log have no hash.
+    if (facts.content !== "" && facts.content !== content) return null;
+    const candidates = {
+      unlogged: findUnloggedActions([...this.#loggedActions, ...Object.keys(actions)], spec),
+      startFrom: report.matched === 0 ? findStart(trace, spec) : undefined,
+    };
+    const trial = await findAdvice(report, candidates, this.#createTrial(trace));
+    if (trial === undefined) return null;
+    const { change } = trial;
+    const { verdict, matched, events } = trial.report;
+    const { startFrom } = change;
+    return { config: toConfigKeys(change, spec), ...(startFrom && { startFrom }), verdict, matched, events };
+  }
+
+  #createTrial(original: Trace): TryChange {
+    return async (change) => {
+      const remainingMs = this.#remainingMs();
+      const changed = remainingMs === 0 ? undefined : applyChange(change, original, this.#spec);
+      if (changed === undefined) return undefined;
+      const { runDir, progress, signal, timeoutSeconds = Infinity } = this.#session;
+      if (this.#trialCount === 0) progress("trying whether silent or start in the config file would help");
+      const { traces, report } = await validateRuns([changed.trace], changed.spec, {
+        ...this.#session,
+        reasons: "conforms",
+        progress: () => undefined,
+        progressBar: undefined,
+        runDir: path.join(runDir, `advice-${(this.#trialCount += 1)}`),
+        timeoutSeconds: Math.min(timeoutSeconds, remainingMs / 1000),
+        // The time limit applies to each segment of a long run separately.
+        signal: AbortSignal.any([AbortSignal.timeout(remainingMs), ...(signal ? [signal] : [])]),
+      });
+      this.tlcRuns += report.tlc.runs;
+      const outcome = traces[0]?.outcome;
+      this.#isStopped ||= this.#remainingMs() === 0 || LIMITS.has(outcome?.report.cause);
+      return outcome && { change, report: outcome.report, actions: outcome.actions };
+    };
+  }
+
+  #remainingMs(): number {
+    const remainingMs = Math.floor(this.#deadline - performance.now());
+    this.#isStopped ||= remainingMs <= 0 || this.#session.signal?.aborted === true;
+    return this.#isStopped ? 0 : remainingMs;
+  }
+}
+
+const LIMITS: ReadonlySet<string | undefined> = new Set(["timeout", "memory", "interrupted", "tool-failure"]);

@@ -1,0 +1,32 @@
+import type { AdviceSession } from "../../../check/advice/withAdvice.ts";
+import type { ConfigAdvice } from "../../../check/checkReport.ts";
+import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import type { ValidationResult } from "../../../check/result/validationResult.ts";
+import { estimateBytes } from "../../../check/validateTraces.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { Session } from "../../session/session.ts";
+import { hashFiles } from "../../session/shardPlan.ts";
+import { rereadRun } from "../../session/userFiles.ts";
+
+/** Reading larger logs into memory would take most of the time that the trials have. */
+const MAX_BYTES = 32 * 1024 * 1024;
+
+/** Adds advice to runs that do not match, for `check` and `run`. Call it after `markNegativeRuns`. */
+export const addAdvice = async (
+  result: ValidationResult,
+  runs: readonly (string | MergedRun)[],
+  spec: LoadedSpec,
+  session: Session,
+): Promise<ValidationResult> => {
+  if (result.traces.every(({ outcome }) => outcome.expected || outcome.report.verdict === "conforms"))
+    return result;
+  const { withAdvice } = await import("../../../check/advice/withAdvice.ts");
+  // As with verdicts, only trace files are cached, because a key cannot cover `fromLog`.
+  const findEntry: AdviceSession["findEntry"] = async ({ file, outcome }, unlogged) =>
+    runs.includes(file) && outcome.facts.records === undefined
+      ? session.cache?.result<ConfigAdvice | null>(spec, "advice", await hashFiles([file]), unlogged)
+      : undefined;
+  const readable = runs.filter((run) => estimateBytes(run) <= MAX_BYTES);
+  const readRun: AdviceSession["readRun"] = (name) => rereadRun(name, readable, { spec });
+  return withAdvice(result, spec, { ...session, readRun, findEntry });
+};

@@ -34,8 +34,14 @@ export interface AdviceSession extends ValidationSession {
 /** The maximum number of runs that get advice: the examples of the most frequent causes. */
 const MAX_RUNS = 3;
 
-/** All trials together may take as long as the check itself, within these limits. */
-const [MIN_BUDGET_MS, MAX_BUDGET_MS] = [8000, 30_000];
+/**
+ * A trial may take as long as the check itself, within these limits. Finding a witness is usually quick, whereas
+ * refuting a real bug with many silent actions is not, so no trial follows one that has run out of time.
+ */
+const [MIN_TRIAL_MS, MAX_TRIAL_MS] = [3000, 10_000];
+
+/** All trials together may take this many times as long as one. */
+const BUDGET_FACTOR = 3;
 
 /** Adds to some diverging runs a change of the config file with which they match. */
 export const withAdvice = async (
@@ -45,14 +51,14 @@ export const withAdvice = async (
 ): Promise<ValidationResult> => {
   const { traces, totals = [], report } = result;
   const started = performance.now();
-  const budgetMs = Math.min(MAX_BUDGET_MS, Math.max(MIN_BUDGET_MS, report.durationMs));
+  const trialMs = Math.min(MAX_TRIAL_MS, Math.max(MIN_TRIAL_MS, report.durationMs));
   const logged = [...traces, ...totals].flatMap(({ outcome: { facts, actions } }) => [
     ...Object.keys(facts.actions),
     ...Object.keys(actions).filter((name) => actions[name]?.matched !== 0),
   ]);
   const advised = new Map<ValidatedTrace, ValidatedTrace>();
   const tlcRuns = await withEvaluatorPool(session, async (pooled) => {
-    const adviser = new Adviser(spec, [...new Set(logged)], started + budgetMs, pooled);
+    const adviser = new Adviser(spec, [...new Set(logged)], trialMs, pooled);
     for (const trace of selectRuns(result)) {
       const { outcome } = trace;
       const advice = await adviser.adviceFor(trace);
@@ -85,16 +91,18 @@ class Adviser {
   tlcRuns = 0;
   readonly #spec: LoadedSpec;
   readonly #loggedActions: readonly string[];
+  readonly #trialMs: number;
   readonly #deadline: number;
   readonly #session: AdviceSession;
   #trialCount = 0;
-  /** Set once a limit has been reached. No more trials are made, and their absence is not cached. */
+  /** Set once a limit has been reached. No more trials are made. */
   #isStopped = false;
 
-  constructor(spec: LoadedSpec, loggedActions: readonly string[], deadline: number, session: AdviceSession) {
+  constructor(spec: LoadedSpec, loggedActions: readonly string[], trialMs: number, session: AdviceSession) {
     this.#spec = spec;
     this.#loggedActions = loggedActions;
-    this.#deadline = deadline;
+    this.#trialMs = trialMs;
+    this.#deadline = performance.now() + BUDGET_FACTOR * trialMs;
     this.#session = session;
   }
 
@@ -103,8 +111,10 @@ class Adviser {
     if (unlogged.length === 0 && trace.outcome.report.matched > 0) return null;
     const entry = await this.#session.findEntry?.(trace, unlogged);
     if (entry?.previous !== undefined) return entry.previous;
-    const advice = this.#remainingMs() === 0 ? null : await this.#search(trace);
-    if (!this.#isStopped) entry?.save(advice);
+    if (this.#remainingMs() === 0) return null;
+    const advice = await this.#search(trace);
+    // A timeout is cached too, or each check with a cached verdict would wait for it again.
+    if (this.#session.signal?.aborted !== true) entry?.save(advice);
     return advice;
   }
 
@@ -130,24 +140,25 @@ class Adviser {
 
   #createTrial(original: Trace): TryChange {
     return async (change) => {
-      const remainingMs = this.#remainingMs();
-      const changed = remainingMs === 0 ? undefined : applyChange(change, original, this.#spec);
+      const limitMs = Math.min(this.#trialMs, this.#remainingMs());
+      const changed = limitMs === 0 ? undefined : applyChange(change, original, this.#spec);
       if (changed === undefined) return undefined;
       const { runDir, progress, signal, timeoutSeconds = Infinity } = this.#session;
       if (this.#trialCount === 0) progress("trying whether silent or start in the config file would help");
+      // `timeoutSeconds` applies to each segment of a long run separately.
+      const limit = AbortSignal.timeout(limitMs);
       const { traces, report } = await validateRuns([changed.trace], changed.spec, {
         ...this.#session,
         reasons: "conforms",
         progress: () => undefined,
         progressBar: undefined,
         runDir: path.join(runDir, `advice-${(this.#trialCount += 1)}`),
-        timeoutSeconds: Math.min(timeoutSeconds, remainingMs / 1000),
-        // The time limit applies to each segment of a long run separately.
-        signal: AbortSignal.any([AbortSignal.timeout(remainingMs), ...(signal ? [signal] : [])]),
+        timeoutSeconds: Math.min(timeoutSeconds, limitMs / 1000),
+        signal: AbortSignal.any([limit, ...(signal ? [signal] : [])]),
       });
       this.tlcRuns += report.tlc.runs;
       const outcome = traces[0]?.outcome;
-      this.#isStopped ||= this.#remainingMs() === 0 || LIMITS.has(outcome?.report.cause);
+      this.#isStopped ||= limit.aborted || LIMITS.has(outcome?.report.cause);
       return outcome && { change, report: outcome.report, actions: outcome.actions };
     };
   }

@@ -213,6 +213,8 @@ export interface ConfigAdvice {
   readonly verdict: Verdict;
   readonly matched: number;
   readonly events: number;
+  /** Set if the run is long, and only its first `events` events were tried. */
+  readonly isPrefix?: true;
 }
 
 /** An instance of a liveness property whose goal has not been reached. */

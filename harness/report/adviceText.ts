@@ -29,10 +29,12 @@ export const formatAdvice = ({ advice }: TraceReport): Lines => {
   ];
 };
 
-const formatEffect = ({ verdict, matched, events }: ConfigAdvice): string => {
+const formatEffect = ({ verdict, matched, events, isPrefix }: ConfigAdvice): string => {
+  if (isPrefix && verdict === "conforms")
+    return `the first ${events} events match (the others were not tried)`;
   if (verdict === "conforms") return events === 1 ? "the event matches" : `all ${events} events match`;
   const rest = verdict === "diverges" ? "still diverges" : "is then inconclusive";
-  return `${matched} of ${events} events match, but the run ${rest}`;
+  return `${matched} of ${isPrefix ? "the first " : ""}${events} events match, but the run ${rest}`;
 };
 
 /** Names a run that conforms in only some of the interleavings that its logs allow. */

@@ -1,6 +1,8 @@
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ConfigAdvice } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
@@ -42,6 +44,9 @@ const [MIN_TRIAL_MS, MAX_TRIAL_MS] = [3000, 10_000];
 
 /** All trials together may take this many times as long as one. */
 const BUDGET_FACTOR = 3;
+
+/** A longer run is only tried for this many events after the mismatch. */
+const MAX_FURTHER_EVENTS = 2000;
 
 /** Adds to some diverging runs a change of the config file with which they match. */
 export const withAdvice = async (
@@ -87,6 +92,17 @@ const selectRuns = ({ traces, spec }: ValidationResult): readonly ValidatedTrace
     .slice(0, MAX_RUNS);
 };
 
+/** Returns the first events of a longer run, unless they may have happened in several orders. */
+const takePrefix = ({ file, header, events, order }: Trace, length: number): Trace | undefined =>
+  events.length > length && (order === undefined || isTotalOrder(order))
+    ? { file, header, events: events.slice(0, length) }
+    : undefined;
+
+const withOpenEnd = (spec: LoadedSpec): LoadedSpec => ({
+  ...spec,
+  declarations: { ...(spec.declarations ?? NO_DECLARATIONS), complete: false },
+});
+
 class Adviser {
   tlcRuns = 0;
   readonly #spec: LoadedSpec;
@@ -124,24 +140,36 @@ class Adviser {
     const source = trace && toTraceSource(trace, spec);
     if (trace === null || source?.ok !== true) return null;
     const { content, actions } = source.value.stats;
-    // The log may have grown, or `fromLog` may keep state. The runs of a large log have no hash.
-    if (facts.content !== "" && facts.content !== content) return null;
+    // The log may have grown, or `fromLog` may keep state. Most runs of a large log have no statistics.
+    if (facts.events > 0 ? facts.content !== content : report.events !== source.value.events) return null;
+    const prefix = takePrefix(trace, report.matched + MAX_FURTHER_EVENTS);
     const candidates = {
       unlogged: findUnloggedActions([...this.#loggedActions, ...Object.keys(actions)], spec),
       startFrom: report.matched === 0 ? findStart(trace, spec) : undefined,
     };
-    const trial = await findAdvice(report, candidates, this.#createTrial(trace));
+    const trial = await findAdvice(
+      report,
+      candidates,
+      this.#createTrial(prefix ?? trace, prefix ? withOpenEnd(spec) : spec),
+    );
     if (trial === undefined) return null;
     const { change } = trial;
     const { verdict, matched, events } = trial.report;
     const { startFrom } = change;
-    return { config: toConfigKeys(change, spec), ...(startFrom && { startFrom }), verdict, matched, events };
+    return {
+      config: toConfigKeys(change, spec),
+      ...(startFrom && { startFrom }),
+      verdict,
+      matched,
+      events,
+      ...(prefix && { isPrefix: true }),
+    };
   }
 
-  #createTrial(original: Trace): TryChange {
+  #createTrial(original: Trace, spec: LoadedSpec): TryChange {
     return async (change) => {
       const limitMs = Math.min(this.#trialMs, this.#remainingMs());
-      const changed = limitMs === 0 ? undefined : applyChange(change, original, this.#spec);
+      const changed = limitMs === 0 ? undefined : applyChange(change, original, spec);
       if (changed === undefined) return undefined;
       const { runDir, progress, signal, timeoutSeconds = Infinity } = this.#session;
       if (this.#trialCount === 0) progress("trying whether silent or start in the config file would help");

@@ -176,6 +176,12 @@ describe.skipIf(!toolchain.ok)("advice after a divergence", () => {
     expect((await followAdvice(logs, setup)).config).toEqual({ silent });
   });
 
+  it("tries only the start of a long streamed run, and says so", NIGHTLY, async () => {
+    const records = stamps(12_000).map((event) => ({ event, text: "x".repeat(60) }));
+    const { text } = await checkLogs({ "a.log": records }, { fromLog: "({ event }) => event" });
+    expect(text).toMatch(/advice: .*"Roll".*, the first 2000 events match \(the others were not tried\)/);
+  });
+
   it("says if the run only gets further", NIGHTLY, async () => {
     const { text } = await checkLogs(
       { "a.ndjson": [...stamps(7), ...stamps(2)] },

@@ -9,7 +9,7 @@ import { hashFiles } from "../../session/shardPlan.ts";
 import { rereadRun } from "../../session/userFiles.ts";
 
 /** Reading larger logs into memory would take most of the time that the trials have. */
-const MAX_BYTES = 32 * 1024 * 1024;
+const [MAX_BYTES, MAX_EVENTS] = [32 * 1024 * 1024, 250_000];
 
 /** Adds advice to runs that do not match, for `check` and `run`. Call it after `markNegativeRuns`. */
 export const addAdvice = async (
@@ -26,7 +26,13 @@ export const addAdvice = async (
     runs.includes(file) && outcome.facts.records === undefined
       ? session.cache?.result<ConfigAdvice | null>(spec, "advice", await hashFiles([file]), unlogged)
       : undefined;
-  const readable = runs.filter((run) => estimateBytes(run) <= MAX_BYTES);
-  const readRun: AdviceSession["readRun"] = (name) => rereadRun(name, readable, { spec });
+  const readRun: AdviceSession["readRun"] = async (name) => {
+    const { createRunLookup, matchesRunName } = await import("../../../check/input/mergedRuns.ts");
+    const input = createRunLookup(runs)(name);
+    if (input === undefined || estimateBytes(input) > MAX_BYTES) return null;
+    const traces = result.traces.filter(({ file }) => matchesRunName(input, file));
+    const events = traces.reduce((sum, { outcome }) => sum + outcome.report.events, 0);
+    return events > MAX_EVENTS ? null : rereadRun(name, runs, { spec });
+  };
   return withAdvice(result, spec, { ...session, readRun, findEntry });
 };

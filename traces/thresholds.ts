@@ -93,6 +93,10 @@ export const THRESHOLD_TABLE = {
   firstPassBudget: [2000, 1],
   /** With more combinations of arguments, all silent steps are treated as relevant. */
   silentCombinations: [200, 0],
+  /** Of the ticks that follow a logged clock, about one in this many keeps its state. */
+  leapTicks: [64, 1],
+  /** The moves without progress after which the search asks whether silent steps can influence the next event. */
+  projectionMoves: [1000, 1],
   /** The moves of each ordering heuristic, before the next one has its turn. */
   trialMoves: [20_000, 1],
   /** The states and steps that stay cached from one run to the next, in the search and in the monitor. */

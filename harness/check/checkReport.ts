@@ -274,6 +274,8 @@ export interface SearchReport {
     | "eager"
     | "partial-order"
     | "partitioning"
+    | "postponement"
+    | "projection"
     | "read-only"
     | "relaxation"
     | "subsumption"

@@ -53,6 +53,8 @@ const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", 
 
 /** In the order in which Thresholds.java reads them. */
 const JAVA_THRESHOLDS = [
+  "leapTicks",
+  "projectionMoves",
   "trialMoves",
   "cachedSearchStates",
   "cachedMonitorStates",

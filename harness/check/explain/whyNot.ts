@@ -151,11 +151,12 @@ const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly Stat
   ...((matched === 0 && trace.start) || []),
 ];
 
-/** Returns the number of silent steps that the search allows before the unmatched step, or -1 if it allows none. */
+/** Returns the number of silent steps that may follow the given states before the unmatched step, or -1 for none. */
 const silentBound = (result: SegmentResult, spec: LoadedSpec): number => {
   const step = unmatchedStep(result);
   const plan = planSilentSteps(spec);
   if (plan === undefined || step.followsStateCheck === true || isInitialStep(step, spec)) return -1;
+  if (result.frontier?.hasSilentSteps === true) return -1;
   // The search takes relevant steps beyond the default bound. If that has hidden nothing, all states count.
   const isUnbounded = !plan.isExplicit && result.frontier !== undefined && !result.hitSilentBound;
   return isUnbounded ? 2 ** 30 : plan.max;

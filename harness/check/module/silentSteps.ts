@@ -33,7 +33,12 @@ export interface SilentStep {
   readonly before: number;
   readonly action: string;
   readonly args: Readonly<Record<string, ItfValue>>;
+  /** How often the step is taken in a row, if more than once. */
+  readonly times?: number;
 }
+
+export const countSilentSteps = (steps: readonly Pick<SilentStep, "times">[]): number =>
+  steps.reduce((count, { times = 1 }) => count + times, 0);
 
 /** A sequence of silent actions that returns to the state in which it started. */
 export interface SilentCycle {
@@ -103,14 +108,22 @@ interface SilentStepsOfTrace {
 /** The maximum number of silent steps listed for a trace. The total still counts all of them. */
 const MAX_LISTED_STEPS = 1000;
 
+const firstSteps = (steps: readonly SilentStep[]): readonly SilentStep[] => {
+  const first: SilentStep[] = [];
+  for (const step of steps)
+    for (let time = 0; time < (step.times ?? 1) && first.length < MAX_LISTED_STEPS; time += 1)
+      first.push(step);
+  return first;
+};
+
 /** Returns the report of a trace's silent steps, each located at the event that it precedes. */
 export const buildSilentReport = (
   { trace, silent }: SilentStepsOfTrace,
   boundReached: boolean,
 ): SilentReport => ({
-  steps: silent.length,
+  steps: countSilentSteps(silent),
   boundReached,
-  taken: silent.slice(0, MAX_LISTED_STEPS).flatMap(({ before, action, args }) => {
+  taken: firstSteps(silent).flatMap(({ before, action, args }) => {
     const located = trace.events[before - 1];
     if (located === undefined) return [];
     const { line, file, event } = located;

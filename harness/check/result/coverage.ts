@@ -3,6 +3,7 @@ import { stutteringBranch, type CoveragePlan, type PlannedAction } from "../../s
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import type { BranchLocation, CoveredAction, CoveredBranch, CoverageReport } from "./coverageReport.ts";
+import { countSilentSteps } from "../module/silentSteps.ts";
 import type { EventBranches } from "../search/segmentResult.ts";
 import { authoredRange } from "../../spec/load/authoredSource.ts";
 
@@ -43,17 +44,17 @@ export const createTraceCoverage = (plan: CoveragePlan) => {
   let lacksBranches = false;
   const stutterBranch = stutteringBranch(plan);
   const add = ({ matched, branches }: CoveredTrace): void => {
-    const silentCount = branches.filter((event) => event.silent === true).length;
+    const silentSteps = branches.filter((event) => event.silent === true);
     const changingSteps = branches.filter(({ taken: [first] }) => first !== stutterBranch);
-    steps += matched + silentCount - (branches.length - changingSteps.length);
-    lacksBranches ||= branches.length - silentCount < matched;
+    steps += matched + countSilentSteps(silentSteps) - (branches.length - changingSteps.length);
+    lacksBranches ||= branches.length - silentSteps.length < matched;
     for (const event of changingSteps) {
-      event.taken.forEach((branch) => increment(taken, branch));
-      event.possible.forEach((branch) => increment(possible, branch));
+      event.taken.forEach((branch) => increment(taken, branch, event.times));
+      event.possible.forEach((branch) => increment(possible, branch, event.times));
       const [first] = event.taken;
-      if (first !== undefined) increment(actionCounts, findActionIndex(first, plan));
+      if (first !== undefined) increment(actionCounts, findActionIndex(first, plan), event.times);
       if (first !== undefined && event.silent === true)
-        increment(silentActionCounts, findActionIndex(first, plan));
+        increment(silentActionCounts, findActionIndex(first, plan), event.times);
     }
   };
   const counts = (): CoverageCounts => ({

@@ -20,6 +20,12 @@ export interface EventLevelResult extends Pick<TraceReport, "matched" | "silent"
   readonly doubt?: Doubt;
 }
 
+/** Whether a refutation covers sequences of silent steps of any length, so that naming the default bound would mislead. */
+const disregardsBound = ({ frontier, search: { reductions } }: SegmentResult): boolean =>
+  frontier?.hasSilentSteps === true ||
+  reductions.includes("projection") ||
+  reductions.includes("postponement");
+
 /**
  * Converts a segment result from spec steps to logged events. TLC matches the individual steps of composed
  * events and the silent steps between them. In the converted result, an event counts once, when its last step
@@ -59,6 +65,8 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
     ...(checkedEvent && { action: checkedEvent.action ?? null, args: checkedEvent.args ?? {} }),
   };
   if (locatedDivergence === null || plan === undefined) return { ...counts, divergence: locatedDivergence };
+  if (!boundReached && disregardsBound(result))
+    return { ...counts, divergence: withRequiredSteps(locatedDivergence, silentRules) };
   const boundedResult = applySilentBound(withRequiredSteps(locatedDivergence, silentRules), {
     plan,
     boundReached,

@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../checkReport.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
-import { locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
+import { countSilentSteps, locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
 import type { SegmentResult, SwappedOperations } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
@@ -127,14 +127,16 @@ export const createTraceAccumulator = (
   let silentSteps = 0;
   let canAllStutter = true;
   let hitSilentBound = false;
+  let hasPostponed = false;
   let silent: SilentReport | undefined;
   let search: SearchSummary | undefined;
   let lastSegment: LastSegment | undefined;
   const add: TraceAccumulator["add"] = (result) => {
     countSteps(result, actions, coverage);
-    silentSteps += result.silent.length;
+    silentSteps += countSilentSteps(result.silent);
     cycles.push(...locateCycles(result));
-    hitSilentBound ||= result.hitSilentBound;
+    hitSilentBound ||= result.hitSilentBound || (hasPostponed && result.needsEarlySteps === true);
+    hasPostponed ||= result.hasPostponed === true;
     const eventResult = toEventLevelResult({ ...result, hitSilentBound }, spec);
     lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult };
     matched += eventResult.matched;
@@ -196,15 +198,15 @@ const countSteps = (
   actions: Map<string, ActionCount>,
   coverage: ReturnType<typeof createTraceCoverage> | undefined,
 ): void => {
-  const increment = (name: string, counter: keyof ActionCount): void => {
+  const increment = (name: string, counter: keyof ActionCount, times = 1): void => {
     const counts = actions.get(name) ?? { matched: 0 };
-    actions.set(name, { ...counts, [counter]: (counts[counter] ?? 0) + 1 });
+    actions.set(name, { ...counts, [counter]: (counts[counter] ?? 0) + times });
   };
   const prefix = result.trace.events.slice(0, Math.max(0, result.matched));
   for (const { event, optional, checkedEvent } of prefix)
     if (checkedEvent === undefined)
       increment(event.action ?? "(none)", optional === undefined ? "matched" : "optional");
-  for (const { action } of result.silent) increment(action, "silent");
+  for (const { action, times } of result.silent) increment(action, "silent", times);
   // An operation without effect takes no branch, and the path through merged logs ends with a complete event.
   const steps = prefix.filter(({ optional }) => optional?.isAlwaysSkipped !== true).length;
   const stepsOnPath = result.branches?.filter((step) => step.silent !== true).length;

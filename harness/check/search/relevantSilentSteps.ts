@@ -147,8 +147,8 @@ const unify = (left: Access["part"], right: Access["part"]): ArgumentConstraints
   return constraints;
 };
 
-/** Matches the values that TLC prints exactly as they are written. */
-const PLAIN_VALUE = /^\w+$/;
+/** Matches the values that TLC prints exactly as they are written, which a Boolean is not. */
+const PLAIN_VALUE = /^(?!true$|false$)\w+$/;
 
 /**
  * Formats a row as `<<combinations of the first silent action, ...>>`. Each combination is

@@ -50,7 +50,10 @@ const keyedRun = (logs: readonly Log[], ...last: readonly string[]): readonly Lo
  * might guess the correct order for one of them.
  */
 const RUNS: Readonly<
-  Record<Exclude<Reduction, "relaxation" | "counting" | "eager" | "value-merging">, Runs>
+  Record<
+    Exclude<Reduction, "relaxation" | "counting" | "eager" | "value-merging" | "postponement" | "projection">,
+    Runs
+  >
 > = {
   "read-only": {
     "diverges: a stale read": [log("GetX 0"), log("SetX 1", "GetX 0")],

@@ -196,6 +196,7 @@ describe.skipIf(!toolchain.ok)("infinite sequences of silent steps", { tags: "ni
     { name: "dust", events: [wipe(0), wipe(3), wipe(2)] },
     { name: "both", events: [wipe(2), see("on"), see("off"), wipe(1)] },
     { name: "never", events: [see("on"), see("dim")] },
+    { name: "late", events: [see("on"), wipe(7)] },
     { name: "deep", events: [wipe(3), wipe(5)] },
     { name: "forbidden", events: [wipe(1), wipe(7)] },
   ];
@@ -228,19 +229,22 @@ describe.skipIf(!toolchain.ok)("infinite sequences of silent steps", { tags: "ni
     // default bound and reach that limit.
     expect(verdicts(undefined)).toEqual({
       ...alwaysConforming,
-      never: "inconclusive",
+      never: "diverges",
+      late: "inconclusive",
       deep: "conforms",
       forbidden: "diverges",
     });
     expect(verdicts(4)).toEqual({
       ...alwaysConforming,
       never: "diverges",
+      late: "diverges",
       deep: "diverges",
       forbidden: "diverges",
     });
     expect(verdicts(20)).toEqual({
       ...alwaysConforming,
       never: "diverges",
+      late: "diverges",
       deep: "conforms",
       forbidden: "diverges",
     });
@@ -251,9 +255,9 @@ describe.skipIf(!toolchain.ok)("infinite sequences of silent steps", { tags: "ni
   });
 
   test("the default bound is inconclusive if more silent steps would reach new states", () => {
-    const { matched, reason, divergence, silent } = resultsByBound.get(undefined)?.reportFor("never") ?? {};
+    const { matched, reason, divergence, silent } = resultsByBound.get(undefined)?.reportFor("late") ?? {};
     expect({ matched, divergence }).toEqual({ matched: 1 });
-    expect(reason).toMatch(/event 2 \(line 3\), See, .* within 3 silent steps.*--max-silent/);
+    expect(reason).toMatch(/event 2 \(line 3\), Wipe, .* within 3 silent steps.*--max-silent/);
     expect(silent?.boundReached).toBe(true);
   });
 

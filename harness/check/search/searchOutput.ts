@@ -38,6 +38,8 @@ export interface SearchOutput {
   readonly end: "witness" | "exhausted" | "failure" | "OutOfTime" | "OutOfMemoryError";
   /** Whether the default bound on silent steps hid any state. */
   readonly isBounded?: boolean;
+  readonly hasPostponed?: true;
+  readonly needsEarlySteps?: true;
   readonly moves: number;
   readonly reductions?: SearchReport["reductions"];
 
@@ -47,9 +49,9 @@ export interface SearchOutput {
   readonly skipped?: readonly number[];
   /**
    * The silent steps on the path. Each has the number of preceding events, the step of the next event that it
-   * precedes, and its label.
+   * precedes, its label, and how often it is taken in a row.
    */
-  readonly silent?: readonly (readonly [events: number, step: number, label: number])[];
+  readonly silent?: readonly (readonly [events: number, step: number, label: number, times: number])[];
   /** The events on the path that name no action and can be stuttering steps. */
   readonly stuttering?: readonly number[];
   /**
@@ -108,6 +110,7 @@ interface BlockedEventOutput {
   readonly count: number;
   /** Whether the states allow no silent step, because the earlier steps of the event were skipped. */
   readonly isDirect: boolean;
+  readonly hasSilentSteps: boolean;
   readonly states: readonly number[];
   readonly hasOmittedChoices: boolean;
 }
@@ -251,7 +254,6 @@ const pathResult = (
   const {
     order: path = [],
     skipped = [],
-    silent = [],
     cycles = [],
     earlier: prefixStates,
     width: stateCounts,
@@ -264,7 +266,7 @@ const pathResult = (
   const offsets = [0];
   for (const { index } of order) offsets.push((offsets.at(-1) ?? 0) + (events[index]?.steps.length ?? 0));
   const stepCount = (count: number): number => offsets[count] ?? 0;
-  const [plan, occurrences] = [planSilentSteps(spec), labelledOccurrences(spec)];
+  const plan = planSilentSteps(spec);
   const matched = output.end === "witness" ? steps.length : stepCount(path.length) + next.step;
   const direct = next.isDirect === true ? steps[matched] : undefined;
   const trace = {
@@ -280,15 +282,14 @@ const pathResult = (
     order,
     outcome: "unknown",
     hitSilentBound: output.isBounded === true,
+    hasPostponed: output.hasPostponed,
+    needsEarlySteps: output.needsEarlySteps,
     isStartInitial: output.isStartInitial,
     canAllStutter: false,
     finalStates: [],
     matched: output.order === undefined ? -1 : matched,
     search: { mode, moves: output.moves, reductions: output.reductions ?? [] },
-    silent: silent.flatMap(([count, step, label]) => {
-      const parsedStep = parseStep(valueAt(label), occurrences);
-      return parsedStep === null ? [] : [{ before: stepCount(count) + step + 1, ...parsedStep }];
-    }),
+    silent: silentStepsOf(output, stepCount, spec),
     cycles: cycles.map(([event, actions]) =>
       toSilentCycle(stepCount(order.findIndex(({ index }) => index === event)) + 1, actions, plan),
     ),
@@ -303,6 +304,21 @@ const pathResult = (
     }),
     ...(stateCounts && { slowSearchWarning: slowSearchWarning(stateCounts, valueAt, trace, spec) }),
   };
+};
+
+/** `stepCount` returns the number of steps of the first events of the path. */
+const silentStepsOf = (
+  output: SearchOutput,
+  stepCount: (events: number) => number,
+  spec: LoadedSpec,
+): SegmentResult["silent"] => {
+  const occurrences = labelledOccurrences(spec);
+  return (output.silent ?? []).flatMap(([count, step, label, times]) => {
+    const parsedStep = parseStep(valueReaderOf(output)(label), occurrences);
+    return parsedStep === null
+      ? []
+      : [{ before: stepCount(count) + step + 1, ...parsedStep, ...(times > 1 && { times }) }];
+  });
 };
 
 const STATE_TOO_LARGE =

@@ -40,6 +40,10 @@ export interface SegmentResult {
   readonly outcome: "accepted" | "rejected" | "unknown";
   /** Whether the default bound on silent steps hid any states from the search. */
   readonly hitSilentBound: boolean;
+  /** Whether `finalStates` lacks the states after silent steps that the next segment can take instead. */
+  readonly hasPostponed?: true | undefined;
+  /** Whether a witness may need silent steps that an earlier segment has postponed to happen in that segment. */
+  readonly needsEarlySteps?: true | undefined;
   /** With `everyOrder`, whether the next step is disabled in some state that this interleaving leads to. */
   readonly hasMismatchingInterleaving?: boolean;
   /** Whether the logged start is an initial state of the spec, so that nothing is assumed. */
@@ -101,6 +105,8 @@ export interface SegmentResult {
     readonly states: readonly LazyState[];
     /** Whether the states have been reached with TLC's own open choices, which they do not record. */
     readonly hasOmittedChoices?: boolean;
+    /** Whether the search has followed a clock to the event, so that the states are those after the silent steps. */
+    readonly hasSilentSteps?: boolean;
   };
   /** The states after a shorter prefix, from which the search for suggested corrections starts. */
   readonly prefixStates?: { readonly matched: number; readonly states: readonly LazyState[] };
@@ -134,6 +140,8 @@ export interface EventBranches {
   readonly possible: readonly number[];
   /** Whether this is a silent step before the next event, instead of an event. */
   readonly silent?: boolean;
+  /** How often the silent step is taken in a row, if more than once. */
+  readonly times?: number;
 }
 
 export interface OrderedEvent {

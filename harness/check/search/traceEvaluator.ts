@@ -10,6 +10,7 @@ import type { Segment } from "../input/composition.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import { buildTables, type BatchTables } from "../module/tables.ts";
 import { completeVocabulary, type Vocabulary } from "../module/vocabulary.ts";
+import { clockFields } from "./clockInput.ts";
 import { refusalProblem } from "./refusal.ts";
 import { relevantSilentSteps } from "./relevantSilentSteps.ts";
 import { createTraceModule } from "./traceModule.ts";
@@ -62,6 +63,7 @@ export const withTraceEvaluator = <Result>(
     maxRelevantSilent: plan?.isExplicit === true ? plan.max : MAX_RELEVANT_SILENT_STEPS,
     tables: [...values].map(([name, text]) => `${name} ${text}`),
     ...tables.eventFields,
+    ...clockFields(segments[0]?.header.constants ?? {}, vocabulary, spec),
   };
   const module = createTraceModule(segments, spec, { vocabulary, tableNames: [...values.keys()] });
   const explainRefusal = (call: RefusedCall): readonly Problem[] => {

@@ -22,15 +22,19 @@ import { GRACE_PERIOD_MS } from "./liveVerdicts.ts";
 import type { LogSource } from "./logSource.ts";
 import { validateStream } from "./validateStream.ts";
 
-/** Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps. */
+/**
+ * Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps, and the
+ * guards read its clock, so that more steps might matter.
+ */
 const LEASE = String.raw`
 EXTENDS Naturals
 VARIABLES phase, owner, ticks
 Init == phase = "new" /\ owner = 0 /\ ticks = 0
-Move(from, to) == phase = from /\ phase' = to /\ ticks' = 0
+IsOverdue == ticks > 5000
+Move(from, to) == (phase = from \/ IsOverdue) /\ phase' = to /\ ticks' = 0
 Open(c) == Move("new", "open") /\ owner' = c
 Use(c) == Move("open", "open") /\ owner = c /\ UNCHANGED owner
-Close(c) == Move("open", "closed") /\ (owner = c \/ c = 1) /\ UNCHANGED owner
+Close(c) == Move("open", "closed") /\ (owner = c \/ c = 1 \/ IsOverdue) /\ UNCHANGED owner
 Stall(c) == Move("open", "stalled") /\ owner = c /\ UNCHANGED owner
 Resume(c) == Move("stalled", "open") /\ owner = c /\ UNCHANGED owner
 Tick == phase = "stalled" /\ ticks' = ticks + 1 /\ UNCHANGED <<phase, owner>>

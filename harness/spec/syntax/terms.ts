@@ -90,18 +90,21 @@ export const createSpecFacts = (spec: LoadedSpec) => {
    */
   const mayHaveJavaCode = (definition: Definition): boolean =>
     modules.byName.get(definingModule(definition))?.file.includes(".jar") ?? true;
+  const hasOwnBody = (definition: Definition): boolean =>
+    definition.body.kind !== "opaque" &&
+    !definition.recursive &&
+    !mayBeOverridden(definition) &&
+    !mayHaveJavaCode(definition);
   return {
     spec,
     /** The variable names, keyed by SANY id. */
     variables: new Map(model.variables.map(({ uid, name }) => [uid, name])),
     dependencies: memoizeByIdentity((expression: Expression) => dependenciesOf([expression], spec)),
     mayBeOverridden,
+    /** Returns whether TLC evaluates the body of a definition, and that body is not recursive. */
+    hasOwnBody,
     canUnfold: (definition: Definition): boolean =>
-      definition.body.kind !== "opaque" &&
-      !definition.recursive &&
-      definition.parameters.every(({ arity }) => arity === 0) &&
-      !mayBeOverridden(definition) &&
-      !mayHaveJavaCode(definition),
+      definition.parameters.every(({ arity }) => arity === 0) && hasOwnBody(definition),
   };
 };
 
@@ -158,6 +161,23 @@ export const unfold = ({ expression, scope }: Term): Term | undefined => {
 export const resolveTerm = (term: Term): Term => {
   const unfolded = unfold(term);
   return unfolded === undefined ? term : resolveTerm(unfolded);
+};
+
+/** Like `resolveTerm`, but also unfolds an operator that has operator arguments, or that is one. */
+export const resolveCalls = (value: Term): Term => {
+  const term = resolveTerm(value);
+  const { expression, scope } = term;
+  if (expression.kind !== "apply" || expression.operands.length === 0) return term;
+  const binding = lookUp(scope, expression.operator.uid) ?? term;
+  if (!isTerm(binding) || !("operator" in binding.expression)) return term;
+  const { kind, uid } = binding.expression.operator;
+  const { spec, hasOwnBody } = scope.analysis.facts;
+  const definition = kind === "defined" ? spec.model.definitions.get(uid) : undefined;
+  if (definition?.parameters.length !== expression.operands.length || !hasOwnBody(definition)) return term;
+  const args = bindArguments(definition.parameters, expression.operands).map(
+    ({ uid: parameter, value: operand }) => [parameter, { expression: operand, scope }] as const,
+  );
+  return resolveCalls({ expression: definition.body, scope: extendScope(binding.scope, args) });
 };
 
 /**

@@ -187,6 +187,8 @@ describe.skipIf(!toolchain.ok)("footprints, compared with the transitions that T
     ["Put(a)", "Put(b)"],
     ["Put(a)", "Get(b)"],
     ["Update(a)", "Has(b)"],
+    ["Insert(a)", "Has(b)"],
+    ["UpdateBy(a)", "Put(b)"],
     ["ThroughAlias(a)", "Put(b)"],
     ["ThroughInstance(a)", "Put(b)"],
     ["ThroughConstant(a)", "Put(b)"],

@@ -14,6 +14,7 @@ import {
   refineBoundValue,
   operandsOf,
   operatorOf,
+  resolveCalls,
   resolveTerm,
   asSelection,
   unfold,
@@ -164,6 +165,20 @@ export const asAssignment = (conjunct: Term): { variable: string; value: Term } 
   return variable === undefined || value === undefined ? undefined : { variable, value };
 };
 
+/** Matches `key :> image @@ base`. */
+export const asInsertion = (term: Term): { key: Term; image: Term; base: Term } | undefined => {
+  const [entry, base] = operandsOf(term, "@@");
+  const [key, image] = entry === undefined ? [] : operandsOf(resolveTerm(entry), ":>");
+  return key && image && base && { key, image, base };
+};
+
+/** Matches `IF Assert(FALSE, message) THEN ... ELSE ...`, which has no value. Quint's runtime errors have this form. */
+export const isFailure = (term: Term): boolean => {
+  const [test] = operandsOf(term, "$IfThenElse");
+  const [condition] = test === undefined ? [] : operandsOf(resolveTerm(test), "Assert");
+  return condition !== undefined && operatorOf(resolveTerm(condition)) === "FALSE";
+};
+
 const COMPARISONS = ["<", "\\leq", ">", "\\geq"];
 
 /**
@@ -218,8 +233,9 @@ const parseUpdate = (update: Term) => {
  * `value`.
  */
 const recordWrite = (variable: string, value: Term, collector: AccessCollector): void => {
-  const term = resolveTerm(value);
-  if (variableOf(term) === variable) return;
+  const term = resolveCalls(value);
+  if (variableOf(term) === variable || isFailure(term)) return;
+  const insertion = asInsertion(term);
   const operator = operatorOf(term);
   const [base, ...otherOperands] = operandsOf(term);
   const branching = operator === "$IfThenElse" || operator === "$Case" ? asBranching(term) : undefined;
@@ -237,6 +253,11 @@ const recordWrite = (variable: string, value: Term, collector: AccessCollector):
       });
       for (const operand of operands) recordRead(operand, collector);
     }
+  } else if (insertion !== undefined) {
+    recordWrite(variable, insertion.base, collector);
+    collector.accesses.push({ variable, part: abstractValueOf(insertion.key), mode: "write" });
+    recordRead(insertion.key, collector);
+    recordRead(insertion.image, collector);
   } else if (base !== undefined && enumeration !== undefined && operatorOf(enumeration) === "$SetEnumerate") {
     recordWrite(variable, base, collector);
     for (const element of operandsOf(enumeration)) {

@@ -42,6 +42,17 @@ public final class Cells {
     return new Cells(false, function.getDomainAsValues(), function.values);
   }
 
+  /** Returns null if the value is no function, or the key is not in its domain. */
+  public static Value imageOf(Value function, Value key) {
+    return function == null || Equality.typeOf(function) != Equality.Type.FUNCTION ? null : of(function).imageOf(key);
+  }
+
+  /** Returns null if the key is null, or is not among the keys. */
+  Value imageOf(Value key) {
+    int index = key == null ? -1 : Equality.indexOf(key, keys, 0);
+    return index < 0 ? null : values[index];
+  }
+
   /** If `keepsOrder` is set, the value is only fit for printing. */
   Value toValue(boolean keepsOrder) {
     return isSet ? new SetEnumValue(keys, keepsOrder) : new FcnRcdValue(keys, values, keepsOrder);

@@ -346,25 +346,16 @@ final class Mismatch {
       if (otherKey == null || (update != null && Equality.areEqual(key, otherKey))) return OPEN;
       if (Equality.areEqual(key, otherKey)) update = other;
     }
-    Value old = update == null ? null : imageOf(tool.valueOf(except.operand(0)), key);
+    Value old = update == null ? null : Cells.imageOf(tool.valueOf(except.operand(0)), key);
     List<Formula> path = old == null ? List.of() : update.operand(0).operands();
     for (int i = 1; i < path.size() && old != null && pattern != null; i++) {
       Value next = tool.valueOf(path.get(i));
-      old = imageOf(old, next);
-      pattern = imageIn(Patterns.entriesOf(pattern), next);
+      old = Cells.imageOf(old, next);
+      Cells entries = Patterns.entriesOf(pattern);
+      pattern = entries == null ? null : entries.imageOf(next);
     }
     if (old == null || pattern == null) return OPEN;
     Context withOld = update.context.cons(ToolGlobals.EXCEPT_AT, old);
     return ofValue(update.part(update.application().getArgs()[1], withOld), pattern);
-  }
-
-  /** Returns null if an operand is null, or the key is not in the domain. */
-  private static Value imageOf(Value function, Value key) {
-    return function == null || Equality.typeOf(function) != Type.FUNCTION ? null : imageIn(Cells.of(function), key);
-  }
-
-  private static Value imageIn(Cells entries, Value key) {
-    int index = entries == null || key == null ? -1 : Equality.indexOf(key, entries.keys, 0);
-    return index < 0 ? null : entries.values[index];
   }
 }

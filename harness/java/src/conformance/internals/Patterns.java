@@ -90,7 +90,7 @@ public final class Patterns {
   }
 
   /** Returns keys that every match has, each with the pattern of its image. Null for other kinds of pattern. */
-  static Cells entriesOf(Value pattern) {
+  public static Cells entriesOf(Value pattern) {
     Value[] parts = itemsOf(pattern);
     List<Value> keys = new ArrayList<>(),
       images = new ArrayList<>();

@@ -2,6 +2,7 @@ package conformance.internals;
 
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.SemanticNode;
 import tlc2.tool.EvalControl;
 import tlc2.tool.TLCState;
@@ -13,6 +14,7 @@ import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.LazyValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /**
  * Evaluates expressions in which symbols are bound to a Pick. An evaluation ends when it reads an open cell, so a
@@ -35,7 +37,7 @@ final class PickTool extends ToolCopy {
 
   private final Definitions definitions = new Definitions(this, true);
   private boolean isInitial;
-  /** Set while the next state is only assumed, so that no argument may remember a value that depends on it. */
+  /** Set while a state is only assumed or partly known, so that no argument may remember a value that depends on it. */
   boolean isAssuming;
   /** The number of arguments that the current evaluation has computed without remembering them. */
   private int arguments;
@@ -119,6 +121,11 @@ final class PickTool extends ToolCopy {
       return eval(((LazyValue) meaning).expr, ((LazyValue) meaning).con, from, to, control, costs);
     }
     String operator = node.getOperator().getName().toString();
+    // ENABLED would take a variable without a value for one that it may assign.
+    if (isAssuming && (operator.equals("ENABLED") || (meaning instanceof OpDeclNode && isUnknown(meaning, from)))) {
+      openReads++;
+      throw OPEN_CELL;
+    }
     // The primed variables of a composed action may belong to its intermediate state.
     if (operator.equals("\\cdot")) throw OPEN_CELL;
     if (operator.equals("$FcnApply") || operator.equals("$RcdSelect") || operator.equals("DOMAIN")) {
@@ -130,6 +137,11 @@ final class PickTool extends ToolCopy {
       }
     }
     return super.evalAppl(node, context, from, to, control, costs);
+  }
+
+  private static boolean isUnknown(Object variable, TLCState state) {
+    UniqueString name = ((OpDeclNode) variable).getName();
+    return name.getVarLoc() >= 0 && (state == null || state.lookup(name) == null);
   }
 
   /** Ends the evaluation, unless `openCell` is -1. */

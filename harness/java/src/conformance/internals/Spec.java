@@ -293,7 +293,7 @@ public final class Spec {
     }
   }
 
-  private Action action(String name) {
+  Action action(String name) {
     Action action = actions.get(name);
     if (action == null) {
       OpDefNode definition = definitionOf(name);

@@ -26,6 +26,8 @@ public final class Model {
   public final boolean mayChoose;
 
   public Model(Input in) {
+    Thresholds.leapTicks = in.number("leapTicks");
+    Thresholds.projectionMoves = in.number("projectionMoves");
     Thresholds.trialMoves = in.number("trialMoves");
     Thresholds.cachedSearchStates = in.number("cachedSearchStates");
     Thresholds.cachedMonitorStates = in.number("cachedMonitorStates");

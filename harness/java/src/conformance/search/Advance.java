@@ -97,6 +97,8 @@ public final class Advance {
       return object("stop", "unsure", "retry", run.required / 8);
     }
     boolean isBounded = search.wasBounded();
+    // A later question cannot tell whether it needs the postponed steps earlier.
+    boolean hasPostponed = run.continues && !search.postponement.nodes.isEmpty();
     int matched = search.best == null ? 0 : search.best.cut.events;
     boolean isExact =
       search.failure == null && evaluator.isComplete() && (run.enforced == null || run.enforced.abandoned.isEmpty());
@@ -105,7 +107,7 @@ public final class Advance {
     List<Object> ends = new ArrayList<>();
     for (Node end : run.continues ? search.ends : List.of(search.best)) ends.add(describe(end));
     Map<String, Object> answer = object("ends", ends);
-    if (isBounded) answer.put("isBounded", true);
+    if (isBounded || hasPostponed) answer.put("isBounded", true);
     if (run.starts.length == 0 && batch.initialStarts.contains(run.first)) answer.put("isStartInitial", true);
     if (!search.cycles.isEmpty() && run.required > 0) answer.put("cycles", cycles());
     return answer;
@@ -117,7 +119,7 @@ public final class Advance {
     Node root = end;
     for (; root.parent != null; root = root.parent) {
       for (Integer fact : factsOf(root)) {
-        counts.put(fact, counts.getOrDefault(fact, 0) + 1);
+        counts.put(fact, counts.getOrDefault(fact, 0) + root.times);
       }
     }
     int start = 0;

@@ -4,6 +4,7 @@ import conformance.internals.BranchObserver;
 import conformance.internals.Choice;
 import conformance.internals.Choices;
 import conformance.internals.Choices.Mode;
+import conformance.internals.Patterns;
 import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Model;
@@ -36,6 +37,9 @@ public final class Batch {
   final boolean isBoundGiven;
   final int maxSilent;
   final int maxRelevantSilent;
+  /** For each variable, whether a silent step may change it. */
+  final boolean[] changesSilently;
+  final Clocks clocks;
   /** The move budget of the first search, which has no partial-order reduction. */
   int firstPassBudget;
   /** The number of steps before a mismatch at which its explanation starts. */
@@ -43,6 +47,8 @@ public final class Batch {
   final EventTable events;
   /** What the first event of each trace says about the initial state (initialValues.ts). */
   Value[] firstEvents;
+  /** The silent steps that are relevant to each kind of event (relevantSilentSteps.ts). */
+  private Value[] relevantSteps;
   int monitors;
   final List<Obligation> obligations = new ArrayList<>();
   /** The reductions that have pruned anything in the current run. */
@@ -89,9 +95,27 @@ public final class Batch {
       Value table = in.value();
       model.spec.define(name, table);
       if (name.equals("Conf_First")) firstEvents = ((TupleValue) table).elems;
+      if (name.equals("Conf_Relevant")) relevantSteps = ((TupleValue) table).elems;
     }
     model.spec.define("Conf_HasCoverage", BoolValue.ValFalse);
     events = new EventTable(model.spec, narrows, in);
+    changesSilently = new boolean[variableCount];
+    for (int variable : in.numbers("silentVariables")) changesSilently[variable] = true;
+    clocks = new Clocks(events, in);
+  }
+
+  /** Whether each silent action is relevant, with any arguments, to one of some kinds of events. */
+  boolean areAllRelevant(List<Integer> kinds) {
+    for (int action = 0; !kinds.isEmpty() && action < relevantSteps[0].size(); action++) {
+      boolean isRelevant = false;
+      for (int kind : kinds) {
+        for (Value arguments : Patterns.itemsOf(Patterns.itemsOf(relevantSteps[kind])[action])) {
+          isRelevant |= arguments.size() == 0;
+        }
+      }
+      if (!isRelevant) return false;
+    }
+    return !kinds.isEmpty();
   }
 
   /** Determines whether the step for an event computes its arguments, which costs time and may fail. */

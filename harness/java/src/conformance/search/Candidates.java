@@ -19,7 +19,9 @@ final class Candidates {
     PARTITIONING = "partitioning",
     RELAXATION = "relaxation";
   static final String COUNTING = "counting",
-    EAGER = "eager";
+    EAGER = "eager",
+    POSTPONEMENT = "postponement",
+    PROJECTION = "projection";
   /** A key of a detached operation; see orderings.ts. */
   private static final int FALLBACK = Integer.MAX_VALUE;
 

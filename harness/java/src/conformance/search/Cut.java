@@ -31,6 +31,8 @@ final class Cut {
   /** The events to try here, and the persistent sets, once they have been computed. */
   Event[] candidates;
   List<boolean[]> persistentSets;
+  /** The ticks that nodes with this cut have taken beyond the bound on silent steps, without a reading to follow. */
+  int spareTicks;
   /** The most recent node with this cut. `Node.sibling` links to the other nodes. */
   Search.Node nodes;
 

@@ -112,7 +112,7 @@ final class Evaluator extends Choices.Policy {
     RELEVANT_SILENT = 4,
     ACTION = 5,
     INITIAL = -1;
-  private static final String[] ACTIONS = {
+  static final String[] ACTIONS = {
     "Conf_Take",
     "Conf_Stay",
     "Conf_AnySilent",
@@ -137,6 +137,8 @@ final class Evaluator extends Choices.Policy {
   private final Map<Long, State> states = new HashMap<>();
   private final Map<Long, Successors> cache = new HashMap<>();
   private Evaluator withoutProperties, withFirstChoices;
+  /** The number of states that have been interned, including those that were forgotten. */
+  int stateCount;
 
   Evaluator(Batch batch, List<Property> properties, Mode mode) {
     super(mode);
@@ -196,9 +198,12 @@ final class Evaluator extends Choices.Policy {
     }
   }
 
-  /** Returns the silent steps that may be relevant to the given kinds of events. */
-  Successors relevantSilent(State from, List<Value> kinds) {
-    return evaluate(RELEVANT_SILENT, from, new TupleValue(kinds.toArray(new Value[0])), null);
+  /** Returns the silent steps that may be relevant to some kinds of events, or all for null. They are not cached. */
+  Successors relevantSilent(State from, List<Integer> kinds) {
+    if (kinds == null) return evaluate(SILENT, from, null, null);
+    Value[] numbers = new Value[kinds.size()];
+    for (int i = 0; i < numbers.length; i++) numbers[i] = IntValue.gen(kinds.get(i) + 1);
+    return evaluate(RELEVANT_SILENT, from, new TupleValue(numbers), null);
   }
 
   /** Returns the steps of one of the actions in Next, with any arguments. */
@@ -274,9 +279,15 @@ final class Evaluator extends Choices.Policy {
 
   private State intern(State state) {
     state.evaluator = this;
-    state.id = states.size();
+    state.id = stateCount;
     State known = states.putIfAbsent(fingerprint(state), state);
+    if (known == null) stateCount++;
     return known == null ? state : known;
+  }
+
+  /** Frees a state to which no node and no cached step refers. */
+  void forget(State state) {
+    states.remove(fingerprint(state));
   }
 
   Successors evaluateOnce(int action, State from, Value given, Value[] start, Choice choices) {
@@ -391,7 +402,7 @@ final class Evaluator extends Choices.Policy {
   }
 
   /** Returns the 64-bit fingerprint. Like TLC, the search treats states with the same fingerprint as equal. */
-  private long fingerprint(State state) {
+  long fingerprint(State state) {
     long hash = state.source.level();
     if (state.choices != null) hash += state.choices.hash;
     for (long fingerprint : state.fingerprints) {

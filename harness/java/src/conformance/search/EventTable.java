@@ -101,12 +101,22 @@ final class EventTable {
   }
 
   LoggedState loggedState(Value event, SpecState from) {
+    return new LoggedState(spec, patternsOf(event), from, picks.get(event));
+  }
+
+  /** Returns the number of the action in the vocabulary, or 0 if the event names none. */
+  int actionOf(int kind) {
+    return ((IntValue) ((TupleValue) kinds[kind]).elems[0]).val;
+  }
+
+  /** Returns the pattern of each variable of the spec, or null if it is not logged. */
+  Value[] patternsOf(Value event) {
     Value[] patterns = new Value[spec.variableCount()];
     for (int i = 0; i < variableNumbers.length; i++) {
       Value[] entry = ((TupleValue) ((TupleValue) event).elems[FIRST_VARIABLE + i]).elems;
       if (!UNLOGGED.equals(entry[0])) patterns[variableNumbers[i]] = entry[1];
     }
-    return new LoggedState(spec, patterns, from, picks.get(event));
+    return patterns;
   }
 
   /** Returns the lists of assigned variables to try. */

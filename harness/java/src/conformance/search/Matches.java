@@ -11,6 +11,7 @@ import conformance.search.Evaluator.Successors;
 import conformance.search.Search.Node;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
@@ -139,7 +140,7 @@ public final class Matches {
       node = node.parent
     ) {
       Value label = node.label != null ? node.label : labelOfEventStep(node);
-      if (label != null) labels.addFirst(table.index(label));
+      if (label != null) labels.addAll(0, Collections.nCopies(node.times, table.index(label)));
     }
     return List.of(labels, table.index(last.state.toStart()));
   }

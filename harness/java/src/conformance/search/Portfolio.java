@@ -105,7 +105,7 @@ final class Portfolio {
     for (int ordering = 0; ordering < Math.max(1, run.orderings.length); ordering++) trials.add(search(ordering));
     if (batch.hasSilent) {
       trials.add(1, search(0));
-      trials.get(1).defersSilent = false;
+      trials.get(1).defersSilent = trials.get(1).postponement.isActive = false;
     }
     leader = trials.get(0);
   }

@@ -52,6 +52,13 @@ final class Result {
     boolean hasFailed = decisive.failure != null && mismatch == null && (!isWitness || decisive.run.continues);
     result.fields.put("end", hasFailed ? "failure" : isWitness ? "witness" : "exhausted");
     result.fields.put("isBounded", isBounded);
+    if (isWitness && decisive.run.continues && !decisive.postponement.nodes.isEmpty()) {
+      result.fields.put("hasPostponed", true);
+    }
+    if (!decisive.isProjectionEmpty && decisive.postponement.mayLoseWitness()) result.fields.put(
+      "needsEarlySteps",
+      true
+    );
     result.addPath(shown, mismatch == null ? deepest(shown) : mismatch.node);
     if (hasFailed) result.addFailure(decisive);
     if (mismatch != null) result.fields.put("mismatch", mismatch.event.id);
@@ -105,7 +112,7 @@ final class Result {
     while (node.event == null && node.parent != null) node = node.parent;
     Event event = node.event;
     while (node.event == event && node.parent != null) node = node.parent;
-    fields.keySet().retainAll(Set.of("end", "isBounded"));
+    fields.keySet().retainAll(Set.of("end", "isBounded", "needsEarlySteps"));
     addPath(violation.search, node);
     if (event != null) fields.put("mismatch", event.id);
     fields.put(
@@ -173,7 +180,8 @@ final class Result {
       cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
     for (Node node : path.subList(1, path.size())) {
-      if (node.label != null) silent.add(List.of(order.size(), node.event == null ? 0 : node.done, node.label));
+      int step = node.event == null ? 0 : node.done;
+      if (node.label != null) silent.add(List.of(order.size(), step, node.label, node.times));
       else if (!node.isInsideEvent()) order.add(node.event.id);
       if (node.isSkipped) skipped.add(node.event.id);
       if (mayStutter(node, search)) stuttering.add(node.event.id);
@@ -188,20 +196,21 @@ final class Result {
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
     if (search.evaluator.batch.coverage != null) addBranches(search, path);
-    if (search.nodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
+    if (search.nodes - search.approachingNodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
   }
 
   private void addBranches(Search search, List<Node> path) {
     List<Object> steps = new ArrayList<>();
     for (Node node : path.subList(1, path.size())) {
-      Object branches = branchesTo(node, search);
+      Map<String, Object> branches = branchesTo(node, search);
+      if (node.times > 1) branches.put("times", node.times);
       if (branches != null) steps.add(branches);
     }
     fields.put("branches", steps);
   }
 
   /** Returns the branches of the step to a node, or null if that step had no effect. */
-  static Object branchesTo(Node node, Search search) {
+  static Map<String, Object> branchesTo(Node node, Search search) {
     if (node.isSkipped || (node.label == null && (node.event.stepFlags[node.done - 1] & Event.LEFT_OUT) != 0)) {
       return null;
     }
@@ -214,7 +223,7 @@ final class Result {
         : List.of(search.silentStepsTo(node))) {
         for (int i = 0; i < next.states.size(); i++) {
           boolean isSame =
-            next.states.get(i) == node.state &&
+            (next.states.get(i) == node.state || node.times > 1) &&
             (node.label == null || node.label.toString().equals(next.labels.get(i).toString()));
           if (taken == null && from == node.parent && isSame) taken = next.branches.get(i);
           possible.addAll(next.branches.get(i));
@@ -222,7 +231,8 @@ final class Result {
       }
     }
     if (taken == null) taken = List.of();
-    return object("taken", taken, "possible", node.label == null ? possible : taken, "silent", node.label != null);
+    if (node.label == null) return object("taken", taken, "possible", possible, "silent", false);
+    return object("taken", taken, "possible", taken, "silent", true);
   }
 
   /** Whether the step to a node names no action, and can be a stuttering step. */
@@ -251,7 +261,9 @@ final class Result {
     for (Node node : path) {
       if (node.cut.events < cuts.size()) continue;
       int width = 0;
-      for (Node other = node.cut.nodes; other != null; other = other.sibling) if (!other.isInsideEvent()) width++;
+      for (Node other = node.cut.nodes; other != null; other = other.sibling) {
+        if (!other.isInsideEvent() && !other.approaches) width++;
+      }
       cuts.add(node.cut);
       widths.add(width);
     }
@@ -347,16 +359,21 @@ final class Result {
     Set<State> states = new LinkedHashSet<>(),
       all = new HashSet<>();
     Set<Integer> violated = new LinkedHashSet<>();
+    // The explanation cannot follow a clock, so it gets the states after the silent steps.
+    boolean hasSilentSteps = search.evaluator.batch.clocks.hasReadings(event, true) && event.rules == null && !isDirect;
     // The nearest misses come first, so that a sample includes them.
     for (Obstacle violation : search.violations) {
       if (violation.event != event || violation.node.stepOf(event) != step) continue;
       violated.addAll(violation.successors.violated);
       Node before = violation.node;
-      while (before.label != null) before = before.parent;
+      while (before.label != null && !hasSilentSteps) before = before.parent;
       if (before.isDirect == isDirect) states.add(before.state);
     }
-    for (Node node : nodes) {
-      if (node.silent == 0 && node.stepOf(event) == step) (node.isDirect == isDirect ? states : all).add(node.state);
+    List<Node> sources = new ArrayList<>();
+    boolean followsSilent = hasSilentSteps && (event.stepFlags[step] & Event.DIRECT) == 0;
+    for (Node node : nodes) if ((node.silent == 0 || followsSilent) && node.stepOf(event) == step) sources.add(node);
+    for (Node node : hasSilentSteps ? search.timetable.closest(sources, event, step) : sources) {
+      (node.isDirect == isDirect ? states : all).add(node.state);
     }
     if (states.isEmpty()) states.add(search.best.state);
     all.addAll(states);
@@ -375,6 +392,8 @@ final class Result {
       all.size(),
       "isDirect",
       isDirect,
+      "hasSilentSteps",
+      hasSilentSteps,
       "states",
       starts,
       "hasOmittedChoices",

@@ -3,6 +3,7 @@ package conformance.search;
 import conformance.internals.Thresholds;
 import conformance.search.Evaluator.State;
 import conformance.search.Evaluator.Successors;
+import conformance.search.Timetable.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -46,6 +47,10 @@ final class Search {
     int done;
     /** The silent steps since the latest step of an event. */
     int silent;
+    /** Those of them that count toward the bound, which the ticks of a logged clock do not. */
+    int counted;
+    /** Whether the node has taken such a tick. */
+    boolean hasTicked;
     /** Whether no silent step may come next, because of the optional steps that have just been skipped. */
     boolean isDirect;
     /** If the rules of the event apply here, the number of steps that each rule has taken. Null otherwise. */
@@ -60,6 +65,10 @@ final class Search {
     /** How the node was reached: by this silent step, or without any effect of an indeterminate `event`. */
     Value label;
     boolean isSkipped;
+    /** How often the silent step was taken in a row. The states in between have no nodes. */
+    int times = 1;
+    /** Whether the silent step has brought a clock closer to a reading. */
+    boolean approaches;
     /** The previous node with the same cut, and with the same cut and state. */
     Node sibling;
     Node twin;
@@ -86,6 +95,16 @@ final class Search {
     /** Returns the next step of an event, or -1 if the node is in the middle of another event. */
     int stepOf(Event other) {
       return !isInsideEvent() ? 0 : event == other ? done : -1;
+    }
+
+    /** Returns the events of which a step may come next. */
+    List<Event> nextEvents(Run run) {
+      if (isInsideEvent()) return List.of(event);
+      List<Event> events = cut.ready(run);
+      for (Cut.Link link = cut.invoked; link != null; link = link.next) {
+        if (!used.get(link.event.process)) events.add(link.event);
+      }
+      return events;
     }
 
     int depth() {
@@ -125,6 +144,8 @@ final class Search {
     NEEDLESS_SILENT = 6,
     LAST_RESORT = 1 << 28;
   static final int MOVES_PER_STEP = 50;
+  /** The most spare ticks of a cut. No user can set a higher bound either. */
+  private static final int SPARE_TICKS = 1_000;
   private static final BitSet NONE = new BitSet();
 
   final Run run;
@@ -136,6 +157,16 @@ final class Search {
   private final PriorityQueue<Node> queue = new PriorityQueue<>();
   /** Nodes whose silent steps were not all taken, because of the bound. */
   private final List<Node> bounded = new ArrayList<>();
+  final Postponement postponement;
+  private final Projection projection;
+  /** Whether the projection has ruled out the event after the best node. */
+  boolean isProjectionEmpty;
+  /** The moves since the best node was found, or since the latest leap from there. */
+  private int movesAtBest;
+  /** Null if there are no clocks to follow. */
+  final Timetable timetable;
+  /** Whether the ticks that no next event depends on are also exempt from the bound. */
+  private boolean followsAllTicks = true;
   private Cut firstCut;
   private int ticks;
 
@@ -149,6 +180,8 @@ final class Search {
   Node best;
   Successors initial;
   int nodes;
+  /** Those among them that are on the way to a reading. More logging would not avoid them. */
+  int approachingNodes;
   /** The moves so far, less an allowance for each step of progress. */
   long stalled;
   /** The largest number of steps that any path has matched. */
@@ -171,6 +204,9 @@ final class Search {
     this.evaluator = evaluator;
     this.candidates = candidates;
     batch = evaluator.batch;
+    postponement = new Postponement(this);
+    projection = new Projection(this);
+    timetable = Timetable.of(run, batch.clocks);
   }
 
   /** Searches until there is a result, or until the moves exceed the allowance for progress by the given budget. */
@@ -179,12 +215,40 @@ final class Search {
     while (status == Status.OPEN && stalled < patience) {
       batch.watch(this);
       Node node = queue.poll();
+      if (isRefutedByProjection(node == null)) return (status = Status.EXHAUSTED);
+      if (node == null && resumePostponed()) continue;
       if (!mismatches.isEmpty() && (node == null || ++movesAfterMismatch > Thresholds.trialMoves)) status =
         Status.EXHAUSTED;
       else if (node == null) status = ends.isEmpty() || failure != null ? Status.EXHAUSTED : Status.WITNESS;
       else move(node);
     }
     return status;
+  }
+
+  /** The search first spends some moves on the furthest event, so that its explanation has the states that matter. */
+  private boolean isRefutedByProjection(boolean isExhausted) {
+    boolean isDue = isExhausted ? ends.isEmpty() && wasBounded() : ++movesAtBest == Thresholds.projectionMoves;
+    isProjectionEmpty = isDue && best != null && projection.rulesOut(best.cut.events);
+    return isProjectionEmpty && candidates.applied(Candidates.PROJECTION);
+  }
+
+  /** Ends the postponement of silent steps if the search proves nothing with it. Returns whether there are new moves. */
+  private boolean resumePostponed() {
+    if (!postponement.isActive || postponement.nodes.isEmpty()) return false;
+    boolean mayLoseWitness = postponement.mayLoseWitness();
+    if (!mayLoseWitness && failure == null && !wasBounded()) {
+      candidates.applied(Candidates.POSTPONEMENT);
+      return false;
+    }
+    // Otherwise no refutation is to be expected, and all combinations of independent clocks would be too many.
+    followsAllTicks = mayLoseWitness;
+    postponement.isActive = false;
+    for (Node node : postponement.nodes) {
+      node.stage = ANY_SILENT;
+      enqueue(node);
+    }
+    postponement.nodes.clear();
+    return true;
   }
 
   /** After a witness has been found, visits further nodes until their number reaches the limit. */
@@ -288,7 +352,7 @@ final class Search {
     else if (node.cursor < node.moves.length) take(node, node.moves[node.cursor++], children);
     if (!takesGuide && (node.moves == null || node.cursor == node.moves.length)) nextStage(node);
     if (node.stage != CLOSED) enqueue(node);
-    for (Node child : children) child.debt = debt;
+    for (Node child : children) child.debt = child.approaches ? node.debt : debt;
     visitAll(children);
   }
 
@@ -325,9 +389,14 @@ final class Search {
     }
     if (node.ruleCounts != null) return stage == ANY_SILENT;
     if (!allowsSilent(node)) return false;
-    if (stage == RELEVANT_SILENT) return node.isStuck && node.silent < batch.maxRelevantSilent;
-    if (node.silent >= batch.maxSilent && !batch.isBoundGiven) bounded.add(node);
-    return node.silent < batch.maxSilent;
+    if (stage == RELEVANT_SILENT) return node.isStuck && (node.counted < batch.maxRelevantSilent || timetable != null);
+    if (batch.isBoundGiven) return node.counted < batch.maxSilent;
+    if (node.counted >= batch.maxSilent) bounded.add(node);
+    boolean areAllRelevant = relevantKinds(node) == null;
+    if (postponement.isActive && !areAllRelevant) postponement.nodes.add(node);
+    // The earlier stage has taken the same steps.
+    if (node.isStuck && (postponement.isActive || areAllRelevant)) return false;
+    return node.counted < batch.maxSilent || timetable != null;
   }
 
   private boolean allowsSilent(Node node) {
@@ -355,10 +424,14 @@ final class Search {
     return node.stage == RELEVANT_SILENT ? 1 : 0;
   }
 
-  /** With the same score, the latest node tries its events first (depth-first), and the earliest its other moves. */
+  /**
+   * With the same score, the latest node tries its events first (depth-first), and the earliest its other moves. A
+   * clock is also followed depth-first.
+   */
   private void enqueue(Node node) {
     ticks = (ticks + 1) & Integer.MAX_VALUE;
-    node.priority = ((long) (node.depth() - node.debt - penalty(node)) << 32) + (node.stage == EVENTS ? ticks : -ticks);
+    int order = node.stage == EVENTS || node.approaches ? ticks : -ticks;
+    node.priority = ((long) (node.depth() - node.debt - penalty(node)) << 32) + order;
     queue.add(node);
   }
 
@@ -382,10 +455,11 @@ final class Search {
       Node child = child(node, node.state, event, event.kinds.length);
       child.isSkipped = true;
       child.silent = node.silent;
+      child.counted = node.counted;
       children.add(child);
     }
     if (!children.isEmpty() && node.stage == EVENTS) {
-      node.isStuck = node.ruleCounts != null && isBlocked(children.get(0));
+      node.isStuck = (node.ruleCounts != null || timetable != null) && isBlocked(children.get(0));
     }
   }
 
@@ -477,15 +551,48 @@ final class Search {
     return node;
   }
 
-  private void takeSilent(Node node, boolean onlyRelevant, List<Node> children) {
-    Successors successors = onlyRelevant ? evaluator.relevantSilent(node.state, nextKinds(node)) : allSilent(node);
+  private void takeSilent(Node node, boolean isForBlockedEvent, List<Node> children) {
+    List<Integer> kinds = isForBlockedEvent || postponement.isActive ? relevantKinds(node) : null;
+    Successors successors = silentSteps(node, kinds);
     List<State> states = note(node, null, successors);
+    boolean isBelowBound = node.counted < (isForBlockedEvent ? batch.maxRelevantSilent : batch.maxSilent);
     for (int i = 0; i < states.size(); i++) {
+      Effect effect = effectOf(node, states.get(i));
+      if (effect == Effect.OVERSHOOTS && !(isForBlockedEvent && timetable.extendsPrefix(node, states.get(i)))) continue;
       Node child = silentChild(node, states.get(i));
       child.label = successors.labels.get(i);
+      if (effect.isTick() && (isForBlockedEvent || followsAllTicks)) exempt(child, effect);
+      else if (!isBelowBound && !(isForBlockedEvent && takesSpareTick(child))) continue;
       noteCycle(child);
       children.add(child);
     }
+    boolean isOnlyMove = states.size() == 1 && (kinds == null || postponement.isActive);
+    if (isOnlyMove && !children.isEmpty() && children.get(0).approaches) {
+      Node child = children.get(0);
+      Leap.extend(child, successors, kinds, this);
+      if (child.times == 1) return;
+      stalled = Math.max(0, stalled - Leap.MOVES);
+      if (child.cut == best.cut) movesAtBest = 0;
+    }
+  }
+
+  private Effect effectOf(Node node, State next) {
+    return timetable == null ? Effect.OTHER : timetable.effectOf(node, node.state, next);
+  }
+
+  /** A tick does not count toward the bound, and neither do the steps that a rising clock has waited for. */
+  private void exempt(Node child, Effect effect) {
+    Node node = child.parent;
+    node.hasTicked = true;
+    boolean hasWaited = node.label != null && !node.parent.hasTicked && timetable.rises(node, node.state, child.state);
+    child.counted = hasWaited ? 0 : node.counted;
+    child.approaches = effect == Effect.APPROACHES;
+    if (child.approaches) batch.watchdog.noteProgress();
+  }
+
+  /** A blocked event may be waiting for a clock that the log does not give. */
+  private boolean takesSpareTick(Node child) {
+    return batch.clocks.mayRise(child.parent.state, child.state) && child.cut.spareTicks++ < SPARE_TICKS;
   }
 
   private void takeByRules(Node node, List<Node> children) {
@@ -515,6 +622,10 @@ final class Search {
     return note(node, null, allSilent(node));
   }
 
+  private Successors silentSteps(Node node, List<Integer> kinds) {
+    return kinds == null ? allSilent(node) : evaluator.relevantSilent(node.state, kinds);
+  }
+
   private Successors allSilent(Node node) {
     return evaluator.step(node.state, Evaluator.SILENT, 0);
   }
@@ -522,22 +633,28 @@ final class Search {
   private Node silentChild(Node node, State state) {
     Node child = child(node, state, node.isInsideEvent() ? node.event : null, node.done);
     child.silent = node.silent + 1;
+    child.counted = node.counted + 1;
     return child;
   }
 
-  private List<Value> nextKinds(Node node) {
-    List<Value> kinds = new ArrayList<>();
-    if (node.isInsideEvent()) {
-      kinds.add(IntValue.gen(node.event.kinds[node.done] + 1));
-    } else {
-      for (Event event : node.cut.ready(run)) kinds.add(IntValue.gen(event.kinds[0] + 1));
+  /**
+   * Returns the kinds of the next steps, or null if all silent steps are relevant to them. Postponement needs all
+   * steps that may come before the end of the next event.
+   */
+  private List<Integer> relevantKinds(Node node) {
+    List<Integer> kinds = new ArrayList<>();
+    for (Event event : node.nextEvents(run)) {
+      int next = node.stepOf(event);
+      if (!batch.isBoundGiven) for (int step = next; step < event.kinds.length; step++) kinds.add(event.kinds[step]);
+      else if (next > 0 || !event.is(Event.DETACHED)) kinds.add(event.kinds[next]);
     }
-    return kinds;
+    return batch.areAllRelevant(kinds) ? null : kinds;
   }
 
   private void noteCycle(Node child) {
     Set<Integer> actions = new TreeSet<>();
-    for (Node node = child; node.label != null; node = node.parent) {
+    // This ends at a tick, because there may be millions of them.
+    for (Node node = child; node.label != null && node.counted > node.parent.counted; node = node.parent) {
       actions.add(((IntValue) ((TupleValue) node.label).elems[0]).val);
       if (node.parent.state != child.state) continue;
       if (!cycles.containsKey(actions) || child.depth() < cycles.get(actions).depth()) cycles.put(actions, child);
@@ -575,6 +692,7 @@ final class Search {
     node.sibling = node.cut.nodes;
     node.cut.nodes = node;
     nodes++;
+    if (node.approaches) approachingNodes++;
     if (node.depth() > deepest) {
       deepest = node.depth();
       node.debt = 0;
@@ -583,6 +701,7 @@ final class Search {
     }
     if (best == null || node.cut.events > best.cut.events) {
       best = node;
+      movesAtBest = 0;
       violations.clear();
     }
     if (node.cut.events < run.required) return true;
@@ -615,7 +734,8 @@ final class Search {
       boolean isSameStep = node.isInsideEvent()
         ? twin.event == node.event && twin.done == node.done
         : !twin.isInsideEvent();
-      if (!isSameStep || twin.silent > node.silent || (twin.isDirect && !node.isDirect)) continue;
+      boolean hasMoreSilent = twin.counted > node.counted || (twin.silent > 0 && node.silent == 0);
+      if (!isSameStep || hasMoreSilent || (twin.isDirect && !node.isDirect)) continue;
       if (node.ruleCounts != null && !node.event.rules.cover(twin.ruleCounts, node.ruleCounts)) continue;
       if (run.enforced != null && !run.enforced.covers(twin, node)) continue;
       if (twin.used.equals(node.used)) return true;
@@ -632,14 +752,17 @@ final class Search {
   /**
    * Returns whether the default bound on silent steps may have hidden any node. It has not if every step beyond the
    * bound leads to a node that was also reached in another way, because the search has then seen everything that an
-   * unbounded search would.
+   * unbounded search would. Postponed steps and those that overshoot a clock hide no witness.
    */
   boolean wasBounded() {
+    if (isProjectionEmpty) return false;
     for (Node node : bounded) {
       batch.watch(this);
-      for (State state : silentSuccessors(node)) {
+      for (State state : note(node, null, silentSteps(node, postponement.isActive ? relevantKinds(node) : null))) {
+        Effect effect = effectOf(node, state);
+        if (effect == Effect.OVERSHOOTS || (effect.isTick() && followsAllTicks)) continue;
         Node beyond = silentChild(node, state);
-        beyond.silent = Integer.MAX_VALUE;
+        beyond.counted = Integer.MAX_VALUE;
         if (isInTime(beyond) && !isCovered(beyond, visited.get(key(beyond)))) return true;
       }
     }

@@ -1,0 +1,28 @@
+import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { encodeFields, type Fields } from "../../evaluator/fields.ts";
+import { stringLiteral } from "../../spec/generate/moduleText.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { clocksOf } from "../module/analysis/clocks.ts";
+import { tuple } from "../module/tlaText.ts";
+import type { Vocabulary } from "../module/vocabulary.ts";
+
+/** Returns the fields about the state that silent steps change, which Batch.java and Clocks.java read. */
+export const clockFields = (
+  constants: NonNullable<TraceHeader["constants"]>,
+  { actions }: Vocabulary,
+  spec: LoadedSpec,
+): Fields => {
+  const variables = spec.model.variables.map(({ name }) => name);
+  const clocks = clocksOf(spec)(constants);
+  return {
+    silentVariables: clocks.map(({ variable }) => variables.indexOf(variable)),
+    clocks: clocks.map(({ variable, path, silentTrend, trendOf }) =>
+      encodeFields({
+        variable: variables.indexOf(variable),
+        path: tuple(path.map((field) => (field === null ? 0 : stringLiteral(field)))),
+        silentTrend,
+        trends: [undefined, ...actions].map(trendOf),
+      }),
+    ),
+  };
+};

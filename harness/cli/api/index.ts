@@ -7,6 +7,7 @@ import type { Verdict } from "../../verdict.ts";
 export { fromHistory } from "../../../traces/histories/fromHistory.ts";
 export type { HistoryCall } from "../../../traces/histories/fromHistory.ts";
 export { atKey, withFields } from "../../../traces/logs/partialValues.ts";
+export { parseLogfmt } from "../../../traces/logs/logfmt.ts";
 export { fromTla } from "../../spec/values/valueFromText.ts";
 export { cluster } from "./cluster.ts";
 export type { ClusterNode, ClusterOptions, ClusterRecorder, OperationContext } from "./cluster.ts";

@@ -63,6 +63,16 @@ export const planMappings = (
   });
 };
 
+/** Returns the classes of all variables and arguments, with the constants of the cfg. */
+export const classifyValues = (spec: LoadedSpec): Result<MappingPlan> => {
+  const names = spec.model.variables.map(({ name }) => name);
+  const plan = createPlan({ constants: [], names, actions: [], predicates: [] }, spec);
+  // Only the whole spec shows whether a constant that the cfg lacks is a set.
+  for (const { name, uid } of spec.model.constants)
+    if (plan.ok) plan.value.flow.symbol(uid).facts.item?.facts.elementOf.add(name);
+  return plan;
+};
+
 type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicates", readonly string[]>>;
 
 const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>

@@ -22,6 +22,10 @@ interface Facts {
   readonly uses: Map<Use, SourceRange>;
   /** The numbers and strings that the spec or the cfg puts in the class. */
   readonly literals: Set<Literal>;
+  /** The model values that the cfg puts in the class. They do not make it a class of strings. */
+  readonly modelValues: Set<string>;
+  /** The constants that are sets of the values in the class. */
+  readonly elementOf: Set<string>;
   /** The fields of a record, and the components of a tuple by position. */
   readonly fields: Map<Literal, ValueClass>;
   /** The elements of a set or sequence, or the values of a function. If present, it includes all `fields`. */
@@ -36,7 +40,13 @@ interface Facts {
  */
 export class ValueClass {
   #parent: ValueClass | undefined;
-  readonly #facts: Facts = { uses: new Map(), literals: new Set(), fields: new Map() };
+  readonly #facts: Facts = {
+    uses: new Map(),
+    literals: new Set(),
+    modelValues: new Set(),
+    elementOf: new Set(),
+    fields: new Map(),
+  };
   /** The value of this particular expression, if it is a known number or string. Unification does not share it. */
   readonly constant: Literal | undefined;
 
@@ -102,10 +112,13 @@ export class ValueClass {
 type Pair = readonly [ValueClass, ValueClass];
 
 /** Adds the facts of one class to those of another, and returns the parts that must be unified in turn. */
-const mergeFacts = (facts: Facts, { uses, literals, fields, item, key }: Facts): readonly Pair[] => {
+const mergeFacts = (facts: Facts, other: Facts): readonly Pair[] => {
+  const { uses, literals, modelValues, elementOf, fields, item, key } = other;
   const pairs: Pair[] = [];
   for (const [use, at] of uses) if (!facts.uses.has(use)) facts.uses.set(use, at);
   for (const literal of literals) facts.literals.add(literal);
+  for (const name of modelValues) facts.modelValues.add(name);
+  for (const name of elementOf) facts.elementOf.add(name);
   for (const [name, field] of fields) {
     const existing = facts.fields.get(name);
     if (existing === undefined) facts.fields.set(name, field);

@@ -294,10 +294,11 @@ export class ValueFlow {
     const definition = model.definitions.get(uid);
     const assigned = cfg.constants.find((constant) => constant.name === name && constant.kind === "value");
     if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque"))
-      return classOfValue(tryParseTlaValue(assigned.text));
+      return asConstant(name, classOfValue(tryParseTlaValue(assigned.text)));
     if (definition === undefined && kind !== "builtin") return this.symbol(uid);
     if (definition !== undefined && definition.body.kind !== "opaque") {
       const result = this.#expand(definition, operands, scope);
+      if (kind === "declared") asConstant(name, result);
       return this.#isStub(definition) ? this.#unknown(operands, at) : result;
     }
     return this.#callStandard(name.replace(/^(?:\w+!)+/, ""), operands, at);
@@ -361,5 +362,14 @@ export class ValueFlow {
 /** Returns the class of a value in the cfg, which has only atoms and sets. */
 const classOfValue = (value: TlaValue | null): ValueClass => {
   if (value?.kind === "int" || value?.kind === "string") return new ValueClass(value.value);
-  return value?.kind === "set" ? collectionOf(anyOf(...childValues(value).map(classOfValue))) : fresh();
+  if (value?.kind === "set") return collectionOf(anyOf(...childValues(value).map(classOfValue)));
+  const result = fresh();
+  if (value?.kind === "model") result.facts.modelValues.add(value.name);
+  return result;
+};
+
+/** Records in the elements of a set that they belong to this constant. */
+const asConstant = (name: string, value: ValueClass): ValueClass => {
+  value.facts.item?.facts.elementOf.add(name);
+  return value;
 };

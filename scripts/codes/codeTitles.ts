@@ -195,6 +195,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   USE041: ["the download of Java was not confirmed", "Add `--yes`, or install Java yourself."],
   USE042: ["`--path` cannot be replayed", "Pass a path through the model's state graph, as printed with a failure. A path file cannot be combined with `--parallel`."],
   USE043: ["the tests that `init` writes could not run in this directory", "Follow the message: for example, run `init` in one package of the workspace."],
+  USE044: ["`init --log` cannot propose a config file for this log", "Pass a log in which the program takes some steps, or write `fromLog` yourself."],
   USE050: ["`--emit` lacks `--out`, or cannot be used with this driver", "Pass `--emit` and `--out` together. For a program in another language, use `--emit json`."],
   USE051: ["other machines cannot reach the address for distributed TLC", "Use an external IPv4 address of this machine, or omit the address to run workers on this machine only."],
   USE052: ["`--distributed` requires exactly one model", "Select one with `--cfg`."],

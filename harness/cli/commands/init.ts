@@ -19,6 +19,8 @@ import { parseLibraries, selectProject } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
 import { isToolDeclared, renderProjectFiles, type NewFile, type NewProject } from "../init/projectFiles.ts";
+import type { Proposal } from "../init/proposal/proposal.ts";
+import { logSteps, proposalLines, proposeForProject } from "../init/logSetup.ts";
 import { detectWrongDirectory, detectLanguage } from "../init/detectProject.ts";
 import { emitGraph } from "./replay/emit.ts";
 import { createGraphRequest, openSession, removeRunDir, type Session } from "../session/session.ts";
@@ -32,6 +34,7 @@ import { chooseQuintModel, describeQuintChoices, openWithMainModule } from "../i
 interface InitOptions extends CommonOptions {
   readonly language?: string;
   readonly agents?: boolean;
+  readonly log?: string;
 }
 
 /**
@@ -67,7 +70,11 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     language,
     scaffold,
   };
-  const { written, kept } = await writeMissingFiles(renderProjectFiles(project));
+  const config = findOwnConfig();
+  const proposal = await proposeForProject(project, config, { runDir: session.runDir, options, context });
+  const { written, kept } = await writeMissingFiles(
+    renderProjectFiles(project, config, proposal?.report.config),
+  );
   const warnings: Problem[] = [];
   if (scaffold.program !== undefined) {
     const file = graphFile(spec, scaffold.program);
@@ -85,11 +92,9 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
       ? (scaffold.nextSteps ?? [])
       : formatNextSteps(project, scaffold.program)),
   ];
-  return toInitResult(
-    { written, kept },
-    [...spec.modules.warnings, ...warnings],
-    ["", "Next:", ...(isToolDeclared() ? [] : INSTALL_STEPS), ...nextSteps],
-  );
+  const next = ["", "Next:", ...(isToolDeclared() ? [] : INSTALL_STEPS), ...logSteps(proposal), ...nextSteps];
+  const advice = [...proposalLines(proposal, config), ...next];
+  return toInitResult({ written, kept }, [...spec.modules.warnings, ...warnings], advice, proposal);
 });
 
 /** Returns the config file in the current directory, if there is one. */
@@ -153,8 +158,16 @@ const toInitResult = (
   { written, kept }: Awaited<ReturnType<typeof writeMissingFiles>>,
   warnings: readonly Problem[],
   advice: readonly string[],
+  proposal?: Proposal,
 ): CommandResult => ({
-  json: { command: "init", written, kept, errors: [], warnings },
+  json: {
+    command: "init",
+    written,
+    kept,
+    errors: [],
+    warnings,
+    ...(proposal && { proposal: proposal.report }),
+  },
   text: [
     ...written.map((file) => `wrote  ${file}`),
     ...kept.map((file) => `kept   ${file} (already exists)`),

@@ -37,31 +37,63 @@ export interface NewProject extends QuintChoices {
 const DEFAULT_JAVA_VERSION = 21;
 const DEFAULT_CONFIG_FILE = "conformance.config.json";
 
-/** Returns all files that `init` writes, except for the state graph. */
-export const renderProjectFiles = (project: NewProject): readonly NewFile[] => {
-  const { specFile, libraries, scaffold } = project;
-  const { program } = scaffold;
-  const config = {
-    spec: specFile,
-    ...modelKeys(project),
-    ...(libraries.length > 0 && { libraries }),
-    driver: { command: program?.command },
-    actionNames: project.spec.actionNames,
-  };
-  const { root, pathInRepository } = locateInRepository(process.cwd());
-  const name = ["conformance", ...pathInRepository.split("/").filter((part) => part !== "")].join("-");
-  const workflowFile = (stem: string): string => `${root}.github/workflows/${stem}.yml`;
-  const languageConfig = Object.keys(scaffold.files).find((file) => file.startsWith("conformance.config."));
-  return [
+const PROPOSED_CONFIG_FILE = "conformance.config.mjs";
+
+const isConfigFile = ({ file }: NewFile): boolean => file.startsWith("conformance.config.");
+
+/** Returns the config keys that select the spec. */
+export const specKeys = (project: NewProject): object => ({
+  spec: project.specFile,
+  ...modelKeys(project),
+  ...(project.libraries.length > 0 && { libraries: project.libraries }),
+});
+
+/** Returns the config of a project whose driver is a program. */
+const programConfig = (project: NewProject): object => ({
+  ...specKeys(project),
+  driver: { command: project.scaffold.program?.command },
+  actionNames: project.spec.actionNames,
+});
+
+/** Returns the keys of the usual config file as lines of JavaScript, for a config file with further keys. */
+export const configSettings = (project: NewProject): readonly string[] => {
+  const template = renderLanguageFiles(project).find(isConfigFile);
+  // In our templates, exactly the keys and their comments are indented.
+  if (template !== undefined) return template.text.split("\n").filter((line) => line.startsWith("  "));
+  return Object.entries(programConfig(project)).flatMap(([key, value]) =>
+    value === undefined ? [] : [`  ${key}: ${JSON.stringify(value)},`],
+  );
+};
+
+/** Returns all files that `init` writes, except for the state graph. A proposed config replaces the usual one.
+ * If there is a config file, the new one gets its name and is not written, because it could take precedence. */
+export const renderProjectFiles = (
+  project: NewProject,
+  existing: string | null,
+  proposed?: string,
+): readonly NewFile[] => {
+  const { program } = project.scaffold;
+  const usualFiles = [
     ...renderLanguageFiles(project),
     ...(program === undefined
       ? []
-      : [{ file: DEFAULT_CONFIG_FILE, text: `${JSON.stringify(config, null, 2)}\n` }]),
+      : [{ file: DEFAULT_CONFIG_FILE, text: `${JSON.stringify(programConfig(project), null, 2)}\n` }]),
+  ];
+  const files = usualFiles.map((file) => {
+    if (!isConfigFile(file)) return file;
+    if (existing !== null) return { ...file, file: path.basename(existing) };
+    return proposed === undefined ? file : { file: PROPOSED_CONFIG_FILE, text: proposed };
+  });
+  const { root, pathInRepository } = locateInRepository(process.cwd());
+  const name = ["conformance", ...pathInRepository.split("/").filter((part) => part !== "")].join("-");
+  const workflowFile = (stem: string): string => `${root}.github/workflows/${stem}.yml`;
+  return [
+    ...files,
     {
       file: workflowFile(
         freeName(name, `tla-${name}`, (stem) => isForeign(workflowFile(stem), MENTIONS_TOOL)),
       ),
-      text: renderWorkflow(".", { program, pathInRepository, config: languageConfig }),
+      text: renderWorkflow(".", { program, pathInRepository, config: files.find(isConfigFile)?.file }),
     },
   ];
 };

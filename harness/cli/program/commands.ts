@@ -59,6 +59,10 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "the TLA+ module or Quint file (default: the only one that has a cfg file, or the only Quint file)",
       ),
       common("--cfg <file>", "the TLC cfg file (default: the one named after the module)"),
+      common(
+        "--log <path>",
+        "propose a fromLog from this sample log (default: look in the usual directories)",
+      ),
       common("--language <name>", "the project's language (default: detected from its files)").choices(
         LANGUAGES.map(({ name }) => name),
       ),

@@ -182,6 +182,9 @@ Examples:
   # Set up a project that has one spec
   tla-conformance init
 
+  # Propose a config file for a log that the program already writes, and validate that log
+  tla-conformance init --log logs/app.log
+
   # Choose the spec if there are several
   tla-conformance init --spec spec/Queue.tla --cfg spec/Queue.cfg
 

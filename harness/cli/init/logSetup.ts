@@ -1,0 +1,61 @@
+import path from "node:path";
+import { withActionNames } from "../../spec/actions/actionNames.ts";
+import { quoteCommand } from "../../text.ts";
+import { catchProblems } from "../session/command.ts";
+import { selectProject } from "../session/openProject.ts";
+import { configSettings, specKeys, type NewProject } from "./projectFiles.ts";
+import { mapSample, propose, type Proposal, type TrialSetup } from "./proposal/proposal.ts";
+
+// The part of `init` that concerns existing logs.
+
+/** Proposes a config file from `--log`, or else from a log in the usual places, unless the config file converts logs. */
+export const proposeForProject = async (
+  project: NewProject,
+  config: string | null,
+  setup: Pick<TrialSetup, "runDir" | "context" | "options"> & { readonly options: { readonly log?: string } },
+): Promise<Proposal | undefined> => {
+  const { log } = setup.options;
+  if (log === undefined && config !== null) {
+    const existing = await catchProblems(() => selectProject({ config }));
+    if (!existing.ok || existing.value.declarations.fromLog !== undefined) return undefined;
+  }
+  const mapped = await mapSample(log, withActionNames(project.spec, "inner"));
+  const absolute = {
+    ...project,
+    specFile: path.resolve(project.specFile),
+    cfgFile: path.resolve(project.cfgFile),
+    libraries: project.libraries.map((library) => path.resolve(library)),
+  };
+  return (
+    mapped && propose(mapped, { ...setup, settings: configSettings(project), model: specKeys(absolute) })
+  );
+};
+
+/** Returns the report on a proposal, with its text if it was not written because there is a config file. */
+export const proposalLines = (proposal: Proposal | undefined, config: string | null): readonly string[] => {
+  if (proposal === undefined) return [];
+  const copy =
+    config === null
+      ? []
+      : [
+          "",
+          `${path.basename(config)} is unchanged. To use this mapping, ${config.endsWith(".json") ? "replace it by conformance.config.mjs with this text" : "copy these lines into it"}:`,
+          "",
+          proposal.report.config.trimEnd(),
+        ];
+  return ["", ...proposal.lines, ...copy];
+};
+
+export const logSteps = (proposal: Proposal | undefined): readonly string[] => {
+  if (proposal === undefined)
+    return [
+      "  npx tla-conformance init --log FILE      proposes a converter (fromLog) for a log that your program already writes",
+    ];
+  const { log, unsure } = proposal.report;
+  return [
+    ...(unsure.length === 0
+      ? []
+      : ['  Review the lines that are marked "unsure" in the config file (see docs/existing-logs.md).']),
+    `  ${quoteCommand(["npx", "tla-conformance", "check", log]).padEnd(40)} validates the whole log`,
+  ];
+};

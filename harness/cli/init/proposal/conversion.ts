@@ -1,0 +1,453 @@
+import { parseExactJson } from "../../../../traces/format/exactJson.ts";
+import { isObject } from "../../../../traces/format/jsonValue.ts";
+import { literal, member, objectCode, type Code } from "./code.ts";
+import { isAtom } from "./fields.ts";
+import type { Shape } from "./specOutline.ts";
+import { bestMatches, findSpelling, similarity, splitWords, stemsOf } from "./words.ts";
+
+/** How the logged values of a field become values of the spec. Every piece of code leaves `undefined` as it is. */
+export interface Conversion {
+  readonly code: Code;
+  /** The fraction of the logged strings that the spec or the cfg has in this place. */
+  readonly recognized: number;
+  readonly ids: readonly IdSource[];
+  /** The paths of the parts that the result omits. */
+  readonly omitted: readonly (readonly string[])[];
+  /** Whether some logged strings are not among the fixed values that the spec has in this place. */
+  readonly isForeign: boolean;
+  readonly doubts: readonly string[];
+}
+
+/** The elements of a constant set that occur in a value. The code gives one, or nested arrays of them. */
+export interface IdSource {
+  readonly shape: Shape;
+  readonly values: readonly unknown[];
+  readonly code: Code;
+}
+
+/** The number of strings, fields or columns in one place that are compared with the names of the spec. */
+export const MAX_NAMES = 200;
+
+const identity: Code = (expression) => expression;
+const UNCHANGED: Conversion = {
+  code: identity,
+  recognized: 0,
+  ids: [],
+  omitted: [],
+  isForeign: false,
+  doubts: [],
+};
+
+/** The type is decided by most values. The others are passed on too, because they may be the bug. */
+const most = <T>(
+  values: readonly unknown[],
+  test: (value: unknown) => value is T,
+): readonly T[] | undefined => {
+  const matching = values.filter(test);
+  return matching.length * 2 >= values.length && matching.length > 0 ? matching : undefined;
+};
+
+const isArray = (value: unknown): value is readonly unknown[] => Array.isArray(value);
+const isString = (value: unknown): value is string => typeof value === "string";
+export const isInteger = (value: unknown): value is number | bigint | string =>
+  typeof value === "bigint" || Number.isInteger(value) || (isString(value) && /^-?\d+$/.test(value));
+
+/** Returns how to convert values to a shape, or undefined if their type does not fit. */
+export const convert = (values: readonly unknown[], shape: Shape | undefined): Conversion | undefined => {
+  if (shape === undefined) return UNCHANGED;
+  const present = values.filter((value) => value !== null && value !== undefined);
+  // A null alone is more likely a function's value at one key than the whole function.
+  if (present.length === 0 && values.includes(null) && shape.kind === "function") return undefined;
+  const conversion = present.length === 0 ? UNCHANGED : convertPresent(present, shape);
+  if (conversion === undefined || (shape.none === undefined && !values.includes(null))) return conversion;
+  const isCollection = ["set", "list", "function"].includes(shape.kind);
+  const none = shape.none === undefined ? (isCollection ? "[]" : "undefined") : literal(shape.none);
+  const isCertain = shape.none !== undefined || isCollection;
+  return {
+    ...conversion,
+    code: (expression, use) => `(${expression} === null ? ${none} : ${conversion.code(expression, use)})`,
+    doubts: [
+      ...conversion.doubts,
+      ...(isCertain ? [] : ["the spec has no value for null, so null is not checked"]),
+    ],
+  };
+};
+
+/** Applies a conversion to the result of other code. */
+const after = (first: Code, conversion: Conversion | undefined): Conversion | undefined => {
+  const chain =
+    (code: Code): Code =>
+    (expression, use) =>
+      code(first(expression, use), use);
+  return (
+    conversion && {
+      ...conversion,
+      code: chain(conversion.code),
+      ids: conversion.ids.map((ids) => ({ ...ids, code: chain(ids.code) })),
+    }
+  );
+};
+
+const convertPresent = (values: readonly unknown[], shape: Shape): Conversion | undefined => {
+  if (shape.kind === "variant") return convertVariants(values, shape);
+  const atoms = most(values, isAtom);
+  if (shape.kind === "atom")
+    return atoms
+      ? convertAtoms(atoms, shape)
+      : shape.types.length + shape.atoms.length === 0
+        ? UNCHANGED
+        : undefined;
+  const [arrays, objects] = [most(values, isArray), most(values, isObject)];
+  if (arrays) return shape.kind === "record" ? undefined : convertArrays(arrays, shape);
+  if (objects)
+    return shape.kind === "record" ? convertRecords(objects, shape) : convertTables(objects, shape);
+  const texts = values.filter((value) => value !== shape.none).map(String);
+  const parsed = texts.map(tryParseJson);
+  if (parsed.every((value) => typeof value === "object"))
+    return after((text) => `(/^[[{]/.test(${text}) ? JSON.parse(${text}) : ${text})`, convert(parsed, shape));
+  const lists = texts.map((text) => text.match(/[^\s,;[\]{}'"]+/g) ?? []);
+  const isList =
+    shape.kind !== "record" &&
+    (shape.item?.kind ?? "atom") === "atom" &&
+    texts.some((text) => /^$|[,[{]/.test(text));
+  return isList ? after((text, use) => `${use("toList")}(${text})`, convert(lists, shape)) : undefined;
+};
+
+const tryParseJson = (text: string): unknown => {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+};
+
+const BOOLEANS: Readonly<Record<string, boolean>> = {
+  true: true,
+  false: false,
+  yes: true,
+  no: false,
+  on: true,
+  off: false,
+  1: true,
+  0: false,
+};
+
+const convertAtoms = (
+  values: readonly (string | number | bigint | boolean)[],
+  shape: Shape,
+): Conversion | undefined => {
+  const { types, atoms, sets } = shape;
+  const allows = (type: Shape["types"][number]): boolean =>
+    types.includes(type) || types.length + atoms.length === 0;
+  const withIds = (conversion: Conversion, ids: readonly unknown[]): Conversion =>
+    sets.size === 0 ? conversion : { ...conversion, ids: [{ shape, values: ids, code: conversion.code }] };
+  if (most(values, (value) => typeof value === "boolean")) return allows("boolean") ? UNCHANGED : undefined;
+  const integers = most(
+    values.filter((value) => value !== shape.none && value !== ""),
+    isInteger,
+  );
+  const texts = [...new Set(values.map(String))];
+  if (types.join() === "boolean") {
+    const names = texts.map((text) => [text, BOOLEANS[text.toLowerCase()]] as const);
+    return names.every(([, value]) => typeof value === "boolean")
+      ? { ...UNCHANGED, code: renaming(names) }
+      : undefined;
+  }
+  if (integers && allows("number")) {
+    const code: Code = integers.some(isString) ? (text, use) => `${use("toInteger")}(${text})` : identity;
+    return withIds({ ...UNCHANGED, code }, integers.map(Number));
+  }
+  if (integers && !integers.some(isString) && sets.size > 0)
+    return withIds({ ...UNCHANGED, code: (number) => `${number}?.toString()` }, texts);
+  if (!most(values, isString) || !(allows("string") || atoms.some(isString) || sets.size > 0))
+    return undefined;
+  const names = matchNames(texts, shape);
+  const renamed = texts.map((text) => names.get(text) ?? text);
+  const unknown = renamed.filter((text) => !atoms.includes(text));
+  const changes = [...names].filter(([text, name]) => text !== name);
+  const isForeign = sets.size === 0 && atoms.length > 1 && unknown.length > 0;
+  const conversion = {
+    ...UNCHANGED,
+    code: changes.length > 0 ? renaming(changes) : identity,
+    recognized: 1 - unknown.length / texts.length,
+    isForeign,
+    doubts: [
+      ...(isForeign ? [`the spec has no ${literal(unknown[0])} here`] : []),
+      ...changes
+        .filter(
+          ([text, name]) =>
+            texts.includes(text) && splitWords(text).join("") !== splitWords(String(name)).join(""),
+        )
+        .map(([text, name]) => `${literal(text)} is taken for ${literal(name)}`),
+    ],
+  };
+  return withIds(conversion, renamed);
+};
+
+const renaming =
+  (names: readonly (readonly [string, unknown])[]): Code =>
+  (expression, use) =>
+    `${use("rename")}(${expression}, ${objectCode(names.map(([text, value]) => [text, literal(value)]))})`;
+
+/** Finds the spec's names for logged strings such as `LEADER`, and the logged spelling of those that the sample lacks. */
+const matchNames = (
+  texts: readonly string[],
+  { atoms, sets, none }: Shape,
+): ReadonlyMap<string, string | number> => {
+  const members = [...sets.values()].flat();
+  const names = atoms.filter(isString).filter((name) => !members.includes(name) || !/\d/.test(name));
+  const matches = bestMatches(
+    texts
+      .slice(0, MAX_NAMES)
+      .flatMap((left) =>
+        names.map((right) => ({
+          left,
+          right,
+          score: left === right ? 2 : similarity(stemsOf(left), stemsOf(right)),
+        })),
+      )
+      .filter(({ score }) => score >= 0.8),
+  ).map(({ left, right }) => [left, right] as const);
+  const spell = findSpelling(matches);
+  const absent = names.filter((name) => !matches.some(([, matched]) => matched === name));
+  return new Map<string, string | number>([
+    ...(spell === undefined ? [] : absent.map((name) => [spell(name), name] as const)),
+    ...(none === undefined
+      ? []
+      : texts
+          .filter((text) => /^(?:|-|none|null|nil)$/i.test(text) && !atoms.includes(text))
+          .map((text) => [text, none] as const)),
+    ...matches,
+  ]);
+};
+
+/** A variant of Quint is accepted by its tag or as an object. An option is usually logged as its payload, or null. */
+const convertVariants = (values: readonly unknown[], shape: Shape): Conversion | undefined => {
+  const tags = values.filter(isString);
+  const named = tags.length === 0 ? undefined : convertAtoms(tags, { ...shape, sets: new Map() });
+  const isTagged = (value: unknown): boolean =>
+    isObject(value) && Object.keys(value).some((name) => name === "tag" || shape.fields.has(name));
+  if (values.some(isTagged) || (named !== undefined && named.recognized >= 0.5)) return named ?? UNCHANGED;
+  const [[tag, payload] = [], ...others] = shape.fields;
+  const inner =
+    others.length === 0 && shape.none !== undefined
+      ? convert(values, payload && { ...payload, none: undefined })
+      : undefined;
+  if (tag === undefined || inner === undefined) return undefined;
+  return {
+    ...inner,
+    code: (value, use) =>
+      `(${value} === undefined ? undefined : ${objectCode([[tag, inner.code(value, use)]])})`,
+  };
+};
+
+/** Combines the conversions of the parts of a value. `lift` turns the code for a part into code for all such parts. */
+const combine = (
+  code: Code,
+  parts: readonly (readonly [Conversion, lift: (code: Code) => Code])[],
+): Conversion => ({
+  code,
+  recognized: Math.max(0, ...parts.map(([{ recognized }]) => recognized)),
+  ids: parts.flatMap(([{ ids }, lift]) => ids.map((source) => ({ ...source, code: lift(source.code) }))),
+  omitted: parts.flatMap(([{ omitted }]) => omitted),
+  isForeign: parts.some(([{ isForeign }]) => isForeign),
+  doubts: parts.flatMap(([{ doubts }]) => doubts),
+});
+
+const eachItem = (code: Code): Code =>
+  code === identity ? identity : (list, use) => `${list}?.map((item) => ${code("item", use)})`;
+
+const convertArrays = (arrays: readonly (readonly unknown[])[], shape: Shape): Conversion | undefined => {
+  const rows = shape.kind === "function" ? convertRows(arrays, shape) : undefined;
+  if (rows !== undefined) return rows;
+  const items = convert(arrays.flat(), shape.item);
+  if (items === undefined || (shape.key !== undefined && !shape.key.types.includes("number")))
+    return undefined;
+  const list = combine(eachItem(items.code), [[items, eachItem]]);
+  // An array is a function from 1, so a function from 0 needs its keys.
+  if (!shape.key?.atoms.includes(0)) return list;
+  return { ...list, code: (array, use) => `(${array} && new Map(${list.code(array, use)}.entries()))` };
+};
+
+/** The entries of a function, of which the log has a list or an object. */
+export interface Table {
+  /** Gives an array of rows, or undefined. */
+  readonly rows: (expression: string) => string;
+  /** The parameter of a function that receives a row. The code for its key and its content refers to it. */
+  readonly parameter: string;
+  readonly keyCode: string;
+  readonly keys: readonly unknown[];
+  readonly contents: readonly unknown[];
+  readonly keyColumn?: string;
+}
+
+const KEY_COLUMN = /^(?:id|key|name)$|(?:_id|Id|ID)$/;
+
+/** Reads objects as tables by their keys, or lists of objects by the column that fits the keys of a function. */
+export const asTable = (values: readonly unknown[], key: Shape | undefined): Table | undefined => {
+  const objects = most(values, isObject);
+  if (objects !== undefined)
+    return {
+      rows: (object) => `Object.entries(${object})`,
+      parameter: "[key, row]",
+      keyCode: "key",
+      keys: objects.flatMap(Object.keys),
+      contents: objects.flatMap(Object.values),
+    };
+  const lists = most(values, isArray) ?? [];
+  const rows = most(lists.flat(), isObject) ?? [];
+  const [best] = Object.keys(rows[0] ?? {})
+    .filter((name) =>
+      lists.every((list) => new Set(list.filter(isObject).map((row) => row[name])).size === list.length),
+    )
+    .map((name) => {
+      const keys = rows.map((row) => row[name]);
+      const conversion = keys.every(isAtom) ? convert(keys, key && { ...key, none: undefined }) : undefined;
+      const isNamed =
+        KEY_COLUMN.test(name) ||
+        [...(key?.sets.keys() ?? [])].some((set) => similarity(stemsOf(name), stemsOf(set)) > 0.7);
+      return {
+        name,
+        keys,
+        score: conversion && conversion.recognized + Number(isNamed) + Number(keys.every(isString)) / 2,
+      };
+    })
+    .filter(({ score = 0 }) => score > 0)
+    .toSorted((first, second) => (second.score ?? 0) - (first.score ?? 0));
+  return (
+    best && {
+      rows: (list) => list,
+      parameter: "row",
+      keyCode: member("row", [best.name]),
+      keys: best.keys,
+      contents: rows,
+      keyColumn: best.name,
+    }
+  );
+};
+
+interface TableOptions {
+  /** Whether the table has all keys. By default, the result is a partial value. */
+  readonly isWhole?: boolean;
+  /** The conversion of the cells, if the caller has chosen one. */
+  readonly images?: Conversion;
+}
+
+/** Converts a table to a function whose values are a column, or else the rows. */
+export const convertTable = (
+  table: Table,
+  column: readonly string[],
+  shape: Shape,
+  options: TableOptions = {},
+): Conversion | undefined => {
+  const [name] = column;
+  const cells = name === undefined ? table.contents : table.contents.filter(isObject).map((row) => row[name]);
+  const keys = convert(table.keys, shape.key ? { ...shape.key, none: undefined } : { ...shape, ...POSITION });
+  const { isWhole = false, images = convert(cells, shape.item) } = options;
+  if (keys === undefined || images === undefined) return undefined;
+  const cell = member("row", column);
+  const overRows =
+    (part: string) =>
+    (code: Code): Code =>
+    (value, use) =>
+      `(${value} && ${table.rows(value)}.map((${table.parameter}) => ${code(part, use)}))`;
+  const code: Code = (value, use) => {
+    const present =
+      name !== undefined && cells.includes(undefined)
+        ? `.filter((${table.parameter}) => ${cell} !== undefined)`
+        : "";
+    const pair = `[${keys.code(table.keyCode, use)}, ${images.code(cell, use)}]`;
+    const pairs =
+      pair === "[key, row]"
+        ? table.rows(value)
+        : `${table.rows(value)}${present}.map((${table.parameter}) => ${pair})`;
+    return `(${value} && ${isWhole ? `new Map(${pairs})` : `{ "#at": ${pairs} }`})`;
+  };
+  const isUnchanged =
+    isWhole && keys.code === identity && images.code === identity && table.keyColumn === undefined;
+  return combine(isUnchanged ? identity : code, [
+    [keys, overRows(table.keyCode)],
+    [images, overRows(cell)],
+  ]);
+};
+
+const POSITION = { kind: "atom", types: ["number"], atoms: [], sets: new Map(), none: undefined } as const;
+
+const convertRows = (arrays: readonly (readonly unknown[])[], shape: Shape): Conversion | undefined => {
+  const table = asTable(arrays, shape.key);
+  if (table === undefined) return undefined;
+  const columns = [...new Set(table.contents.filter(isObject).flatMap(Object.keys))].filter(
+    (name) => name !== table.keyColumn,
+  );
+  if (shape.item?.kind !== "record")
+    return columns.length === 1 ? convertTable(table, columns, shape) : undefined;
+  const conversion = convertTable(table, [], shape);
+  return (
+    conversion && { ...conversion, omitted: conversion.omitted.filter(([name]) => name !== table.keyColumn) }
+  );
+};
+
+/** An object may list only the keys that changed, or those with other than a default value. */
+const convertTables = (
+  objects: readonly Readonly<Record<string, unknown>>[],
+  shape: Shape,
+): Conversion | undefined => {
+  const table = shape.kind === "set" ? undefined : asTable(objects, shape.key);
+  const [size = 0, ...otherSizes] = new Set(objects.map((object) => Object.keys(object).length));
+  const known = new Set([...(shape.key?.sets.values() ?? [])].flat().map(String));
+  const isKnown = table?.keys.every((key) => known.has(String(key))) === true;
+  return (
+    table &&
+    convertTable(table, [], shape, {
+      isWhole: otherSizes.length === 0 && (isKnown ? size === known.size : size > 1),
+    })
+  );
+};
+
+const convertRecords = (
+  objects: readonly Readonly<Record<string, unknown>>[],
+  shape: Shape,
+): Conversion | undefined => {
+  const names = [...new Set(objects.flatMap(Object.keys))];
+  const matches = bestMatches(
+    names.slice(0, MAX_NAMES).flatMap((left) =>
+      [...shape.fields].flatMap(([right, field]) => {
+        const score = fieldSimilarity(left, right);
+        const conversion =
+          score >= 0.65 && (score >= 0.9 || (stemsOf(left).length === 1 && stemsOf(right).length === 1))
+            ? convert(
+                objects.map((object) => object[left]),
+                field,
+              )
+            : undefined;
+        return conversion === undefined ? [] : [{ left, right, score, conversion }];
+      }),
+    ),
+  );
+  if (matches.length === 0) return undefined;
+  const isUnchanged =
+    matches.length === names.length &&
+    matches.length === shape.fields.size &&
+    objects.every((object) => Object.keys(object).length === names.length) &&
+    matches.every(({ left, right, conversion }) => left === right && conversion.code === identity);
+  const code: Code = (object, use) =>
+    `(${object} && ${use("withFields")}(${objectCode(matches.map(({ left, right, conversion }) => [right, conversion.code(member(object, [left]), use)]))}))`;
+  const conversion = combine(
+    isUnchanged ? identity : code,
+    matches.map(({ left, conversion: part }) => [
+      { ...part, omitted: part.omitted.map((path) => [left, ...path]) },
+      (inner) => (object, use) => `(${object} && ${inner(member(object, [left]), use)})`,
+    ]),
+  );
+  const omitted = names.filter((name) => !matches.some(({ left }) => left === name)).map((name) => [name]);
+  return { ...conversion, omitted: [...conversion.omitted, ...omitted] };
+};
+
+/** Specs often put an m before the fields of a message, as in `mterm`. */
+export const fieldSimilarity = (logged: string, specified: string): number =>
+  Math.max(
+    similarity(stemsOf(logged), stemsOf(specified)),
+    specified.length > 3 && specified.startsWith("m")
+      ? 0.98 * similarity(stemsOf(logged), stemsOf(specified.slice(1)))
+      : 0,
+  );

@@ -1,0 +1,144 @@
+import { spawnSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { packageFile } from "../../../files.ts";
+import { installedToolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import type { ProposalReport } from "./proposal.ts";
+
+const root = directoryForSuite();
+
+/** Creates a project with the spec of the lock, and returns a function that runs the command in it. */
+const createProject = (name: string, files: Readonly<Record<string, string | Buffer>>) => {
+  const directory = path.join(root, name);
+  mkdirSync(path.join(directory, "logs"), { recursive: true });
+  for (const file of ["Lock.tla", "Lock.cfg"])
+    copyFileSync(packageFile("docs", "example", file), path.join(directory, file));
+  for (const [file, content] of Object.entries(files)) writeFileSync(path.join(directory, file), content);
+  const run = (...args: readonly string[]) =>
+    spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], {
+      cwd: directory,
+      encoding: "utf8",
+    });
+  const init = (...args: readonly string[]) =>
+    JSON.parse(run("init", "--json", ...args).stdout) as {
+      readonly written: readonly string[];
+      readonly errors: readonly { readonly code: string }[];
+      readonly proposal?: ProposalReport;
+    };
+  return { directory, run, init };
+};
+
+const turn = (client: string, extra = ""): string =>
+  `msg="lock acquired" client=${client} holder=${client}${extra}\nmsg="lock released" client=${client} holder=null${extra}\n`;
+
+describe.skipIf(!installedToolchain.ok)("init with a log", () => {
+  test("the README's log leads to the README's verdict", () => {
+    const section =
+      /^## Check an existing log\n.*?^## /ms.exec(readFileSync(packageFile("README.md"), "utf8"))?.[0] ?? "";
+    const [log = "", commands = "", verdict = ""] = [...section.matchAll(/^```\w+\n(.*?)^```/gms)].map(
+      ([, text]) => text,
+    );
+    const { run, directory } = createProject("readme", { "app.log": log });
+    const results = commands
+      .trim()
+      .split("\n")
+      .map((line) => run(...line.replace(/ *#.*/, "").split(" ").slice(2)));
+    expect(results.map(({ status }) => status)).toEqual([0, 1]);
+    for (const { stdout } of results) expect(stdout).toContain(verdict);
+    expect(existsSync(path.join(directory, "conformance", "trace.js"))).toBe(true);
+  });
+
+  describe("in other projects", { tags: "nightly" }, () => {
+    test("finds the log that belongs to the spec, and gives a program's driver a config in JavaScript", () => {
+      const files = {
+        "app.py": "",
+        "pip.log": "Collecting x\nlock file is stale\n",
+        "logs/app.log.gz": gzipSync(turn("ann") + turn("bob")),
+      };
+      const { init, directory } = createProject("python", files);
+      const { written, proposal } = init();
+      expect(proposal).toMatchObject({ log: path.join("logs", "app.log.gz"), verdict: "conforms" });
+      expect(written.filter((file) => file.startsWith("conformance.config"))).toEqual([
+        "conformance.config.mjs",
+      ]);
+      expect(readFileSync(path.join(directory, "conformance.config.mjs"), "utf8")).toContain(
+        'driver: {"command"',
+      );
+      expect(existsSync(path.join(directory, "runs"))).toBe(false);
+      expect(init().proposal).toBeUndefined();
+    });
+
+    test("an unrelated log changes nothing", () => {
+      const { written, proposal } = createProject("unrelated", {
+        "app.py": "",
+        "logs/a.log": "lock released\n",
+      }).init();
+      expect([proposal, written.includes("conformance.config.json")]).toEqual([undefined, true]);
+    });
+
+    test("prints the proposal if there is a config file, and does not hide that file", () => {
+      const config = '{"spec": "Lock.tla", "cfg": "Lock.cfg"}';
+      const { run, directory } = createProject("existing", {
+        "conformance.config.json": config,
+        "a.txt": turn("c1"),
+      });
+      expect(run("init", "--log", "a.txt").stdout).toContain('"lock acquired": "Acquire"');
+      expect(readFileSync(path.join(directory, "conformance.config.json"), "utf8")).toBe(config);
+      expect(existsSync(path.join(directory, "conformance.config.mjs"))).toBe(false);
+    });
+
+    test("validates only the start of a long log, with its line numbers", () => {
+      const wrong = 'msg="lock acquired" client=c1 holder=c2\n';
+      const { run, init } = createProject("long", {
+        "late.log": turn("c1").repeat(1500) + wrong,
+        "early.log": `\n\n${wrong}${turn("c1").repeat(1500)}`,
+      });
+      expect(init("--log", "late.log").proposal).toMatchObject({
+        records: 2000,
+        isWhole: false,
+        verdict: "conforms",
+      });
+      expect(run("check", "late.log").status).toBe(1);
+      expect(run("init", "--log", "early.log").stdout).toContain("early.log:3: event 1");
+    });
+
+    test("the search decides whether a field of unknown meaning names runs", () => {
+      const [red, blue] = [" color=red", " color=blue"].map((color) =>
+        (turn("c1", color) + turn("c2", color)).split(/(?<=\n)/),
+      );
+      const interleaved = red?.map((line, index) => line + (blue?.[index] ?? "")).join("") ?? "";
+      const { init } = createProject("runs", {
+        "two.log": interleaved,
+        "one.log": [red, blue].flat().join(""),
+      });
+      for (const [log, isSplit] of [
+        ["two.log", true],
+        ["one.log", false],
+      ] as const) {
+        const { proposal } = init("--log", log);
+        expect([proposal?.verdict, proposal?.mapped.some(({ from }) => from === "color")]).toEqual([
+          "conforms",
+          isSplit,
+        ]);
+        expect(proposal?.unsure.join()).toContain("color");
+      }
+    });
+
+    test("refuses a log from which nothing follows, and writes no file", () => {
+      const files = {
+        "empty.log": "",
+        "other.jsonl": '{"a":1}\n',
+        "trace.ndjson": readFileSync(packageFile("docs", "example", "good.ndjson")),
+      };
+      const { init, directory } = createProject("refused", files);
+      const codes = [...Object.keys(files), "logs", "missing.log"].map(
+        (log) => init("--log", log).errors[0]?.code,
+      );
+      expect(codes).toEqual(["USE044", "USE044", "USE044", "USE044", "TRC001"]);
+      expect(existsSync(path.join(directory, "conformance.config.mjs"))).toBe(false);
+    });
+  });
+});

@@ -1,0 +1,96 @@
+import { statSync } from "node:fs";
+import path from "node:path";
+import { globSync } from "tinyglobby";
+import { isItfStart, isTraceStart } from "../../../../traces/files/fileStart.ts";
+import { readRegularFile } from "../../../../traces/files/regularFile.ts";
+import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
+import { isObject } from "../../../../traces/format/jsonValue.ts";
+import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
+import { RecordStream } from "../../../../traces/logs/recordStream.ts";
+import { failure, success, type Result } from "../../../../traces/problem.ts";
+import { thresholds } from "../../../../traces/thresholds.ts";
+
+/** The first records of a log. */
+export interface Sample {
+  readonly file: string;
+  readonly records: readonly LogRecord[];
+  readonly isWhole: boolean;
+}
+
+const MAX_SAMPLE_BYTES = 4 * 1024 * 1024;
+
+/** Reads a bounded part of a log, as `fromLog` would receive it. Problems: those of an unreadable file, and USE044. */
+export const readSample = async (file: string): Promise<Result<Sample>> => {
+  const read = await readRegularFile(file, async (chunks): Promise<Result<Sample>> => {
+    const stream = new RecordStream(file);
+    let records: readonly LogRecord[] = [];
+    let size = 0;
+    for await (const chunk of chunks) {
+      const next = stream.push(chunk, "follows");
+      if (!next.ok) return next;
+      records = records.concat(next.value);
+      size += chunk.length;
+      if (records.length > thresholds.sampleRecords || size > MAX_SAMPLE_BYTES)
+        return success({ file, records: records.slice(0, thresholds.sampleRecords), isWhole: false });
+    }
+    const rest = stream.push(Buffer.alloc(0), "none");
+    if (!rest.ok) return rest;
+    const all = records.concat(rest.value);
+    // A log that is one JSON array on one line is a single record, whose size the bytes have bounded.
+    return success({ file, records: all, isWhole: true });
+  });
+  const sample = read.ok ? read.value.value : read;
+  if (!sample.ok) return sample;
+  const [first] = sample.value.records;
+  const refuse = (message: string, repair: string): Result<never> =>
+    failure({ code: "USE044", file, message, repair });
+  if (first === undefined)
+    return sample.value.isWhole
+      ? refuse("the log is empty", "Pass a log in which the program takes some steps.")
+      : refuse(
+          "the first record of the log is larger than 4 MiB",
+          "Write one record per line, for example with jq -c.",
+        );
+  return isTraceStart(first.text) || isItfStart(first.text) || isEvent(first.value)
+    ? refuse(
+        "this file is already a trace, so it needs no fromLog",
+        "Run init without --log, and then check the file.",
+      )
+    : sample;
+};
+
+/** A trace may omit its header. */
+const isEvent = (value: unknown): boolean =>
+  isObject(value) &&
+  value["seq"] === 1 &&
+  Object.keys(value).every((name) => /^(?:seq|action|args|state)$/.test(name));
+
+/** Returns the records as a log, on the lines that they have in their file. */
+export const sampleText = ({ records }: Sample): string => {
+  let line = 1;
+  return records
+    .map((record) => {
+      const padding = "\n".repeat(Math.max(0, record.line - line));
+      line += padding.length + 1;
+      return `${padding}${typeof record.value === "string" ? record.text : stringifyExactJson(record.value)}\n`;
+    })
+    .join("");
+};
+
+const LOG_NAMES = "*.{log,jsonl,ndjson,logfmt}{,.gz,.zst}";
+const LOG_DIRECTORIES = "{log,logs,trace,traces,var/log,out,output,tmp,testdata}";
+const MAX_LOGS = 20;
+
+/** Finds the newest logs in a directory, or else in the places where projects usually have them. */
+export const findLogs = (directory?: string): readonly string[] =>
+  globSync(directory === undefined ? [LOG_NAMES, `${LOG_DIRECTORIES}/**/${LOG_NAMES}`] : `**/${LOG_NAMES}`, {
+    cwd: directory ?? ".",
+    deep: 3,
+    followSymbolicLinks: false,
+  })
+    .map((name) => path.join(directory ?? "", name))
+    .toSorted()
+    .map((file) => ({ file, time: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .toSorted((first, second) => second.time - first.time)
+    .slice(0, MAX_LOGS)
+    .map(({ file }) => file);

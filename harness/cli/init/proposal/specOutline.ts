@@ -1,0 +1,232 @@
+import { groupBy } from "../../../../traces/groupBy.ts";
+import type { Result } from "../../../../traces/problem.ts";
+import { success } from "../../../../traces/problem.ts";
+import { classifyValues } from "../../../check/input/values/mappingPlan.ts";
+import { typesOf, type AtomType, type ValueClass } from "../../../check/input/values/valueClass.ts";
+import { footprintsOf } from "../../../check/module/analysis/footprint.ts";
+import type { QuintType } from "../../../quint/translation.ts";
+import { signatureOf, type Member } from "../../../spec/actions/specSignature.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { childValues, type TlaValue } from "../../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../../spec/values/valueParser.ts";
+
+/** What the spec says about the values in one place, as far as a log can show it. */
+export interface Shape {
+  readonly kind: "atom" | "set" | "list" | "function" | "record" | "variant";
+  /** The types of an atom, or none if they are unknown. A model value counts as a string. */
+  readonly types: readonly AtomType[];
+  /** The strings, model values, tags and numbers that the spec or the cfg is known to have here. */
+  readonly atoms: readonly (string | number)[];
+  /** The constants that are sets of the values here, each with its elements in the cfg. */
+  readonly sets: ReadonlyMap<string, readonly (string | number)[]>;
+  /** The value that stands for "no value". */
+  readonly none: string | number | undefined;
+  /** The elements of a set or list, or the values of a function. */
+  readonly item: Shape | undefined;
+  readonly key: Shape | undefined;
+  /** The fields of a record, or the variants that have a payload. */
+  readonly fields: ReadonlyMap<string, Shape>;
+  /** Identical for places between which values flow. */
+  readonly identity: unknown;
+}
+
+export interface Action {
+  readonly name: string;
+  readonly parameters: ReadonlyMap<string, Shape>;
+  /** The innermost actions that it consists of, which may be only itself. */
+  readonly leaves: readonly string[];
+  /** The variables that it may change, each with the parameters that are the changed keys. */
+  readonly writes: ReadonlyMap<string, readonly string[]>;
+}
+
+/** The names and types of a spec. The names are those that an event uses. */
+export interface SpecOutline {
+  readonly name: string;
+  readonly actions: readonly Action[];
+  readonly variables: ReadonlyMap<string, Shape>;
+}
+
+/** Analyzes the text of a spec. Nothing is evaluated, so this also works if the model is infinite. */
+export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
+  const plan = classifyValues(spec);
+  if (!plan.ok) return plan;
+  const { classOfName, classOfArgument } = plan.value;
+  const signature = signatureOf(spec);
+  const cfg = new Map(
+    spec.cfg.constants.map(({ name, kind, text }) => [
+      name,
+      kind === "value" ? tryParseTlaValue(text) : null,
+    ]),
+  );
+  const variables = spec.model.variables.map(
+    ({ name }) => [name, describe(name, signature?.variables)] as const,
+  );
+  const next = spec.behaviour.next.kind === "apply" ? spec.behaviour.next.operator.name : undefined;
+  const occurrences = spec.shape.occurrences.filter(({ name, leaf }) => leaf || name !== next);
+  const actions = [...groupBy(occurrences, ({ name }) => name)].map(([name, group]): Action => {
+    const members = signature?.actions.find((action) => action.name === name)?.parameters;
+    const parameters = [...new Set(group.flatMap(({ args }) => args.map(({ parameter }) => parameter)))];
+    const args = Object.fromEntries(parameters.map((parameter) => [parameter, `key ${parameter}.`]));
+    const writes = footprintsOf(spec)({ seq: 1, action: name, args }).filter(({ mode }) => mode !== "read");
+    const keysOf = (variable: string): readonly string[] =>
+      parameters
+        .filter((parameter) =>
+          writes.some(
+            ({ variable: written, part }) =>
+              written === variable && typeof part === "string" && part.includes(`key ${parameter}.`),
+          ),
+        )
+        .map((parameter) => describe(parameter, members).name);
+    return {
+      name: describe(name, signature?.actions).name,
+      parameters: new Map(
+        parameters.map((parameter) => {
+          const member = describe(parameter, members);
+          return [member.name, toShape(classOfArgument(name, parameter), member.type, { cfg, depth: 0 })];
+        }),
+      ),
+      leaves: occurrences
+        .filter((other) => other.leaf && (other.name === name || other.path.includes(name)))
+        .map((other) => describe(other.name, signature?.actions).name),
+      writes: new Map(
+        variables.flatMap(([variable, member]) =>
+          writes.some((access) => access.variable === variable) ? [[member.name, keysOf(variable)]] : [],
+        ),
+      ),
+    };
+  });
+  return success({
+    name: spec.model.rootModule,
+    actions,
+    variables: new Map(
+      variables.map(([variable, { name, type }]) => [
+        name,
+        toShape(classOfName(variable), type, { cfg, depth: 0 }),
+      ]),
+    ),
+  });
+};
+
+type NamedMember = Omit<Member, "type"> & Partial<Member>;
+
+/** Returns the author's name and the type of a member of a Quint spec. Any other name is unchanged. */
+const describe = (name: string, members: readonly NamedMember[] = []) => {
+  const member = members.find((candidate) => candidate.name === name);
+  const short = member?.authorName.replace(/.*::/, "") ?? name;
+  const isUnique = members.filter(({ authorName }) => authorName.replace(/.*::/, "") === short).length === 1;
+  return { name: isUnique ? short : name, type: member?.type };
+};
+
+interface ShapeContext {
+  readonly cfg: ReadonlyMap<string, TlaValue | null>;
+  readonly depth: number;
+}
+
+/** Types may be recursive, so deeper values count as atoms of an unknown type. */
+const MAX_DEPTH = 4;
+
+const NONE =
+  /^(?:nil|null|none|no[A-Z_-]\w*|no(?:body|one|val\w*)|empty|undef\w*|unset|bottom|_?|-)$|^No[A-Z]/i;
+
+const toShape = (
+  value: ValueClass | undefined,
+  type: QuintType | undefined,
+  context: ShapeContext,
+): Shape => {
+  const facts = context.depth > MAX_DEPTH ? undefined : value?.facts;
+  const inner = (part: ValueClass | undefined, partType?: QuintType): Shape =>
+    toShape(part, partType, { ...context, depth: context.depth + 1 });
+  const kind = facts === undefined ? "atom" : kindOf(facts, type);
+  const constant = (name: string): TlaValue | undefined => context.cfg.get(name) ?? undefined;
+  const sets = new Map(
+    [...(facts?.elementOf ?? [])].map((name) => {
+      const set = constant(name);
+      return [name, set === undefined ? [] : childValues(set).flatMap(toAtom)];
+    }),
+  );
+  const members = [...sets.values()].flat();
+  const atoms = [
+    ...new Set([
+      ...members,
+      ...(type?.kind === "sum" ? Object.keys(type.variants) : []),
+      ...[...(facts?.modelValues ?? []), ...(facts?.literals ?? [])].filter(
+        (atom) => typeof atom !== "bigint",
+      ),
+    ]),
+  ];
+  const others = atoms.filter((atom) => !members.includes(atom));
+  const isOptional =
+    others.length === 1 && (members.length > 0 || kind !== "atom" || facts?.modelValues.size === 1);
+  const fields = type?.kind === "sum" ? type.variants : type?.kind === "record" ? type.fields : undefined;
+  const hasItems = ["set", "list", "function"].includes(kind);
+  return {
+    kind,
+    types: typeOfQuint(type) ?? [
+      ...(value === undefined ? [] : typesOf(value)),
+      ...(members.some((atom) => typeof atom === "string") ? (["string"] as const) : []),
+    ],
+    atoms,
+    sets,
+    none:
+      others.find((atom) => typeof atom === "string" && NONE.test(atom)) ??
+      (isOptional ? others[0] : undefined),
+    item: hasItems && facts?.item !== undefined ? inner(facts.item, itemType(type)) : undefined,
+    key: kind === "function" ? inner(facts?.key, type?.kind === "map" ? type.key : undefined) : undefined,
+    fields: new Map(
+      kind === "variant"
+        ? Object.entries(fields ?? {})
+            .filter(([, payload]) => payload.kind !== "tuple" || payload.elements.length > 0)
+            .map(([tag, payload]) => [tag, inner(facts?.fields.get("value"), payload)])
+        : [...(kind === "record" ? (facts?.fields ?? []) : [])].map(([name, field]) => [
+            String(name),
+            inner(field, fields?.[name.toString()]),
+          ]),
+    ),
+    identity: value?.root ?? {},
+  };
+};
+
+const toAtom = (value: TlaValue): readonly (string | number)[] => {
+  if (value.kind === "model") return [value.name];
+  return (value.kind === "string" || value.kind === "int") && typeof value.value !== "bigint"
+    ? [value.value]
+    : [];
+};
+
+const QUINT_KINDS: Partial<Record<QuintType["kind"], Shape["kind"]>> = {
+  set: "set",
+  list: "list",
+  tuple: "list",
+  map: "function",
+  record: "record",
+  sum: "variant",
+};
+
+const kindOf = ({ item, key, fields, uses }: ValueClass["facts"], type?: QuintType): Shape["kind"] => {
+  if (type !== undefined && type.kind !== "unknown") return QUINT_KINDS[type.kind] ?? "atom";
+  const names = [...fields.keys()];
+  if (key === undefined && names.length === 0)
+    return item === undefined ? "atom" : uses.has("length") ? "list" : "set";
+  if (key === undefined) return names.every((name) => typeof name === "string") ? "record" : "list";
+  const { uses: keyUses, elementOf } = key.facts;
+  return uses.has("length") ||
+    item === undefined ||
+    (keyUses.has("computed") && keyUses.has("other") && elementOf.size === 0 && uses.has("other"))
+    ? "list"
+    : "function";
+};
+
+const itemType = (type: QuintType | undefined): QuintType | undefined => {
+  if (type?.kind === "map") return type.value;
+  return type?.kind === "set" || type?.kind === "list" ? type.element : undefined;
+};
+
+const typeOfQuint = (type: QuintType | undefined): readonly AtomType[] | undefined => {
+  if (type?.kind === "int") return ["number"];
+  if (type?.kind === "bool") return ["boolean"];
+  return type?.kind === "str" || type?.kind === "sum" ? ["string"] : undefined;
+};
+
+/** Returns whether two places hold the same kind of id. */
+export const holdSameIds = (first: Shape, second: Shape): boolean =>
+  first.identity === second.identity || [...first.sets.keys()].some((name) => second.sets.has(name));

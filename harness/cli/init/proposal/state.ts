@@ -1,0 +1,181 @@
+import { isObject } from "../../../../traces/format/jsonValue.ts";
+import type { Code } from "./code.ts";
+import { asTable, convert, convertTable, isInteger, MAX_NAMES, type Conversion } from "./conversion.ts";
+import { groupOf, hasLoggerValues, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
+import type { Entry } from "./readings.ts";
+import type { Shape, SpecOutline } from "./specOutline.ts";
+import { hasWordOf, SAME_NAME, similarity, stemsOf } from "./words.ts";
+
+/** A variable, or a part of one that a record may show. */
+interface Target {
+  readonly variable: string;
+  /** The keys of the variable, if this is its value at the key that another field gives. */
+  readonly key?: Shape | undefined;
+  /** Set if this is one field of a record. */
+  readonly part?: string;
+  readonly shape: Shape;
+}
+
+/** A field, or a column of it, that gives a variable. */
+export interface StateMapping extends Target {
+  readonly field: Field;
+  readonly column?: string;
+  /** The column that only identifies the rows. */
+  readonly keyColumn?: string | undefined;
+  readonly phase: "state" | "before";
+  readonly isSize?: true;
+  readonly conversion: Conversion;
+  readonly score: number;
+}
+
+const targetsOf = ({ variables }: SpecOutline): readonly Target[] =>
+  [...variables].flatMap(([variable, shape]) => {
+    const withParts = (target: Target): readonly Target[] => [
+      target,
+      ...(target.shape.kind === "record"
+        ? [...target.shape.fields].map(([part, field]) => ({ ...target, part, shape: field }))
+        : []),
+    ];
+    const { key, item } = shape;
+    return [
+      ...withParts({ variable, shape }),
+      ...(key && item ? withParts({ variable, key, shape: item }) : []),
+    ];
+  });
+
+const QUALIFIERS = new Set(stemsOf("new current cur next after post before previous prev old pre"));
+const COUNTS = new Set(stemsOf("count size len length depth number n total"));
+const isBefore = hasWordOf("before previous prev old pre");
+
+const MIN_SCORE = 0.66;
+
+/** Lists every way in which a field fits a variable by name and type. */
+export const findStateCandidates = (
+  fields: readonly Field[],
+  entries: readonly Entry[],
+  outline: SpecOutline,
+): readonly StateMapping[] => {
+  const targets = targetsOf(outline);
+  // A field such as `message` may also hold the whole record.
+  const hasInputGroups =
+    fields.some((field) => groupOf(field) === "state") ||
+    outline.actions.some(({ parameters }) => [...parameters.values()].some(({ kind }) => kind === "record"));
+  return fields.flatMap((field) => {
+    const values = valuesIn(field, entries);
+    if (values.length === 0 || hasLoggerValues(field) || (hasInputGroups && groupOf(field) === "input"))
+      return [];
+    const phase = field.path.some(isBefore) || nameOf(field) === "from" ? "before" : "state";
+    const mappings = targets.flatMap((target) => [
+      ...asValue(field, values, target),
+      ...(target.key !== undefined && !field.isGroup ? asColumn(values, target, outline) : []),
+    ]);
+    return mappings
+      .filter(({ score }) => score >= (isLoggerField(field) ? SAME_NAME : MIN_SCORE))
+      .map((mapping): StateMapping => ({
+        ...mapping,
+        field,
+        phase: hasName(field, mapping) ? "state" : phase,
+      }));
+  });
+};
+
+const hasName = (field: Field, { part, variable }: Target): boolean =>
+  similarity(stemsOf(nameOf(field)), stemsOf(part ?? variable)) === 1 &&
+  !field.path.slice(0, -1).some(isBefore);
+
+type Candidate = Omit<StateMapping, "field" | "phase">;
+
+/** Compares a logged name with a target, with and without words such as `current`. */
+const scoreName = (words: readonly string[], { variable, part }: Target): number => {
+  const plain = (stems: readonly string[]): readonly string[] =>
+    stems.filter((word) => !QUALIFIERS.has(word));
+  const scoreAgainst = (name: readonly string[]): number =>
+    // Beyond one word that differs, a name such as `lastLogTerm` says nothing about `log`.
+    Math.abs(plain(words).length - plain(name).length) > 1 && words.join("") !== name.join("")
+      ? 0
+      : Math.max(similarity(words, name), 0.99 * similarity(plain(words), plain(name)));
+  return part === undefined
+    ? scoreAgainst(stemsOf(variable))
+    : Math.max(
+        0.96 * scoreAgainst(stemsOf(part)),
+        0.99 * scoreAgainst([...stemsOf(variable), ...stemsOf(part)]),
+      );
+};
+
+const asValue = (field: Field, values: readonly unknown[], target: Target): readonly Candidate[] => {
+  const spellings = [stemsOf(nameOf(field)), field.path.slice(-2).flatMap(stemsOf)];
+  const nameScore = Math.max(...spellings.map((words) => scoreName(words, target)));
+  const { kind, sets } = target.shape;
+  const isEnumeration =
+    (kind === "atom" || kind === "variant") && sets.size === 0 && new Set(values).size > 1;
+  const conversion = nameScore >= MIN_SCORE || isEnumeration ? convert(values, target.shape) : undefined;
+  if (conversion !== undefined) {
+    // The values identify an enumeration under any name, and rule out one under a similar name.
+    if (isEnumeration && conversion.recognized > 0.7)
+      return [{ ...target, conversion, score: Math.max(nameScore, 0.7 + nameScore / 5) }];
+    return nameScore < SAME_NAME && conversion.isForeign ? [] : [{ ...target, conversion, score: nameScore }];
+  }
+  if (!["set", "list", "function"].includes(kind) || !values.every(isInteger)) return [];
+  const sizeScore = Math.max(
+    ...spellings.map((words) =>
+      scoreName(
+        words.filter((word) => !COUNTS.has(word)),
+        target,
+      ),
+    ),
+  );
+  const number = convert(values, {
+    ...target.shape,
+    kind: "atom",
+    types: ["number"],
+    sets: new Map(),
+    none: undefined,
+  });
+  const code: Code = (count, use) => `${use("size")}(${number?.code(count, use) ?? count})`;
+  // A number that is named like a function is more often its value at one key.
+  const score = sizeScore * (kind === "function" ? 0.75 : 0.99);
+  return number === undefined ? [] : [{ ...target, conversion: { ...number, code }, isSize: true, score }];
+};
+
+/** A table with one row for each node may have a column for each variable. */
+const asColumn = (
+  values: readonly unknown[],
+  target: Target,
+  { variables }: SpecOutline,
+): readonly Candidate[] => {
+  const shape = variables.get(target.variable);
+  const table =
+    target.part === undefined && values.some((value) => typeof value === "object")
+      ? asTable(values, target.key)
+      : undefined;
+  if (shape === undefined || table === undefined) return [];
+  const rows = table.contents.filter(isObject);
+  return [...new Set(rows.flatMap(Object.keys))].slice(0, MAX_NAMES).flatMap((column) => {
+    const cells = rows.map((row) => row[column]).filter((cell) => cell !== undefined);
+    const cellField: Field = { path: [column], values: new Map(), isGroup: false };
+    const [cell] = column === table.keyColumn ? [] : asValue(cellField, cells, target);
+    const conversion = cell && convertTable(table, [column], shape, { images: cell.conversion });
+    return cell && conversion
+      ? [{ ...cell, key: undefined, shape, column, keyColumn: table.keyColumn, conversion }]
+      : [];
+  });
+};
+
+/** Adds the best candidates to the mappings, such that no field and no part of a variable is used twice. */
+export const selectState = (
+  candidates: readonly StateMapping[],
+  chosen: readonly StateMapping[] = [],
+): readonly StateMapping[] => {
+  const selected = [...chosen];
+  const conflict = (first: StateMapping, second: StateMapping): boolean =>
+    (overlap(first.field, second.field) &&
+      (first.column === undefined || second.column === undefined || first.column === second.column)) ||
+    (first.variable === second.variable &&
+      first.phase === second.phase &&
+      (first.part === undefined || second.part === undefined || first.part === second.part));
+  for (const candidate of candidates.toSorted(
+    (first, second) => second.score - first.score || second.field.values.size - first.field.values.size,
+  ))
+    if (!selected.some((other) => conflict(candidate, other))) selected.push(candidate);
+  return selected;
+};

@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { findSpelling, SAME_NAME, similarity, stemsOf } from "./words.ts";
+
+const compare = (logged: string, specified: string): number =>
+  similarity(stemsOf(logged), stemsOf(specified));
+
+test.each([
+  ["request_vote", "RequestVote"],
+  ["REQUEST-VOTE", "RequestVote"],
+  ["requestvote", "RequestVote"],
+  ["vote requested", "RequestVote"],
+  ["rm_prepare", "RMPrepare"],
+  ["became the leader", "BecomeLeader"],
+  ["recv_msg", "ReceiveMessage"],
+  ["timed out", "Timeout"],
+  ...["released", "releasing", "releases"].map((name) => [name, "Release"]),
+  ["dropped", "Drop"],
+  ["used", "Use"],
+  ["retried", "Retry"],
+  ["election", "Elect"],
+  ["sent", "Send"],
+])("%s is the name %s", (logged, specified) => {
+  expect(compare(logged, specified)).toBeGreaterThanOrEqual(SAME_NAME);
+});
+
+test.each([
+  ["unlock", "Lock"],
+  ["phase1a", "Phase2a"],
+  ["lock released", "Acquire"],
+  ["", "Acquire"],
+])("%s is not the name %s", (logged, specified) => {
+  expect(compare(logged, specified)).toBeLessThan(0.7);
+});
+
+test.each([
+  [{ request_vote: "RequestVote", pause: "Pause" }, "become_leader"],
+  [{ "raft.PAUSE": "Pause", "raft.REQUEST_VOTE": "RequestVote" }, "raft.BECOME_LEADER"],
+  [{ requestVote: "RequestVote" }, "becomeLeader"],
+  [{ paused: "Pause", written: "Write" }, undefined],
+])("the names %j give %s for BecomeLeader", (names, expected) => {
+  expect(findSpelling(Object.entries(names))?.("BecomeLeader")).toBe(expected);
+});

@@ -13,12 +13,14 @@ export interface Field {
 }
 
 const MAX_DEPTH = 5;
-const MAX_FIELDS = 500;
+
+/** A log with more fields gets no proposal. Objects are entered only up to half of this number. */
+export const MAX_FIELDS = 1000;
 
 export const isAtom = (value: unknown): value is string | number | bigint | boolean =>
   value !== null && value !== undefined && typeof value !== "object";
 
-/** Lists the fields of the entries, the outer ones first. Beyond `MAX_FIELDS`, objects are not entered. */
+/** Lists the fields of the entries, the outer ones first. */
 export const listFields = (entries: readonly Entry[], { variables }: SpecOutline): readonly Field[] => {
   const ids = new Set<unknown>([
     ...entries
@@ -40,7 +42,9 @@ export const listFields = (entries: readonly Entry[], { variables }: SpecOutline
     for (const [name, values] of children) {
       const keys = [...values.values()].filter(isObject).flatMap(Object.keys);
       const isGroup =
-        keys.filter(isId).length < keys.length / 2 && parent.length < MAX_DEPTH && fields.length < MAX_FIELDS;
+        keys.filter(isId).length < keys.length / 2 &&
+        parent.length < MAX_DEPTH &&
+        fields.length < MAX_FIELDS / 2;
       fields.push({ path: [...parent, name], values, isGroup });
     }
   };

@@ -23,9 +23,7 @@ export const stepDoubts = ({ doubt, args, tiedArgs, entries }: MappedStep): read
   ...(doubt === undefined ? [] : [doubt]),
   ...(tiedArgs === undefined ? [] : ["the arguments could be the other way round"]),
   ...(entries.length === 0 ? [] : args).flatMap(({ score, field, parameter, conversion }) => [
-    ...(score < SUPPORTED && tiedArgs === undefined
-      ? [`only the type of ${pathText(field.path)} fits ${parameter}`]
-      : []),
+    ...(score < SUPPORTED ? [`only the type of ${pathText(field.path)} fits ${parameter}`] : []),
     ...conversion.doubts,
   ]),
 ];
@@ -141,19 +139,21 @@ const findUnusedFields = ({
   runKey,
   reading,
 }: Mapping): Findings["leftOut"] => {
-  const shared = [
+  const fieldsUsedBy = ({ args, entries }: MappedStep): readonly (Field | undefined)[] => [
     nameField,
     runKey,
-    ...state.flatMap(({ field, keyFields }) => [field, ...keyFields.map((key) => key.field)]),
+    ...[...args, ...state].map(({ field }) => field),
+    ...state
+      .filter(({ field }) => valuesIn(field, entries).length > 0)
+      .flatMap(({ keyFields }) => keyFields.map(({ field }) => field)),
   ];
-  const isUsedBy = (field: Field, users: readonly (Field | undefined)[]): boolean =>
-    users.some((user) => user !== undefined && isWithin(field, user));
+  const used = new Map(steps.map((step) => [step, fieldsUsedBy(step)]));
   const unused = fields.flatMap((field) => {
     const having = steps.filter(({ entries }) =>
       valuesIn(field, entries).some((value) => !field.isGroup || !isObject(value)),
     );
     const lacking = having.filter(
-      ({ args }) => !isUsedBy(field, [...shared, ...args.map((arg) => arg.field)]),
+      (step) => !used.get(step)?.some((user) => user !== undefined && isWithin(field, user)),
     );
     if (lacking.length === 0 || field.path.join() === reading.order) return [];
     if (lacking.length < having.length)

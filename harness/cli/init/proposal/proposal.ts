@@ -74,7 +74,7 @@ export const mapSample = async (
       ? `no record resembles an action or a variable of ${outline.name} (${names})`
       : "the directory has no log",
     repair:
-      "Pass a log in which the program takes some steps, or write fromLog yourself (docs/existing-logs.md).",
+      "Pass a log that has some steps and at most 1,000 different fields, or write fromLog yourself (docs/existing-logs.md).",
   });
 };
 

@@ -1,6 +1,5 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
-import type { Result } from "../../../../traces/problem.ts";
-import { success } from "../../../../traces/problem.ts";
+import { success, type Result } from "../../../../traces/problem.ts";
 import { classifyValues } from "../../../check/input/values/mappingPlan.ts";
 import { typesOf, type AtomType, type ValueClass } from "../../../check/input/values/valueClass.ts";
 import { footprintsOf } from "../../../check/module/analysis/footprint.ts";
@@ -58,6 +57,11 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
       kind === "value" ? tryParseTlaValue(text) : null,
     ]),
   );
+  const context = {
+    cfg,
+    depth: 0,
+    known: Array.from({ length: MAX_DEPTH + 1 }, () => new Map<ValueClass, Shape>()),
+  };
   const variables = spec.model.variables.map(
     ({ name }) => [name, describe(name, signature?.variables)] as const,
   );
@@ -82,7 +86,7 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
       parameters: new Map(
         parameters.map((parameter) => {
           const member = describe(parameter, members);
-          return [member.name, toShape(classOfArgument(name, parameter), member.type, { cfg, depth: 0 })];
+          return [member.name, toShape(classOfArgument(name, parameter), member.type, context)];
         }),
       ),
       leaves: occurrences
@@ -99,10 +103,7 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
     name: spec.model.rootModule,
     actions,
     variables: new Map(
-      variables.map(([variable, { name, type }]) => [
-        name,
-        toShape(classOfName(variable), type, { cfg, depth: 0 }),
-      ]),
+      variables.map(([variable, { name, type }]) => [name, toShape(classOfName(variable), type, context)]),
     ),
   });
 };
@@ -120,15 +121,30 @@ const describe = (name: string, members: readonly NamedMember[] = []) => {
 interface ShapeContext {
   readonly cfg: ReadonlyMap<string, TlaValue | null>;
   readonly depth: number;
+  /** The shapes at each depth. Many places may have one class, which may also contain itself. */
+  readonly known: readonly Map<ValueClass, Shape>[];
 }
 
 /** Types may be recursive, so deeper values count as atoms of an unknown type. */
 const MAX_DEPTH = 4;
 
-const NONE =
-  /^(?:nil|null|none|no[A-Z_-]\w*|no(?:body|one|val\w*)|empty|undef\w*|unset|bottom|_?|-)$|^No[A-Z]/i;
+const isNone = (atom: string | number): boolean =>
+  typeof atom === "string" &&
+  (/^(?:nil|null|none|nobody|noone|noval\w*|empty|undef\w*|unset|bottom|[_-]?)$/i.test(atom) ||
+    /^(?:[Nn]o[A-Z_]|NO_)/.test(atom));
 
 const toShape = (
+  value: ValueClass | undefined,
+  type: QuintType | undefined,
+  context: ShapeContext,
+): Shape => {
+  const known = type === undefined ? context.known[context.depth] : undefined;
+  const shape = (value && known?.get(value.root)) ?? createShape(value, type, context);
+  if (value !== undefined) known?.set(value.root, shape);
+  return shape;
+};
+
+const createShape = (
   value: ValueClass | undefined,
   type: QuintType | undefined,
   context: ShapeContext,
@@ -167,9 +183,7 @@ const toShape = (
     ],
     atoms,
     sets,
-    none:
-      others.find((atom) => typeof atom === "string" && NONE.test(atom)) ??
-      (isOptional ? others[0] : undefined),
+    none: others.find(isNone) ?? (isOptional ? others[0] : undefined),
     item: hasItems && facts?.item !== undefined ? inner(facts.item, itemType(type)) : undefined,
     key: kind === "function" ? inner(facts?.key, type?.kind === "map" ? type.key : undefined) : undefined,
     fields: new Map(
@@ -208,12 +222,9 @@ const kindOf = ({ item, key, fields, uses }: ValueClass["facts"], type?: QuintTy
   if (key === undefined && names.length === 0)
     return item === undefined ? "atom" : uses.has("length") ? "list" : "set";
   if (key === undefined) return names.every((name) => typeof name === "string") ? "record" : "list";
-  const { uses: keyUses, elementOf } = key.facts;
-  return uses.has("length") ||
-    item === undefined ||
-    (keyUses.has("computed") && keyUses.has("other") && elementOf.size === 0 && uses.has("other"))
-    ? "list"
-    : "function";
+  // The operators on sequences compute the keys.
+  const hasPositions = key.facts.uses.has("computed") && key.facts.elementOf.size === 0 && uses.has("other");
+  return uses.has("length") || item === undefined || hasPositions ? "list" : "function";
 };
 
 const itemType = (type: QuintType | undefined): QuintType | undefined => {

@@ -105,9 +105,12 @@ const scoreName = (words: readonly string[], { variable, part }: Target): number
 const asValue = (field: Field, values: readonly unknown[], target: Target): readonly Candidate[] => {
   const spellings = [stemsOf(nameOf(field)), field.path.slice(-2).flatMap(stemsOf)];
   const nameScore = Math.max(...spellings.map((words) => scoreName(words, target)));
-  const { kind, sets } = target.shape;
-  const isEnumeration =
-    (kind === "atom" || kind === "variant") && sets.size === 0 && new Set(values).size > 1;
+  const { kind, sets, atoms } = target.shape;
+  const count =
+    (kind === "atom" || kind === "variant") && sets.size === 0 && typeof atoms[0] === "string"
+      ? new Set(values).size
+      : 0;
+  const isEnumeration = count > 1 && count <= atoms.length + 2;
   const conversion = nameScore >= MIN_SCORE || isEnumeration ? convert(values, target.shape) : undefined;
   if (conversion !== undefined) {
     // The values identify an enumeration under any name, and rule out one under a similar name.

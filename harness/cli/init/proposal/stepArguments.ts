@@ -1,5 +1,5 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { member, objectCode } from "./code.ts";
+import { member, objectCode, type Use } from "./code.ts";
 import { convert, fieldSimilarity, type Conversion, type IdSource } from "./conversion.ts";
 import { groupOf, isAtom, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
 import { holdSameIds, type Shape } from "./specOutline.ts";
@@ -114,11 +114,19 @@ export const matchArguments = (step: Step, context: ArgumentContext): readonly A
   const fields = ranked.filter(
     (field, index) => !ranked.slice(0, index).some((other) => repeats(field, other)),
   );
-  const candidates = orderParameters(parameters, step).flatMap(([parameter, shape]) =>
+  // Among equal scores, the acting node becomes the parameter at which the step changes most.
+  const ordered = parameters.toSorted(
+    ([first], [second]) => countChanges(step, second) - countChanges(step, first),
+  );
+  const candidates = ordered.flatMap(([parameter, shape]) =>
     fields.flatMap((field) => {
       const scored = scoreField(field, valuesIn(field, step.entries), [parameter, shape], context.ids);
+      const isId = shape.sets.size > 0 || countChanges(step, parameter) > 0;
       const isUsable =
-        scored !== undefined && (scored.score >= SUPPORTED || followsParameter(field, shape, context));
+        scored !== undefined &&
+        (scored.score >= SUPPORTED ||
+          (isId && field.path.some(isActorName)) ||
+          followsParameter(field, shape, context));
       return isUsable ? [{ left: field, right: parameter, parameter, shape, field, ...scored }] : [];
     }),
   );
@@ -139,7 +147,6 @@ export const matchArguments = (step: Step, context: ArgumentContext): readonly A
 /** Without other support, a field is an argument only if exactly those steps have it that have such a parameter. */
 const followsParameter = (field: Field, shape: Shape, { steps }: ArgumentContext): boolean => {
   const withField = steps.filter(({ entries }) => valuesIn(field, entries).length > 0);
-  const isActor = field.path.some(isActorName);
   const count = withField.reduce((sum, { entries }) => sum + valuesIn(field, entries).length, 0);
   const hasSuchParameter = ({ actions }: Step): boolean =>
     actions.some(({ parameters }) =>
@@ -148,9 +155,7 @@ const followsParameter = (field: Field, shape: Shape, { steps }: ArgumentContext
           holdSameIds(other, shape) || (other.types.join() === shape.types.join() && shape.sets.size === 0),
       ),
     );
-  return (
-    (isActor && shape.sets.size > 0) || (count === field.values.size && withField.every(hasSuchParameter))
-  );
+  return count === field.values.size && withField.every(hasSuchParameter);
 };
 
 /** If nothing else decides, the node that acts comes first: the one that most records name. */
@@ -158,15 +163,9 @@ const rank = (field: Field, { steps }: ArgumentContext): number =>
   (field.path.some(isSecondParty) ? steps.length : 0) -
   steps.filter(({ entries }) => valuesIn(field, entries).length > 0).length;
 
-/** Likewise, the parameter at which the action changes most variables comes first. */
-const orderParameters = <P extends readonly [string, Shape]>(
-  parameters: readonly P[],
-  { actions }: Step,
-): readonly P[] => {
-  const changes = ([name]: P): number =>
-    actions.flatMap(({ writes }) => [...writes.values()]).filter((keys) => keys.includes(name)).length;
-  return parameters.toSorted((first, second) => changes(second) - changes(first));
-};
+/** Returns the number of variables that a step changes at this parameter. */
+const countChanges = ({ actions }: Step, parameter: string): number =>
+  actions.flatMap(({ writes }) => [...writes.values()]).filter((keys) => keys.includes(parameter)).length;
 
 /** The fields of a message may be next to the other fields of the record. */
 const matchParts = (
@@ -225,7 +224,7 @@ export const borrowArguments = ({ actions }: Step, known: readonly Argument[]): 
         ) ?? [],
     );
 
-export const argumentsCode = (args: readonly Argument[], use: Parameters<Conversion["code"]>[1]): string =>
+export const argumentsCode = (args: readonly Argument[], use: Use): string =>
   objectCode(
     [...new Set(args.map(({ parameter }) => parameter))].map((name) => {
       const parts = args

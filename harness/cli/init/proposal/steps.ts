@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { MAX_NAMES } from "./conversion.ts";
-import { listFields, nameOf, type Field } from "./fields.ts";
+import { listFields, MAX_FIELDS, nameOf, type Field } from "./fields.ts";
 import type { Entry, Reading } from "./readings.ts";
 import type { Action, SpecOutline } from "./specOutline.ts";
 import { findStateCandidates } from "./state.ts";
@@ -32,13 +32,18 @@ const MIN_SCORE = 0.45;
 export const findSteps = (readings: readonly Reading[], outline: SpecOutline): Steps | undefined => {
   const candidates = readings.flatMap((reading) => {
     const fields = listFields(reading.entries, outline);
+    if (fields.length > MAX_FIELDS) return [];
     const stateFields = findStateCandidates(fields, reading.entries, outline)
       .filter(({ score }) => score >= SAME_NAME)
       .map(({ field }) => field);
     const context = { reading, fields, stateFields, outline };
     // Of two readings with the same names, the better one also finds the state.
     const bonus = (new Set(stateFields).size + Math.min(fields.length, 20) / 100) / 10;
-    const nameFields = fields.filter(({ path }) => !reading.patterns || path.join() === "kind");
+    const nameFields = fields.filter(({ path, values }) =>
+      reading.patterns
+        ? path.join() === "kind"
+        : new Set(values.values()).size <= Math.max(MAX_NAMES, values.size / 2),
+    );
     return [undefined, ...nameFields].map((field) => {
       const candidate = field === undefined ? withoutNames(context) : withNames(field, context);
       return { steps: candidate.steps, quality: candidate.quality + bonus - (reading.patterns ? 0.05 : 0) };

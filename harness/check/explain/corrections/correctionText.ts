@@ -48,8 +48,8 @@ export const formatMove = ({ at, to }: Move, eventAt: (index: number) => Located
   const other = formatOtherEvent(eventAt(to < at ? to : to - 1), moved);
   if (to === at - 1 || to === at + 2) return `event ${moved.event.seq} is swapped with ${other}`;
   return to < at
-    ? `event ${moved.event.seq} is logged too late: it would match before ${other}`
-    : `event ${moved.event.seq} is logged too early: it would match after ${other}`;
+    ? `event ${moved.event.seq} comes too late: it would match before ${other}`
+    : `event ${moved.event.seq} comes too early: it would match after ${other}`;
 };
 
 /** Formats the other events before which the event that is missing before `subject` could be inserted. */

@@ -68,7 +68,7 @@ describe("rankLikelyCauses", () => {
     expect(causeTexts(corrections)).toEqual([
       "extra 3: event 3 is a duplicate of event 2 (line 3)",
       "late 4: event 4 is swapped with event 3 (line 4)",
-      "early 3: event 3 is logged too early: it would match after event 5 (line 6)",
+      "early 3: event 3 comes too early: it would match after event 5 (line 6)",
       "value 3: event 3 has a wrong value: n = 2 instead of 7",
       "argument 3: event 3 has the wrong arguments: it should be Take(id = 2)",
       "action 3: event 3 could also be another action: Clear",
@@ -232,7 +232,7 @@ describe("rankLikelyCauses", () => {
     const moves = [0, 1, 2].map((to) => completeCorrection({ kind: "move", at: 3, to }));
     expect(causeTexts(moves, 3)).toEqual(["late 4: event 4 is swapped with event 3 (line 4)"]);
     expect(causeTexts(moves.slice(0, 2), 3)).toEqual([
-      "late 4: event 4 is logged too late: it would match before event 2 (line 3)",
+      "late 4: event 4 comes too late: it would match before event 2 (line 3)",
     ]);
     expect(causeTexts([completeCorrection({ kind: "argument", at: 1 }, step(1, int(1)))])).toEqual([]);
   });

@@ -61,33 +61,46 @@ const withDoubts = (line: string, doubts: readonly string[]): string =>
   doubts.length === 0 ? line : `${line} // unsure: ${[...new Set(doubts)].join("; ")}`;
 
 /** If all steps have the same arguments, the table needs only the names of the actions. */
-const commonArguments = ({ steps }: Mapping, use: Use): string | undefined => {
+const commonArguments = ({ steps, blanks }: Mapping, use: Use): string | undefined => {
   const [code, ...others] = new Set(steps.map(({ args }) => argumentsCode(args, use)));
-  return others.length === 0 ? code : undefined;
+  return others.length === 0 && blanks.length === 0 ? code : undefined;
 };
 
 const renderTable = (mapping: Mapping, use: Use): readonly string[] => {
-  const { nameField, steps, reading } = mapping;
+  const { nameField, steps, blanks, outline } = mapping;
   if (nameField === undefined) return [];
   const hasOnlyNames = commonArguments(mapping, use) !== undefined;
-  const named = steps.filter(({ actions }) => actions.length > 0);
-  const rows = named.map((step) => {
-    const action = literal(actionText(step));
+  const row = ({ name, args }: Mapping["blanks"][number], action: string): string => {
     const event =
-      step.args.length === 0
-        ? `() => ({ action: ${action} })`
-        : `(fields) => ({ action: ${action}, args: ${argumentsCode(step.args, use)} })`;
-    return withDoubts(`${property(step.name)}: ${hasOnlyNames ? action : event},`, stepDoubts(step));
-  });
-  const blanks = (reading.patterns ?? [])
-    .filter(({ kind }) => !named.some(({ name }) => name === kind))
-    .map(({ kind }) => `// ${literal(kind)}: ${hasOnlyNames ? '"Action"' : '() => ({ action: "Action" })'},`);
+      args.length === 0 && steps.length > 0
+        ? `() => ({ action: ${literal(action)} })`
+        : `(fields) => ({ action: ${literal(action)}, args: ${argumentsCode(args, use)} })`;
+    return `${property(name)}: ${hasOnlyNames ? literal(action) : event},`;
+  };
+  const signatures = outline.actions.map(({ name, parameters }) =>
+    parameters.size === 0 ? name : `${name}(${[...parameters.keys()].join(", ")})`,
+  );
   return [
     `// The action for each value of ${pathText(nameField.path)}. Any other record is skipped.`,
     "const ACTIONS = {",
-    ...indent([...rows, ...blanks]),
+    ...indent([
+      ...steps.map((step) => withDoubts(row(step, actionText(step)), stepDoubts(step, mapping))),
+      ...(blanks.length === 0
+        ? []
+        : [`// Complete those that are steps. The spec has ${joinNames(signatures, 30)}.`]),
+      ...blanks.map((blank) => `// ${row(blank, "?")}`),
+    ]),
     "};",
   ];
+};
+
+/** Without a field that names the step, any mapped field marks a step. A line of text has a `length` too. */
+const stepTest = ({ nameField, state, steps }: Mapping): string => {
+  if (nameField !== undefined) return `Object.hasOwn(ACTIONS, ${member("fields", nameField.path)})`;
+  const names = new Set(
+    [...state, ...steps.flatMap(({ args }) => args)].map(({ field }) => literal(field.path[0])),
+  );
+  return `typeof fields === "object" && [${[...names].join(", ")}].some((name) => name in fields)`;
 };
 
 const renderEvent = (mapping: Mapping, use: Use): readonly string[] => {
@@ -103,18 +116,8 @@ const renderEvent = (mapping: Mapping, use: Use): readonly string[] => {
           `action: ${action ?? ""},`,
           ...(args === "{}"
             ? []
-            : [withDoubts(`args: ${args},`, name === undefined && first ? stepDoubts(first) : [])]),
+            : [withDoubts(`args: ${args},`, name === undefined && first ? stepDoubts(first, mapping) : [])]),
         ];
-  const isStep =
-    name === undefined
-      ? [
-          ...new Set(
-            [...state, ...(first?.args ?? [])].map(
-              ({ field }) => `Object.hasOwn(fields, ${literal(field.path[0])})`,
-            ),
-          ),
-        ].join(" || ")
-      : `Object.hasOwn(ACTIONS, ${name})`;
   const unlogged = [...mapping.outline.variables.keys()].filter(
     (variable) => !state.some((other) => other.variable === variable),
   );
@@ -136,11 +139,16 @@ const renderEvent = (mapping: Mapping, use: Use): readonly string[] => {
     ...(unlogged.length === 0
       ? []
       : [
-          `// No field was found for ${joinNames(unlogged)}.${state.length === 0 ? " Add those that the log has to state." : ""}`,
+          `// No field was found for ${joinNames(unlogged)}.`,
+          ...(state.length > 0
+            ? []
+            : [
+                `// To check one: state: { v: fields.v }, { v: { "#size": fields.n } } or atKey(fields.node, { v: fields.v })`,
+              ]),
         ]),
   ];
   return [
-    `const isStep = (fields) => ${name === undefined ? `typeof fields === "object" && (${isStep})` : isStep};`,
+    `const isStep = (fields) => ${stepTest(mapping)};`,
     "",
     "// An argument or variable that is undefined is not checked.",
     "const toEvent = (fields) => ({",

@@ -5,7 +5,7 @@ import { asTable } from "./conversion.ts";
 import { isLoggerField, isWithin, valuesIn, type Field } from "./fields.ts";
 import type { MappedState, MappedStep, Mapping } from "./mapping.ts";
 import { findLoggedConstants, findSkippedKinds, findUnlogged, type LoggedConstant } from "./settings.ts";
-import { SUPPORTED } from "./stepArguments.ts";
+import { SUPPORTED } from "./fieldScore.ts";
 import { SAME_NAME } from "./words.ts";
 
 // What a mapping maps, what is unsure about it, and what it leaves out. The config file has the same doubts as comments.
@@ -19,14 +19,22 @@ export interface Findings {
 
 export const actionText = ({ actions }: MappedStep): string => actions.map(({ name }) => name).join(" | ");
 
-export const stepDoubts = ({ doubt, args, tiedArgs, entries }: MappedStep): readonly string[] => [
-  ...(doubt === undefined ? [] : [doubt]),
-  ...(tiedArgs === undefined ? [] : ["the arguments could be the other way round"]),
-  ...(entries.length === 0 ? [] : args).flatMap(({ score, field, parameter, conversion }) => [
+/** A doubt about an argument is stated only for the first step that has it. */
+export const stepDoubts = (step: MappedStep, { steps }: Mapping): readonly string[] => {
+  const earlier = steps.slice(0, steps.indexOf(step)).flatMap(argumentDoubts);
+  return [
+    ...(step.doubt === undefined ? [] : [step.doubt]),
+    ...(step.actions.length > 1 ? ["keep only the right action"] : []),
+    ...(step.tiedArgs === undefined ? [] : ["the arguments could be the other way round"]),
+    ...argumentDoubts(step).filter((doubt) => !earlier.includes(doubt)),
+  ];
+};
+
+const argumentDoubts = ({ args, entries }: MappedStep): readonly string[] =>
+  (entries.length === 0 ? [] : args).flatMap(({ score, field, parameter, conversion }) => [
     ...(score < SUPPORTED ? [`only the type of ${pathText(field.path)} fits ${parameter}`] : []),
     ...conversion.doubts,
-  ]),
-];
+  ]);
 
 export const stateDoubts = ({
   score,
@@ -69,23 +77,24 @@ const stateTarget = ({ variable, keyFields, part, isSize, phase }: MappedState):
   return `${isSize ? `the size of ${name}` : name}${phase === "before" ? " before the step" : ""}`;
 };
 
+const callText = (step: MappedStep): string => {
+  const args = step.args.map(
+    ({ parameter, part, field }) =>
+      `${parameter}${part === undefined ? "" : `.${part}`} = ${pathText(field.path)}`,
+  );
+  return `${actionText(step)}${args.length === 0 ? "" : `(${args.join(", ")})`}`;
+};
+
 export const describeMapping = (mapping: Mapping): Findings => {
   const { steps, state, runKey, nameField } = mapping;
   const { ticks, others } = findUnlogged(mapping);
   const kinds = findSkippedKinds(mapping);
   const namedSteps = steps.filter(({ actions }) => actions.length > 0);
-  const call = (step: MappedStep): string => {
-    const args = step.args.map(
-      ({ parameter, part, field }) =>
-        `${parameter}${part === undefined ? "" : `.${part}`} = ${pathText(field.path)}`,
-    );
-    return `${actionText(step)}${args.length === 0 ? "" : `(${args.join(", ")})`}`;
-  };
   return {
     mapped: [
       ...namedSteps.map((step) => ({
         from: nameField === undefined ? "each record" : `${pathText(nameField.path)} ${literal(step.name)}`,
-        to: `${call(step)}${step.entries.length === 0 ? ", not in the sample" : ""}`,
+        to: `${callText(step)}${step.entries.length === 0 ? ", not in the sample" : ""}`,
       })),
       ...state.map((variable) => ({ from: stateSource(variable), to: stateTarget(variable) })),
       ...(runKey === undefined ? [] : [{ from: pathText(runKey.path), to: "the name of the run" }]),
@@ -96,12 +105,13 @@ export const describeMapping = (mapping: Mapping): Findings => {
         : [
             nameField === undefined
               ? "no field names an action, so each event may be any step"
-              : "no kind of line resembles an action: fill in ACTIONS",
+              : "no kind of record resembles an action: fill in ACTIONS",
           ]),
       ...steps
         .filter(({ entries }) => entries.length > 0)
-        .flatMap((step) =>
-          stepDoubts(step).map((doubt) => `${literal(step.name)} as ${actionText(step)}: ${doubt}`),
+        .map((step) => [step, stepDoubts(step, mapping).join("; ")] as const)
+        .flatMap(([step, doubts]) =>
+          doubts === "" ? [] : `${literal(step.name)} as ${actionText(step)}: ${doubts}`,
         ),
       ...state.flatMap((variable) =>
         stateDoubts(variable).map(

@@ -151,14 +151,14 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
 
   test("is a skeleton if no line of a text resembles an action", () => {
     const { text, events, unsure } = propose([
-      "10:00:00 job 1 queued",
-      "10:00:01 job 22 queued",
+      "10:00:00 job 1 parked",
+      "10:00:01 job 22 parked",
       "10:00:02 disk is slow",
     ]);
     expect(events).toEqual([]);
-    expect(text.match(/^ {2}\/\/ "[^"]*": "Action",$/gm)).toEqual([
-      '  // "job * queued": "Action",',
-      '  // "disk is slow": "Action",',
+    expect(text.match(/(?<=^ {2}\/\/ )"[^"]*"(?=: \(fields\))/gm)).toEqual([
+      '"job * parked"',
+      '"disk is slow"',
     ]);
     expect(unsure.join()).toContain("fill in ACTIONS");
   });
@@ -306,6 +306,17 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     ]);
     expect(events.slice(3)).toEqual([{ action: "Write | Pause", state: { paused: true } }]);
     expect(unsure.filter((doubt) => /frobnicate|stats/.test(doubt))).toHaveLength(2);
+  });
+
+  test("uses the parameters as evidence if the names say little", () => {
+    const lines = ["ann", "bob", "ann"].flatMap((tenant, index) => [
+      { message: "ballot asked", tenant, peer: index === 1 ? "ann" : "bob" },
+      { message: "wal flushed", tenant },
+    ]);
+    const { events, text, config, records } = propose(lines);
+    expect(events[0]).toEqual({ action: "RequestVote", args: { i: "ann", j: "bob" } });
+    expect(text).toContain('// "wal flushed": (fields) => ({ action: "?", args: { i: fields.tenant } }),');
+    expect([events.length, config.constants?.(records)]).toEqual([3, { Server: new Set(["ann", "bob"]) }]);
   });
 
   test("has the names and values of a log only as data", () => {

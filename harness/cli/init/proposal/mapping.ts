@@ -5,15 +5,10 @@ import { findReadings } from "./readings.ts";
 import { findRunKeys } from "./runKey.ts";
 import { holdSameIds, type Shape, type SpecOutline } from "./specOutline.ts";
 import { findStateCandidates, selectState, type StateMapping } from "./state.ts";
-import {
-  borrowArguments,
-  exchangeTied,
-  matchArguments,
-  scoreField,
-  SUPPORTED,
-  type Argument,
-} from "./stepArguments.ts";
-import { findSteps, type Step, type Steps } from "./steps.ts";
+import { borrowArguments, exchangeTied, matchArguments, type Argument } from "./stepArguments.ts";
+import { scoreField, SUPPORTED } from "./fieldScore.ts";
+import type { Step } from "./stepNames.ts";
+import { findSteps, type Steps } from "./steps.ts";
 import { SAME_NAME, similarity, stemsOf } from "./words.ts";
 
 export interface MappedStep extends Step {
@@ -35,9 +30,11 @@ export interface KeyField {
 }
 
 /** How the records of a log become events. Only names and types decide it, never a verdict. */
-export interface Mapping extends Omit<Steps, "steps"> {
+export interface Mapping extends Omit<Steps, "steps" | "blanks"> {
   readonly outline: SpecOutline;
   readonly steps: readonly MappedStep[];
+  /** The rows of the table that are commented out, for the user to complete. */
+  readonly blanks: readonly Pick<MappedStep, "name" | "args">[];
   readonly state: readonly MappedState[];
   readonly runKey: Field | undefined;
   /** The other possible keys of runs, with undefined for "one run". */
@@ -87,7 +84,14 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
     .filter(({ shape }) => shape.sets.size > 0)
     .map(({ field }) => field);
   const [runKey, ...tiedRunKeys] = findRunKeys(without(used), entries, outline, [...new Set(nodeFields)]);
-  return { ...found, outline, steps, state: keyed, runKey, tiedRunKeys };
+  const blanks = found.blanks().map((blank) => ({
+    name: blank.name,
+    args: matchArguments(
+      { ...blank, actions: blank.actions.slice(0, 1) },
+      { fields: without(state), steps: [], ids: allIds },
+    ),
+  }));
+  return { ...found, outline, steps, blanks, state: keyed, runKey, tiedRunKeys };
 };
 
 /**

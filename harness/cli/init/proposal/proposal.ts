@@ -116,7 +116,11 @@ export const propose = async ({ sample, mapping }: MappedSample, setup: TrialSet
     config: renderConfig(best.mapping, setup.settings),
     verdict: best.report.verdict,
   };
-  return { report, lines: [...formatFindings(report), "", ...best.text.split("\n")] };
+  const heading =
+    report.unsure.length > 0 && report.verdict !== null
+      ? ["If the unsure lines are right, this is the verdict:"]
+      : [];
+  return { report, lines: [...formatFindings(report), "", ...heading, ...best.text.split("\n")] };
 };
 
 interface Trial {

@@ -2,7 +2,7 @@ import { groupBy } from "../../../../traces/groupBy.ts";
 import { isAtom, isLoggerField, nameOf, valuesIn, type Field } from "./fields.ts";
 import type { Entry } from "./readings.ts";
 import type { SpecOutline } from "./specOutline.ts";
-import { isActorName } from "./stepArguments.ts";
+import { isActorName } from "./fieldScore.ts";
 import { hasWordOf, stemsOf } from "./words.ts";
 
 const isRunName = hasWordOf("run test case scenario execution episode");

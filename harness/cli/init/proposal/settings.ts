@@ -21,8 +21,11 @@ export interface LoggedConstant {
   readonly sources: (use: Use) => readonly string[];
 }
 
-export const findLoggedConstants = ({ steps, state }: Mapping): readonly LoggedConstant[] => {
-  const inputs = [...steps.flatMap(({ args }) => args), ...state.flatMap(({ keyFields }) => keyFields)];
+export const findLoggedConstants = ({ steps, blanks, state }: Mapping): readonly LoggedConstant[] => {
+  const inputs = [
+    ...(steps.length > 0 ? steps : blanks).flatMap(({ args }) => args),
+    ...state.flatMap(({ keyFields }) => keyFields),
+  ];
   const sources = [...inputs, ...state]
     .flatMap((use) =>
       use.conversion.ids

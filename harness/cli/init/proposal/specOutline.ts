@@ -70,17 +70,6 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
   const actions = [...groupBy(occurrences, ({ name }) => name)].map(([name, group]): Action => {
     const members = signature?.actions.find((action) => action.name === name)?.parameters;
     const parameters = [...new Set(group.flatMap(({ args }) => args.map(({ parameter }) => parameter)))];
-    const args = Object.fromEntries(parameters.map((parameter) => [parameter, `key ${parameter}.`]));
-    const writes = footprintsOf(spec)({ seq: 1, action: name, args }).filter(({ mode }) => mode !== "read");
-    const keysOf = (variable: string): readonly string[] =>
-      parameters
-        .filter((parameter) =>
-          writes.some(
-            ({ variable: written, part }) =>
-              written === variable && typeof part === "string" && part.includes(`key ${parameter}.`),
-          ),
-        )
-        .map((parameter) => describe(parameter, members).name);
     return {
       name: describe(name, signature?.actions).name,
       parameters: new Map(
@@ -93,9 +82,10 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
         .filter((other) => other.leaf && (other.name === name || other.path.includes(name)))
         .map((other) => describe(other.name, signature?.actions).name),
       writes: new Map(
-        variables.flatMap(([variable, member]) =>
-          writes.some((access) => access.variable === variable) ? [[member.name, keysOf(variable)]] : [],
-        ),
+        [...changedKeys(spec, name, parameters)].map(([variable, keys]) => [
+          describe(variable, signature?.variables).name,
+          keys.map((key) => describe(key, members).name),
+        ]),
       ),
     };
   });
@@ -106,6 +96,25 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
       variables.map(([variable, { name, type }]) => [name, toShape(classOfName(variable), type, context)]),
     ),
   });
+};
+
+/** Returns the variables that an action may change, each with the parameters that select the changed part. */
+const changedKeys = (
+  spec: LoadedSpec,
+  action: string,
+  parameters: readonly string[],
+): ReadonlyMap<string, readonly string[]> => {
+  const placeholder = (parameter: string): string => `<${parameter}>`;
+  const args = Object.fromEntries(parameters.map((parameter) => [parameter, placeholder(parameter)]));
+  const writes = footprintsOf(spec)({ seq: 1, action, args }).filter(({ mode }) => mode !== "read");
+  return new Map(
+    [...groupBy(writes, ({ variable }) => variable)].map(([variable, accesses]) => [
+      variable,
+      parameters.filter((name) =>
+        accesses.some(({ part }) => typeof part === "string" && part.includes(placeholder(name))),
+      ),
+    ]),
+  );
 };
 
 type NamedMember = Omit<Member, "type"> & Partial<Member>;

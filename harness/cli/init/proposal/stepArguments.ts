@@ -1,10 +1,10 @@
-import { isObject } from "../../../../traces/format/jsonValue.ts";
 import { member, objectCode, type Use } from "./code.ts";
 import { convert, fieldSimilarity, type Conversion, type IdSource } from "./conversion.ts";
-import { groupOf, isAtom, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
+import { groupOf, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
 import { holdSameIds, type Shape } from "./specOutline.ts";
-import type { Step } from "./steps.ts";
-import { bestMatches, hasWordOf, SAME_NAME, similarity, stemsOf } from "./words.ts";
+import { isActorName, scoreField, SUPPORTED, wordsOf } from "./fieldScore.ts";
+import type { Step } from "./stepNames.ts";
+import { bestMatches, hasWordOf, similarity, stemsOf } from "./words.ts";
 
 /** A field that gives an argument, or one field of an argument that is a record. */
 export interface Argument {
@@ -24,76 +24,7 @@ export interface ArgumentContext {
   readonly ids: readonly IdSource[];
 }
 
-/** From this score on, a name or the values support a match. Below it, only the type fits. */
-export const SUPPORTED = 0.6;
-
-export const isActorName =
-  hasWordOf(`node server worker peer replica process proc thread client member actor self agent
-  participant user owner from to source destination sender receiver target who by subject`);
-
 const isSecondParty = hasWordOf("to peer destination dest dst target receiver recipient other remote");
-
-/** `client_id` and `client.id` both give `client`. */
-const wordsOf = ({ path }: Field): readonly string[] =>
-  path
-    .toReversed()
-    .map((name) => stemsOf(name).filter((word) => word !== "id" && word !== "nam"))
-    .find((words) => words.length > 0) ?? stemsOf(path.join(" "));
-
-/** Returns how well a field fits a parameter, by its name, the name of the parameter's set, and its values. */
-export const scoreField = (
-  field: Field,
-  values: readonly unknown[],
-  [name, shape]: readonly [string, Shape],
-  ids: readonly IdSource[],
-): Pick<Argument, "conversion" | "score"> | undefined => {
-  const conversion =
-    values.length === 0
-      ? undefined
-      : convert(values, { ...shape, none: values.includes(null) ? shape.none : undefined });
-  if (conversion === undefined) return undefined;
-  const words = wordsOf(field);
-  const byName = Math.max(
-    similarity(stemsOf(nameOf(field)), stemsOf(name)),
-    similarity(words, stemsOf(name)),
-  );
-  const bySet = Math.max(0, ...[...shape.sets.keys()].map((set) => similarity(words, stemsOf(set))));
-  const known = new Set(
-    ids.filter((source) => holdSameIds(source.shape, shape)).flatMap((source) => source.values),
-  );
-  const texts = [...new Set(values)].filter((value) => typeof value === "string");
-  const byValues = Math.max(
-    conversion.recognized,
-    texts.filter((text) => known.has(text)).length / (texts.length || 1),
-  );
-  const isInitial = name.length === 1 && words.some((word) => word.startsWith(name.toLowerCase()));
-  const names = new Set(values.filter(isObject).flatMap(Object.keys));
-  const byFields =
-    shape.kind === "record" && groupOf({ ...field, path: [...field.path, ""] }) !== "state"
-      ? 1 - conversion.omitted.length / names.size || 0
-      : 0;
-  const support = Math.max(byName, 0.95 * bySet, 0.85 * byValues, 0.9 * byFields);
-  if (
-    support >= SUPPORTED &&
-    (!conversion.isForeign || byFields > 0) &&
-    (!isLoggerField(field) || byValues > 0 || byName >= SAME_NAME)
-  )
-    return { conversion, score: support + (byName + bySet + byValues + Number(isInitial)) / 100 };
-  if (byName >= SAME_NAME) return { conversion, score: SUPPORTED };
-  if (isLoggerField(field) || conversion.isForeign || !values.every(isAtom)) return undefined;
-  // Only the type is left. A string must be an id that the cfg may lack.
-  const isActor = field.path.some(isActorName) || nameOf(field) === "id";
-  const isPlausible =
-    shape.sets.size > 0 || (shape.types.length > 0 && (texts.length === 0 || shape.types.includes("number")));
-  const isRepeated = new Set(field.values.values()).size < 0.8 * field.values.size;
-  return isPlausible && (isActor || isInitial || isRepeated)
-    ? {
-        conversion,
-        score:
-          0.1 + (isActor && texts.length > 0 ? 0.2 : 0) + (isInitial ? 0.2 : 0) + (isRepeated ? 0.05 : 0),
-      }
-    : undefined;
-};
 
 /** Matches the fields of a step with the parameters of its actions. */
 export const matchArguments = (step: Step, context: ArgumentContext): readonly Argument[] => {
@@ -127,7 +58,20 @@ export const matchArguments = (step: Step, context: ArgumentContext): readonly A
         (scored.score >= SUPPORTED ||
           (isId && field.path.some(isActorName)) ||
           followsParameter(field, shape, context));
-      return isUsable ? [{ left: field, right: parameter, parameter, shape, field, ...scored }] : [];
+      if (!isUsable) return [];
+      const isUnlikely =
+        scored.score < SUPPORTED && parameter === ordered[0]?.[0] && field.path.some(isSecondParty);
+      return [
+        {
+          left: field,
+          right: parameter,
+          parameter,
+          shape,
+          field,
+          ...scored,
+          ...(isUnlikely && { score: 0.1 }),
+        },
+      ];
     }),
   );
   // The receiver in a message may also be an argument of its own, so nested fields do not exclude each other.
@@ -155,7 +99,9 @@ const followsParameter = (field: Field, shape: Shape, { steps }: ArgumentContext
           holdSameIds(other, shape) || (other.types.join() === shape.types.join() && shape.sets.size === 0),
       ),
     );
-  return count === field.values.size && withField.every(hasSuchParameter);
+  // Records that are no steps often name a node too.
+  const isId = (shape.item ?? shape).sets.size > 0;
+  return (isId || count === field.values.size) && withField.every(hasSuchParameter);
 };
 
 /** If nothing else decides, the node that acts comes first: the one that most records name. */

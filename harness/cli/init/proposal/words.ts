@@ -23,7 +23,7 @@ const BASE_FORMS = byFirstWord(`send sent, take took taken, write wrote written,
   freeze froze frozen, wake woke woken, build built, spend spent, steal stole stolen, eat ate eaten, go went gone,
   break broke broken, hear heard, find found, receive recv rcv, message msg, request req, response resp, acknowledge ack,
   index idx, count cnt, number num, transaction tx txn, expire expiry, deliver delivery, recover recovery,
-  fail failure, succeed success, arrive arrival, remove removal, renew renewal, acquire acquisition`);
+  fail failure, succeed success, arrive arrival, remove removal, renew renewal, reserve reservation, acquire acquisition`);
 
 /** Removes the ending of a word, so that `released`, `releasing` and `release` are equal. */
 const stem = (word: string): string =>
@@ -51,7 +51,8 @@ export const hasWordOf = (words: string): ((text: string) => boolean) => {
 
 const SYNONYMS = new Map(
   [
-    ...byFirstWord(`acquire take grant obtain, release free unlock return, start begin, finish end complete do,
+    ...byFirstWord(`acquire take grant obtain allocate assign, request ask reserve try, wait queue pend,
+    release free unlock return, start begin, finish end complete do,
     add insert put push enqueue, remove delete pop dequeue, read get, write set, drop lose discard, close shut,
     exit leave, from source src sender, to destination dest dst target receiver recipient, holder owner,
     state status role phase, now time clock`),

@@ -230,7 +230,65 @@ const DEVELOPMENT: Subjects = {
 };
 
 /** Specs that were chosen after `init --log` was finished. */
-const HELD_OUT: Subjects = {};
+const HELD_OUT: Subjects = {
+  rollout: {
+    file: `${OWN}/Rollout.tla`,
+    constants: "Machine = {m1, m2, m3}",
+    messages: {
+      Publish: "release published",
+      Drain: "instance drained",
+      Install: "package installed",
+      PassProbe: "instance back in rotation",
+      FailProbe: "readiness check failed",
+    },
+    nouns: { m: "instance" },
+    nodes: { noun: "instance", ids: ["m1", "m2", "m3"], variables: ["fleet"], isRenamable: true },
+  },
+  stealing: {
+    file: `${OWN}/WorkStealing.tla`,
+    constants: "Executor = {e1, e2, e3} Capacity = 3",
+    messages: { Push: "task queued", Pop: "task started", Steal: "task stolen" },
+    nouns: { e: "executor", v: "victim" },
+    nodes: { noun: "executor", ids: ["e1", "e2", "e3"], variables: ["deque"], isRenamable: true },
+  },
+  gossip: {
+    file: `${OWN}/Gossip.tla`,
+    constants: "Agent = {a1, a2, a3}",
+    messages: {
+      Edit: "config edited",
+      Announce: "update sent",
+      Adopt: "update applied",
+      Discard: "ignoring stale update",
+    },
+    nouns: { a: "agent", b: "peer", m: "update" },
+    nodes: { noun: "agent", ids: ["a1", "a2", "a3"], variables: ["revision"], isRenamable: true },
+    unlogged: ["network"],
+  },
+  buffers: {
+    file: `${OWN}/BufferPool.tla`,
+    constants: "Page = {10, 11, 12, 13} Frames = 2",
+    messages: {
+      Fetch: "page pinned",
+      Unpin: "page unpinned",
+      WriteBack: "page flushed",
+      Evict: "page evicted",
+    },
+    nouns: { p: "page", wrote: "modified" },
+    nodes: { noun: "page", ids: [10, 11, 12, 13], variables: ["pinCount", "dirty"] },
+  },
+  optimistic: {
+    file: `${OWN}/Optimistic.tla`,
+    constants: "Session = {s1, s2, s3}",
+    messages: {
+      load: "row loaded",
+      cas: "update attempted",
+      backoff: "retrying after conflict",
+      reply: "response sent",
+    },
+    nouns: { self: "session" },
+    nodes: { noun: "session", ids: ["s1", "s2", "s3"], variables: ["pc", "snapshot"], isRenamable: true },
+  },
+};
 
 /** Each group has its own figures. */
 export const GROUPS: Readonly<Record<string, Subjects>> = { development: DEVELOPMENT, "held-out": HELD_OUT };

@@ -5,14 +5,15 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { outcomeOf, runGenerated } from "../spec/generate/runModule.ts";
 import type { GeneratedFiles } from "../spec/generate/writeModule.ts";
 import type { TlcSession } from "../tlc/job.ts";
-import { CODE, isError, type ToolMessage } from "../tlc/messages.ts";
+import { CODE, isError, type SourceRange, type ToolMessage } from "../tlc/messages.ts";
 import { emptyRun } from "../tlc/run.ts";
 import { toStop, type Stop } from "./answer.ts";
+import { parseExactJson } from "../../traces/format/exactJson.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 
 /** A line that Server.java sends. Every request ends with an `answer` or an `error`. */
 export interface Reply {
-  readonly kind: "ready" | "progress" | "part" | "limited" | "answer" | "error";
+  readonly kind: "ready" | "location" | "progress" | "part" | "limited" | "answer" | "error";
   readonly json: string;
 }
 
@@ -52,6 +53,7 @@ export class Connection {
   readonly #unsentLines: string[] = [];
   #write: (line: string) => void = (line) => this.#unsentLines.push(line);
   #onReady: () => void = () => undefined;
+  #onLocation: (ranges: readonly SourceRange[]) => void = () => undefined;
   #lastId = 0;
   #isOpen = true;
   #isRejected = false;
@@ -107,6 +109,12 @@ export class Connection {
     return new Promise((finish) => this.#pending.set(id, { ...message, finish }));
   }
 
+  /** Asks which expressions the open requests are evaluating. The reply comes before any effect of `cancel`. */
+  locate(onLocation: (ranges: readonly SourceRange[]) => void): void {
+    this.#onLocation = onLocation;
+    if (this.#pending.size > 0) this.#send("0 locate", false);
+  }
+
   /** Asks all open requests to end. An evaluation that has begun cannot be interrupted. */
   cancel(): void {
     for (const id of this.#pending.keys()) this.#send(`${id} cancel`, false);
@@ -139,6 +147,7 @@ export class Connection {
     const reply = { kind: kind as Reply["kind"], json: line.slice(id.length + kind.length + 2) };
     this.#wasOutOfMemory ||= reply.kind === "part" && line.includes("OutOfMemoryError");
     if (reply.kind === "ready") this.#checkLoad();
+    if (reply.kind === "location") this.#onLocation(parseExactJson(reply.json) as SourceRange[]);
     const request = this.#pending.get(Number(id));
     if (request === undefined || this.#isRejected) return false;
     try {

@@ -4,6 +4,7 @@ import { readEvaluationFailure, type EvaluationFailure } from "../spec/generate/
 import { interruptedText, outOfMemoryText, outOfTimeText } from "../tlc/outcome.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import type { Answer, RefusedCall, Stop } from "./answer.ts";
+import { firstAuthoredLine } from "./authoredLine.ts";
 import type { Connection, Reply } from "./connection.ts";
 import { encodeFields, type Fields } from "./fields.ts";
 import type { LoadedModule } from "./loadedModule.ts";
@@ -32,6 +33,8 @@ const GRACE_MILLISECONDS = 3000;
 export class Evaluator {
   /** The number of TLC runs that this use accounts for: 0 if the module was already loaded. */
   readonly runs: number;
+  /** The file and line of the spec that was being evaluated at the time limit. */
+  timeoutLocation: string | undefined;
 
   readonly #loaded: LoadedModule;
   readonly #spec: LoadedSpec;
@@ -48,7 +51,7 @@ export class Evaluator {
     this.#spec = spec;
     this.#session = session;
     const milliseconds = Math.min(1000 * (session.timeoutSeconds ?? Infinity), MAX_TIMER_MILLISECONDS);
-    this.#timeLimit = setTimeout(() => this.cancel(), milliseconds);
+    this.#timeLimit = setTimeout(this.#timeOut, milliseconds);
     session.signal?.addEventListener("abort", this.#interrupt);
   }
 
@@ -116,6 +119,13 @@ export class Evaluator {
 
   readonly #interrupt = (): void => this.#loaded.connection?.kill();
 
+  readonly #timeOut = (): void => {
+    this.#loaded.connection?.locate(
+      (ranges) => (this.timeoutLocation = firstAuthoredLine(ranges, this.#spec)),
+    );
+    this.cancel();
+  };
+
   #isStopped(): boolean {
     return this.#isCancelled || this.#session.signal?.aborted === true;
   }
@@ -131,7 +141,7 @@ export class Evaluator {
     const elapsed = performance.now() - this.#startTime;
     return this.#session.signal?.aborted === true
       ? { cause: "interrupted", reason: interruptedText(elapsed) }
-      : { cause: "timeout", reason: outOfTimeText(elapsed) };
+      : { cause: "timeout", reason: outOfTimeText(elapsed, this.timeoutLocation) };
   }
 
   /** To the connection, a kill at the time limit looks like an interrupt. */

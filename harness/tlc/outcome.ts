@@ -131,8 +131,8 @@ const unexplainedOutcome = (run: TlcRun): TlcOutcome => {
   return { kind: "stopped", stopCause: "unknown", message };
 };
 
-export const outOfTimeText = (milliseconds: number): string =>
-  `TLC did not finish in time; it was stopped after ${formatSeconds(milliseconds)}`;
+export const outOfTimeText = (milliseconds: number, location?: string): string =>
+  `TLC did not finish in time; it was stopped after ${formatSeconds(milliseconds)}${location === undefined ? "" : ` while evaluating ${location}`}`;
 
 export const interruptedText = (milliseconds: number): string =>
   `TLC was stopped on request after ${formatSeconds(milliseconds)}`;

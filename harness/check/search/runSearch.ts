@@ -43,6 +43,8 @@ interface SearchRun {
   readonly progress: SearchProgress | undefined;
   /** The choice that took most of the time of the last segment whose search had started. */
   readonly slowChoice: SlowChoice | undefined;
+  /** The line of the spec that was being evaluated at the time limit. */
+  readonly timeoutLocation: string | undefined;
   /** Whether the search was stopped because it had stalled. */
   readonly isStalled: boolean;
   readonly assumptionError: EvaluationError | undefined;
@@ -95,6 +97,7 @@ export const runSearch = (
       stop: answer.ok ? undefined : answer.stop,
       progress: reader.latest?.run === outputs.length ? reader.latest : undefined,
       slowChoice: reader.latest?.slowChoice,
+      timeoutLocation: evaluator.timeoutLocation,
       isStalled,
       assumptionError: evaluator.assumptionError,
       tlcRuns: evaluator.runs,

@@ -74,7 +74,7 @@ describe.skipIf(!toolchain.ok)("TLC runs that do not finish", { tags: "nightly" 
   test("an action whose evaluation never ends is inconclusive, and the matched prefix is reported", () => {
     const { verdict, matched, reason } = timedResult.reportFor("spins");
     expect({ verdict, matched }).toEqual({ verdict: "inconclusive", matched: 2 });
-    expect(reason).toMatch(/did not finish in time/);
+    expect(reason).toMatch(/did not finish in time.* while evaluating .*Endless\.tla:9\b/);
   });
 
   test("the other traces are still validated", () => {

@@ -62,7 +62,9 @@ export const searchBatch = async (
     }
     const elapsed = performance.now() - startTime;
     const limitOutput = outputs.find(({ end }) => end === "OutOfTime" || end === "OutOfMemoryError");
-    const stop = limitOutput ? limitReason(limitOutput, elapsed, session) : stopReason(search.stop);
+    const stop = limitOutput
+      ? limitReason(limitOutput, elapsed, search.timeoutLocation, session)
+      : stopReason(search.stop);
     const isLimit = isStalled || stop.cause === "timeout" || stop.cause === "memory";
     const limitIndex = limitOutput?.run ?? (isLimit ? progress?.run : undefined);
     const advice = search.slowChoice && slowChoiceAdvice(search.slowChoice, spec, session);
@@ -109,9 +111,14 @@ const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession
   timeoutSeconds: session.timeoutSeconds && Math.max(1, session.timeoutSeconds - elapsedMs / 1000),
 });
 
-const limitReason = ({ end }: SearchOutput, elapsed: number, { memoryMiB }: SearchSession): Doubt =>
+const limitReason = (
+  { end }: SearchOutput,
+  elapsed: number,
+  location: string | undefined,
+  { memoryMiB }: SearchSession,
+): Doubt =>
   end === "OutOfTime"
-    ? { cause: "timeout", reason: outOfTimeText(elapsed) }
+    ? { cause: "timeout", reason: outOfTimeText(elapsed, location) }
     : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`) };
 
 /** Returns the reason why the search has no result for some segment. */

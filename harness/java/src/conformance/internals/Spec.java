@@ -63,6 +63,7 @@ public final class Spec {
   /** Whether the spec may read the length of the behaviour with TLCGet("level"). */
   final boolean countsLevels;
   private final Map<String, Action> actions = new ConcurrentHashMap<>();
+  private final ThreadLocal<ToolCopy> plainTools = new ThreadLocal<>();
   private ToolCopy narrowingTool;
   private PickTool pickTool;
   /** Those of the evaluation for a trace that is in progress, or null. */
@@ -97,7 +98,7 @@ public final class Spec {
 
   /** Evaluates a definition. `from` and `to` are null if it does not depend on them. */
   public Value value(String name, SpecState from, SpecState to, Value given) {
-    return (Value) evaluate(new Query(name, false, from, to, given), tool);
+    return (Value) evaluate(new Query(name, false, from, to, given), plainTool());
   }
 
   public boolean holds(String name, SpecState from, SpecState to) {
@@ -108,7 +109,7 @@ public final class Spec {
 
   /** `given` must not be 0. */
   public List<SpecState> initialStates(Value given) {
-    return initialStatesWith(given, tool);
+    return initialStatesWith(given, plainTool());
   }
 
   List<SpecState> initialStatesWith(Value given, Tool evaluator) {
@@ -118,7 +119,7 @@ public final class Spec {
   /** Returns the successors of a state under an action. `observer` may be null. */
   public List<SpecState> successors(String name, SpecState from, Value given, Observer observer) {
     Query query = new Query(name, true, from, null, given);
-    return statesOf((StateVec) evaluate(query, observer == null ? tool : observer), from);
+    return statesOf((StateVec) evaluate(query, observer == null ? plainTool() : observer), from);
   }
 
   /**
@@ -169,6 +170,15 @@ public final class Spec {
   public SlowChoice slowChoice() {
     Quantifiers current = quantifiers;
     return current == null ? null : current.slowChoice();
+  }
+
+  /** Evaluates like TLC's own tool, but can tell where it is. */
+  private ToolCopy plainTool() {
+    ToolCopy plain = plainTools.get();
+    if (plain != null) return plain;
+    plainTools.set((plain = new ToolCopy(tool, false)));
+    plain.listsIntervals = true;
+    return plain;
   }
 
   PickTool pickTool() {

@@ -118,23 +118,11 @@ final class Watchdog extends Thread {
   }
 
   private static Object toJson(SlowChoice choice) {
-    Object at = Json.object(
-      "module",
-      choice.module,
-      "line",
-      choice.line,
-      "column",
-      choice.column,
-      "endLine",
-      choice.endLine,
-      "endColumn",
-      choice.endColumn
-    );
     return Json.object(
       "symbol",
       choice.symbol,
       "at",
-      at,
+      choice.at,
       "size",
       choice.size,
       "isInitial",

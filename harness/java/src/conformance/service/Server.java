@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conformance.graph.BranchCensus;
 import conformance.graph.GraphWriter;
 import conformance.graph.Instances;
+import conformance.internals.BusyExpressions;
 import conformance.internals.EventGuard.Refusal;
 import conformance.internals.Failure;
 import conformance.internals.Spec;
@@ -59,6 +60,7 @@ public final class Server {
         String method = in.word();
         if (method.equals("close")) break;
         if (method.equals("cancel")) cancel(id);
+        else if (method.equals("locate")) replies.send(0, "location", BusyExpressions.sample());
         else if (method.equals("load")) {
           workers = Executors.newFixedThreadPool(in.number("threads"));
           model = new Model(in);

@@ -1,6 +1,11 @@
 package tlc2.tool.impl;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import java.util.WeakHashMap;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -92,6 +97,15 @@ public class ToolCopy extends Tool {
     "$Case"
   );
 
+  /** Deeper expressions are not recorded. */
+  private static final int MOST_NESTED = 500;
+  private static final Set<ToolCopy> ALL = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /** The nested expressions that are being evaluated, up to `depth`. */
+  private final OpApplNode[] nested = new OpApplNode[MOST_NESTED];
+  private int depth;
+  /** Whether sets are evaluated exactly as TLC does. */
+  public boolean listsIntervals;
   /** May be null. */
   public Enumerator enumerator;
   /** Whether a failed Assert that is a conjunct of an action only ends its own branch, like a false guard. */
@@ -123,6 +137,28 @@ public class ToolCopy extends Tool {
   public ToolCopy(Tool original, boolean isObserved) {
     super(original);
     this.isObserved = isObserved;
+    ALL.add(this);
+  }
+
+  /**
+   * Returns the expressions that each busy copy is evaluating, the outermost first. Any thread may ask. The copies do
+   * not wait, so a list may mix several moments, and may contain null.
+   */
+  public static List<OpApplNode[]> busyExpressions() {
+    List<OpApplNode[]> stacks = new ArrayList<>();
+    for (ToolCopy copy : ALL.toArray(new ToolCopy[0])) {
+      int size = Math.min(copy.depth, MOST_NESTED);
+      if (size > 0) stacks.add(Arrays.copyOf(copy.nested, size));
+    }
+    return stacks;
+  }
+
+  /** Returns the depth to restore. */
+  private int push(OpApplNode node) {
+    int outer = depth;
+    if (outer < MOST_NESTED) nested[outer] = node;
+    depth = outer + 1;
+    return outer;
   }
 
   /** `pending` is the number of conjuncts that remain to be evaluated after the formula. */
@@ -159,13 +195,18 @@ public class ToolCopy extends Tool {
     IStateFunctor out,
     CostModel costs
   ) {
-    if (enumerator != null && node.getOperator().getName() == exists && out instanceof StateVec) {
-      Exists quantifier = new Exists(node, context, state, (StateVec) out);
-      quantifier.rest = rest;
-      quantifier.costs = costs;
-      if (enumerator.enumerate(quantifier)) return;
+    int outer = push(node);
+    try {
+      if (enumerator != null && node.getOperator().getName() == exists && out instanceof StateVec) {
+        Exists quantifier = new Exists(node, context, state, (StateVec) out);
+        quantifier.rest = rest;
+        quantifier.costs = costs;
+        if (enumerator.enumerate(quantifier)) return;
+      }
+      super.getInitStatesAppl(node, rest, context, state, out, costs);
+    } finally {
+      depth = outer;
     }
-    super.getInitStatesAppl(node, rest, context, state, out, costs);
   }
 
   @Override
@@ -196,13 +237,18 @@ public class ToolCopy extends Tool {
     INextStateFunctor out,
     CostModel costs
   ) {
-    if (!isObserved) return successors(action, node, rest, context, from, to, out, costs);
-    int pending = 0;
-    for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
-    enter(node, context, pending, out);
-    TLCState result = successors(action, node, rest, context, from, to, out, costs);
-    leave(from, to);
-    return result;
+    int outer = push(node);
+    try {
+      if (!isObserved) return successors(action, node, rest, context, from, to, out, costs);
+      int pending = 0;
+      for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
+      enter(node, context, pending, out);
+      TLCState result = successors(action, node, rest, context, from, to, out, costs);
+      leave(from, to);
+      return result;
+    } finally {
+      depth = outer;
+    }
   }
 
   private TLCState successors(
@@ -276,12 +322,26 @@ public class ToolCopy extends Tool {
 
   @Override
   protected Value evalAppl(OpApplNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
-    UniqueString operator = node.getOperator().getName();
-    boolean isSetOperation =
-      operator == union || operator == intersection || operator == difference || operator == filter;
-    if (!isSetOperation && !isSymbolic && operator != symbolic) {
+    int outer = push(node);
+    try {
+      if (listsIntervals) return evalApplImpl(node, context, from, to, control, costs);
+      UniqueString operator = node.getOperator().getName();
+      if (isSetOperation(operator) || isSymbolic || operator == symbolic) {
+        return evalSet(node, context, from, to, control, costs);
+      }
       return unlisted(node, evalApplImpl(node, context, from, to, control, costs));
+    } finally {
+      depth = outer;
     }
+  }
+
+  private boolean isSetOperation(UniqueString operator) {
+    return operator == union || operator == intersection || operator == difference || operator == filter;
+  }
+
+  private Value evalSet(OpApplNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
+    UniqueString operator = node.getOperator().getName();
+    boolean isSetOperation = isSetOperation(operator);
     OpApplNode outerOperation = setOperation;
     boolean wasSymbolic = isSymbolic;
     Object meaning = isSetOperation ? null : lookup(node.getOperator(), context, false);

@@ -1,0 +1,30 @@
+// @module-tag nightly
+import { describe, expect, test } from "vitest";
+import { checkRuns, log } from "../check/fixtures/runs.ts";
+import { toolchain } from "../check/fixtures/validate.ts";
+
+/** The header of the module is line 1. */
+const MODULE = String.raw`EXTENDS Naturals
+VARIABLE x
+RECURSIVE Fib(_)
+Fib(n) == IF n < 2 THEN n ELSE Fib(n - 1) + Fib(n - 2)
+Init == x = 0
+Up == x' = x + 1
+Deep == x' = Fib(60 + x)
+Next == Up \/ Deep
+Slow == /\ x \in Nat
+        /\ x = 1 => \A a, b, c \in 1..10000 : a + b + c > x`;
+
+describe.skipIf(!toolchain.ok)("a timeout", () => {
+  test.each([
+    ["a recursive operator", "Deep", 5],
+    ["a conjunct of an invariant", "Up", 11],
+  ])("names the line of %s", async (_, action, line) => {
+    const { run } = await checkRuns(
+      { run: [log(action)] },
+      { module: MODULE, cfg: "INVARIANT Slow", timeoutSeconds: 8 },
+    );
+    expect(run?.cause).toBe("timeout");
+    expect(run?.reason).toMatch(new RegExp(`while evaluating .*Own\\.tla:${line}\\b`, "u"));
+  });
+});

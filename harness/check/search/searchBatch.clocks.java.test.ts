@@ -135,7 +135,11 @@ describe.skipIf(!toolchain.ok)("a silent clock without a bound", () => {
         { "conforms: paced": [log("Count", "Count")] },
         { cfg: "INVARIANT Paced", segmentEvents },
       );
-      await check(["Tick"], { [`${verdict}: direct`]: [log("Count", direct)] }, { segmentEvents });
+      await check(
+        ["Tick"],
+        { [`${verdict}: direct`]: [log("Count", direct)] },
+        { segmentEvents, projectionMoves: 1 },
+      );
     },
   );
 });

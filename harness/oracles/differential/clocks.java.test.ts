@@ -21,6 +21,7 @@ const VARIANTS: Readonly<Record<string, Options>> = {
   default: {},
   "early projection": { projectionMoves: 1, firstPassBudget: 1, leapTicks: 3 },
   "short segments": { segmentEvents: 1 },
+  "short segments with early projection": { segmentEvents: 1, projectionMoves: 1 },
   exhaustive: { search: "exhaustive" },
 };
 

@@ -38,7 +38,11 @@ final class Projection {
     if (position >= run.required || search.evaluator.mode == Mode.ABSTRACT) return false;
     if (states == null) {
       List<Value[]> initial = new ArrayList<>();
-      for (State state : search.initial.states) initial.add(Arrays.copyOf(state.values, batch.variableCount));
+      for (State state : search.initial.states) {
+        Value[] values = Arrays.copyOf(state.values, batch.variableCount);
+        // The previous segment may have postponed silent steps, even if the first event allows none.
+        initial.add(run.starts.length > 0 ? afterSilentSteps(values) : values);
+      }
       states = distinct(initial);
     }
     while (matched <= position) {
@@ -55,11 +59,8 @@ final class Projection {
       int flags = event.stepFlags[step];
       List<Value[]> next = new ArrayList<>();
       for (Value[] state : current) {
-        Value[] from = state.clone();
-        boolean hasRules = step == 1 && event.rules != null;
-        for (int i = 0; i < from.length; i++) {
-          if (hasRules || (batch.changesSilently[i] && (flags & Event.DIRECT) == 0)) from[i] = null;
-        }
+        Value[] from = (flags & Event.DIRECT) == 0 ? afterSilentSteps(state) : state;
+        if (step == 1 && event.rules != null) from = new Value[state.length];
         if ((flags & Event.LEFT_OUT) == 0) next.addAll(successors(from, Evaluator.TAKE, event.kinds[step]));
         if ((flags & Event.OPTIONAL) != 0) next.addAll(successors(from, Evaluator.STUTTER, event.kinds[step]));
       }
@@ -67,11 +68,14 @@ final class Projection {
     }
     if (!event.is(Event.INDETERMINATE)) return current;
     List<Value[]> either = new ArrayList<>(current);
-    for (Value[] state : states) {
-      either.add((state = state.clone()));
-      for (int i = 0; i < state.length; i++) if (batch.changesSilently[i]) state[i] = null;
-    }
+    for (Value[] state : states) either.add(afterSilentSteps(state));
     return distinct(either);
+  }
+
+  private Value[] afterSilentSteps(Value[] state) {
+    Value[] after = state.clone();
+    for (int i = 0; i < after.length; i++) if (batch.changesSilently[i]) after[i] = null;
+    return after;
   }
 
   /** After a step with an open choice, nothing is known. */

@@ -55,10 +55,9 @@ final class Result {
     if (isWitness && decisive.run.continues && !decisive.postponement.nodes.isEmpty()) {
       result.fields.put("hasPostponed", true);
     }
-    if (!decisive.isProjectionEmpty && decisive.postponement.mayLoseWitness()) result.fields.put(
-      "needsEarlySteps",
-      true
-    );
+    if (!decisive.isProjectionEmpty && decisive.postponement.mayLoseWitness()) {
+      result.fields.put("needsEarlySteps", true);
+    }
     result.addPath(shown, mismatch == null ? deepest(shown) : mismatch.node);
     if (hasFailed) result.addFailure(decisive);
     if (mismatch != null) result.fields.put("mismatch", mismatch.event.id);

@@ -46,6 +46,7 @@ export const HELPERS = {
     return {};
   }
 };`,
+  numberIn: "const numberIn = (id) => (/\\d$/.test(id) ? Number(/\\d+$/.exec(id)) : id);",
   rename: "const rename = (value, names) => (Object.hasOwn(names, value) ? names[value] : value);",
   someFields:
     "const someFields = (fields) => (Object.values(fields).some((value) => value !== undefined) ? withFields(fields) : undefined);",

@@ -157,6 +157,8 @@ const convertAtoms = (
     const code: Code = integers.some(isString) ? (text, use) => `${use("toInteger")}(${text})` : identity;
     return withIds({ ...UNCHANGED, code }, integers.map(Number));
   }
+  const numbered = types.includes("number") ? convertNumbered(texts, shape) : undefined;
+  if (numbered !== undefined) return numbered;
   if (integers && !integers.some(isString) && sets.size > 0)
     return withIds({ ...UNCHANGED, code: (number) => `${number}?.toString()` }, texts);
   if (!most(values, isString) || !(allows("string") || atoms.some(isString) || sets.size > 0))
@@ -182,6 +184,26 @@ const convertAtoms = (
     ],
   };
   return withIds(conversion, renamed);
+};
+
+/** Where the spec numbers its nodes, `worker-2` is node 2, unless the cfg has a set of them without that number. */
+const convertNumbered = (texts: readonly string[], { sets, none }: Shape): Conversion | undefined => {
+  const parts = texts
+    .filter((text) => text !== none)
+    .map((text) => /^([A-Za-z][A-Za-z_-]*)(\d{1,4})$/.exec(text));
+  const members = [...sets.values()].flat();
+  const isNumbered = parts.every(
+    (part) =>
+      part !== null && part[1] === parts[0]?.[1] && (sets.size === 0 || members.includes(Number(part[2]))),
+  );
+  const [example, , number] = parts[0] ?? [];
+  return isNumbered && example !== undefined
+    ? {
+        ...UNCHANGED,
+        code: (id, use) => `${use("numberIn")}(${id})`,
+        doubts: [`${literal(example)} is taken for ${Number(number)}`],
+      }
+    : undefined;
 };
 
 const renaming =
@@ -285,6 +307,14 @@ const KEY_COLUMN = /^(?:id|key|name)$|(?:_id|Id|ID)$/;
 
 /** Reads objects as tables by their keys, or lists of objects by the column that fits the keys of a function. */
 export const asTable = (values: readonly unknown[], key: Shape | undefined): Table | undefined => {
+  if (values.every(isString)) {
+    // A format without nesting has the table as JSON in a string.
+    const table =
+      values.length > 0 && values.every((text) => /^[[{]/.test(text))
+        ? asTable(values.map(tryParseJson), key)
+        : undefined;
+    return table && { ...table, rows: (text) => table.rows(`JSON.parse(${text})`) };
+  }
   const objects = most(values, isObject);
   if (objects !== undefined)
     return {

@@ -12,7 +12,7 @@ export const isActorName =
   participant user owner from to source destination sender receiver target who by subject`);
 
 /** `client_id` and `client.id` both give `client`. */
-export const wordsOf = ({ path }: Field): readonly string[] =>
+export const wordsOf = ({ path }: Pick<Field, "path">): readonly string[] =>
   path
     .toReversed()
     .map((name) => stemsOf(name).filter((word) => word !== "id" && word !== "nam"))
@@ -35,7 +35,10 @@ export const scoreField = (
     similarity(stemsOf(nameOf(field)), stemsOf(name)),
     similarity(words, stemsOf(name)),
   );
-  const bySet = Math.max(0, ...[...shape.sets.keys()].map((set) => similarity(words, stemsOf(set))));
+  const bySet = Math.max(
+    0,
+    ...[...shape.sets.keys()].map((set) => similarity(words, wordsOf({ path: [set] }))),
+  );
   const known = new Set(
     ids.filter((source) => holdSameIds(source.shape, shape)).flatMap((source) => source.values),
   );

@@ -63,7 +63,7 @@ export const constantDoubt = ({ name, example }: LoggedConstant): string =>
   `the cfg lacks ${literal(example)}, so ${name} has the ids that a run mentions`;
 
 export const unloggedDoubt = (names: readonly string[]): string =>
-  `the sample has no record for ${joinNames(names)}; if the program never logs an action, list it in silent`;
+  `the sample has no record for ${joinNames(names)}; map its records or, if the program never logs an action, list it in silent`;
 
 export const SUSPECT_DOUBT = "these records have the fields of a step";
 

@@ -28,7 +28,7 @@ const LEVEL =
 
 /** Matches a value with its quotes or brackets, a word or an id, or a punctuation mark. */
 const TOKEN =
-  /"[^"]*"|(?<=[=:] ?)(?:\[[^\]]*\]|\{[^}]*\})|-?[\p{L}\p{N}_](?:[\p{L}\p{N}_@/.:-]*[\p{L}\p{N}_])?|\S/gu;
+  /"[^"]*"|(?<=[=:] ?)(?:\[[^\]]*\]|\{[^}]*\})|[-/]?[\p{L}\p{N}_](?:[\p{L}\p{N}_@/.:-]*[\p{L}\p{N}_])?|\S/gu;
 
 /** The tokens of a message, with null for a value. */
 type Template = readonly (string | null)[];
@@ -44,7 +44,7 @@ export const findPatterns = (
 ): readonly LinePattern[] => {
   const templates = messages.flatMap((message): readonly Template[] => {
     const text = message.slice(0, 1000).replace(TIMES, "").replace(LEVEL, "");
-    const tokens = (hasPayload ? text.replace(/(?:\{"|(?<!\S)[^\s=]+=).*/s, "") : text).match(TOKEN) ?? [];
+    const tokens = (hasPayload ? withoutPayload(text) : text).match(TOKEN) ?? [];
     const template = tokens.map((token, index) => {
       const previous = tokens.slice(0, index).findLast((word) => /\p{L}/u.test(word) && word !== "is") ?? "";
       const isWord = /^\p{L}/u.test(token) && token !== "is";
@@ -56,13 +56,19 @@ export const findPatterns = (
       ? [template]
       : [];
   });
+  const hasQuotes = messages.some((message) =>
+    /"|[=:] ?[[{]/.test(hasPayload ? withoutPayload(message) : message),
+  );
+  const value = hasQuotes ? String.raw`"[^"]*"|\[[^\]]*\]|\{[^}]*\}|[^\s"]+?` : String.raw`\S+?`;
   return [...groupBy(mergeTemplates(templates, isActionWord), kindOf).values()]
     .toSorted((first, second) => second.length - first.length)
     .slice(0, MAX_PATTERNS)
     .map(([template]) => template)
     .toSorted((first, second) => second.length - first.length)
-    .map((template) => ({ kind: kindOf(template), pattern: toPattern(template, hasPayload) }));
+    .map((template) => ({ kind: kindOf(template), pattern: toPattern(template, value, hasPayload) }));
 };
+
+const withoutPayload = (text: string): string => text.replace(/(?:\{"|(?<!\S)[^\s=]+=).*/s, "");
 
 const kindOf = (template: Template): string => template.map((token) => token ?? "*").join(" ");
 
@@ -90,8 +96,8 @@ const mergeTemplates = (
 };
 
 /** Names each value after the word before it, or else after it. */
-const toPattern = (template: Template, hasPayload: boolean): RegExp => {
-  const names = new Set(["kind"]);
+const toPattern = (template: Template, value: string, hasPayload: boolean): RegExp => {
+  const names = new Set(["kind", "thread"]);
   const parts = template.map((token, index) => {
     if (token !== null) return regExpText(token);
     const neighbours = [...template.slice(0, index).toReversed(), ...template.slice(index)];
@@ -102,7 +108,7 @@ const toPattern = (template: Template, hasPayload: boolean): RegExp => {
     let name = base;
     for (let number = 2; names.has(name); number++) name = `${base}_${number}`;
     names.add(name);
-    return `(?<${name}>"[^"]*"|\\[[^\\]]*\\]|\\{[^}]*\\}|[^\\s"]+?)`;
+    return `(?<${name}>${value})`;
   });
   const isWord = (index: number): boolean => /^[\p{L}\p{N}_]/u.test(template[index] ?? "value");
   const source = parts.map((part, index) =>

@@ -197,6 +197,8 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
         ]),
       },
     ],
+    ["rows in a string", { nodes: '[{"id":"s2","term":1}]' }, { currentTerm: at(["s2", 1]) }],
+    ["a number in an id", { log: ["v1", "v22"] }, { log: [1, 22] }],
     ["JSON in a string", { members: '["s1"]' }, { members: ["s1"] }],
     ["a list in a string", { members: "[s1 s2]", log: "1,2" }, { members: ["s1", "s2"], log: [1, 2] }],
   ])("maps %s", (_, fields, state) => {
@@ -310,13 +312,25 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
 
   test("uses the parameters as evidence if the names say little", () => {
     const lines = ["ann", "bob", "ann"].flatMap((tenant, index) => [
-      { message: "ballot asked", tenant, peer: index === 1 ? "ann" : "bob" },
+      { message: "voter asked", tenant, peer: index === 1 ? "ann" : "bob" },
       { message: "wal flushed", tenant },
     ]);
     const { events, text, config, records } = propose(lines);
     expect(events[0]).toEqual({ action: "RequestVote", args: { i: "ann", j: "bob" } });
     expect(text).toContain('// "wal flushed": (fields) => ({ action: "?", args: { i: fields.tenant } }),');
     expect([events.length, config.constants?.(records)]).toEqual([3, { Server: new Set(["ann", "bob"]) }]);
+  });
+
+  test("takes the node from the thread of a line", () => {
+    const { events } = propose(["s1", "s2"].map((node) => `10:00:00 INFO  [${node}] became leader`));
+    expect(events).toEqual(["s1", "s2"].map((i) => ({ action: "BecomeLeader", args: { i } })));
+  });
+
+  test("gives no event if no name fits, and marks a bare number that it takes for a size", () => {
+    const { events, unsure, text } = propose([{ msg: "doors open", members: 3 }, { msg: "lit up" }]);
+    expect(events).toEqual([]);
+    expect(unsure.join()).toContain("fill in ACTIONS");
+    expect(text).toMatch(/members: size\(fields.members\), \/\/ unsure/);
   });
 
   test("has the names and values of a log only as data", () => {

@@ -46,7 +46,8 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
   const found = findSteps(findReadings(records, vocabularyOf(outline)), outline);
   if (found === undefined) return undefined;
   const { nameField, reading } = found;
-  const entries = found.steps.flatMap((step) => step.entries);
+  const foundBlanks = found.blanks();
+  const entries = (found.steps.length > 0 ? found.steps : foundBlanks).flatMap((step) => step.entries);
   const fields = found.fields.filter((field) => field !== nameField && field.path.join() !== reading.order);
   const without = (used: readonly { readonly field: Field }[]): readonly Field[] =>
     fields.filter((field) => !used.some((other) => overlap(other.field, field)));
@@ -84,7 +85,7 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
     .filter(({ shape }) => shape.sets.size > 0)
     .map(({ field }) => field);
   const [runKey, ...tiedRunKeys] = findRunKeys(without(used), entries, outline, [...new Set(nodeFields)]);
-  const blanks = found.blanks().map((blank) => ({
+  const blanks = foundBlanks.map((blank) => ({
     name: blank.name,
     args: matchArguments(
       { ...blank, actions: blank.actions.slice(0, 1) },

@@ -141,9 +141,14 @@ const readTexts = (
   ];
 };
 
+/** Matches the thread or node that a line names in brackets after its level. */
+const THREAD = /[A-Z]{4,} +\[(\S+)\]/;
+
 const matchPatterns = (text: string, patterns: readonly LinePattern[] = []): Fields => {
   const found = patterns.find(({ pattern }) => pattern.test(text));
-  return found === undefined ? {} : { ...found.pattern.exec(text)?.groups, kind: found.kind };
+  return found === undefined
+    ? {}
+    : { ...found.pattern.exec(text)?.groups, kind: found.kind, thread: THREAD.exec(text)?.[1] };
 };
 
 const patternDeclarations = (patterns: readonly LinePattern[]): readonly string[] => [
@@ -153,7 +158,7 @@ const patternDeclarations = (patterns: readonly LinePattern[]): readonly string[
   "];",
   "const match = (text) => {",
   "  const [kind, pattern] = PATTERNS.find(([, pattern]) => pattern.test(text)) ?? [];",
-  "  return kind ? { ...pattern.exec(text).groups, kind } : {};",
+  `  return kind ? { ...pattern.exec(text).groups, kind, thread: ${String(THREAD)}.exec(text)?.[1] } : {};`,
   "};",
 ];
 

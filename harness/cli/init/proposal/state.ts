@@ -135,8 +135,9 @@ const asValue = (field: Field, values: readonly unknown[], target: Target): read
     none: undefined,
   });
   const code: Code = (count, use) => `${use("size")}(${number?.code(count, use) ?? count})`;
-  // A number that is named like a function is more often its value at one key.
-  const score = sizeScore * (kind === "function" ? 0.75 : 0.99);
+  // A number that is named like a collection may also be one of its elements or values.
+  const hasCountWord = stemsOf(nameOf(field)).some((word) => COUNTS.has(word));
+  const score = sizeScore * (kind === "function" ? 0.75 : hasCountWord ? 0.99 : 0.9);
   return number === undefined ? [] : [{ ...target, conversion: { ...number, code }, isSize: true, score }];
 };
 
@@ -147,10 +148,7 @@ const asColumn = (
   { variables }: SpecOutline,
 ): readonly Candidate[] => {
   const shape = variables.get(target.variable);
-  const table =
-    target.part === undefined && values.some((value) => typeof value === "object")
-      ? asTable(values, target.key)
-      : undefined;
+  const table = target.part === undefined ? asTable(values, target.key) : undefined;
   if (shape === undefined || table === undefined) return [];
   const rows = table.contents.filter(isObject);
   return [...new Set(rows.flatMap(Object.keys))].slice(0, MAX_NAMES).flatMap((column) => {

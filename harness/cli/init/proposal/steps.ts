@@ -105,7 +105,8 @@ const withNames = (nameField: Field, context: Context) => {
   const unnamed =
     best.length > 0 || isUsual ? kinds.filter((kind) => !steps.some(({ name }) => name === kind.name)) : [];
   const remaining = unloggedActions(steps, outline).filter((action) => !isClockTick(action, outline));
-  const byElimination = eliminate(unnamed, remaining, evidence);
+  // Without any name in common, a pass would say nothing.
+  const byElimination = best.length === 0 ? [] : eliminate(unnamed, remaining, evidence);
   const all = [...steps, ...byElimination];
   const others = unnamed.filter((kind) => !all.some(({ name }) => name === kind.name));
   const share = ({ entries }: Kind): number => entries.length / reading.entries.length;

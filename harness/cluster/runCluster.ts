@@ -104,7 +104,10 @@ const runOnce = async (settings: Settings, request: RunRequest): Promise<Cluster
     directory,
     workDirectory: work.directory,
     configDir: path.resolve(request.configDir ?? "."),
-    environment: { CONFORMANCE_SEED: String(request.seed), CONFORMANCE_MUTANT: request.mutant ?? "" },
+    environment: {
+      CONFORMANCE_SEED: String(request.seed),
+      CONFORMANCE_MUTANT: request.mutant ?? process.env["CONFORMANCE_MUTANT"] ?? "",
+    },
     network: new Network(settings.network === "private"),
     timeline: new Timeline(settings.events),
     signal,

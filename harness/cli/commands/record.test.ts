@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { RecordFunction } from "../config/defineConfig.ts";
 import { record, recordTraces } from "./record.ts";
@@ -44,6 +44,13 @@ describe("a recorder that fails or stops early", () => {
     expect(await recordOutcome("sleep 60", AbortSignal.timeout(200))).toBe("INC061");
     expect(await recordOutcome(writingRecorder, AbortSignal.abort())).toBe("recorded");
   });
+});
+
+it("passes a mutant in the environment on to a command", async () => {
+  vi.stubEnv("CONFORMANCE_MUTANT", "stuck");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const command = 'test "$CONFORMANCE_MUTANT" = stuck && touch "$CONFORMANCE_FOLDER/a.ndjson"';
+  expect(await recordOutcome(command, new AbortController().signal)).toBe("recorded");
 });
 
 it("writes the traces of all incarnations of the implementation to --out", async () => {

@@ -219,7 +219,9 @@ const runCommand = async (
   cwd: string,
   request: RecordRequest,
 ): Promise<Result<RecordResult>> => {
-  const { seed, folder: directory, all, mutant = "", args, signal } = request;
+  const { seed, folder: directory, all, args, signal } = request;
+  // Without --mutant, a recorder inherits the variable, as a driver program does.
+  const mutant = request.mutant ?? process.env["CONFORMANCE_MUTANT"] ?? "";
   if (args.length > 0) return failure(unusedArgumentsProblem(request));
   const env = {
     CONFORMANCE_SEED: String(seed),

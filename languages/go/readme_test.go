@@ -9,7 +9,7 @@ import (
 
 func TestReadmeShowsRealCode(t *testing.T) {
 	var code string
-	for _, file := range []string{"queue/main.go", "queue/main_test.go", "record/main.go"} {
+	for _, file := range []string{"queue/main.go", "queue/main_test.go", "record/main.go", "record/main_test.go"} {
 		code += read(t, file)
 	}
 	indent := regexp.MustCompile(`(?m)^\t+`)

@@ -17,6 +17,7 @@ const TIMEOUT_MS = 600_000;
 const shell = (command: string, directory: string) => {
   const { status, stdout, stderr } = spawnSync("sh", ["-c", command], {
     cwd: directory,
+    env: { ...process.env, TLA_CONFORMANCE: packageFile("dist", "cli.js") },
     encoding: "utf8",
     timeout: TIMEOUT_MS,
   });
@@ -49,6 +50,16 @@ for (const { name, probe, ...example } of EXAMPLES)
         const simulation = shell(simulateCommand, directory);
         expect(simulation.status, simulation.text).toBe(0);
         expect(shell(`${simulateCommand} --mutant last-first`, directory).status).toBe(1);
+      },
+      TIMEOUT_MS,
+    );
+
+    test.runIf(name === "go")(
+      "fails a test whose trace diverges",
+      () => {
+        const { status, text } = shell("CONFORMANCE_MUTANT=last-first go test -count=1 ./record", directory);
+        expect(status, text).toBe(1);
+        expect(text).toContain('Take, leaves taken = <<"b">>');
       },
       TIMEOUT_MS,
     );

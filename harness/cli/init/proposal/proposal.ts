@@ -2,8 +2,10 @@ import { statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { CheckReport } from "../../../check/checkReport.ts";
+import { tryOrNull } from "../../../files.ts";
+import { formatCheckReport } from "../../../report/checkText.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { formatTable, joinNames, pluralize } from "../../../text.ts";
+import { commandLine, formatTable, joinNames, pluralize } from "../../../text.ts";
 import type { Verdict } from "../../../verdict.ts";
 import { check } from "../../commands/check/check.ts";
 import { commandError, orFail } from "../../session/command.ts";
@@ -45,7 +47,7 @@ export const mapSample = async (
   log: string | undefined,
   spec: LoadedSpec,
 ): Promise<MappedSample | undefined> => {
-  const isFile = log !== undefined && statSync(log, { throwIfNoEntry: false })?.isDirectory() !== true;
+  const isFile = log !== undefined && tryOrNull(() => statSync(log))?.isDirectory() !== true;
   const samples: Sample[] = [];
   for (const file of isFile ? [log] : findLogs(log)) {
     const sample = await readSample(file);
@@ -94,7 +96,7 @@ const TRIAL_TIMEOUT = "30";
 
 /**
  * Validates the sample with the mapping. If it diverges, the mappings that names and types rate equally are tried too.
- * These have the same fields, records and silent actions, so a divergence cannot remove one from the check.
+ * These check the same state and records with the same silent actions, so a divergence cannot remove any of them.
  */
 export const propose = async ({ sample, mapping }: MappedSample, setup: TrialSetup): Promise<Proposal> => {
   let best = await tryMapping(mapping, sample, setup, 0);
@@ -163,8 +165,16 @@ const tryMapping = async (
   const checkOptions = { config, outDir: directory, timeout: TRIAL_TIMEOUT, ...(memory && { memory }) };
   // The progress of the check would name files that are about to be removed.
   const { json, text } = await check([log], checkOptions, { env, signal, progress: () => undefined });
-  const report = "traces" in json ? json : { verdict: null, traces: [] };
-  return { mapping, report, text: text.replaceAll(path.relative("", log), sample.file) };
+  if (!("traces" in json)) return { mapping, report: { verdict: null, traces: [] }, text };
+  // The report must name the user's files, and not these copies.
+  const output = formatCheckReport({ ...json, explain: commandLine("explain", {}) }, false);
+  return {
+    mapping,
+    report: json,
+    text: sample.isWhole
+      ? output
+      : output.replaceAll(log, sample.file).replaceAll(path.relative("", log), sample.file),
+  };
 };
 
 const formatFindings = ({

@@ -9,6 +9,7 @@ import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
 import { RecordStream } from "../../../../traces/logs/recordStream.ts";
 import { failure, success, type Result } from "../../../../traces/problem.ts";
 import { thresholds } from "../../../../traces/thresholds.ts";
+import { tryOrNull } from "../../../files.ts";
 
 /** The first records of a log. */
 export interface Sample {
@@ -35,9 +36,7 @@ export const readSample = async (file: string): Promise<Result<Sample>> => {
     }
     const rest = stream.push(Buffer.alloc(0), "none");
     if (!rest.ok) return rest;
-    const all = records.concat(rest.value);
-    // A log that is one JSON array on one line is a single record, whose size the bytes have bounded.
-    return success({ file, records: all, isWhole: true });
+    return success({ file, records: records.concat(rest.value), isWhole: true });
   });
   const sample = read.ok ? read.value.value : read;
   if (!sample.ok) return sample;
@@ -90,7 +89,7 @@ export const findLogs = (directory?: string): readonly string[] =>
   })
     .map((name) => path.join(directory ?? "", name))
     .toSorted()
-    .map((file) => ({ file, time: statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .map((file) => ({ file, time: tryOrNull(() => statSync(file))?.mtimeMs ?? 0 }))
     .toSorted((first, second) => second.time - first.time)
     .slice(0, MAX_LOGS)
     .map(({ file }) => file);

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { kindOf, matchesKind, messageOf } from "../../../../traces/logs/recordKinds.ts";
 import { member, type Use } from "./code.ts";
+import { MAX_NAMES } from "./conversion.ts";
 import type { Mapping } from "./mapping.ts";
 import type { Action } from "./specOutline.ts";
 import { isClockTick, unloggedActions } from "./steps.ts";
@@ -100,6 +101,7 @@ export const findSkippedKinds = ({
     });
   const kinds = [...groupBy(skipped, ({ kind }) => kind)];
   const isCovered = (kind: string, message: string): boolean =>
+    kinds.length <= MAX_NAMES &&
     kinds.some(([other]) => other.length < kind.length && matchesKind(message, other));
   return kinds
     .filter(([kind, group]) => !group.every(({ message }) => isCovered(kind, message)))

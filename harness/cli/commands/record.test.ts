@@ -98,3 +98,8 @@ it.each([{ traces: 3 }, { traces: ["other.ndjson"] }, { inconclusive: 0 }])(
     });
   },
 );
+
+it("replaces {python} in a command, but not a variable of the shell", async () => {
+  const command = `python=a; {python} -c "open('$CONFORMANCE_FOLDER/\${python}.ndjson', 'w')"`;
+  expect(await recordOutcome(command, new AbortController().signal)).toBe("recorded");
+});

@@ -1,10 +1,11 @@
 import { mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { glob } from "tinyglobby";
+import { findPython } from "../../../languages/python/interpreter.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
-import { problemLines, errorToString } from "../../text.ts";
+import { problemLines, errorToString, quoteCommand } from "../../text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
 import { exitCode } from "../../verdict.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
@@ -213,6 +214,12 @@ const unusedArgumentsProblem = ({ args }: RecordRequest): Problem => ({
   repair: "Remove the arguments.",
 });
 
+/** Replaces the word `{python}`, as in a driver's command. The shell's own `${python}` is left alone. */
+const expandPython = (commandLine: string, directory: string): string =>
+  commandLine.replace(/(?<![^\s;&|(])\{python\}(?!\S)/g, () =>
+    quoteCommand([findPython(directory)], process.platform === "win32" ? "cmd" : "posix"),
+  );
+
 /** Runs a recorder command from the user's config file through the shell, as npm runs scripts. */
 const runCommand = async (
   commandLine: string,
@@ -231,7 +238,7 @@ const runCommand = async (
   };
   // Import lazily, because most commands do not need execa, which is slow to load.
   const { runShellCommand } = await import("../session/runShellCommand.ts");
-  const run = await runShellCommand(commandLine, { cwd, env, signal });
+  const run = await runShellCommand(expandPython(commandLine, cwd), { cwd, env, signal });
   if (run.status === 0) return success({});
   const lastLine = `${run.stdout}\n${run.stderr}`.trim().split("\n").at(-1) ?? "";
   const exitMessage = `\`${commandLine}\` exited with ${run.status ?? run.signal ?? "no status"}: ${lastLine}`;

@@ -1,6 +1,6 @@
 name: release
 
-# Turns a version tag such as v1.2.3 into a GitHub release with the package and the executables. See CONTRIBUTING.md.
+# Turns a version tag such as v1.2.3 into a GitHub release with the package, the wheel and the executables. See CONTRIBUTING.md.
 on:
   push:
     tags: ["v*"]
@@ -46,6 +46,13 @@ jobs:
           cp node_modules/tla-conformance/docs/example/Lock.* .
           npx --no -- tla-conformance init
           npx --no -- tla-conformance run
+      - name: Build the wheel, and check that it installs and runs
+        run: |
+          python3 -m venv "$RUNNER_TEMP/venv"
+          source "$RUNNER_TEMP/venv/bin/activate"
+          pip wheel --no-deps --wheel-dir "$RUNNER_TEMP/release" .
+          pip install "$RUNNER_TEMP"/release/*.whl
+          tla-conformance check docs/example/good.ndjson --config docs/example/conformance.config.json
       - uses: actions/upload-artifact@v7
         with:
           name: release
@@ -64,7 +71,7 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: release
-      - run: gh release create "$GITHUB_REF_NAME" ./*.tgz --verify-tag --notes-file notes.md --prerelease="$PRERELEASE"
+      - run: gh release create "$GITHUB_REF_NAME" ./*.tgz ./*.whl --verify-tag --notes-file notes.md --prerelease="$PRERELEASE"
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

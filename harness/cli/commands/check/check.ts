@@ -105,15 +105,29 @@ export const check: CheckCommand = defineCommand("check", async (paths, options,
 
 /** Validates traces against the spec of a single system. */
 const checkSystem: CheckCommand = async (paths, options, context) => {
-  const { everyOrder, coverageOut, lcov } = options;
-  // Any option that names a coverage output file implies `--coverage`.
-  const coverage = options.coverage === true || coverageOut !== undefined || lcov !== undefined;
+  const coverage = wantsCoverage(options);
   const blobRequest = await prepareBlob("check", paths, { ...options, ...(coverage && { coverage }) });
-  const { session, spec, input, project } = await openProject("check", options, context, {
+  const opened = await openProject("check", options, context, {
     purpose: "traces",
     resolveInput: (project) => findInput(paths, project, options, context.previouslyFailed),
     prefetch: ({ prefetcher, runPrefetcher }) => prefetcher ?? runPrefetcher,
   });
+  return checkOpened(opened, paths, options, blobRequest);
+};
+
+/** Any option that names a coverage output file implies `--coverage`. */
+const wantsCoverage = ({ coverage, coverageOut, lcov }: CheckOptions): boolean =>
+  coverage === true || coverageOut !== undefined || lcov !== undefined;
+
+/** Validates the traces that `findInput` has found, and builds the report. */
+export const checkOpened = async (
+  { session, spec, input, project }: OpenedProject<CheckInput>,
+  paths: readonly string[],
+  options: CheckOptions,
+  blobRequest?: Awaited<ReturnType<typeof prepareBlob>>,
+): Promise<CheckResult> => {
+  const { everyOrder } = options;
+  const coverage = wantsCoverage(options);
   const { prefetcher, runs, plan, traces, files } = input;
   const verdicts = session.cache?.verdicts(spec, { coverage });
   const searchOptions = { everyOrder, triesOtherOrder: true, showProgress: true };
@@ -292,7 +306,7 @@ interface CheckInput {
 const importLogFiles = () => import("../../../check/input/logFiles.ts");
 
 /** Resolves paths to the runs to validate. The traces in `previouslyFailed` are ordered first. */
-const findInput = async (
+export const findInput = async (
   explicitPaths: readonly string[],
   project: Project,
   options: CheckOptions,

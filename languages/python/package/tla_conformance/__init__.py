@@ -1,0 +1,1 @@
+"""The tla-conformance command, its pytest plugin, and the Python client `tla`."""

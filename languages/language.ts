@@ -103,6 +103,17 @@ export interface DriverProgram {
    * directory.
    */
   readonly workflowStep?: string;
+  readonly pythonInstaller?: PythonInstaller;
+}
+
+/** How a workflow adds the tool's wheel to the project's Python environment. */
+export interface PythonInstaller {
+  /** The command that installs the file or URL that follows it. */
+  readonly install: readonly string[];
+  /** The words that precede a command of that environment. */
+  readonly run: readonly string[];
+  /** Whether the project's dependencies already include the tool. */
+  readonly hasTool: boolean;
 }
 
 /** Reads a file of the user's project. Returns "" if it is missing. */

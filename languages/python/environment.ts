@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { readFileOrEmpty, type PythonInstaller } from "../language.ts";
 import { filesInRepository } from "../repository.ts";
 import { findPython } from "./interpreter.ts";
 
@@ -12,6 +13,7 @@ interface PythonEnvironment {
   /** The command in the workflow, and the step that installs the dependencies and pytest there. */
   readonly workflow: readonly string[];
   readonly install: string;
+  readonly installer: PythonInstaller;
 }
 
 /** Package managers. Those with `isOutside` keep their virtual environments outside the project. */
@@ -32,14 +34,16 @@ const MANAGERS = [
 ];
 
 export const detectEnvironment = (): PythonEnvironment => {
-  // The members of a uv workspace share the lock file at its root.
-  const manager = MANAGERS.find(({ name, lockFile }) =>
-    name === "uv" ? filesInRepository(".", [lockFile]).length > 0 : existsSync(lockFile),
-  );
+  const manager = MANAGERS.find((candidate) => lockFilesOf(candidate).length > 0);
   if (manager !== undefined) {
     const run = [manager.name, "run", "python"];
     const install = `pipx install ${manager.name} && ${manager.install}`;
-    return { shared: manager.isOutside ? run : ["{python}"], local: run, workflow: run, install };
+    const installer = {
+      install: manager.name === "uv" ? ["uv", "pip", "install"] : [manager.name, "run", "pip", "install"],
+      run: [manager.name, "run"],
+      hasTool: lockFilesOf(manager).some((file) => /"tla-conformance"/.test(readFileOrEmpty(file))),
+    };
+    return { shared: manager.isOutside ? run : ["{python}"], local: run, workflow: run, install, installer };
   }
   const python = findPython(".");
   return {
@@ -47,8 +51,17 @@ export const detectEnvironment = (): PythonEnvironment => {
     local: [path.isAbsolute(python) ? path.relative("", python) : python],
     workflow: ["python3"],
     install: `python3 -m pip install pytest${pipArguments()}`,
+    installer: {
+      install: ["python3", "-m", "pip", "install"],
+      run: [],
+      hasTool: /^[^#\n]*\btla[-_]conformance\b/m.test(readFileOrEmpty("requirements.txt")),
+    },
   };
 };
+
+/** The members of a uv workspace share the lock file at its root. */
+const lockFilesOf = ({ name, lockFile }: (typeof MANAGERS)[number]): readonly string[] =>
+  name === "uv" ? filesInRepository(".", [lockFile]) : [lockFile].filter((file) => existsSync(file));
 
 /** Returns the pip arguments that install the project. Loose scripts need no installation. */
 const pipArguments = (): string => {

@@ -17,7 +17,7 @@ export const python: Language = {
   scaffold: () => {
     const directory = testDirectory();
     const { client, driver, test } = chooseModuleNames(directory, importRoots(), testFilePattern());
-    const { shared, local, workflow, install } = detectEnvironment();
+    const { shared, local, workflow, install, installer } = detectEnvironment();
     return {
       files: {
         [`${directory}/${client}.py`]: "tla.py",
@@ -42,6 +42,7 @@ export const python: Language = {
         graphDirectory: directory,
         hints: packageHints(),
         workflowStep: `run: ${install}`,
+        pythonInstaller: installer,
       },
     };
   },

@@ -3,6 +3,7 @@ import path from "node:path";
 import { globSync } from "tinyglobby";
 import { javascript } from "../../../languages/javascript/language.ts";
 import { addScript, readPackageJson } from "../../../languages/javascript/packages.ts";
+import { python } from "../../../languages/python/language.ts";
 import type { Language, DriverProgram } from "../../../languages/language.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { flagWords, problemLines, quoteCommand } from "../../text.ts";
@@ -18,7 +19,15 @@ import { catchProblems, defineCommand, failOn, usageError, orFail } from "../ses
 import { parseLibraries, selectProject } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
-import { isToolDeclared, renderProjectFiles, type NewFile, type NewProject } from "../init/projectFiles.ts";
+import { ignoreNodeModules } from "../init/gitIgnore.ts";
+import { currentInstallation } from "../session/installation.ts";
+import {
+  findWheelSteps,
+  isToolDeclared,
+  renderProjectFiles,
+  type NewFile,
+  type NewProject,
+} from "../init/projectFiles.ts";
 import type { Proposal } from "../init/proposal/proposal.ts";
 import { logSteps, proposalLines, proposeForProject } from "../init/logSetup.ts";
 import { detectWrongDirectory, detectLanguage } from "../init/detectProject.ts";
@@ -47,7 +56,8 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   const packageJson = readPackageJson();
   const detectedLanguage = detectLanguage(options.language, packageJson);
   requireImplementation(detectedLanguage, specFiles, options);
-  const language = detectedLanguage ?? javascript;
+  const language =
+    detectedLanguage ?? (currentInstallation().sitePackages === undefined ? javascript : python);
   const session = await openSession("init", options, context);
   const libraries = parseLibraries(options) ?? [];
   const spec = orFail(await openWithMainModule({ ...specFiles, libraries }, session));
@@ -84,6 +94,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
       if (warnings.length === 0) written.push(file);
     }
   } else if (await addScript()) written.push('package.json: added the "conformance" script');
+  if (await ignoreNodeModules(".")) written.push(".gitignore: added node_modules");
   // Remove the run directory, because its mere presence can keep pip from installing the project.
   if (warnings.length === 0) await removeRunDir(session);
   const nextSteps = [
@@ -92,7 +103,8 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
       ? (scaffold.nextSteps ?? [])
       : formatNextSteps(project, scaffold.program)),
   ];
-  const next = ["", "Next:", ...(isToolDeclared() ? [] : INSTALL_STEPS), ...logSteps(proposal), ...nextSteps];
+  const installSteps = findWheelSteps(scaffold.program)?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
+  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps];
   const advice = [...proposalLines(proposal, config), ...next];
   return toInitResult({ written, kept }, [...spec.modules.warnings, ...warnings], advice, proposal);
 });

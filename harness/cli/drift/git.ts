@@ -109,6 +109,17 @@ export const findMergeBase = async (directory: string, commit: string): Promise<
 export const repositoryPrefix = async (directory: string): Promise<string> =>
   (await git(directory, ["rev-parse", "--show-prefix"])).trim();
 
+/**
+ * Returns whether a file is in a repository that does not ignore it. The user's global ignore file does not count,
+ * because other contributors do not have it.
+ */
+export const isUnignored = (directory: string, file: string): Promise<boolean> =>
+  git(directory, ["-c", "core.excludesFile=", "check-ignore", "--quiet", "--no-index", "--", file]).then(
+    () => false,
+    // Any other failure means that there is no repository, or no Git.
+    (error: unknown) => error instanceof Error && "exitCode" in error && error.exitCode === 1,
+  );
+
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 
 const git = async (directory: string, args: readonly string[]): Promise<string> => {

@@ -5,6 +5,7 @@ import {
   adaptToInstallation,
   executableName,
   currentInstallation,
+  pathInProject,
   type Installation,
 } from "../session/installation.ts";
 
@@ -31,8 +32,12 @@ export const agentFiles = (installation: Installation = currentInstallation()): 
 };
 
 const serverCommand = (installation: Installation) => {
-  if (installation.executable !== null)
-    return { command: executableName(installation, installation.executable), args: ["mcp"] };
+  const { executable, sitePackages } = installation;
+  if (executable !== null) {
+    // An agent does not activate the project's virtual environment.
+    const script = sitePackages === undefined ? null : pathInProject(executable);
+    return { command: script ?? executableName(installation, executable), args: ["mcp"] };
+  }
   const args = ["tla-conformance", "mcp"];
   // On Windows, npx is a script that only a shell can start.
   return installation.platform === "win32"

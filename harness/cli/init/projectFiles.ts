@@ -15,6 +15,8 @@ import { actionsOfSpec, specNames } from "../../spec/types/specNames.ts";
 import { quoteCommand } from "../../text.ts";
 import { locateInRepository } from "./detectProject.ts";
 import type { QuintChoices } from "./quintChoices.ts";
+import { wheelSteps, type WheelSteps } from "./wheelSteps.ts";
+import { adaptToInstallation, currentInstallation } from "../session/installation.ts";
 import { generateSpecTypes } from "../commands/types.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 
@@ -93,7 +95,12 @@ export const renderProjectFiles = (
       file: workflowFile(
         freeName(name, `tla-${name}`, (stem) => isForeign(workflowFile(stem), MENTIONS_TOOL)),
       ),
-      text: renderWorkflow(".", { program, pathInRepository, config: files.find(isConfigFile)?.file }),
+      text: renderWorkflow(".", {
+        program,
+        pathInRepository,
+        config: files.find(isConfigFile)?.file,
+        wheel: findWheelSteps(program),
+      }),
     },
   ];
 };
@@ -137,7 +144,7 @@ const renderLanguageFiles = (project: NewProject): readonly NewFile[] => {
     const template = text.replace(/^.*\{\{valueNote\}\}.*\n/m, (line) =>
       valueNotes.map((valueNote) => substituteValues(line, { valueNote })).join(""),
     );
-    return { file, text: renderTemplate(template, values, actions) };
+    return { file, text: adaptToInstallation(renderTemplate(template, values, actions)) };
   });
 };
 
@@ -189,7 +196,7 @@ const substituteValues = (text: string, values: StringRecord): string =>
  */
 export const renderWorkflow = (
   directory: string,
-  { program, pathInRepository = "", config = DEFAULT_CONFIG_FILE }: WorkflowOptions = {},
+  { program, pathInRepository = "", config = DEFAULT_CONFIG_FILE, wheel }: WorkflowOptions = {},
 ): string => {
   const directories = listAncestors(directory, pathInRepository);
   const level = Math.max(0, directories.findIndex(dependsOnTool));
@@ -204,13 +211,20 @@ export const renderWorkflow = (
   const workingDirectory =
     level === 0 ? "" : `\n        working-directory: ${JSON.stringify(packagePath.join("/") || ".")}`;
   const options = level === 0 ? [] : ["--config", [...projectPath, config].join("/")];
-  const hasOwnPackages = level > 0 && program === undefined && readPackageJson(directory) !== null;
+  const hasOwnPackages =
+    (level > 0 || wheel !== undefined) && program === undefined && readPackageJson(directory) !== null;
   const steps = [
     ...(program?.workflowStep === undefined ? [] : [program.workflowStep]),
+    // The tests may use the wheel's pytest plugin. Its source is quoted, because a path may look like YAML.
+    ...(wheel?.install === undefined ? [] : [`run: ${JSON.stringify(wheel.install)}`]),
     ...(program === undefined ? [] : [`run: ${program.workflowTestCommand ?? program.testCommand}`]),
     ...(hasOwnPackages ? [`run: ${detectPackageManager(directories).install}`] : []),
-    `run: ${install}${workingDirectory}`,
-    `run: ${run} ${quoteCommand(["tla-conformance", ...options], "posix")}${workingDirectory}`,
+    ...(wheel === undefined
+      ? [
+          `run: ${install}${workingDirectory}`,
+          `run: ${run} ${quoteCommand(["tla-conformance", ...options], "posix")}${workingDirectory}`,
+        ]
+      : [`run: ${wheel.run}`]),
   ];
   const template = readFileSync(packageFile("languages", "workflow.yml"), "utf8");
   const defaults = `\n    defaults:\n      run: { working-directory: ${JSON.stringify(pathInRepository.slice(0, -1))} }`;
@@ -235,6 +249,8 @@ interface WorkflowOptions {
   readonly pathInRepository?: string;
   /** The name of the config file. */
   readonly config?: string | undefined;
+  /** Without these, the workflow installs the tool as an npm dependency. */
+  readonly wheel?: WheelSteps | undefined;
 }
 
 /** Returns a directory and its parents up to the root of the repository. */
@@ -247,3 +263,11 @@ const listAncestors = (directory: string, pathInRepository: string): readonly st
  */
 export const isToolDeclared = (): boolean =>
   listAncestors(".", locateInRepository(process.cwd()).pathInRepository).some(dependsOnTool);
+
+/** Returns the workflow's steps for the wheel, if that is the running tool and no package.json declares another. */
+export const findWheelSteps = (program: DriverProgram | undefined): WheelSteps | undefined => {
+  const { sitePackages } = currentInstallation();
+  return sitePackages === undefined || isToolDeclared()
+    ? undefined
+    : wheelSteps(sitePackages, program?.pythonInstaller);
+};

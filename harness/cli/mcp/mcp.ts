@@ -11,6 +11,7 @@ import { packageVersion } from "../../files.ts";
 import { NON_SOURCE_GLOBS } from "../drift/git.ts";
 import { findConfig } from "../config/project.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
+import { adaptToInstallation } from "../session/installation.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
 import { createPaginator, type ToolResponse } from "./responses.ts";
 import { createRequestHandler, type RequestHandler } from "./requests.ts";
@@ -84,7 +85,7 @@ const registerTools = (
 ): void => {
   // Some clients show the model only the text and others only the structured data, so each must be complete.
   const toMcpResult = ({ text, data, isError = false }: ToolResponse) => {
-    const page = paginator.firstPage(text);
+    const page = paginator.firstPage(adaptToInstallation(text));
     return {
       content: [{ type: "text" as const, text: page.text }],
       structuredContent: { text: page.text, ...data, ...(page.rest !== undefined && { rest: page.rest }) },

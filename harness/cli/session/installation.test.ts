@@ -32,3 +32,12 @@ test("quotes a path with spaces, also inside JSON", () => {
   expect(adaptToInstallation("npx tla-conformance run", installation)).toBe(expected);
   expect(JSON.parse(adaptToInstallation('["npx tla-conformance run"]', installation))).toEqual([expected]);
 });
+
+test("uses the wheel's command, with `uv run` if that started it", () => {
+  const wheel = { ...installationWith(path.join(BIN_DIR, "tla-conformance")), sitePackages: "lib" };
+  const env = { ...wheel.env, UV_RUN_RECURSION_DEPTH: "1", VIRTUAL_ENV: path.dirname(BIN_DIR) };
+  expect(adaptToInstallation("npx tla-conformance run", wheel)).toBe("tla-conformance run");
+  expect(adaptToInstallation("npx tla-conformance run", { ...wheel, env })).toBe(
+    "uv run tla-conformance run",
+  );
+});

@@ -531,6 +531,16 @@ def test_a_mismatch_is_reported_with_its_path(tmp_path, driver, text):
     assert f"\n\n{text}" in str(caught.value)
 
 
+def test_differences_are_in_tla_notation():
+    expected = tla._encode({"a": {1, 2}, "b": [True, 2**60]})
+    actual = tla._encode({1: set(), "a b": {"c d": ()}})
+    [change] = tla._changes("x", expected, actual)
+    assert change == (
+        f"x: expected [a |-> {{1, 2}}, b |-> <<TRUE, {2**60}>>], "
+        'actual ("a b" :> ("c d" :> <<>>) @@ 1 :> {})'
+    )
+
+
 def test_long_values_are_diffed_by_element():
     nodes = {f"n{number}": {"log": [number] * 40, "votes": 1} for number in range(5)}
     text = tla._to_json(nodes)
@@ -547,7 +557,9 @@ def test_a_changed_spec_is_reported_with_the_command(tmp_path):
 
 
 def test_readme_matches_the_sources():
-    files = [" ".join(file.read_text().split()) for file in DIRECTORY.glob("*.py")]
+    example = (DIRECTORY / "../../docs/example/aiorwlock").glob("*.py")
+    sources = [*DIRECTORY.glob("*.py"), *example]
+    files = [" ".join(file.read_text().split()) for file in sources]
     readme = (DIRECTORY / "README.md").read_text()
     blocks = [part.split("```")[0] for part in readme.split("```python\n")[1:]]
     assert blocks

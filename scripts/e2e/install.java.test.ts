@@ -37,7 +37,7 @@ const NPM = {
 };
 const PNPM = {
   git: commandsUnder(MANUAL, "From Git, with pnpm"),
-  file: /With pnpm.*?`(.*?)` and `(.*?)`/.exec(README)?.slice(1).join("\n") ?? "false",
+  file: /With pnpm.*?`(.*?)` and `(.*?)`/.exec(MANUAL)?.slice(1).join("\n") ?? "false",
   // An empty store makes pnpm build the package again, as on another machine. The store is outside the project,
   // because pnpm 10 leaves a clone in it, whose tests vitest would run.
   reinstall: 'pnpm install --frozen-lockfile --store-dir "$PWD.store"',

@@ -137,6 +137,15 @@ export const representativeFailure = ({ count, nearest, shortened }: ReportedGro
 };
 
 /**
+ * Returns whether random walks should follow a cover with these failures. If no failure occurs again on its own
+ * path, the cause may be a rejected step, which only the path of a walk includes.
+ */
+export const needsWalks = (groups: readonly ReportedGroup[]): boolean =>
+  groups
+    .slice(0, MAX_FAILURES)
+    .every(({ shortened }) => shortened?.passesAlone && shortened.shortest === null);
+
+/**
  * Creates the failure for a known deviation that never occurs. It must be removed, or it could hide a real
  * bug.
  */

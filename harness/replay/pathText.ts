@@ -9,7 +9,7 @@ import {
 } from "./graph/stateGraph.ts";
 import { groupItems, memoizeByIdentity } from "../collections.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import type { FailedPath, TestPath } from "./testPath.ts";
+import { pathOfTrail, stepsAlong, type FailedPath, type TestPath, type Trail } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import { canonicalText, type TlaValue } from "../spec/values/value.ts";
 import type { DifferenceReason, ReplayFailure, ReplayResult } from "./replayReport.ts";
@@ -35,11 +35,16 @@ export const describeFailure = (
   };
 };
 
+/** Marks a negative test that passed, and after which the path continues. */
+const DISABLED_MARK = " [disabled]";
+
 /** Returns the label text of each step of a path. */
-export const labelsAlong = (graph: StateGraph, { edges, disabledStep }: TestPath): readonly string[] => [
-  ...edges.map((edge) => stepOf(graph, edge).text),
-  ...(disabledStep === null ? [] : [labelOf(graph, disabledStep).text]),
-];
+export const labelsAlong = (graph: StateGraph, path: TestPath): readonly string[] =>
+  stepsAlong(graph, path).map((step) =>
+    step.edge === null
+      ? labelOf(graph, step.label).text + (step.isLast ? "" : DISABLED_MARK)
+      : stepOf(graph, step.edge).text,
+  );
 
 export const STEP_SEPARATOR = " > ";
 
@@ -47,16 +52,14 @@ export const STEP_SEPARATOR = " > ";
  * Formats a path in the syntax that `--path` accepts, as in `Inc(by = 1) > Take#2 > Reset`. `#2` selects the
  * second edge with that label from the same state, and a leading `init 2` selects the second initial state.
  */
-export const pathText = (graph: StateGraph, { start, edges, disabledStep }: TestPath): string => {
-  const initialIndex = graph.initial.indexOf(start);
-  const steps = edges.map((edge) => edgeText(graph, edge));
-  const disabledText = disabledStep === null ? [] : [spellStep(graph, labelOf(graph, disabledStep).text)];
-  const isEmpty = edges.length === 0 && disabledStep === null;
-  const parts = [
-    ...(initialIndex > 0 || isEmpty ? [`init ${initialIndex + 1}`] : []),
-    ...steps,
-    ...disabledText,
-  ];
+export const pathText = (graph: StateGraph, path: TestPath): string => {
+  const initialIndex = graph.initial.indexOf(path.start);
+  const steps = stepsAlong(graph, path).map((step) =>
+    step.edge === null
+      ? spellStep(graph, labelOf(graph, step.label).text) + (step.isLast ? "" : DISABLED_MARK)
+      : edgeText(graph, step.edge),
+  );
+  const parts = [...(initialIndex > 0 || steps.length === 0 ? [`init ${initialIndex + 1}`] : []), ...steps];
   return parts.join(STEP_SEPARATOR);
 };
 
@@ -115,32 +118,37 @@ export const stepSpellings = (graph: StateGraph): ReadonlyMap<string, string> =>
 const parseSteps = (graph: StateGraph, start: number, text: string): Result<TestPath> => {
   const texts = allSteps(graph).map((step) => step.text);
   const byText = stepSpellings(graph);
-  const edges: number[] = [];
+  let trail: Trail = start;
+  let position = 1;
   let state = start;
   let rest = text;
   const invalidStep = (description: string, repair = formatEnabledSteps(graph, state)) =>
-    invalidPath(`step ${edges.length + 1} ${description}`, repair);
-  while (rest !== "") {
+    invalidPath(`step ${position} ${description}`, repair);
+  for (; rest !== ""; position += 1) {
     const parsed = readLabel(byText, rest);
     if (parsed === null) return invalidStep(`is not a step of the model: ${rest.slice(0, 80)}`);
-    const { step, ordinal, remaining } = parsed;
+    const { step, ordinal, isMarked, remaining } = parsed;
     const candidates = edgesWithText(graph, state, step);
     const label = texts.indexOf(step);
     const edge = candidates[ordinal - 1];
+    if (isMarked && candidates.length > 0)
+      return invalidStep(`is not disabled at that point: ${rest.slice(0, 80)}`);
+    const mayBeDisabled = (isMarked || remaining === "") && ordinal === 1 && label >= 0;
     // A step that is enabled here is never treated as a disabled step, even if its `#` number is out of
     // range.
-    if (edge === undefined && (remaining !== "" || candidates.length > 0 || ordinal !== 1 || label < 0))
+    if (edge === undefined && (!mayBeDisabled || candidates.length > 0))
       return invalidStep(`is not enabled at that point: ${rest.slice(0, 80)}`);
     if (edge === undefined && graph.isUnexplored?.(state) === true)
       return invalidStep(
         "starts in an unexplored state, because the graph is incomplete",
         "Raise --max-states or --max-depth.",
       );
-    if (edge === undefined) return success({ start, edges, disabledStep: label });
-    edges.push(edge);
-    [state, rest] = [atEdge(graph.to, edge), remaining];
+    if (edge === undefined && remaining === "")
+      return success({ ...pathOfTrail(trail), disabledStep: label });
+    trail = edge === undefined ? { previous: trail, rejected: label } : { previous: trail, edge };
+    [state, rest] = [edge === undefined ? state : atEdge(graph.to, edge), remaining];
   }
-  return success({ start, edges, disabledStep: null });
+  return success({ ...pathOfTrail(trail), disabledStep: null });
 };
 
 /**
@@ -165,10 +173,12 @@ const readLabel = (byText: ReadonlyMap<string, string>, text: string) => {
   for (let from = 0; from <= text.length;) {
     const next = text.indexOf(STEP_SEPARATOR, from);
     const end = next < 0 ? text.length : next;
-    const [, name = "", ordinal] = /^(.*?)(?:#(\d+))?$/s.exec(text.slice(0, end)) ?? [];
+    const isMarked = text.endsWith(DISABLED_MARK, end);
+    const unmarked = text.slice(0, isMarked ? end - DISABLED_MARK.length : end);
+    const [, name = "", ordinal] = /^(.*?)(?:#(\d+))?$/s.exec(unmarked) ?? [];
     const step = byText.get(name) ?? byText.get(normalizeLabel(name));
     const remaining = text.slice(end + STEP_SEPARATOR.length);
-    if (step !== undefined) return { step, ordinal: Number(ordinal ?? "1"), remaining };
+    if (step !== undefined) return { step, ordinal: Number(ordinal ?? "1"), isMarked, remaining };
     from = end + 1;
   }
   return null;
@@ -185,19 +195,16 @@ export const invalidPath = (message: string, repair: string): Result<never> =>
   failure({ code: "USE042", message: `--path: ${message}`, repair });
 
 /** Returns the spec's states along a path as a counterexample. A disabled last step has an empty state. */
-export const statesAlong = (
-  graph: StateGraph,
-  { start, edges, disabledStep }: TestPath,
-): readonly CounterexampleStep[] => {
+export const statesAlong = (graph: StateGraph, path: TestPath): readonly CounterexampleStep[] => {
   const stateText = (state: number) => formatValues(graph.stateOf(state));
   const formatStep = ({ action, args }: GraphLabel) => ({ action, args: formatValues(Object.entries(args)) });
   return [
-    { action: "initial state", state: stateText(start) },
-    ...edges.map((edge) => ({
-      ...formatStep(stepOf(graph, edge)),
-      state: stateText(atEdge(graph.to, edge)),
-    })),
-    ...(disabledStep === null ? [] : [{ ...formatStep(labelOf(graph, disabledStep)), state: {} }]),
+    { action: "initial state", state: stateText(path.start) },
+    ...stepsAlong(graph, path).map((step) =>
+      step.edge === null
+        ? { ...formatStep(labelOf(graph, step.label)), state: step.isLast ? {} : stateText(step.state) }
+        : { ...formatStep(stepOf(graph, step.edge)), state: stateText(atEdge(graph.to, step.edge)) },
+    ),
   ];
 };
 

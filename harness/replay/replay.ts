@@ -3,11 +3,12 @@ import type { Shard } from "../shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { earlyEndProblem } from "./earlyEnd.ts";
-import { reproduceFailures } from "./failures.ts";
+import { needsWalks, reproduceFailures, type ReportedGroup } from "./failures.ts";
 import { createFailureGroups, type FailureGroups } from "./failureGroups.ts";
 import { loadPoint, type ReplayEngine } from "./checkStep.ts";
 import { NegativeTester } from "./negativeTests.ts";
 import { runTestPathsTask, type CoverResult } from "./runTestPaths.ts";
+import { runWalksAfterCover, type WalksRequest } from "./random/walksAfterCover.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { buildReplayReport, type ReplayShardResult } from "./shardResult.ts";
 import type { ReplayReport, UnobservedReport } from "./replayReport.ts";
@@ -18,10 +19,12 @@ import { throttleProgress } from "../throttleProgress.ts";
 import { pluralize } from "../text.ts";
 
 export interface ReplayOptions {
-  /** The seed that determines which disabled steps are sampled (default: 1). */
+  /** The seed that determines the random walks and the sample of disabled steps (default: 1). */
   readonly seed?: number;
   /** The fraction of disabled steps to test (default: all, up to 3 million). */
   readonly negative?: number | undefined;
+  /** The number of steps in the random walks after the cover, or 0 for none (default: `defaultWalkSteps`). */
+  readonly walkSteps?: number | undefined;
   /** Returns the command that replays a path (see `pathText`), or the whole replay if the path is null. */
   readonly commandFor?: (path: string | null) => string | null;
   /** This machine's shard of the negative tests (default: all of them). */
@@ -41,7 +44,7 @@ export interface ReplayRequest extends ReplayOptions {
 
 /**
  * Runs model-based tests of an implementation against a state graph. Every edge must lead to the spec's next
- * state, every disabled step must be rejected, and every known deviation must occur.
+ * state, every disabled step must be rejected, and every known deviation must occur. Random walks follow.
  */
 export const replayGraph = <World>(
   graph: StateGraph,
@@ -87,7 +90,7 @@ function* replayTask<World>(
     isSharded: onShardResult !== undefined,
   });
   const { checked, ignored, exempt, excused, undecided } = negativeTester.counts;
-  return {
+  const result = {
     edges: {
       states: graph.states,
       edges: graph.edges,
@@ -120,8 +123,27 @@ function* replayTask<World>(
     },
     ...(undecided + coverResult.undecided > 0 && { hasHiddenChoices: true as const }),
     ...(endReason && { ended: endReason }),
-    durationMs: Math.round(performance.now() - started),
   };
+  const { isUncertain } = coverResult;
+  const walks = endReason ? {} : yield* walksTask(engine, request, { sample, isUncertain }, reportedGroups);
+  return { ...result, ...walks, durationMs: Math.round(performance.now() - started) };
+}
+
+/** Runs the random walks. After failures in the cover, they count only if they find a reproducible one. */
+function* walksTask<World>(
+  engine: ReplayEngine<World>,
+  { graph, walkSteps: steps, seed = 1, shard, commandFor = () => null }: ReplayRequest,
+  rules: Pick<WalksRequest, "sample" | "isUncertain">,
+  groups: readonly ReportedGroup[],
+): PausableTask<Pick<ReplayShardResult, "walks" | "ended">> {
+  if (steps === 0 || graph.edges === 0 || (shard?.index ?? 1) !== 1 || !needsWalks(groups)) return {};
+  const hasFailures = groups.length > 0;
+  try {
+    const walks = yield* runWalksAfterCover(engine, { ...rules, steps, seed }, commandFor);
+    return hasFailures && (walks.failure === null || walks.failure.passesAlone) ? {} : { walks };
+  } catch (error) {
+    return { ended: earlyEndProblem(error, hasFailures) };
+  }
 }
 
 const SHRINK_AFTER_ABORT_MS = 2000;

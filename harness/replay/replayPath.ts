@@ -8,7 +8,7 @@ import { describeFailure, pathText, type PathLeaf, type PathReport, type PathSte
 import { decideVerdict } from "./replayVerdict.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { isInconclusive, runPath, type CheckedStep } from "./runPath.ts";
-import { alongEdges, failedPathOf, lengthOf, type TestPath } from "./testPath.ts";
+import { alongPath, failedPathOf, lengthOf, type TestPath } from "./testPath.ts";
 
 /** Replays one path and reports the spec's and the implementation's values after every step. */
 export const replayPath = <World>(
@@ -18,7 +18,7 @@ export const replayPath = <World>(
 ): PathReport => {
   const { graph } = engine;
   const started = performance.now();
-  const source = alongEdges(path.edges, path.disabledStep);
+  const source = alongPath(path);
   const checked = [...runPath(engine, path.start, source, { continuesAfterFailure: true })];
   for (const step of checked) onStep?.(step);
   // A failure after the last response is attributed to the last step.

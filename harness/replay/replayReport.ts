@@ -95,6 +95,16 @@ export interface NegativeReport {
   readonly ignored: number;
 }
 
+/** The random walks that follow the cover. No other count in a report includes their steps. */
+export interface WalksReport {
+  readonly count: number;
+  /** The number of requests, including starts and negative tests. */
+  readonly steps: number;
+  readonly seed: number;
+  /** Whether a walk failed. Its failure is the first in `failures`. */
+  readonly failed: boolean;
+}
+
 /** Edges that the implementation never takes, because it always chooses another outcome that the spec allows. */
 export interface UnobservedReport {
   readonly edges: number;
@@ -146,6 +156,8 @@ export interface ReplayReport extends ReplayResult {
    */
   readonly performed: number;
   readonly negative: NegativeReport;
+  /** Absent if the walks are turned off, or if the cover has found a reproducible failure. */
+  readonly walks?: WalksReport;
   readonly unobserved: UnobservedReport;
   readonly deviations: readonly DeviationReport[];
   /** The number of groups of similar failures. */

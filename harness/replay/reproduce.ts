@@ -3,7 +3,7 @@ import { ReplayAborted, type ReplayDriver } from "./driver.ts";
 import { DriverError, PromiseError } from "./driverFile/driverContext.ts";
 import type { DifferenceReason } from "./replayReport.ts";
 import { runPath } from "./runPath.ts";
-import { alongEdges, lengthOf, type TestPath } from "./testPath.ts";
+import { alongPath, lengthOf, type TestPath } from "./testPath.ts";
 
 /**
  * Replays a path and returns the reasons why its last step fails, or an empty array if it passes. Returns
@@ -16,7 +16,7 @@ export const reproduceFailure = <World>(
 ): readonly DifferenceReason[] | null =>
   nullIfDriverFails(() => {
     let position = 0;
-    for (const { reasons } of runPath(engine, path.start, alongEdges(path.edges, path.disabledStep))) {
+    for (const { reasons } of runPath(engine, path.start, alongPath(path))) {
       if (position === lengthOf(path)) return reasons;
       position += 1;
     }

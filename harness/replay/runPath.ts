@@ -77,9 +77,10 @@ export function* runPath<World>(
     const { disabled = [], edge, nextIndex = index + 1 } = move;
     for (const [done, label] of disabled.entries()) {
       announce(point.state, index, { ...move, disabled: disabled.slice(done) });
-      const step = testDisabledStep(engine, point, label);
+      const step: CheckedStep<World> = testDisabledStep(engine, point, label);
       yield step;
-      if (pointAfter(step) === null) return;
+      point = pointAfter(step);
+      if (point === null) return;
     }
     if (edge === undefined) return;
     announce(point.state, index, { edge, nextIndex });
@@ -114,7 +115,7 @@ export const testDisabledStep = <World>(
   const { state, trail } = from;
   const { outcomes, exchange } = checkDisabledStep(engine, from, disabledStep);
   const reasons = outcomes.filter((outcome) => outcome.kind === "forbidden").map(({ why }) => why);
-  const next = (): ReplayPoint<World> => from;
+  const next = (): ReplayPoint<World> => ({ ...from, trail: { previous: trail, rejected: disabledStep } });
   return {
     kind: "disabled",
     state,

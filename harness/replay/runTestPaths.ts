@@ -4,7 +4,7 @@ import { disabledRequests, edgeStep } from "./predictRequests.ts";
 import type { ReplayEngine, ReplayPoint } from "./checkStep.ts";
 import type { PausableTask } from "./pausableTask.ts";
 import { runPath, startPath, type CheckedStep, type RunOptions } from "./runPath.ts";
-import { alongEdges, incrementCount, pathOfTrail, type Finding } from "./testPath.ts";
+import { alongPath, incrementCount, pathOfTrail, type Finding } from "./testPath.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 
 /** Callbacks for the events of a replay. */
@@ -117,6 +117,8 @@ const summarize = <World>({
     isVisited: (state: number) => (firstVisits[state] ?? -1) >= 0,
     /** Returns whether an edge was tested and always matched the spec or a known deviation. */
     isCovered: (edge: number) => statuses[edge] === COVERED,
+    /** Returns whether the implementation chose another outcome than an edge, or may have done so. */
+    isUncertain: (edge: number) => statuses[edge] === UNOBSERVED || statuses[edge] === UNDECIDED,
     covered,
     /**
      * The edges that were requested but never taken, because the implementation chose other allowed outcomes.
@@ -206,7 +208,7 @@ const runEdges = <World>(
   edges: ArrayLike<number>,
   predict?: RunOptions["predict"],
 ): Iterable<CheckedStep<World>> =>
-  from ? runPath(run, from, alongEdges(edges), { continuesAfterFailure: true, predict }) : [];
+  from ? runPath(run, from, alongPath({ edges }), { continuesAfterFailure: true, predict }) : [];
 
 function* runAllPaths<World>(run: CoverRun<World>): PausableTask<void> {
   const { firstVisits, visitDepths, observer } = run;

@@ -1,8 +1,15 @@
-import { representativeFailure, MAX_FAILURES, unusedDeviation, type ReportedGroup } from "./failures.ts";
+import {
+  representativeFailure,
+  MAX_FAILURES,
+  needsWalks,
+  unusedDeviation,
+  type ReportedGroup,
+} from "./failures.ts";
 import { compareGroups, compareRanks, MAX_EXAMPLES } from "./failureGroups.ts";
 import { formatShard, SINGLE_SHARD, type Shard } from "../shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { classifyEarlyEnd } from "./earlyEnd.ts";
+import type { WalksResult } from "./random/walksAfterCover.ts";
 import type { ReplayReport, DeviationReport } from "./replayReport.ts";
 import { replayVerdict, replayWarnings, type ReplayOutcome } from "./replayVerdict.ts";
 import { incrementCount } from "./testPath.ts";
@@ -12,6 +19,8 @@ export interface ReplayShardResult {
   readonly edges: EdgeFindings;
   /** The results of the negative tests. */
   readonly forbidden: NegativeFindings;
+  /** The results of the random walks, which only the first shard runs. */
+  readonly walks?: WalksResult;
   readonly hasHiddenChoices?: ReplayOutcome["hasHiddenChoices"];
   /** The reason why the replay ended early. */
   readonly ended?: Problem;
@@ -50,16 +59,9 @@ interface NegativeFindings extends Pick<ReplayReport["negative"], "checked" | "e
 /** Builds the report for a whole replay or for one shard. */
 export const buildReplayReport = (result: ReplayShardResult, shard: Shard = SINGLE_SHARD): ReplayReport => {
   const { edges: edgeFindings, forbidden: negative, ended: endReason, hasHiddenChoices, durationMs } = result;
-  const {
-    isWhole: isGraphComplete,
-    pairs,
-    rate,
-    deviations: declared,
-    kinds: edgeGroups,
-    ...rest
-  } = edgeFindings;
+  const { isWhole, pairs, rate, deviations: declared, kinds: edgeGroups, ...rest } = edgeFindings;
   const { failures, again: command, endsAtDeviations, ...stats } = rest;
-  const isComplete = isGraphComplete && endReason === undefined;
+  const isComplete = isWhole && endReason === undefined;
   const { checked, exempt, ignored, missed, excused } = negative;
   const { seed } = stats;
   const deviations = declared.map((deviation, index) => ({ ...deviation, pairs: excused[index] ?? 0 }));
@@ -75,7 +77,8 @@ export const buildReplayReport = (result: ReplayShardResult, shard: Shard = SING
       (!deviation.allows || hasTestedAllDisabled),
   );
   const groups = [...edgeGroups, ...negative.kinds].sort(compareGroups);
-  const failuresTotal = failures + negative.failures + unused.length;
+  const { walks, walkFailures } = summarizeWalks(result, groups);
+  const failuresTotal = failures + negative.failures + unused.length + walkFailures.length;
   const failed = failuresTotal > 0;
   const counts = { pairs, rate, checked, missed };
   const outcome = { ...stats, ...counts, isWhole: isComplete, endsAtDeviations, failed, hasHiddenChoices };
@@ -98,15 +101,24 @@ export const buildReplayReport = (result: ReplayShardResult, shard: Shard = SING
       ignored,
       excused: sum(excused),
     },
+    ...(walks && { walks }),
     failures: [
+      ...walkFailures,
       ...groups.slice(0, MAX_FAILURES).map(representativeFailure),
       ...unused.map((deviation) => unusedDeviation(deviation, seed, command)),
     ].slice(0, MAX_FAILURES),
-    failureKinds: groups.length + unused.length,
+    failureKinds: groups.length + unused.length + walkFailures.length,
     warnings: [...warnings, ...replayWarnings(outcome)],
     ...(errors.length > 0 && { errors }),
     durationMs,
   };
+};
+
+/** The walks do not count if another shard has found a reproducible failure, as in a replay without shards. */
+const summarizeWalks = ({ walks, edges: { seed } }: ReplayShardResult, groups: readonly ReportedGroup[]) => {
+  if (walks === undefined || !needsWalks(groups)) return { walkFailures: [] };
+  const { failure, ...counts } = walks;
+  return { walks: { ...counts, seed, failed: failure !== null }, walkFailures: failure ? [failure] : [] };
 };
 
 const toDeviationReport = ({ id, reason, where, edges, pairs }: DeviationReport): DeviationReport => ({
@@ -132,6 +144,7 @@ export const combineReplayShards = (shards: readonly ReplayShardResult[]): Repla
   for (const [reason, count] of negatives.flatMap((negative) => Object.entries(negative.exempt)))
     incrementCount(exempt, reason, count);
   const endReason = shards.find((shard) => shard.ended !== undefined)?.ended;
+  const walks = shards.find((shard) => shard.walks !== undefined)?.walks;
   // A driver process reports deviations as they occur, so each shard may have seen different ones.
   const deviations = new Map(shards.flatMap(keyedDeviations));
   return {
@@ -145,6 +158,7 @@ export const combineReplayShards = (shards: readonly ReplayShardResult[]): Repla
       kinds: combineGroups(negatives.flatMap(({ kinds }) => kinds)),
       failures: sum(negatives.map(({ failures }) => failures)),
     },
+    ...(walks && { walks }),
     ...(shards.some(({ hasHiddenChoices }) => hasHiddenChoices) && { hasHiddenChoices: true as const }),
     ...(endReason && { ended: endReason }),
     durationMs: Math.max(...shards.map(({ durationMs }) => durationMs)),

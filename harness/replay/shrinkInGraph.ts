@@ -21,6 +21,7 @@ import {
   failedPathOf,
   lastState,
   pathAlong,
+  stepsAlong,
   type FailedPath,
   type Finding,
   type PathSource,
@@ -58,9 +59,15 @@ export const shrinkInGraph = <World>(
     }
     return null;
   };
-  for (const edit of shrinker.edits(task)) {
+  /** Few failures depend on a rejected step, so the first edit removes all of them. */
+  function* edits(): Generator<SeededEdit<GraphStep>> {
+    const steps = shrinker.steps.filter(({ edge }, index, all) => edge !== null || index === all.length - 1);
+    if (steps.length < shrinker.steps.length) yield { kept: 0, steps, tolerance: 0, seed: 0 };
+    yield* shrinker.edits(task);
+  }
+  for (const edit of edits()) {
     if (task.isStopped(stepsRun)) break;
-    const candidate = repair(result.shortest.path, edit);
+    const candidate = repair(result.shortest.path, shrinker.steps, edit);
     if (!shrinker.isNew(keyOf(graph, candidate))) continue;
     const finding = nullIfDriverFails(() => findShorterFailure(candidate));
     if (finding === null) continue;
@@ -84,10 +91,9 @@ const stepsOf = (graph: StateGraph, { depth }: SearchTree, path: TestPath): read
     const changes = changedVariables(graph.stateOf(source), graph.stateOf(target));
     return { action: labelOf(graph, number).action, changes, source, distance: depth[source], number, edge };
   };
-  return [
-    ...path.edges.map((edge) => createStep(stepNumber(graph, edge), atEdge(graph.from, edge), edge)),
-    ...(path.disabledStep === null ? [] : [createStep(path.disabledStep, lastState(graph, path), null)]),
-  ];
+  return stepsAlong(graph, path).map((step) =>
+    createStep(step.edge === null ? step.label : stepNumber(graph, step.edge), step.state, step.edge),
+  );
 };
 
 interface RepairedPath {
@@ -104,30 +110,33 @@ const keyOf = (graph: StateGraph, { start, source }: RepairedPath): string =>
 /** Creates a function that applies an edit to a path. The steps that have become impossible are skipped. */
 const createPathRepair = (graph: StateGraph, searchTree: SearchTree) => {
   const disabledSteps = createDisabledSteps(graph);
-  return (path: TestPath, edit: SeededEdit<GraphStep>): RepairedPath => {
+  return (path: TestPath, steps: readonly GraphStep[], edit: SeededEdit<GraphStep>): RepairedPath => {
     const random = createRandomFraction(edit.seed);
-    const kept = { start: path.start, edges: path.edges.slice(0, edit.kept) };
-    const end = lastState(graph, kept);
-    const { start, edges } = edit.takesShortestPath
-      ? pathAlong(graph, shortestPath(graph, searchTree, end), end)
-      : kept;
+    const end = steps[edit.kept]?.source ?? lastState(graph, path);
+    const shortcut = edit.takesShortestPath && pathAlong(graph, shortestPath(graph, searchTree, end), end);
+    const { start } = shortcut || path;
     /** The wanted steps. Null stands for a random step. */
     const wanted = [
-      ...edges.map((edge) => ({ number: stepNumber(graph, edge), edge })),
+      ...(shortcut
+        ? shortcut.edges.map((edge) => ({ number: stepNumber(graph, edge), edge }))
+        : steps.slice(0, edit.kept)),
       ...Array.from({ length: edit.randomSteps ?? 0 }, () => null),
       ...edit.steps,
     ];
     const source: PathSource = (state, first) => {
       const outgoing = [...edgesFrom(graph, state)];
+      const disabled: number[] = [];
       for (let index = first; index < wanted.length; index += 1) {
         const step = wanted[index];
-        if (step?.edge === null && disabledSteps.at(state).includes(step.number))
-          return { disabled: [step.number] };
+        if (step?.edge === null && disabledSteps.at(state).includes(step.number)) {
+          disabled.push(step.number);
+          continue;
+        }
         const choices = step ? closestEdges(graph, outgoing, step, edit.tolerance) : outgoing;
         const edge = choices[Math.floor(random(index, 0) * choices.length)];
-        if (edge !== undefined) return { edge, nextIndex: index + 1 };
+        if (edge !== undefined) return { disabled, edge, nextIndex: index + 1 };
       }
-      return {};
+      return { disabled };
     };
     return { start, source };
   };

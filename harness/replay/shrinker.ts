@@ -34,6 +34,9 @@ const PATIENCE = 300;
 
 const FRESH_WALKS = 10;
 
+/** If a failure depends on a long history, nearly all shortcuts fail, and deleting blocks is much faster. */
+const MAX_SHORTCUTS = 64;
+
 /**
  * Proposes edits to a failing path. Deleting a step usually disables later steps or changes their arguments, so
  * the caller repairs each edited path into a behaviour of the spec, using the state graph or TLC. It runs the
@@ -104,7 +107,7 @@ export class Shrinker<Step extends ShrinkableStep> {
         ];
       });
       shortcuts.sort((left, right) => right.saved - left.saved);
-      for (const { kept, resumed, saved, takesShortestPath } of shortcuts) {
+      for (const { kept, resumed, saved, takesShortestPath } of shortcuts.slice(0, MAX_SHORTCUTS)) {
         if (saved === 0 || this.steps !== steps) break;
         yield { kept, takesShortestPath, steps: steps.slice(resumed), tolerance: 0 };
       }

@@ -11,7 +11,7 @@ import { displaying } from "./display.ts";
 
 /** Formats the text report of `tla-conformance replay`. */
 export const formatReplayReport = displaying((report: ReplayReport): string => {
-  const { negative, suite, outside: outOfBoundsCount, fromState: stateDependentActions } = report;
+  const { negative, walks, suite, outside: outOfBoundsCount, fromState: stateDependentActions } = report;
   const omittedCount = report.failuresTotal - report.failures.reduce((sum, { count }) => sum + count, 0);
   return joinLines(
     formatHeadline(report),
@@ -24,6 +24,8 @@ export const formatReplayReport = displaying((report: ReplayReport): string => {
     formatExemptions(negative),
     negative.ignored > 0 && `  ${negative.ignored} accepted without effect, as declared`,
     formatDeviations(report, "transition"),
+    walks &&
+      `random walks: ${walks.count} with ${pluralize(walks.steps, "step")} in total (seed ${walks.seed})${walks.failed ? ", 1 failed" : ""}`,
     suite && `suite: ${suite.files.join(", ")} (${suite.bytes} bytes)`,
     formatErrors(report.errors ?? []),
     report.further !== undefined && `to explore further with random testing: ${report.further}`,

@@ -107,6 +107,8 @@ export interface ReplayOptions extends Options {
   readonly path?: string;
   /** The fraction of disabled actions to try as negative tests, from 0 to 1. */
   readonly negative?: number;
+  /** The number of steps in the random walks that follow the cover, or 0 for none. Default: up to 10,000. */
+  readonly walkSteps?: number;
 }
 
 /** The result of {@link replay}. */

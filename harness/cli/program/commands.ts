@@ -162,6 +162,12 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "--negative <which>",
         "how many disabled actions to try as negative tests: all, none or a fraction such as 0.01 (default: all, up to 3 million)",
       ).argParser(parseFraction),
+      graph(
+        "--walk-steps <n>",
+        "the number of steps in the random walks that follow the cover, or 0 for none (default: 50 for each transition and negative test, up to 10,000)",
+      )
+        .argParser(integerParser(undefined, 0))
+        .conflicts(["random", "simulate", "parallel", "path"]),
       random(
         "--simulate <n|time>",
         "test a model that is too large to explore with n random behaviours, or for a time such as 60s, 10m or 1h",

@@ -8,11 +8,11 @@ import { MAX_OPTION_VALUE, parseDuration } from "../session/options.ts";
 
 /** Returns a parser for an integer from 1 to `max`. */
 export const integerParser =
-  (max = MAX_OPTION_VALUE) =>
+  (max = MAX_OPTION_VALUE, min = 1) =>
   (text: string): number => {
     const value = Number(text);
-    if (/^\d+$/.test(text) && value >= 1 && value <= max) return value;
-    throw new InvalidArgumentError(`Expected an integer from 1 to ${max}.`);
+    if (/^\d+$/.test(text) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
   };
 
 /** Parses `all`, `none` or a fraction into a number from 0 to 1. */

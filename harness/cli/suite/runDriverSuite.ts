@@ -10,7 +10,8 @@ import { sha256 } from "../../tlc/cache/store.ts";
 import { coverGraph } from "../../replay/graph/stateGraph.ts";
 import { DriverError } from "../../replay/driverFile/driverContext.ts";
 import { createDriveRequest } from "../../replay/driveRequest.ts";
-import { replayGraph } from "../../replay/replay.ts";
+import { walkStepsFromEnvironment } from "../../replay/random/walkSteps.ts";
+import { replayWith } from "../../replay/replay.ts";
 import type { ReplayFailure, ReplayReport } from "../../replay/replayReport.ts";
 import type { Suite } from "../../replay/emit/suite.ts";
 import { formatReplayFailure } from "../../report/replayText.ts";
@@ -52,7 +53,12 @@ export const runDriverSuite = async ({ data, driver, file, ...runner }: DriverSu
     defineFailingTest(runner, path.basename(source), "has readable suite data", suiteResult.problems);
     return;
   }
-  const suite = suiteResult.value;
+  const walkSteps = walkStepsFromEnvironment(process.env);
+  if (!walkSteps.ok) {
+    defineFailingTest(runner, path.basename(source), "has valid settings", walkSteps.problems);
+    return;
+  }
+  const suite = { ...suiteResult.value, walkSteps: walkSteps.value };
   const { actions, modelValues, name, signature } = suite.header;
   const driverFile = file && fileURLToPath(file);
   const driverSource = { name: driverFile ?? `the driver of ${path.basename(source)}`, file: driverFile };
@@ -65,6 +71,8 @@ export const runDriverSuite = async ({ data, driver, file, ...runner }: DriverSu
   if (driverResult.ok) defineTests(suite, path.dirname(source), driverResult.value, runner);
   else defineFailingTest(runner, name, "has a valid driver", driverResult.problems);
 };
+
+type ConfiguredSuite = Suite & { readonly walkSteps: number | undefined };
 
 const defineFailingTest = (
   { describe, it }: SuiteRunner,
@@ -82,7 +90,7 @@ const defineFailingTest = (
  * skipped with a note. `directory` is the location of the suite.
  */
 const defineTests = (
-  suite: Suite,
+  suite: ConfiguredSuite,
   directory: string,
   driver: LoadedDriver,
   { describe, it }: SuiteRunner,
@@ -191,17 +199,17 @@ const failingAction = ({ path: labels }: ReplayFailure): string =>
 
 /** Returns a function that runs the replay once and shares its outcome among all tests. */
 const createLazyReplay = (
-  suite: Suite,
+  suite: ConfiguredSuite,
   directory: string,
   driver: LoadedDriver,
 ): (() => Promise<SuiteOutcome>) => {
-  const { graph, header } = suite;
+  const { graph, header, walkSteps } = suite;
   const replay = async (): Promise<SuiteOutcome> => {
     const outdatedSource = header.sources.find((source) => isOutdated(source, directory));
     try {
       const report = await driveWith(driver, () =>
         driver.use(createDriveRequest(graph), (activeDriver) =>
-          replayGraph(graph, coverGraph(graph), activeDriver),
+          replayWith({ graph, cover: coverGraph(graph), walkSteps }, activeDriver),
         ),
       ).finally(() => driver.stop());
       const rootCause = outdatedSource
@@ -222,7 +230,10 @@ const findRootCause = (suite: Suite, report: ReplayReport): RootCause | null => 
   const { verdict, failures, edges, edgesCovered, negative } = report;
   const failureLength = ({ shortest, path: labels, step }: ReplayFailure): number =>
     step === 0 ? 0 : (shortest ?? labels).length;
-  const [first, ...others] = failures.toSorted((left, right) => failureLength(left) - failureLength(right));
+  // The failure of a walk comes first, and no other failure next to it is reproducible.
+  const [first, ...others] = report.walks?.failed
+    ? failures
+    : failures.toSorted((left, right) => failureLength(left) - failureLength(right));
   if (first === undefined) {
     const summary = `${verdict}: ${edgesCovered} of ${edges} edges covered, ${negative.checked} of ${negative.pairs} disabled actions tried`;
     return verdict === "conforms" ? null : { test: OVERALL_TEST, lines: [summary] };

@@ -2,15 +2,13 @@ import { setImmediate } from "node:timers/promises";
 import type { ReplayEngine } from "../checkStep.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
 import { ReplayAborted, type ReplayDriver } from "../driver.ts";
-import { atEdge, breadthFirstSearch, edgesFrom, type StateGraph } from "../graph/stateGraph.ts";
+import { atEdge, edgesFrom, type StateGraph } from "../graph/stateGraph.ts";
 import { NegativeCounts } from "../negativeTests.ts";
 import { predictNextRequests } from "../predictRequests.ts";
-import { findPassingInIsolation } from "../reproduce.ts";
 import { isInconclusive, runPath } from "../runPath.ts";
-import { createRandomFraction } from "../sample.ts";
-import { SHRINK_SECONDS } from "../shrinker.ts";
-import { shrinkInGraph } from "../shrinkInGraph.ts";
-import { failedPathOf, type FailedPath, type Finding, type PathSource } from "../testPath.ts";
+import type { FailedPath, Finding } from "../testPath.ts";
+import { mayDivert, shrinkWalk } from "./shrinkWalk.ts";
+import { planWalk, type WalkRules } from "./walkSource.ts";
 
 export interface WalksOptions {
   readonly walks: number;
@@ -53,9 +51,6 @@ export interface ShrunkDifference {
 /** The number of walks per seed. Ctrl-C and the time limit are checked between batches. */
 const BATCH_SIZE = 50;
 
-/** A walk accepts every outcome that the spec allows, even if the driver does not declare it in `chooses`. */
-const mayDivert = (): boolean => true;
-
 /**
  * Runs random walks through an existing graph, without TLC, and shrinks the first failing walk. The batch with
  * seed s is also the first batch of a run with seed s, so a failure can be reproduced without the earlier batches.
@@ -89,27 +84,11 @@ export const runRandomWalks = async <World>(
   return walker.result(null, null);
 };
 
-/** Only one failure is reported, so any shorter failure may replace the original one. */
-const shrinkWalk = <World>(engine: ReplayEngine<World>, finding: Finding) => {
-  const deadline = performance.now() + 1000 * SHRINK_SECONDS;
-  const { shortest, shrinks } = shrinkInGraph(engine, failedPathOf(engine.graph, finding), {
-    searchTree: breadthFirstSearch(engine.graph),
-    accepts: () => true,
-    isStopped: () => performance.now() > deadline,
-    includesRandom: true,
-    mayDivert,
-  });
-  return { shortest, shrinks, passesAlone: findPassingInIsolation(engine, [shortest.path]).size > 0 };
-};
-
-/** The number of negative tests per step, and per step that a walk cannot take because its state is terminal. */
-const NEGATIVE_TESTS = { perStep: 1 / 16, perUnusedStep: 1 / 4 };
-
 /** Runs walks and keeps their statistics. */
 class Walker<World> {
   readonly #engine: ReplayEngine<World>;
   readonly #length: number;
-  readonly #disabledSteps: ReturnType<typeof createDisabledSteps>;
+  readonly #rules: WalkRules;
   readonly #counts = { walks: 0, steps: 0, longest: 0, open: 0 };
   readonly #negative = new NegativeCounts();
   /** 1 for each edge or state that a walk has visited. */
@@ -119,7 +98,11 @@ class Walker<World> {
   constructor(engine: ReplayEngine<World>, length: number) {
     this.#engine = engine;
     this.#length = length;
-    this.#disabledSteps = createDisabledSteps(engine.graph);
+    this.#rules = {
+      edgesAt: (state) => [...edgesFrom(engine.graph, state)],
+      disabledAt: createDisabledSteps(engine.graph).at,
+      negativeRates: { first: 1 / 16, further: 0 },
+    };
     this.#edges = new Uint8Array(engine.graph.edges);
     this.#states = new Uint8Array(engine.graph.states);
   }
@@ -127,15 +110,13 @@ class Walker<World> {
   /** Runs the walk that a seed and a number determine, and returns its failure, if any. */
   walk(seed: number, number: number): Finding | null {
     const { graph } = this.#engine;
-    const fraction = createRandomFraction(seed);
-    const random = (draw: number): number => fraction(number, draw);
-    const start = graph.initial[Math.floor(random(-1) * graph.initial.length)] ?? 0;
+    const { start, source } = planWalk(graph, this.#rules, { seed, number, length: this.#length });
     const options = { mayDivert, predict: predictNextRequests };
     const counts = this.#counts;
     counts.walks += 1;
     this.#states[start] = 1;
     let length = 0;
-    for (const step of runPath(this.#engine, start, this.#createSource(random), options)) {
+    for (const step of runPath(this.#engine, start, source, options)) {
       if (step.reasons.length > 0) return step;
       if (step.kind === "disabled") this.#negative.add(step.outcomes);
       if (isInconclusive(step) || step.next() === null) counts.open += 1;
@@ -148,20 +129,6 @@ class Walker<World> {
       }
     }
     return null;
-  }
-
-  #createSource(random: (draw: number) => number): PathSource {
-    return (state, index) => {
-      if (index === this.#length) return {};
-      const edges = edgesFrom(this.#engine.graph, state);
-      const edge = edges[Math.floor(random(3 * index) * edges.length)];
-      if (edge !== undefined && random(3 * index + 1) >= NEGATIVE_TESTS.perStep) return { edge };
-      const disabled = this.#disabledSteps.at(state);
-      const first = Math.floor(random(3 * index + 2) * disabled.length);
-      const rotated = [...disabled.slice(first), ...disabled.slice(0, first)];
-      const count = edge === undefined ? Math.ceil((this.#length - index) * NEGATIVE_TESTS.perUnusedStep) : 1;
-      return { disabled: rotated.slice(0, count), edge };
-    };
   }
 
   result(difference: RandomWalks["difference"], stopped: RandomWalks["stopped"]): RandomWalks {

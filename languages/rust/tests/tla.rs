@@ -835,7 +835,9 @@ fn reports_steps_that_fail_only_on_a_longer_path() {
         *x += i64::from(step.action == "Jump" && jumps == 1);
         Ok(())
     });
-    assert!(report.contains("\n\nUp > Up > Down > Jump\n"), "{report}");
+    // The failure does not occur again, so the rejected steps cannot be ruled out as its cause.
+    assert!(report.contains("\n\nDown [disabled] > "), "{report}");
+    assert!(report.contains(" > Down > Jump\n"), "{report}");
 }
 
 #[test]

@@ -41,6 +41,8 @@ export interface ReplayCommandOptions extends GraphOptions, RandomOptions {
   readonly driver?: string;
   /** The fraction of disabled actions to try as negative tests. */
   readonly negative?: number;
+  /** The number of steps in the random walks after the cover, or 0 for none. */
+  readonly walkSteps?: number;
   /**
    * A single test path to run step by step (`pathText`). With `parallel`, its last steps start concurrently
    * (`formatConcurrentPath`).

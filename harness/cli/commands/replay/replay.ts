@@ -7,6 +7,7 @@ import { buildGraph, openGraph, type BuiltGraph } from "../../../replay/graph/gr
 import { graphDigest } from "../../../replay/graph/stateDigest.ts";
 import { breadthFirstSearch, type StateGraph } from "../../../replay/graph/stateGraph.ts";
 import { parsePath } from "../../../replay/pathText.ts";
+import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayUntilStopped, replayWith, type ReplayOptions } from "../../../replay/replay.ts";
 import { buildReplayReport, type ReplayShardResult } from "../../../replay/shardResult.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
@@ -182,7 +183,7 @@ const SUGGESTED_BEHAVIOURS = 200;
 const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, options, blobRequest } = job;
   const { seed, progress, signal } = session;
-  const { mutant, negative } = options;
+  const { mutant, negative, walkSteps = orFail(walkStepsFromEnvironment(process.env)) } = options;
   const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph, problems } = builtGraph;
   const emit = async () =>
@@ -194,6 +195,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   const graphReport = await replayBuiltGraph(builtGraph, job, {
     mutant,
     negative,
+    walkSteps,
     seed,
     progress,
     signal,
@@ -295,6 +297,6 @@ export const createRerunFormatter =
     if (path !== null && path.length > MAX_PATH_LENGTH) return null;
     return formatReplayCommand(options, {
       ...pickFlags(options, "maxStates", "maxDepth", "seed"),
-      ...(path === null ? pickFlags(options, "negative") : { "--path": path }),
+      ...(path === null ? pickFlags(options, "negative", "walkSteps") : { "--path": path }),
     });
   };

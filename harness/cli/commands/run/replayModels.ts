@@ -14,6 +14,7 @@ import { openSpec } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
 import { testDriver, type Attempt } from "../../session/testDriver.ts";
+import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
 import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
 import type { ReplayModel } from "./workUnits.ts";
@@ -75,13 +76,20 @@ export const replayGraphs = async (
     if (!isInShard(graph) && !dependsOnDriver) continue;
     const { name } = graph;
     session.progress(`replaying ${name}`);
+    const walkSteps = walkStepsFromEnvironment(process.env);
+    if (!walkSteps.ok) return { reports, problems: [...problems, ...walkSteps.problems], graphs };
     const open = (spec: LoadedSpec) => openDriver(reference, driverSpecInfo(spec), session);
     const commandFor = (testPath: string | null): string =>
       commandForProject("replay", project, {
         ...modelFlags(graph.spec, (file) => path.relative(process.cwd(), file)),
         "--path": testPath ?? undefined,
       });
-    const options = { commandFor, progress: session.progress, signal: session.signal };
+    const options = {
+      commandFor,
+      walkSteps: walkSteps.value,
+      progress: session.progress,
+      signal: session.signal,
+    };
     const run = async (attempt: Attempt) => {
       const { spec } = attempt;
       const builtGraph =

@@ -7,6 +7,7 @@ import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -63,7 +64,12 @@ const TECHNIQUES: readonly ((project: Project, progress: MutantProgress) => Prom
     const graphs = progress.graphs.slice(firstReplaySteps(project, progress) === Infinity ? 1 : 0);
     return killByReplay(project, { ...progress, graphs });
   },
-  (project, progress) => killByReplay(project, progress, { negativeTests: true }),
+  async (project, progress) => {
+    // The replay of the unchanged implementation reports an invalid value.
+    const steps = walkStepsFromEnvironment(process.env);
+    if (steps.ok)
+      await killByReplay(project, progress, { negativeTests: true, walks: { steps: steps.value } });
+  },
 ];
 
 /** A replay of this many steps usually takes less time than recording and validating traces. */
@@ -174,7 +180,7 @@ const killByReplay = async (
       if (result.value === null) continue;
       const location = `${name}: ${result.value.step ?? "the initial state"}`;
       killed.set(mutant, {
-        caughtBy: search.negativeTests === true ? "forbidden step" : "replay",
+        caughtBy: search.negativeTests === true && !result.value.isInWalk ? "forbidden step" : "replay",
         where: location,
       });
     }

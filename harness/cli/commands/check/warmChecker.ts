@@ -1,4 +1,5 @@
 import path from "node:path";
+import { completeVocabulary } from "../../../check/module/vocabulary.ts";
 import { EvaluatorPool } from "../../../evaluator/pool.ts";
 import { findConfig } from "../../config/project.ts";
 import { defineCommand } from "../../session/command.ts";
@@ -31,17 +32,20 @@ export const createWarmChecker = (
     // Like `explain`, this concerns single runs, and `mustReach` all of them together.
     const options: CheckOptions = { config, project: name, outDir, isExplaining: true };
     const opened = await openProject("check", options, context, { purpose: "traces" });
-    return { options, opened, evaluators: new EvaluatorPool() };
+    // One module with all variables serves every test, whichever of them it logs.
+    const variables = opened.spec.model.variables.map((variable) => variable.name);
+    const vocabulary = { ...completeVocabulary([], opened.spec), variables, stateVariables: variables };
+    return { options, opened, shared: { vocabulary, evaluators: new EvaluatorPool() } };
   };
   return defineCommand("check", async (request: TraceRequest) => {
     const config = findOtherConfig(request.directory);
     const key = JSON.stringify([config, request.spec, request.project]);
     const project = projects.get(key) ?? (await open(config, request));
     projects.set(key, project);
-    const { options, opened, evaluators } = project;
+    const { options, opened, shared } = project;
     requestCount += 1;
     const runDir = path.join(opened.session.runDir, String(requestCount));
-    const session = { ...opened.session, runDir, evaluators };
+    const session = { ...opened.session, ...shared, runDir };
     const input = await findInput(request.paths, opened.project, options);
     return checkOpened({ ...opened, session, input }, request.paths, options);
   });

@@ -270,6 +270,7 @@ export interface SearchReport {
    * not.
    */
   readonly reductions: readonly (
+    | "clock-limits"
     | "counting"
     | "eager"
     | "partial-order"

@@ -89,7 +89,7 @@ describe.skipIf(!toolchain.ok)("a silent clock without a bound", () => {
       "diverges: merged": [log(read(1, 20), read(1, 19)), log(read(2, 15))],
       "conforms: all in one line": [log(step("Count", { local: [900, 800, 700] }))],
     });
-    expect(wrong?.search?.reductions).toEqual(["postponement"]);
+    expect(wrong?.search?.reductions).toEqual(["clock-limits", "postponement"]);
   });
 
   test("orders the operations of a history", NIGHTLY, () => {

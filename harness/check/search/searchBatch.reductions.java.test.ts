@@ -51,7 +51,10 @@ const keyedRun = (logs: readonly Log[], ...last: readonly string[]): readonly Lo
  */
 const RUNS: Readonly<
   Record<
-    Exclude<Reduction, "relaxation" | "counting" | "eager" | "value-merging" | "postponement" | "projection">,
+    Exclude<
+      Reduction,
+      "relaxation" | "counting" | "eager" | "value-merging" | "clock-limits" | "postponement" | "projection"
+    >,
     Runs
   >
 > = {

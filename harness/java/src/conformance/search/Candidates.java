@@ -20,6 +20,7 @@ final class Candidates {
     RELAXATION = "relaxation";
   static final String COUNTING = "counting",
     EAGER = "eager",
+    CLOCK_LIMITS = "clock-limits",
     POSTPONEMENT = "postponement",
     PROJECTION = "projection";
   /** A key of a detached operation; see orderings.ts. */

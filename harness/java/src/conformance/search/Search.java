@@ -558,7 +558,10 @@ final class Search {
     boolean isBelowBound = node.counted < (isForBlockedEvent ? batch.maxRelevantSilent : batch.maxSilent);
     for (int i = 0; i < states.size(); i++) {
       Effect effect = effectOf(node, states.get(i));
-      if (effect == Effect.OVERSHOOTS && !(isForBlockedEvent && timetable.extendsPrefix(node, states.get(i)))) continue;
+      if (effect == Effect.OVERSHOOTS && !(isForBlockedEvent && timetable.extendsPrefix(node, states.get(i)))) {
+        candidates.applied(Candidates.CLOCK_LIMITS);
+        continue;
+      }
       Node child = silentChild(node, states.get(i));
       child.label = successors.labels.get(i);
       if (effect.isTick() && (isForBlockedEvent || followsAllTicks)) exempt(child, effect);

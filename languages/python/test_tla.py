@@ -1,5 +1,6 @@
 """Unit tests for tla.py."""
 
+import asyncio
 import collections
 import contextlib
 import dataclasses
@@ -674,3 +675,53 @@ def test_concurrent_steps_lose_updates_without_a_lock():
     assert final_values(Register()) == {1, 2}
     assert final_values(Locked()) == {2}
     assert sys.getswitchinterval() == interval
+
+
+class Ticker(tla.Driver):
+    """Runs a background task, and stops ticking when it reaches a limit."""
+
+    def __init__(self, limit: int) -> None:
+        self.limit = limit
+        self.tasks: list[asyncio.Task[bool]] = []
+
+    async def start(self, state: object) -> None:
+        self.ticks = 0
+        self.tasks.append(asyncio.create_task(asyncio.Event().wait()))
+
+    def perform(self, step: tla.Step) -> None:
+        self.ticks += 1
+        if self.ticks == self.limit:
+            raise tla.Refused("worn out")
+
+    def state(self) -> object:
+        return {"x": 0}
+
+
+@pytest.fixture
+def tick_graph(tmp_path: Path) -> Path:
+    graph = {
+        "format": "tla-graph",
+        "version": 1,
+        "name": "Ticker",
+        "sources": [],
+        "initial": ["a"],
+        "steps": {"Tick": {"action": "Tick", "args": {}}},
+        "states": {"a": {"values": {"x": 0}, "next": [["Tick", "a"]]}},
+    }
+    (file := tmp_path / "Ticker.graph.json").write_text(json.dumps(graph))
+    return file
+
+
+def test_a_walk_finds_a_bug_that_the_cover_misses(
+    tick_graph: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with pytest.raises(AssertionError, match=r"\n(Tick > ){4}Tick\n"):
+        tla.check_graph(Ticker(5), tick_graph)
+    monkeypatch.setenv("CONFORMANCE_WALK_STEPS", "0")
+    tla.check_graph(Ticker(5), tick_graph)
+
+
+def test_the_tasks_of_an_async_driver_are_cancelled(tick_graph: Path) -> None:
+    tla.check_graph(driver := Ticker(-1), tick_graph)
+    assert all(task.cancelled() for task in driver.tasks)
+    assert driver.tasks[0].get_loop().is_closed()

@@ -422,7 +422,8 @@ const convertTables = (
   objects: readonly Readonly<Record<string, unknown>>[],
   shape: Shape,
 ): Conversion | undefined => {
-  const table = shape.kind === "set" ? undefined : asTable(objects, shape.key);
+  const hasPositions = shape.kind === "list" && objects.flatMap(Object.keys).every(isInteger);
+  const table = shape.kind === "function" || hasPositions ? asTable(objects, shape.key) : undefined;
   const [size = 0, ...otherSizes] = new Set(objects.map((object) => Object.keys(object).length));
   const known = new Set([...(shape.key?.sets.values() ?? [])].flat().map(String));
   const isKnown = table?.keys.every((key) => known.has(String(key))) === true;

@@ -198,6 +198,12 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       },
     ],
     ["rows in a string", { nodes: '[{"id":"s2","term":1}]' }, { currentTerm: at(["s2", 1]) }],
+    [
+      "a count for each key",
+      { outboxSize: { s1: 1, s2: 0 } },
+      { outbox: at(["s1", { "#size": 1 }], ["s2", { "#size": 0 }]) },
+    ],
+    ["a count at one key", { outbox_len: 2 }, { outbox: at(["s1", { "#size": 2 }]) }],
     ["a number in an id", { log: ["v1", "v22"] }, { log: [1, 22] }],
     ["JSON in a string", { members: '["s1"]' }, { members: ["s1"] }],
     ["a list in a string", { members: "[s1 s2]", log: "1,2" }, { members: ["s1", "s2"], log: [1, 2] }],

@@ -1,5 +1,4 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import type { Code } from "./code.ts";
 import { asTable, convert, convertTable, isInteger, MAX_NAMES, type Conversion } from "./conversion.ts";
 import { groupOf, hasLoggerValues, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
 import type { Entry } from "./readings.ts";
@@ -118,7 +117,6 @@ const asValue = (field: Field, values: readonly unknown[], target: Target): read
       return [{ ...target, conversion, score: Math.max(nameScore, 0.7 + nameScore / 5) }];
     return nameScore < SAME_NAME && conversion.isForeign ? [] : [{ ...target, conversion, score: nameScore }];
   }
-  if (!["set", "list", "function"].includes(kind) || !values.every(isInteger)) return [];
   const sizeScore = Math.max(
     ...spellings.map((words) =>
       scoreName(
@@ -127,18 +125,31 @@ const asValue = (field: Field, values: readonly unknown[], target: Target): read
       ),
     ),
   );
+  const sizes = sizeScore < MIN_SCORE ? undefined : convertSizes(values, target.shape);
+  if (sizes === undefined) return [];
+  // A number that is named like a collection may also be one of its elements or values.
+  const hasCountWord = stemsOf(nameOf(field)).some((word) => COUNTS.has(word));
+  const factor = kind === "function" && values.every(isInteger) ? 0.75 : hasCountWord ? 0.99 : 0.9;
+  return [{ ...target, conversion: sizes, isSize: true, score: sizeScore * factor }];
+};
+
+/** Converts numbers to the size of a collection, and tables of numbers to the sizes of a function's values. */
+const convertSizes = (values: readonly unknown[], shape: Shape): Conversion | undefined => {
+  if (!["set", "list", "function"].includes(shape.kind)) return undefined;
+  if (!values.every(isInteger)) {
+    const table =
+      shape.kind === "function" && values.every(isObject) ? asTable(values, shape.key) : undefined;
+    const images = table && shape.item && convertSizes(table.contents, shape.item);
+    return table && images && convertTable(table, [], shape, { images });
+  }
   const number = convert(values, {
-    ...target.shape,
+    ...shape,
     kind: "atom",
     types: ["number"],
     sets: new Map(),
     none: undefined,
   });
-  const code: Code = (count, use) => `${use("size")}(${number?.code(count, use) ?? count})`;
-  // A number that is named like a collection may also be one of its elements or values.
-  const hasCountWord = stemsOf(nameOf(field)).some((word) => COUNTS.has(word));
-  const score = sizeScore * (kind === "function" ? 0.75 : hasCountWord ? 0.99 : 0.9);
-  return number === undefined ? [] : [{ ...target, conversion: { ...number, code }, isSize: true, score }];
+  return number && { ...number, code: (count, use) => `${use("size")}(${number.code(count, use)})` };
 };
 
 /** A table with one row for each node may have a column for each variable. */

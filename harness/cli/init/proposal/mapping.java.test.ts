@@ -204,6 +204,11 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       { outbox: at(["s1", { "#size": 1 }], ["s2", { "#size": 0 }]) },
     ],
     ["a count at one key", { outbox_len: 2 }, { outbox: at(["s1", { "#size": 2 }]) }],
+    [
+      "fields of a record at one key",
+      { blocks: 1, inodes: 2 },
+      { disk: at(["s1", at(["blocks", 1], ["inodes", 2])]) },
+    ],
     ["a number in an id", { log: ["v1", "v22"] }, { log: [1, 22] }],
     ["JSON in a string", { members: '["s1"]' }, { members: ["s1"] }],
     ["a list in a string", { members: "[s1 s2]", log: "1,2" }, { members: ["s1", "s2"], log: [1, 2] }],
@@ -254,6 +259,15 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       { event: "pause", config: { epoch: 1, hash: "x" }, nodes: [{ id: "s1", term: 1, load: 3 }] },
     ]);
     expect(nested.leftOut.map(({ field }) => field)).toEqual(["config.hash", "nodes.load"]);
+  });
+
+  test("names a field that it cannot check because its variable already has another key", () => {
+    const { events, leftOut } = propose([
+      { event: "become_leader", node: "s1", blocks: 1 },
+      { event: "pause", server: "s2", inodes: 2 },
+    ]);
+    expect(events).toMatchObject([{ state: { disk: at(["s1", at(["blocks", 1])]) } }, { state: {} }]);
+    expect(leftOut.map(({ field }) => field)).toContain("inodes");
   });
 
   test("makes only a clock silent, and marks the actions that it has not seen", () => {

@@ -71,7 +71,7 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
     const own = step.entries.length === 0 ? borrowArguments(step, args.flat()) : (args[index] ?? []);
     return { ...step, args: own, tiedArgs: step.entries.length === 0 ? undefined : exchangeTied(own) };
   });
-  const keyed = state.flatMap((mapping): readonly MappedState[] => {
+  const withKeys = state.flatMap((mapping): readonly MappedState[] => {
     if (mapping.key === undefined) return [{ ...mapping, keyFields: [] }];
     const [keyFields, tiedKeyFields] = findKeyFields(mapping, mapping.key, steps, {
       fields: without(state),
@@ -79,6 +79,7 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
     });
     return keyFields === undefined ? [] : [{ ...mapping, keyFields, tiedKeyFields }];
   });
+  const keyed = withKeys.flatMap((mapping) => withSharedKey(mapping, withKeys));
   const used = [...state, ...args.flat(), ...keyed.flatMap(({ keyFields }) => keyFields)];
   const nodeFields = args
     .flat()
@@ -138,6 +139,16 @@ const findKeyFields = (
   return [
     [...preferred.values()].toSorted((first, second) => first.field.values.size - second.field.values.size),
   ];
+};
+
+/** An event has one value for each variable, so a field of it is left out unless it has the key of the first. */
+const withSharedKey = (mapping: MappedState, all: readonly MappedState[]): readonly MappedState[] => {
+  const { keyFields, tiedKeyFields } =
+    all.find(({ variable, phase }) => variable === mapping.variable && phase === mapping.phase) ?? mapping;
+  const isSame =
+    keyFields.length === mapping.keyFields.length &&
+    keyFields.every(({ field }, index) => field === mapping.keyFields[index]?.field);
+  return isSame ? [{ ...mapping, keyFields, tiedKeyFields }] : [];
 };
 
 const vocabularyOf = ({ actions, variables }: SpecOutline) => {

@@ -1,3 +1,4 @@
+import { escapeCharacter } from "../traces/format/jsonValue.ts";
 import { editDistance, nearestName, type Problem } from "../traces/problem.ts";
 
 /** The length at which values are truncated in human-readable output. */
@@ -34,8 +35,7 @@ export const problemLines = (label: string, problem: Problem): readonly string[]
 const CONTROL = /(?![\t\n]|\r\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 /** Shows control characters as JSON escapes, so that a terminal does not obey those in a log or a file name. */
-export const escapeControls = (text: string): string =>
-  text.replaceAll(CONTROL, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+export const escapeControls = (text: string): string => text.replaceAll(CONTROL, escapeCharacter);
 
 /**
  * Keeps text from being read as a command by a terminal or a CI service. A file name or a message may contain a line

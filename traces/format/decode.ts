@@ -1,6 +1,7 @@
 import {
   findEncodingError,
   isBlank,
+  MAX_LINE_BYTES,
   splitLines,
   normalizeText,
   type RawLine,
@@ -41,7 +42,6 @@ export interface DecodeOptions {
 }
 
 export const MAX_EVENTS = 2_000_000;
-export const MAX_LINE_BYTES = 8 * 1024 * 1024;
 /** The maximum nesting depth of objects and arrays, including the line's top-level object. */
 const MAX_DEPTH = 64;
 /** The number of lines after which a file that does not resemble a trace is read no further. */

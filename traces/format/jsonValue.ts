@@ -202,7 +202,8 @@ const unescapeKey = (key: string): string => (key.includes("\\") ? String(JSON.p
  */
 const UNSAFE = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/gu;
 
-const escapeCharacter = (character: string): string =>
+/** Writes one UTF-16 code unit as an escape that JSON and JavaScript read. */
+export const escapeCharacter = (character: string): string =>
   `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** Serializes a value as one line of JSON that is safe to print and to split. Lone surrogates are escaped. */

@@ -1,4 +1,5 @@
-import { MAX_LINE_BYTES, parseLine, type JsonLine } from "../format/decode.ts";
+import { MAX_LINE_BYTES } from "../files/textEncoding.ts";
+import { parseLine, type JsonLine } from "../format/decode.ts";
 import { isExactInteger, TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";
 import { isTraceEvent, isTraceHeader } from "../format/validateLine.ts";

@@ -1,4 +1,9 @@
-import { createLineSplitter, isBlank, type RawLine } from "../../../traces/files/textEncoding.ts";
+import {
+  createLineSplitter,
+  isBlank,
+  MAX_LINE_BYTES,
+  type RawLine,
+} from "../../../traces/files/textEncoding.ts";
 import { createProblemList, traceProblem } from "../../../traces/format/codes.ts";
 import {
   OMITTED_HEADER,
@@ -20,8 +25,6 @@ import { withHeader } from "../input/traceSource.ts";
 import type { Payload } from "./journal.ts";
 import type { LogText } from "./logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
-
-const MAX_LINE_BYTES = 8 * 1024 * 1024;
 
 const createReader = (
   problems: ReturnType<typeof createProblemList>,

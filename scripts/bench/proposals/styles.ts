@@ -59,7 +59,7 @@ export const LOGGERS = {
   kubectl: { ...zap, wrap: (line) => `[pod/app-6d5f9c7b8-x2kqp/app] ${line}` },
 } satisfies Record<string, Logger> as Readonly<Record<string, Logger>>;
 
-/** The habits of one application, which all its logs share. */
+/** The conventions of one application, which all its logs share. */
 export type Style = ReturnType<typeof drawStyle>;
 
 export const drawStyle = (logger: Logger, { nodes, none, run }: Subject, { pick, chance }: Random) => ({

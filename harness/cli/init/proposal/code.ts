@@ -1,4 +1,4 @@
-import { jsonText } from "../../../../traces/format/jsonValue.ts";
+import { escapeCharacter, jsonText } from "../../../../traces/format/jsonValue.ts";
 
 // Pieces of the generated JavaScript. Text from a log reaches the file only through `literal`, `property`, `member` and
 // `regExpText`, so it stays data, also in a comment.
@@ -27,9 +27,7 @@ export const objectCode = (entries: readonly (readonly [name: string, code: stri
 
 /** Escapes a text for a regular expression literal. */
 export const regExpText = (text: string): string =>
-  text
-    .replaceAll(/[\\^$.*+?()[\]{}|/]/g, "\\$&")
-    .replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, "\\$&").replaceAll(/[^ -~]/g, escapeCharacter);
 
 /** Formats the path of a field for a message or a comment. */
 export const pathText = (path: readonly string[]): string =>

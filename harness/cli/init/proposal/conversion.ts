@@ -52,7 +52,7 @@ const isString = (value: unknown): value is string => typeof value === "string";
 export const isInteger = (value: unknown): value is number | bigint | string =>
   typeof value === "bigint" || Number.isInteger(value) || (isString(value) && /^-?\d+$/.test(value));
 
-/** Returns how to convert values to a shape, or undefined if their type does not fit. */
+/** Returns how to convert values to a shape, or undefined if their type does not match. */
 export const convert = (values: readonly unknown[], shape: Shape | undefined): Conversion | undefined => {
   if (shape === undefined) return UNCHANGED;
   const present = values.filter((value) => value !== null && value !== undefined);

@@ -290,7 +290,9 @@ describe("a driver that runs as a separate process", () => {
     ],
     ["hangs", "for (;;);", /the driver did not exit within 1 s$/],
   ])("warns if the process %s during shutdown", async (_, shutdownCode, reason) => {
-    const summary = await replaySummary(driverSource() + shutdownCode);
+    // The replay ends with prefetched steps that it does not need. A slow driver is still working on them.
+    const slow = "await new Promise((resolve) => setTimeout(resolve, 3));";
+    const summary = await replaySummary(driverSource(slow) + shutdownCode);
     expect(summary).toMatch(/^conforms 17\/17, 0 failures; DRV010 /);
     expect(summary).toMatch(reason);
   });

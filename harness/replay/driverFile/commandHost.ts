@@ -291,6 +291,8 @@ interface DriverProcess extends ReturnType<typeof spawnGuarded> {
   /** Whether the process has responded to any request. */
   hasResponded: boolean;
   hasLoggedStopError?: boolean;
+  /** The number of responses that arrived when they were no longer needed. */
+  lateResponses: number;
   /** The last lines of output that were not responses. */
   readonly output: string[];
 }
@@ -300,6 +302,7 @@ const startDriver = (): DriverProcess => {
     ...spawnGuarded(spawnOptions),
     isReady: false,
     hasResponded: false,
+    lateResponses: 0,
     output: [],
   };
   listen(instance);
@@ -327,7 +330,8 @@ const listen = (instance: DriverProcess): void => {
   readLines(child.stderr, (line) => recordOutput(instance, line));
   const onLine = (line: string): void => {
     if (!isCurrent()) {
-      if (!RESPONSE_START.test(line)) recordOutput(instance, line);
+      if (RESPONSE_START.test(line)) instance.lateResponses += 1;
+      else recordOutput(instance, line);
     } else if (instance.isReady) handleLine(line);
     else handleHandshake(line);
   };
@@ -471,9 +475,8 @@ port.on("message", (message: EngineMessage) => {
 
 /** Closes the driver's stdin and waits for it to shut down. Returns the failure, if any. */
 const close = async (): Promise<CommandFailure | null> => {
-  // A driver that is still busy with canceled steps, or was never used, is not blamed for an unclean
-  // shutdown.
-  const isIdle = !hasEnded && driver.hasResponded && batchEnds.length === 0;
+  const wasWorking = !hasEnded && driver.hasResponded;
+  const pendingCount = sent.length - completed;
   hasEnded = true;
   const { child, kill, output } = driver;
   const hasExited = (): boolean => child.exitCode !== null || child.signalCode !== null;
@@ -482,10 +485,12 @@ const close = async (): Promise<CommandFailure | null> => {
     child.stdin.end();
     await waitAtMost(timeout, (done) => child.once("exit", done));
   }
-  if (hasExited() && child.stderr.readable)
+  if (hasExited() && (child.stdout.readable || child.stderr.readable))
     await waitAtMost(OUTPUT_GRACE_MS, (done) => child.once("close", done));
   const kind = hasExited() ? "exited" : "timeout";
   kill();
+  // A driver that was never used, or did not get through its prefetched steps, has not reached its shutdown.
+  const isIdle = wasWorking && driver.lateResponses >= pendingCount;
   if (!isIdle || (child.exitCode === 0 && driver.hasLoggedStopError !== true)) return null;
   const description = child.exitCode === 0 ? "the driver failed" : formatExit(child);
   return {

@@ -31,6 +31,8 @@ jobs:
       - run: pip install pytest mypy ruff
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
       - run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
+      # Ubuntu has no Consul, so .ci/run installs it from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
         env:
           CONFORMANCE_FULL: 1

@@ -1,14 +1,31 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { linksAmong, type Link } from "../../traces/scenario/faults.ts";
+import { describeEffect, NO_TRAFFIC, type FaultEvidence, type Traffic } from "./evidence.ts";
 import { HEALTHY } from "./flow.ts";
 import type { ClusterNode } from "./options.ts";
 import { AWAIT_MS, leaderRoles, type Action, type Step } from "./schedule.ts";
 import type { RunContext, Servers } from "./servers.ts";
-import { callWithin, describeErrorWithPlace, poll } from "./timeline.ts";
+import { callWithin, describeErrorWithPlace, poll, type TimelineEntry } from "./timeline.ts";
 
 type Targets = ReadonlyMap<string, ClusterNode>;
 
+interface InjectedFault extends Pick<FaultEvidence, "step" | "kind" | "programs"> {
+  readonly entry: TimelineEntry;
+}
+
 const ROLE_INTERVAL_MS = 100;
+
+const FAULT_KINDS: Partial<Record<Action["kind"], FaultEvidence["kind"]>> = {
+  cut: "cut",
+  isolate: "cut",
+  delay: "delay",
+  disconnect: "disconnect",
+  pause: "pause",
+  crash: "kill",
+  stop: "kill",
+  restart: "kill",
+  custom: "custom",
+};
 
 export const HEAL: Step = { text: "heal (end of the run)", action: { kind: "healAll" } };
 
@@ -17,6 +34,8 @@ export class FaultInjector {
   readonly #context: RunContext;
   readonly #servers: Servers;
   readonly #resumeTimers = new Map<ClusterNode, NodeJS.Timeout>();
+  /** The network knows each fault by its index. */
+  readonly #faults: InjectedFault[] = [];
 
   constructor(context: RunContext, servers: Servers) {
     this.#context = context;
@@ -24,38 +43,64 @@ export class FaultInjector {
   }
 
   async execute({ text, action }: Step): Promise<void> {
-    const { timeline, signal } = this.#context;
+    const { network, timeline, signal } = this.#context;
     signal.throwIfAborted();
     if (action.kind === "run") return sleep(action.ms, undefined, { signal });
     if (action.kind === "await") {
       const node = await poll(() => timeline.take(action.event) ?? null, { ms: action.ms, signal });
       if (node.ok) timeline.note(`${action.event} at ${node.value}`);
       else timeline.doubts.push(`the event ${action.event} did not occur within ${action.ms} ms`);
-      return;
+      // The event may say that a port is open.
+      return network.call("synchronize");
     }
     const targets = await this.#resolve([...new Set(namesIn(action))]);
     if (targets === undefined) return;
     const roles = [...targets].filter(([name, node]) => name !== node.name);
-    timeline.note(
+    const entry = timeline.note(
       `${text}${roles.length === 0 ? "" : ` (${roles.map(([name, node]) => `${name} = ${node.name}`).join(", ")})`}`,
     );
     timeline.forgetEvents();
     if (action.kind !== "healAll") timeline.beginFault();
+    const fault = this.#register(entry, { text, action }, targets);
     const startedAt = performance.now();
     if ("node" in action && action.kind !== "isolate" && action.kind !== "delay")
       await this.#changeNode(action, targets);
-    else await this.#changeLinks(action, targets);
+    else await this.#changeLinks(action, targets, fault);
     if (action.kind === "healAll") timeline.endFaults();
     // A step of the user may have its effect long before it returns.
     else if (action.kind !== "heal" && action.kind !== "resume")
       timeline.ignoreOperationsBefore(action.kind === "custom" ? startedAt : performance.now());
   }
 
+  /** Returns the evidence for each fault, given its traffic, and adds it to the timeline. Call it once. */
+  conclude(traffic: ReadonlyMap<number, Traffic>): readonly FaultEvidence[] {
+    return this.#faults.map(({ entry, ...fault }, index) => {
+      const touched = traffic.get(index) ?? NO_TRAFFIC;
+      const hadEffect =
+        fault.kind === "custom" ? null : touched.connections + touched.datagrams + fault.programs > 0;
+      const evidence = { ...fault, at: entry.at, ...touched, hadEffect };
+      if (hadEffect !== null) entry.text += `: ${describeEffect(evidence)}`;
+      return evidence;
+    });
+  }
+
   close(): void {
     for (const timer of this.#resumeTimers.values()) clearTimeout(timer);
   }
 
-  async #changeLinks(action: Action, targets: Targets): Promise<void> {
+  /** Returns the number of the fault that a step injects, or undefined if the step only repairs. */
+  #register(entry: TimelineEntry, { text, action }: Step, targets: Targets): number | undefined {
+    const node = "node" in action ? targets.get(action.node ?? "") : undefined;
+    const running = node === undefined ? 0 : this.#servers.programsOf(node).liveCount;
+    const isRepair =
+      (action.kind === "restart" && running === 0) || (action.kind === "delay" && action.range.max === 0);
+    const kind = FAULT_KINDS[action.kind];
+    if (kind === undefined || isRepair) return undefined;
+    const programs = kind === "pause" || kind === "kill" ? running : 0;
+    return this.#faults.push({ step: text, kind, programs, entry }) - 1;
+  }
+
+  async #changeLinks(action: Action, targets: Targets, fault: number | undefined): Promise<void> {
     const { network, settings } = this.#context;
     const nameOf = (name: string): string => targets.get(name)?.name ?? name;
     const resolve = ({ from, to }: Link): Link => ({ from: nameOf(from), to: nameOf(to) });
@@ -67,11 +112,12 @@ export class FaultInjector {
     if (named.some(({ from, to }) => from === to))
       this.#context.timeline.doubts.push("both ends of a link in the schedule were the same node");
     else if (action.kind === "cut" || action.kind === "heal")
-      await network.call("change", named, { isCut: action.kind === "cut" });
-    else if (action.kind === "isolate") await network.call("change", around(action.node), { isCut: true });
+      await network.call("change", named, { isCut: action.kind === "cut" }, fault);
+    else if (action.kind === "isolate")
+      await network.call("change", around(action.node), { isCut: true }, fault);
     else if (action.kind === "delay")
-      await network.call("change", action.link ? named : around(action.node), { delay: action.range });
-    else if (action.kind === "disconnect") await network.call("disconnect", resolve(action.link));
+      await network.call("change", action.link ? named : around(action.node), { delay: action.range }, fault);
+    else if (action.kind === "disconnect") await network.call("disconnect", resolve(action.link), fault);
     else {
       await network.call("change", around(undefined), HEALTHY);
       for (const node of this.#servers.nodes)

@@ -1,10 +1,13 @@
 import { spawn, type ChildProcess } from "node:child_process";
+import type { Socket as UdpSocket } from "node:dgram";
+import type { EventEmitter } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { networkInterfaces } from "node:os";
+import { errorCode } from "../files.ts";
 import { errorToString } from "../text.ts";
 import { hostCommand } from "../threads.ts";
-import type { GatewayRequest } from "./gatewayHost.ts";
+import type { GatewayMessage, GatewayRequest } from "./gatewayHost.ts";
 import { networkOf } from "./procfs.ts";
 import { ClusterError } from "./settings.ts";
 
@@ -15,11 +18,22 @@ export interface Namespace {
   readonly nsenter: string;
 }
 
+/** Each script has the runner's network as `$0`, which it must never take for its own. */
+const REQUIRE_OWN_NETWORK = `own=$(readlink /proc/self/ns/net) && [ "$own" != "$0" ] || exit`;
+
 /**
- * Runs in the new namespaces, with the runner's network as `$0`, which it must never take for its own. It waits for its
- * user ids and addresses, and runs the gateway. When the gateway ends, as it does with the runner, it kills all that use the network.
+ * Runs in an outer network, whose setting gives the node's network its own table of sockets (Linux 6.1). Listing the
+ * node's ports then takes 0.2 ms, where a search of the machine's table takes 10 ms.
  */
-const SCRIPT = `own=$(readlink /proc/self/ns/net) && [ "$own" != "$0" ] || exit
+const OUTER_SCRIPT = `${REQUIRE_OWN_NETWORK}
+echo 4096 2>/dev/null >/proc/sys/net/ipv4/tcp_child_ehash_entries
+exec unshare --net "$@"`;
+
+/**
+ * Runs in the node's network. It waits for its user ids and addresses, and runs the gateway. When the gateway ends, as it
+ * does with the runner, it kills all that use the network.
+ */
+const SCRIPT = `${REQUIRE_OWN_NETWORK}
 PATH=$PATH:/usr/sbin:/sbin
 command -v ip >/dev/null || { echo "ip is missing" >&2; exit; }
 command -v nsenter || { echo "nsenter is missing" >&2; exit; }
@@ -43,19 +57,24 @@ const ALLOW = [
   "In Docker: docker run --security-opt seccomp=unconfined ...",
   USE_PROXIES,
 ].join("\n         ");
+const ADD_CAPABILITIES = `Root needs the capabilities SETUID, SETGID and SETFCAP for this: add them (docker run --cap-add ...), or run as an ordinary user. ${USE_PROXIES}`;
 
 /** Owns the network namespace of one node, and obtains sockets in it. */
 export class Gateway {
   readonly #child: ChildProcess;
   readonly #pending = new Map<number, (socket: unknown) => void>();
+  /** The open sockets from `listen` and `bind`, by the id of their request. */
+  readonly #sockets = new Map<number, EventEmitter>();
   readonly #ended: Promise<unknown>;
   #requests = 0;
   #isClosing = false;
+  hasOwnSocketTable: boolean = false;
 
   constructor() {
     if (process.platform !== "linux") throw unavailable("it needs Linux");
     const gateway = hostCommand("gatewayHost", import.meta.url);
-    const shell = ["sh", "-c", SCRIPT, networkOf(process.pid) ?? "", ...gateway];
+    const runner = networkOf(process.pid) ?? "";
+    const shell = ["sh", "-c", OUTER_SCRIPT, runner, "sh", "-c", SCRIPT, runner, ...gateway];
     this.#child = spawn("unshare", ["--user", "--keep-caps", "--net", ...shell], {
       cwd: "/",
       env: { ...process.env, NODE_OPTIONS: undefined },
@@ -66,7 +85,11 @@ export class Gateway {
     this.#child.stdin?.on("error", () => undefined);
     this.#child.stderr?.on("data", (text: Buffer) => (errors += text.toString()));
     this.#child.on("error", () => (errors ||= "unshare is missing"));
-    this.#child.on("message", (id: number, socket) => {
+    this.#child.on("message", (message: GatewayMessage, socket) => {
+      // The caller of the request must first get the chance to add its listener.
+      if ("earlyFor" in message) return void setImmediate(() => this.#emitEarly(message, socket));
+      if ("hasOwnSocketTable" in message) this.hasOwnSocketTable = message.hasOwnSocketTable;
+      const id = "id" in message ? message.id : 0;
       this.#pending.get(id)?.(socket);
       this.#pending.delete(id);
     });
@@ -77,6 +100,10 @@ export class Gateway {
     });
   }
 
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
   /** Resolves when the namespace can be used. */
   async open(): Promise<Namespace> {
     const { pid = 0, stdin, stdout } = this.#child;
@@ -85,22 +112,26 @@ export class Gateway {
     try {
       mapIds(pid);
     } catch (error) {
-      throw unavailable(errorToString(error));
+      const lacksCapability = process.geteuid?.() === 0 && errorCode(error) === "EPERM";
+      throw unavailable(errorToString(error), lacksCapability ? ADD_CAPABILITIES : ALLOW);
     }
     stdin?.end(`${machineAddresses().join(" ")}\n`);
     await started;
     return { pid, nsenter: String(line).trim() };
   }
 
-  async listen(port: number): Promise<Server> {
-    const server = await this.#request("listen", port);
-    if (server === undefined) throw new Error(`a node uses the port ${port} of another node`);
-    return server as Server;
+  listen(port: number): Promise<Server> {
+    return this.#occupy("listen", port) as Promise<Server>;
+  }
+
+  /** Opens a UDP socket. */
+  bind(port: number, address: string | undefined): Promise<UdpSocket> {
+    return this.#occupy("bind", port, address) as Promise<UdpSocket>;
   }
 
   /** Returns undefined if the connection is refused. */
-  connect(port: number): Promise<Socket | undefined> {
-    return this.#request("connect", port) as Promise<Socket | undefined>;
+  connect(port: number, address: string | undefined): Promise<Socket | undefined> {
+    return this.#request("connect", port, address) as Promise<Socket | undefined>;
   }
 
   async close(): Promise<void> {
@@ -110,9 +141,28 @@ export class Gateway {
     await this.#ended;
   }
 
-  #request(kind: GatewayRequest["kind"], port: number): Promise<unknown> {
+  async #occupy(kind: "listen" | "bind", port: number, address?: string): Promise<EventEmitter> {
+    const reply = this.#request(kind, port, address);
+    const id = this.#requests;
+    const socket = (await reply) as EventEmitter | undefined;
+    if (socket === undefined) throw new Error(`a node uses the port ${port} of another node`);
+    this.#sockets.set(id, socket);
+    return socket.on("close", () => this.#sockets.delete(id));
+  }
+
+  #emitEarly(
+    { earlyFor, datagram }: Extract<GatewayMessage, { earlyFor: number }>,
+    connection: unknown,
+  ): void {
+    const socket = this.#sockets.get(earlyFor);
+    if (datagram !== undefined) socket?.emit("message", Buffer.from(datagram[0], "base64"), datagram[1]);
+    else if (socket?.emit("connection", connection) !== true)
+      (connection as Socket | undefined)?.resetAndDestroy();
+  }
+
+  #request(kind: GatewayRequest["kind"], port: number, address?: string): Promise<unknown> {
     const id = (this.#requests += 1);
-    this.#child.send({ id, kind, port } satisfies GatewayRequest, () => undefined);
+    this.#child.send({ id, kind, port, address } satisfies GatewayRequest, () => undefined);
     return new Promise((resolve) => void this.#pending.set(id, resolve));
   }
 }
@@ -136,10 +186,11 @@ const mapIds = (pid: number): void => {
     );
 };
 
-const unavailable = (reason: string): ClusterError => {
-  const repair = /is missing|keep-caps/u.test(reason) ? INSTALL : ALLOW;
-  return new ClusterError(
+const unavailable = (
+  reason: string,
+  repair = /is missing|keep-caps/u.test(reason) ? INSTALL : ALLOW,
+): ClusterError =>
+  new ClusterError(
     `cannot give the nodes a private network: ${reason}`,
     process.platform === "linux" ? repair : `Run the test in a Linux container. ${USE_PROXIES}`,
   );
-};

@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { readTrace } from "../../traces/format/decode.ts";
 import { encodeHeader } from "../../traces/format/encode.ts";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../traces/format/traceTypes.ts";
 import { parseTraceLine } from "../../traces/format/exactLine.ts";
+import { gapLine } from "../../traces/recorder/recordLine.ts";
 import { ClusterError } from "./settings.ts";
 
 const REPAIR = "Record each operation with begin and end, and with values that TLA+ can represent.";
@@ -92,14 +93,21 @@ const tallyOperations = (events: readonly TraceEvent[]): History["tallies"] => {
   return tallies;
 };
 
-/** Changes the name of the spec in the header of a history. */
-export const renameSpec = (file: string, spec: string): void => {
-  const text = readFileSync(file, "utf8");
+/** Writes a history again, with another name of the spec in its header. */
+export const rewriteHistory = (source: string, target: string, spec: string): void => {
+  const text = readFileSync(source, "utf8");
   const end = text.indexOf("\n");
   writeFileSync(
-    file,
+    target,
     encodeHeader({ ...(parseTraceLine(text.slice(0, end)) as TraceHeader), spec }) + text.slice(end),
   );
+};
+
+/** Ends a history with a gap, unless it already has one, so that a later `check` of the file cannot pass. */
+export const endWithGap = (file: string, reason: string): void => {
+  const text = readFileSync(file, "utf8").trimEnd();
+  const last = parseTraceLine(text.slice(text.lastIndexOf("\n") + 1)) as { readonly seq: number };
+  if (!("gap" in last)) appendFileSync(file, `${gapLine(last.seq + 1, reason)}\n`);
 };
 
 const timeOf = ({ began, ended }: TraceEvent): number => ended ?? began ?? 0;

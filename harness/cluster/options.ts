@@ -54,7 +54,7 @@ type OfNode<Port extends string, Value> = (
 export interface ClusterOptions<Port extends string = string, Spec extends SpecTypes = SpecTypes> {
   /** The names of the nodes. */
   readonly nodes: readonly string[];
-  /** The names of the TCP ports that each node needs. */
+  /** The names of the ports that each node needs. Each is free for TCP and UDP. */
   readonly ports: readonly Port[];
   /**
    * With `private`, each node has a network of its own, and the nodes use each other's `listen` ports. With `proxies`,
@@ -71,7 +71,7 @@ export interface ClusterOptions<Port extends string = string, Spec extends SpecT
   readonly user?: { readonly uid: number; readonly gid: number };
   /**
    * A line that every node logs when it is ready, or a function that is repeated while it throws or returns false or
-   * null. By default, the cluster is ready when all ports accept connections.
+   * null. By default, the cluster is ready when all ports are open.
    */
   readonly ready?: RegExp | ((nodes: readonly ClusterNode<Port>[]) => unknown);
   /** Patterns for the output of servers and client programs. A schedule can await an event, and aim at its node. */

@@ -12,6 +12,7 @@ import { ClusterError, optionError, type Settings } from "./settings.ts";
 
 export interface PlannedRun extends Pick<RunRequest, "schedule" | "seed"> {
   readonly name: string;
+  readonly isRandom: boolean;
 }
 
 export interface PlanRequest {
@@ -36,7 +37,7 @@ export const planRuns = async (settings: Settings, request: PlanRequest): Promis
       const runSeed = (seed - 1) * MAX_RUNS * RUNS_WITH_ALL + index + 1;
       const text = randomSchedule(runSeed, settings);
       const { steps } = scheduleOrThrow(parseSchedule({ text, file: "random" }, settings));
-      return { name: `random-${index + 1}`, seed: runSeed, schedule: steps };
+      return { name: `random-${index + 1}`, seed: runSeed, schedule: steps, isRandom: true };
     });
   const repeated = async (
     name: string,
@@ -52,6 +53,7 @@ export const planRuns = async (settings: Settings, request: PlanRequest): Promis
       name: `${name}-${index + 1}`,
       seed: seed + index,
       schedule: steps,
+      isRandom: false,
     }));
   };
   if (args.length > 0) {

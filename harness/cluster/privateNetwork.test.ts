@@ -1,3 +1,4 @@
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -7,8 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { linksAmong } from "../../traces/scenario/faults.ts";
-import { packageFile } from "../files.ts";
-import { hasNamespaces } from "./fixtures/namespaces.ts";
+import { packageFile, tryOrNull } from "../files.ts";
+import { hasNamespaces, hasOwnSocketTables } from "./fixtures/namespaces.ts";
 import { machineAddresses } from "./gateway.ts";
 import type { ClusterNode, ClusterOptions } from "./options.ts";
 import { runCluster } from "./runCluster.ts";
@@ -38,21 +39,27 @@ interface Live {
   readonly step: (text: string) => Promise<void>;
   readonly nodes: readonly ClusterNode[];
   readonly log: (node: string) => string;
-  /** Asserts that messages sent from now on arrive over all links but these, for both kinds of connection. */
-  readonly expectCut: (links: readonly string[]) => Promise<void>;
+  /** Asserts that messages sent from now on arrive over all links but these, for each kind of connection and datagram. */
+  readonly expectCut: (links: readonly string[], hasMixedFamilies?: boolean) => Promise<void>;
 }
 
 const run = async (schedule: (live: Live) => Promise<void>, options: Partial<ClusterOptions> = {}) => {
   const directory = directoryForTest();
-  const log = (node: string): string => readFileSync(path.join(directory, "logs", `${node}.log`), "utf8");
+  const log = (node: string): string =>
+    tryOrNull(() => readFileSync(path.join(directory, "logs", `${node}.log`), "utf8")) ?? "";
   const heardSince = (time: number): readonly string[] => {
     const messages = NODES.flatMap((node) => [...log(node).matchAll(/^(\w) heard (\w+) (\w) (\d+)$/gmu)]);
     const recent = messages.filter((match) => Number(match[4]) > time);
     return [...new Set(recent.map(([, to, kind, from]) => `${from}>${to} ${kind}`))].sort();
   };
-  const expectCut = async (links: readonly string[]): Promise<void> => {
+  const expectCut = async (links: readonly string[], hasMixedFamilies = false): Promise<void> => {
     const open = LINKS.filter((link) => !links.includes(link));
-    const expected = open.flatMap((link) => [`${link} long`, `${link} short`]);
+    const expected = open.flatMap((link) => [
+      ...(hasMixedFamilies && link.includes("b") ? [] : [`${link} datagram`]),
+      `${link} long`,
+      ...(open.includes(link.split(">").reverse().join(">")) ? [`${link} reply`] : []),
+      `${link} short`,
+    ]);
     const start = Date.now();
     // The second round gives the messages of the first one time to cross a cut.
     for (const _ of [1, 2]) {
@@ -77,8 +84,8 @@ const dial = (node: ClusterNode | undefined) =>
 const AROUND_A = ["a>b", "a>c", "b>a", "c>a"];
 
 describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () => {
-  test("each fault affects exactly its links, with long and with short connections", async () => {
-    const { doubts, summary } = await run(async ({ step, log, expectCut }) => {
+  test("each fault affects exactly its links, with long and short connections and with UDP", async () => {
+    const { doubts, summary, faults } = await run(async ({ step, log, expectCut }) => {
       for (const [fault, links] of Object.entries({
         "cut a>b": ["a>b"],
         "cut b c": ["b>c", "c>b"],
@@ -107,6 +114,108 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
     });
     expect(doubts).toEqual([]);
     expect(summary).toContain("private network");
+    const linkFaults = faults.filter(({ kind }) => kind === "cut" || kind === "delay");
+    expect(linkFaults.map(({ connections, datagrams }) => connections > 0 && datagrams > 0)).toEqual(
+      Array.from({ length: 7 }, () => true),
+    );
+  });
+
+  test("a cut drops datagrams and a delay only postpones them, and the counts say so", async () => {
+    const program = `
+      const socket = dgram.createSocket("udp4").bind(Number(process.argv[1]), "127.0.0.1");
+      socket.on("message", (bytes, { port, address }) => {
+        const [command, text] = String(bytes).split(" ");
+        if (command === "send") socket.send("peer " + text, Number(process.argv[2]), () => socket.send("sent", port, address));
+        else console.log("got " + text);
+      });`;
+    const client = createSocket("udp4");
+    onTestFinished(() => void client.close());
+    const { doubts, faults, links, log } = await run(
+      async ({ step, nodes: [a], log: logOf }) => {
+        const send = async (text: string): Promise<void> => {
+          client.send(`send ${text}`, a?.listen["main"], "127.0.0.1");
+          await once(client, "message");
+          // The reply to the client and the datagram for the peer take different sockets.
+          await sleep(50);
+        };
+        await send("healthy");
+        await expect.poll(() => logOf("b"), PATIENCE).toContain("healthy");
+        await step("cut a>b");
+        await send("dropped");
+        await step("heal; cut b>a; delay a>b 3600000");
+        await send("overtaken");
+        await step("cut a b; heal a b");
+        await send("released");
+        expect(logOf("b")).toBe("got healthy\n");
+        await step("heal; delay 300");
+        await send("late");
+        await expect.poll(() => logOf("b"), PATIENCE).toContain("late");
+        await step("heal; crash b");
+        await send("lost");
+      },
+      {
+        nodes: ["a", "b"],
+        command: (node, [, b]) => [
+          process.execPath,
+          "--eval",
+          program,
+          node.listen["main"] ?? 0,
+          b?.listen["main"] ?? 0,
+        ],
+      },
+    );
+    expect({ doubts, log: log("b") }).toEqual({ doubts: [], log: "got healthy\ngot released\ngot late\n" });
+    expect(faults.map(({ datagrams }) => datagrams)).toEqual([1, 0, 2, 1, 1, 0]);
+    expect(links).toEqual([{ from: "a", to: "b", connections: 0, bytes: 0, datagrams: 3, lostDatagrams: 1 }]);
+  });
+
+  test("a port refuses peers and clients while it is closed, and is open as soon as its node says so", async () => {
+    // Node a opens its second port for a moment whenever b asks, and b dials it before and after the answer.
+    const program = `
+      const [name, main, late] = process.argv.slice(1).map((word) => Number(word) || word);
+      const dial = () => new Promise((resolve) => net.connect(late).on("data", resolve).on("error", (error) => resolve(error.code)));
+      const open = (socket) => {
+        const server = net.createServer((peer) => { peer.end("served"); server.close(); });
+        server.listen(late, "127.0.1.1", () => socket.end("open"));
+      };
+      if (name === "a") net.createServer(open).listen(main, () => console.log("up"));
+      else (async () => {
+        console.log("up");
+        for (let round = 0; round < 10; round += 1) {
+          while ((await dial()) !== "ECONNREFUSED");
+          while (!(await new Promise((resolve) => net.connect(main).on("data", resolve).on("error", () => resolve()))));
+          console.log(String(await dial()));
+        }
+        console.log("done");
+        setInterval(() => {}, 1000);
+      })();`;
+    const { log } = await run(
+      async ({ step, nodes: [a] }) => {
+        await step("await done");
+        const dialLate = () => once(connect(a?.listen["late"] ?? 0, "127.0.0.1"), "connect");
+        await expect(dialLate()).rejects.toThrow("ECONNREFUSED");
+      },
+      {
+        nodes: ["a", "b"],
+        ports: ["main", "late"],
+        ready: /up/u,
+        events: { done: /done/u },
+        command: ({ name }, [a]) => [
+          process.execPath,
+          "--eval",
+          program,
+          name,
+          ...Object.values(a?.listen ?? {}),
+        ],
+      },
+    );
+    if (hasOwnSocketTables) expect(log("b")).toBe(`up\n${"served\n".repeat(10)}done\n`);
+  });
+
+  test("a missing program is reported", async () => {
+    await expect(
+      run(() => Promise.resolve(), { nodes: ["a"], command: () => ["no-such-server"] }),
+    ).rejects.toThrow("node a cannot start no-such-server: there is no such program");
   });
 
   test("a node that is down refuses peers and clients, until it is restarted", async () => {
@@ -187,7 +296,7 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
         b: local,
         c: machineAddresses()[0] ?? local,
       };
-      const bound: Record<string, string> = { a: "0.0.0.0", b: local, c: "0.0.0.0" };
+      const bound: Record<string, string> = { a: "127.0.1.1", b: local, c: "0.0.0.0" };
       const command: ClusterOptions["command"] = (node, nodes) => [
         ...[
           process.execPath,
@@ -202,11 +311,53 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
           .map(({ name, listen }) => `${name}=${listen["main"]}=${announced[name]}`),
       ];
       const schedule = async ({ step, expectCut }: Live): Promise<void> => {
-        await expectCut([]);
+        await expectCut([], local === "::1");
         await step("isolate a");
-        await expectCut(AROUND_A);
+        await expectCut(AROUND_A, local === "::1");
       };
       expect((await run(schedule, { command })).doubts).toEqual([]);
+    });
+
+    test("many sending ports get their replies, and a delay with too many datagrams counts its losses", async () => {
+      const program = `
+        const [name, port] = process.argv.slice(1);
+        const ask = () => new Promise((resolve) => {
+          const socket = dgram.createSocket("udp4").on("message", resolve);
+          socket.send("?", Number(port));
+        });
+        const own = dgram.createSocket("udp4").on("message", (bytes, sender) => bytes[0] === 63 && own.send("!", sender.port));
+        if (name === "a") own.bind(Number(port), () => console.log("up"));
+        else (async () => {
+          console.log("up");
+          while (!fs.existsSync("ask")) await timers.promises.setTimeout(10);
+          for (let count = 0; count < 1100; count += 1) await ask();
+          console.log("asked");
+          while (!fs.existsSync("flood")) await timers.promises.setTimeout(10);
+          for (let count = 1; count <= 4200; count += 1) {
+            own.send("x", Number(port));
+            if (count % 10 === 0) await timers.promises.setTimeout(5);
+          }
+          console.log("flooded");
+        })();`;
+      const { links, faults } = await run(
+        async ({ step, nodes: [, b] }) => {
+          writeFileSync(path.join(b?.dir ?? "", "ask"), "");
+          await step("await asked; delay 3600000");
+          writeFileSync(path.join(b?.dir ?? "", "flood"), "");
+          await step("await flooded; run 100; heal; run 500");
+        },
+        {
+          nodes: ["a", "b"],
+          ready: /up/u,
+          events: { asked: /asked/u, flooded: /flooded/u },
+          command: ({ name }, [a]) => [process.execPath, "--eval", program, name, a?.listen["main"] ?? 0],
+        },
+      );
+      expect(faults).toMatchObject([{ datagrams: 4200 }]);
+      expect(links).toMatchObject([
+        { from: "a", datagrams: 1100, lostDatagrams: 0 },
+        { from: "b", datagrams: 1100 + 4096, lostDatagrams: 104 },
+      ]);
     });
 
     test("a cluster whose ports stay closed is not ready", async () => {
@@ -231,8 +382,23 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
         { network: undefined },
       );
       expect(restarted.summary).toMatch(/private network.*restarted/u);
-      const chosen = await run(({ step }) => step("isolate a; run 1000"), { network: "proxies" });
+      const chosen = await run(({ step }) => step("isolate a; run 1000"), {
+        network: "proxies",
+        env: () => ({ MESH_UDP: "no" }),
+      });
       expect(chosen.summary).toMatch(/proxies.*short connections may have had the fault of another link/u);
+    });
+
+    test.for([
+      ["isolate a", true],
+      ["delay 10", true],
+      ["pause a", false],
+    ] as const)("with proxies, UDP on a declared port and %s", async ([fault, isInDoubt]) => {
+      const { doubts, summary } = await run(({ step }) => step(`run 300; ${fault}; run 300`), {
+        network: "proxies",
+      });
+      expect(doubts.some((doubt) => /uses UDP on its port main.*"private"/u.test(doubt))).toBe(isInDoubt);
+      expect(summary).toContain("UDP is not forwarded");
     });
   });
 });

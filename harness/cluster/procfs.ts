@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
+import { endianness } from "node:os";
 import { tryOrNull } from "../files.ts";
 
 // Reads Linux's /proc. On other systems, these functions find nothing.
@@ -72,22 +73,75 @@ export const listSockets = (pids: readonly number[]): readonly string[] =>
     ),
   );
 
-export interface Connection {
+export interface SocketEntry {
+  /** The local address. An IPv4 address of an IPv6 socket has its IPv4 form. */
+  readonly address: string;
   readonly localPort: number;
   readonly remotePort: number;
   readonly inode: string;
 }
 
 /** Lists the TCP sockets that some process has open. Java connects to IPv4 addresses from IPv6 sockets. */
-export const listConnections = (): readonly Connection[] =>
-  ["tcp", "tcp6"].flatMap((table) =>
-    (tryOrNull(() => readFileSync(`/proc/net/${table}`, "utf8")) ?? "")
+export const listConnections = (): readonly SocketEntry[] => readSocketTables(process.pid, "tcp");
+
+/** Lists the UDP sockets in the network of a process. */
+export const listUdpSockets = (pid: number): readonly SocketEntry[] => readSocketTables(pid, "udp");
+
+/** Lists the listening TCP sockets in the network of a process. */
+export const listListeners = (pid: number): readonly SocketEntry[] =>
+  readSocketTables(pid, "tcp", readListenerRows).filter(({ remotePort }) => remotePort === 0);
+
+/** Returns the number of listening and connected TCP sockets in the network of a process. No table is searched. */
+export const countTcpSockets = (pid: number): number =>
+  ["sockstat", "sockstat6"]
+    .map((name) => tryOrNull(() => readFileSync(`/proc/${pid}/net/${name}`, "utf8")) ?? "")
+    .reduce((sum, text) => sum + Number(/^TCP6?: inuse (\d+)/mu.exec(text)?.[1] ?? 0), 0);
+
+const readSocketTables = (
+  pid: number,
+  protocol: "tcp" | "udp",
+  read = (file: string): string => readFileSync(file, "utf8"),
+): readonly SocketEntry[] =>
+  [protocol, `${protocol}6`].flatMap((table) =>
+    (tryOrNull(() => read(`/proc/${pid}/net/${table}`)) ?? "")
       .split("\n")
       .slice(1)
       .flatMap((row) => {
         const fields = row.trim().split(/ +/u);
         const portAt = (column: number): number => Number.parseInt(fields[column]?.slice(-4) ?? "", 16);
         const inode = fields[9] ?? "0";
-        return inode === "0" ? [] : { localPort: portAt(1), remotePort: portAt(2), inode };
+        if (inode === "0") return [];
+        return {
+          address: parseAddress(fields[1]?.slice(0, -5) ?? ""),
+          localPort: portAt(1),
+          remotePort: portAt(2),
+          inode,
+        };
       }),
   );
+
+const CONNECTED_ROW = /^ *\d+: \S+ \S+:(?!0000)\w{4} /mu;
+
+/** Listening sockets come first in a table, so the rows of the connections, which may be thousands, are not read. */
+const readListenerRows = (file: string): string => {
+  const descriptor = openSync(file, "r");
+  const buffer = Buffer.alloc(2048);
+  try {
+    for (let text = ""; ;) {
+      const length = readSync(descriptor, buffer);
+      text += buffer.toString("latin1", 0, length);
+      if (length === 0 || CONNECTED_ROW.test(text)) return text.slice(0, text.lastIndexOf("\n") + 1);
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+/** The kernel prints an address as 32-bit words in the byte order of the machine. */
+const parseAddress = (hex: string): string => {
+  const bytes = Buffer.from(hex, "hex");
+  const text = (endianness() === "LE" ? bytes.swap32() : bytes).toString("hex");
+  return bytes.length === 4 || /^0{20}ffff/u.test(text)
+    ? bytes.subarray(-4).join(".")
+    : text.replaceAll(/.{4}(?!$)/gu, "$&:");
+};

@@ -1,4 +1,4 @@
-import { appendFileSync, closeSync, mkdtempSync, openSync, realpathSync, rmSync } from "node:fs";
+import { appendFileSync, closeSync, existsSync, mkdtempSync, openSync, realpathSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -88,6 +88,12 @@ export class Programs {
     return this.#running.size > 0;
   }
 
+  /** The number of programs that were started and have not exited. */
+  get liveCount(): number {
+    return [...this.#running].filter(({ child }) => child.exitCode === null && child.signalCode === null)
+      .length;
+  }
+
   get processes(): ProcessSet {
     const groups = [...this.#running].flatMap(({ child }) => child.pid ?? []);
     return { marker: this.#marker, groups, gateway: this.#options.namespace?.pid };
@@ -107,11 +113,16 @@ export class Programs {
     const words = toWords(command).map((word, position) =>
       position === 0 && word.includes("/") ? path.resolve(configDir, word) : word,
     );
+    const variables = { ...environment(), [MARKER_VARIABLE]: this.#marker };
+    const [program = ""] = words;
+    // In a namespace, the program that is spawned is nsenter, which would only exit.
+    if (namespace && !exists(program, { ...process.env, ...variables }, directory))
+      throw this.#startError(program, NO_SUCH_PROGRAM);
     const marker = openSync(this.#marker, "a");
     const guarded = spawnGuarded({
       ...(namespace ? { command: [...enterCommand(namespace, user), ...words] } : { command: words, user }),
       directory,
-      environment: { ...environment(), [MARKER_VARIABLE]: this.#marker },
+      environment: variables,
       descriptor: marker,
       atExit: `${KILL_TREE}; kill -0 "-$0" && kill_tree "$0"`,
     });
@@ -121,7 +132,9 @@ export class Programs {
     const file = `${log}${index === 0 ? "" : `@${index + 1}`}.log`;
     for (const stream of [child.stdout, child.stderr]) readLines(stream, (line) => this.#addLine(file, line));
     child.stdin.on("error", () => undefined);
-    child.on("error", (error) => onError(this.#startError(words[0] ?? "", error)));
+    child.on("error", (error) =>
+      onError(this.#startError(program, errorCode(error) === "ENOENT" ? NO_SUCH_PROGRAM : error.message)),
+    );
     const ended = new Promise((resolve) => {
       child.on("close", resolve).on("exit", () => setTimeout(resolve, OUTPUT_MS).unref());
     });
@@ -190,14 +203,21 @@ export class Programs {
     }
   }
 
-  #startError(program: string, error: Error): ClusterError {
-    const reason = errorCode(error) === "ENOENT" ? "there is no such program" : error.message;
+  #startError(program: string, reason: string): ClusterError {
     return new ClusterError(
       `${this.#options.name} cannot start ${program}: ${reason}`,
       "Install the program and put it on the PATH, or give its absolute path.",
     );
   }
 }
+
+const NO_SUCH_PROGRAM = "there is no such program";
+
+/** Without a PATH, the system has a default, so the program may exist. */
+const exists = (program: string, variables: Environment, directory: string): boolean =>
+  (path.isAbsolute(program) ? [""] : variables["PATH"]?.split(path.delimiter))?.some((entry) =>
+    existsSync(path.resolve(directory, entry, program)),
+  ) ?? true;
 
 /** Returns the words that run a program in a node's network. `nsenter` replaces itself with the program. */
 const enterCommand = ({ nsenter, pid }: Namespace, user: ClusterOptions["user"]): readonly string[] => [

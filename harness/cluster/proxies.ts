@@ -1,8 +1,10 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
+import type { Link } from "../../traces/scenario/faults.ts";
+import type { LinkState } from "./flow.ts";
 import { Links, type Dialer, type NetworkReport, type NodeAddress, type Ports } from "./links.ts";
 import { HOST, listenOnFreePort } from "./ports.ts";
-import { listConnections, listProcesses, listSockets, type ProcessSet } from "./procfs.ts";
+import { listConnections, listProcesses, listSockets, listUdpSockets, type ProcessSet } from "./procfs.ts";
 
 /** A connection whose dialer has not been looked up yet. */
 interface Arrival {
@@ -21,6 +23,8 @@ const BATCH_MS = 5;
  */
 export class Proxies extends Links {
   readonly #listenPorts = new Map<number, { readonly to: string; readonly port: string }>();
+  /** The proxies of the nodes that are up. */
+  readonly #servers = new Map<string, readonly Server[]>();
   readonly #processes = new Map<string, ProcessSet>();
   readonly #pids = new Map<string, readonly number[]>();
   readonly #advertised = new Map<string, Ports>();
@@ -28,6 +32,7 @@ export class Proxies extends Links {
   #scanned: ReadonlySet<string> = new Set();
   readonly #arrivals: Arrival[] = [];
   #bypass: NetworkReport["bypass"];
+  #udp: NetworkReport["udp"];
 
   override async addNode(node: string, listen: Ports): Promise<NodeAddress> {
     const advertise: Record<string, number> = {};
@@ -40,7 +45,7 @@ export class Proxies extends Links {
       advertise[port] = await listenOnFreePort(server);
     }
     this.#advertised.set(node, advertise);
-    this.entrances.set(node, servers);
+    this.#servers.set(node, servers);
     return { advertise };
   }
 
@@ -57,9 +62,27 @@ export class Proxies extends Links {
     this.#pids.delete(node);
   }
 
-  override report(): NetworkReport {
+  override async setUp(node: string, isUp: boolean): Promise<void> {
+    if (isUp) this.#servers.set(node, this.#servers.get(node) ?? (await this.#openProxies(node)));
+    else {
+      for (const server of this.#servers.get(node) ?? []) server.close();
+      this.#servers.delete(node);
+    }
+  }
+
+  override async isListening(node: string, port: number): Promise<boolean> {
+    const accepts = (await this.dial(node, port))?.destroy() !== undefined;
+    return accepts || listUdpSockets(process.pid).some(({ localPort }) => localPort === port);
+  }
+
+  override change(links: readonly Link[], change: Partial<LinkState>, fault?: number): void {
+    super.change(links, change, fault);
+    this.#scanUdp();
+  }
+
+  override async report(): Promise<NetworkReport> {
     this.#scan();
-    return { ...super.report(), bypass: this.#bypass };
+    return { ...(await super.report()), bypass: this.#bypass, udp: this.#udp };
   }
 
   protected override dial(_: string, port: number): Promise<Socket | undefined> {
@@ -70,7 +93,7 @@ export class Proxies extends Links {
     );
   }
 
-  protected override openEntrances(node: string): Promise<readonly Server[]> {
+  #openProxies(node: string): Promise<readonly Server[]> {
     return Promise.all(
       Object.entries(this.ports.get(node) ?? {}).map(async ([port, number]) => {
         const server = this.#createProxy(node, number);
@@ -126,7 +149,16 @@ export class Proxies extends Links {
     return listOwners();
   }
 
+  /** A declared port was free for UDP when it was chosen. */
+  #scanUdp(): void {
+    for (const { localPort } of listUdpSockets(process.pid)) {
+      const target = this.#listenPorts.get(localPort);
+      if (target !== undefined) this.#udp ??= { node: target.to, port: target.port };
+    }
+  }
+
   #scan(): void {
+    this.#scanUdp();
     const direct = listConnections().filter(({ remotePort }) => this.#listenPorts.has(remotePort));
     const own = new Set(listSockets([process.pid]));
     const unknown = direct.filter(({ inode }) => !this.#scanned.has(inode) && !own.has(inode));

@@ -92,7 +92,7 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
     expect(trace?.header.timeline?.map(({ text }) => text)).toEqual([
       "clients: c1 on a, c2 on b",
       "written at a",
-      "isolate leader (leader = a)",
+      expect.stringMatching(/^isolate leader \(leader = a\): (held back 1 connection|no effect)/u),
       "heal (end of the run)",
     ]);
   });

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { LOGS_DIRECTORY, SCHEDULE_FILE } from "../../traces/files/clusterRun.ts";
 import { encodeTrace } from "../../traces/format/encode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../traces/format/itf.ts";
 import type { Result } from "../../traces/problem.ts";
@@ -8,13 +9,15 @@ import { errorCode } from "../files.ts";
 import { formatSeconds, pluralize, problemLines } from "../text.ts";
 import { classifyError, describePlace } from "./clientErrors.ts";
 import { Clients } from "./clients.ts";
+import { describeTraffic, linkName, type RunEvidence } from "./evidence.ts";
 import { FaultInjector, HEAL } from "./faultInjector.ts";
 import { readHistory } from "./history.ts";
 import { Network } from "./network.ts";
+import { describeNetwork, findNetworkDoubt, USE_PRIVATE } from "./networkSummary.ts";
 import type { ScheduleSource } from "./options.ts";
 import { toPrintable } from "./printable.ts";
 import { createWorkDirectory } from "./programs.ts";
-import { formatSchedule, parseSchedule, SCHEDULE_FILE, type Schedule, type Step } from "./schedule.ts";
+import { formatSchedule, parseSchedule, type Schedule, type Step } from "./schedule.ts";
 import { DATA_FILE, Servers, type RunContext } from "./servers.ts";
 import { ClusterError, hasHistory, type Settings } from "./settings.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
@@ -36,7 +39,7 @@ export interface RunRequest {
   readonly signal: AbortSignal;
 }
 
-export interface ClusterRun {
+export interface ClusterRun extends Pick<RunEvidence, "faults" | "links"> {
   readonly directory: string;
   /** Undefined if there are no clients, or if they recorded nothing. */
   readonly history: string | undefined;
@@ -46,14 +49,11 @@ export interface ClusterRun {
   readonly summary: string;
 }
 
-/** A longer stall of the proxies is reported, because it delays all traffic. */
-const NOTABLE_LAG_MS = 250;
 const NOTABLE_STALL_MS = 1000;
 /** A node that crashes may leave a connection or two without an owner. More show that the servers close them at once. */
 const MAX_GUESSES = 2;
 const GUESS_INTERVAL_MS = 50;
 
-const PRIVATE = 'set network: "private"';
 const RESTARTED = "the run was restarted in a private network, because the proxies could not tell who dialed";
 const KEEP_PROXIES = 'if a node needs a service outside the cluster, set network: "proxies"';
 
@@ -74,7 +74,7 @@ export const runCluster = async (settings: Settings, request: RunRequest): Promi
   }
   const restart = (network: Settings["network"]): Promise<ClusterRun> => {
     const outputs = Array.from({ length: settings.clients }, (_, index) => `c${index + 1}.output.log`);
-    for (const name of ["logs", DATA_FILE, ...outputs])
+    for (const name of [LOGS_DIRECTORY, DATA_FILE, ...outputs])
       rmSync(path.join(request.directory, name), { recursive: true, force: true });
     return runOnce({ ...settings, network }, request);
   };
@@ -142,6 +142,7 @@ class Run {
   /** The steps that a function has chosen so far. */
   readonly #chosen: Step[] = [];
   #clients: Clients | undefined;
+  #evidence: Pick<RunEvidence, "faults" | "links"> = { faults: [], links: [] };
   #uncaughtErrors = 0;
 
   constructor(context: RunContext, request: RunRequest) {
@@ -262,24 +263,14 @@ class Run {
 
   async #checkNetwork(): Promise<readonly string[]> {
     const { settings, network, timeline } = this.#context;
-    const isPrivate = settings.network === "private";
-    const facts = isPrivate ? ["private network"] : [];
-    if (!settings.hasLinkFaults) return facts;
-    const { forwarded, bypass, lagMs } = await network.call("report");
-    const [addresses, route] = isPrivate
-      ? ["listen ports", "the private network"]
-      : [`advertise ports, or ${PRIVATE}`, "the proxies"];
-    const advice = `give the nodes each other's ${addresses}, or set faults: ["pause", "crash"]`;
-    if (bypass !== undefined)
-      timeline.doubts.push(
-        `node ${bypass.from} bypassed the proxy of the port ${bypass.port} of node ${bypass.to}; ${PRIVATE}, which works with any address that a server announces`,
-      );
-    else if (forwarded === 0)
-      timeline.doubts.push(`no traffic between the nodes went through ${route}; ${advice}`);
-    if (!isPrivate) facts.push("proxies");
-    if (lagMs > NOTABLE_LAG_MS) facts.push(`${route} stalled for up to ${Math.round(lagMs)} ms`);
+    const report = await network.call("report");
+    const faults = this.#injector.conclude(report.faults);
+    this.#evidence = { faults, links: report.links };
+    const doubt = findNetworkDoubt(settings, report, faults);
+    if (doubt !== undefined) timeline.doubts.push(doubt);
+    const facts = [...describeNetwork(settings, report, faults)];
     const guesses = await network.call("countGuesses");
-    const guessed = `${pluralize(guesses, "short connection")} may have had the fault of another link (${PRIVATE})`;
+    const guessed = `${pluralize(guesses, "short connection")} may have had the fault of another link (${USE_PRIVATE})`;
     if (guesses > 0) (timeline.doubts.length > 0 ? timeline.doubts : facts).push(guessed);
     return facts;
   }
@@ -289,7 +280,10 @@ class Run {
     const { schedule } = this.#request;
     const steps = typeof schedule === "function" ? this.#chosen : schedule;
     writeFileSync(path.join(directory, SCHEDULE_FILE), formatSchedule({ steps, repeat: 1 }));
-    const lines = timeline.entries.map(({ at, text }) => `${new Date(at).toISOString()} ${text}\n`);
+    const lines = [
+      ...timeline.entries.map(({ at, text }) => `${new Date(at).toISOString()} ${text}\n`),
+      ...this.#evidence.links.map((link) => `link ${linkName(link)}: ${describeTraffic(link)}\n`),
+    ];
     writeFileSync(path.join(directory, "timeline.txt"), lines.join(""));
   }
 
@@ -309,8 +303,14 @@ class Run {
       doubts.unshift(...ledger.findMistakes());
       doubts.push(...ledger.findOmissions(recorded, settings.minOperations, timeline.hadFaultSince(0)));
     }
-    const logs = path.join(directory, "logs");
-    const run = { directory, logs, doubts: doubts.map(toPrintable), summary: facts.join(", ") };
+    const logs = path.join(directory, LOGS_DIRECTORY);
+    const run = {
+      ...this.#evidence,
+      directory,
+      logs,
+      doubts: doubts.map(toPrintable),
+      summary: facts.join(", "),
+    };
     if (recorded === undefined || recorded.events.length === 0) return { ...run, history: undefined };
     const details = Object.fromEntries(
       [...(this.#clients?.nodes ?? [])].map(([client, node]) => [`node of ${client}`, node]),

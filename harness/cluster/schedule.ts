@@ -54,7 +54,6 @@ export interface Schedule {
 }
 
 export const SCHEDULE_SUFFIX = ".scenario";
-export const SCHEDULE_FILE = `schedule${SCHEDULE_SUFFIX}`;
 
 /** How long a step waits for an event or a role, unless it says otherwise. */
 export const AWAIT_MS = 20_000;

@@ -1,6 +1,8 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { LOGS_DIRECTORY } from "../../traces/files/clusterRun.ts";
 import type { Environment } from "../files.ts";
 import { spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
 import type { Namespace } from "./gateway.ts";
@@ -30,6 +32,11 @@ export interface RunContext {
 export const DATA_FILE = "data.tar.gz";
 
 const READY_INTERVAL_MS = 100;
+/**
+ * A private network opens a port a few milliseconds after its server. Servers that started together could all miss
+ * each other in that time, which cannot happen with direct connections.
+ */
+const STAGGER_MS = 100;
 
 /** The nodes of a run, with their processes. */
 export class Servers {
@@ -49,7 +56,11 @@ export class Servers {
     const { settings, signal } = this.#context;
     await this.#allocate();
     for (const node of this.nodes) await callWithin(settings.readyTimeout, signal, () => this.#setUp(node));
-    for (const node of this.nodes) await this.start(node);
+    for (const node of this.nodes) {
+      if (settings.network === "private" && node !== this.nodes[0])
+        await sleep(STAGGER_MS, undefined, { signal });
+      await this.start(node);
+    }
     const ready = await poll(() => callWithin(settings.timeout, signal, () => this.#checkReady()), {
       ms: settings.readyTimeout,
       signal,
@@ -58,8 +69,9 @@ export class Servers {
     if (!ready.ok)
       throw new ClusterError(
         `the cluster was not ready within ${settings.readyTimeout} ms${ready.reason}${[...this.#programs.values()].map(({ output }) => output).join("")}`,
-        `Read the logs in ${path.join(this.#context.directory, "logs")}. Correct command or ready, or raise readyTimeout.`,
+        `Read the logs in ${path.join(this.#context.directory, LOGS_DIRECTORY)}. Correct command or ready, or raise readyTimeout.`,
       );
+    await this.#context.network.call("synchronize");
     this.#isReady = true;
   }
 
@@ -150,7 +162,7 @@ export class Servers {
   #addNode(node: ClusterNode, namespace: Namespace | undefined): void {
     const { settings, directory, workDirectory, configDir, environment, timeline, fail } = this.#context;
     const { name, dir } = node;
-    const logs = path.join(directory, "logs");
+    const logs = path.join(directory, LOGS_DIRECTORY);
     for (const created of [dir, logs]) mkdirSync(created, { recursive: true });
     const extra = (): Environment =>
       Object.fromEntries(

@@ -10,9 +10,15 @@ const MAX_ERRORS = 5;
 /** The clock of the recorders, in milliseconds since 1970. */
 const now = (): number => Math.round((performance.timeOrigin + performance.now()) * 1000) / 1000;
 
+export interface TimelineEntry {
+  readonly at: number;
+  /** A fault's effect is appended at the end of the run. */
+  text: string;
+}
+
 /** The steps and events of a run, and the reasons why the run may have tested too little. */
 export class Timeline {
-  readonly entries: { readonly at: number; readonly text: string }[] = [];
+  readonly entries: TimelineEntry[] = [];
   readonly doubts: string[] = [];
   readonly #patterns: Settings["events"];
   /** The node of the latest occurrence of each event. */
@@ -28,8 +34,10 @@ export class Timeline {
     this.#patterns = patterns;
   }
 
-  note(text: string): void {
-    if (this.entries.length < MAX_ENTRIES) this.entries.push({ at: now(), text });
+  note(text: string): TimelineEntry {
+    const entry = { at: now(), text };
+    if (this.entries.length < MAX_ENTRIES) this.entries.push(entry);
+    return entry;
   }
 
   matchLine(line: string, node: string): void {

@@ -4,6 +4,7 @@ import type { CoverageDocument } from "../check/result/coverageFiles.ts";
 import type { CoverageReport } from "../check/result/coverageReport.ts";
 import type { MutateReport, Tally } from "../check/mutate/mutate.ts";
 import type { ShrinkReport } from "../check/shrink/phases.ts";
+import type { RunEvidence } from "../cluster/evidence.ts";
 import type { ScheduleShrinkResult } from "../cluster/shrinkSchedule.ts";
 import type { GraphReport } from "../replay/graph/graph.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
@@ -125,8 +126,17 @@ export interface ProjectReport {
   readonly leftOut: number;
   /** The failures that the recorder itself reported. */
   readonly failures: readonly string[];
-  /** The recorder's notes, and the commands that shrink the diverging schedules of a cluster. Absent if there are none. */
-  readonly recording?: { readonly notes: readonly string[]; readonly shrink: readonly string[] } | undefined;
+  /** Absent if there is nothing to say about the recording. */
+  readonly recording?: RecordingReport | undefined;
+}
+
+interface RecordingReport {
+  readonly notes: readonly string[];
+  /** The commands that shrink the diverging schedules of a cluster. */
+  readonly shrink: readonly string[];
+  /** Present only for a cluster. */
+  readonly clusterRuns?: readonly RunEvidence[];
+  readonly warnings?: readonly Problem[];
 }
 
 /** The result of shrinking a schedule of a cluster. */

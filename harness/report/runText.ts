@@ -99,9 +99,9 @@ const undetectedMutationsNote = (projects: readonly ProjectReport[]): readonly s
       ];
 };
 
-/** Returns the warnings of a system's trace validation and replays. */
-export const projectWarnings = ({ check, replays }: ProjectReport): readonly Problem[] =>
-  [check, ...replays].flatMap((report) => report?.warnings ?? []);
+/** Returns the warnings of a system's recording, trace validation and replays. */
+export const projectWarnings = ({ recording, check, replays }: ProjectReport): readonly Problem[] =>
+  [recording, check, ...replays].flatMap((report) => report?.warnings ?? []);
 
 const verdictLine = (report: RunReport): string => {
   const { verdict, shard, durationMs, seed, runDir, targets, errors } = report;

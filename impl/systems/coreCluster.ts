@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { cluster, type ClusterNode, type RecordRequest } from "tla-conformance";
+import { cluster, type ClusterNode, type ClusterRecorder, type RecordRequest } from "tla-conformance";
 import type { CoreTypes, NodeId } from "../cluster/core.ts";
 import type { NodeRequest } from "../cluster/tcp/node.ts";
 import { NodeFiles, type NodeStatus } from "../cluster/tcp/nodeFiles.ts";
@@ -32,7 +32,7 @@ export interface CoreCluster<T extends CoreTypes> {
 
 export type RunContext = Pick<RecordRequest, "folder" | "seed" | "signal" | "progress">;
 
-export interface CoreRun {
+export interface CoreRun extends Pick<Awaited<ReturnType<ClusterRecorder>>, "clusterRuns"> {
   /** The directories to which the nodes wrote their traces, one for each run. */
   readonly traces: readonly string[];
   readonly notes: readonly string[];
@@ -91,6 +91,7 @@ export const runCoreCluster = async <T extends CoreTypes>(
   return {
     traces: result.tracePaths ?? [],
     notes: result.notes ?? [],
+    clusterRuns: result.clusterRuns ?? [],
     inconclusive: result.inconclusive ?? [],
   };
 };

@@ -228,6 +228,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   VAC015: ["timestamps are missing, all equal, decreasing or in the wrong unit", "Check the fields that the times are taken from. Deadlines, `skew` and `late` assume milliseconds, and `:time` in a Jepsen history must be in nanoseconds."],
   VAC016: ["no conforming run lasts longer than the shortest deadline", "If the runs took longer, convert their times to milliseconds. `--strict` ignores this warning."],
   VAC017: ["a run conforms only if operations of one node, which have equal times, are reordered", "If each node is one thread, use a finer clock, or list the id of the previous operation in `after`. If a node has several threads, acknowledge the warning."],
+  VAC018: ["a fault in the schedule of a cluster had no effect", "Aim it at a node or link that is in use, or let it last longer. `timeline.txt` lists the traffic."],
   VAC020: ["only a sample of the disabled actions was tested", "Pass `--negative all` to test all of them."],
   VAC021: ["the implementation never chose some outcomes of the actions in `chooses`", "No change is needed if the implementation is meant to make these choices itself. The steps beyond those outcomes are untested."],
   VAC023: ["the driver does not report some variables", "Add them to the state that the driver reports, as far as the implementation has them. Until then, they are not compared."],

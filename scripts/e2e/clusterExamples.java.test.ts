@@ -1,8 +1,9 @@
 // @module-tag nightly
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
+import type { RunEvidence } from "../../harness/cluster/evidence.ts";
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
 import { packageFile } from "../../harness/files.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
@@ -19,6 +20,29 @@ const runCommand = (example: string, cwd: string, args: readonly string[]) => {
     all: true,
   });
 };
+
+const CONSUL = `import { writeFileSync } from "node:fs";
+import { cluster } from "tla-conformance";
+const record = cluster({
+  network: "private",
+  nodes: ["a", "b", "c"],
+  ports: ["serf_lan", "server"],
+  setup({ name, dir, listen }, nodes) {
+    const config = {
+      server: true, bootstrap_expect: 3, node_name: name, data_dir: dir, bind_addr: "127.0.0.1", log_level: "debug",
+      disable_update_check: true, disable_host_node_id: true, retry_interval: "200ms",
+      ports: { ...listen, dns: -1, http: -1, serf_wan: -1 },
+      retry_join: nodes.map((node) => "127.0.0.1:" + node.listen.serf_lan),
+    };
+    writeFileSync(dir + "/consul.json", JSON.stringify(config));
+  },
+  command: () => ["consul", "agent", "-config-file=consul.json"],
+  ready: /New leader elected/,
+  events: { failed: /EventMemberFailed: c /, joined: /EventMemberJoin: c / },
+  schedules: { calm: "run 10000", cut: "isolate c; await failed within 60000; heal; await joined within 90000" },
+});
+export default { spec: "Any.tla", cfg: "Any.cfg", record };
+`;
 
 const canRun = (example: string): boolean => hasNamespaces || example === "etcd-cluster";
 
@@ -37,6 +61,7 @@ describe.skipIf(process.platform !== "linux")("the cluster examples", { timeout:
     skip(!canRun(example));
     const { exitCode, all } = await runCommand(example, directoryForTest(), ["run", "--project", project]);
     expect(all).toMatch(summary);
+    expect(all).not.toMatch(/VAC018|TRC005/u);
     expect(exitCode, all).toBe(0);
   });
 
@@ -58,6 +83,31 @@ describe.skipIf(process.platform !== "linux")("the cluster examples", { timeout:
       expect(check.exitCode).toBe(1);
     },
   );
+
+  test.skipIf(!hasNamespaces)("Consul, which gossips over UDP, notices a cut and nothing else", async () => {
+    const cwd = directoryForTest();
+    writeFileSync(path.join(cwd, "Any.tla"), "---- MODULE Any ----\n====\n");
+    writeFileSync(path.join(cwd, "Any.cfg"), "");
+    writeFileSync(path.join(cwd, "conformance.config.mjs"), CONSUL);
+    const { stdout } = await execa(process.execPath, [packageFile("dist", "cli.js"), "record", "--json"], {
+      cwd,
+    });
+    const { traces, clusterRuns } = JSON.parse(stdout) as {
+      readonly traces: readonly { readonly file: string }[];
+      readonly clusterRuns: readonly [RunEvidence, RunEvidence];
+    };
+    const logsOf = (run: string): string =>
+      traces
+        .flatMap(({ file }) => (file.includes(run) ? readFileSync(path.resolve(cwd, file), "utf8") : []))
+        .join("");
+    const [calm, cut] = clusterRuns;
+    expect(calm.links.filter(({ datagrams }) => datagrams > 0)).toHaveLength(6);
+    expect(logsOf("calm-1")).not.toMatch(
+      /UDP.*(?:fail|timeout)|probes failed|misconfigured|Suspect|EventMemberFailed/iu,
+    );
+    expect(logsOf("cut-1")).toContain("EventMemberFailed: c ");
+    expect(cut.faults[0]?.datagrams).toBeGreaterThan(0);
+  });
 
   test.skipIf(!hasNamespaces)("PostgreSQL, which refuses root, runs in a private network", async () => {
     const cwd = directoryForTest();

@@ -120,6 +120,27 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
+  test("shows what each fault of a cluster did, and what each link delivered", async () => {
+    const counts = { connections: 0, bytes: 0, datagrams: 0 };
+    const idle = { ...counts, step: "isolate c", kind: "cut", at: 0, programs: 0, hadEffect: false } as const;
+    const run = {
+      directory: "aimed-1",
+      isRandom: false,
+      faults: [idle, { ...idle, step: "cut a>b", datagrams: 3, hadEffect: true }],
+      links: [{ from: "a", to: "b", connections: 1, bytes: 20, datagrams: 7, lostDatagrams: 2 }],
+    };
+    const result = { name: "history.ndjson", events: [{ action: "Go" }] };
+    writeFileSync(file("cluster.html"), await syntheticReport([result], [run]));
+    const { page, problems } = await openReport(browser, file("cluster.html"), "#/");
+    const section = page.locator(".cluster-runs");
+    expect(await section.getByRole("listitem").allInnerTexts()).toEqual([
+      "isolate c: no effect",
+      "cut a>b: dropped 3 datagrams",
+    ]);
+    expect(await section.getByRole("cell").allInnerTexts()).toEqual(["a>b", "1", "20", "7", "2"]);
+    expect(problems).toEqual([]);
+  });
+
   test("shows each client's operations around the failing operation", async () => {
     const operation = (node: string, action: string, began: number, ended?: number) => ({
       node,

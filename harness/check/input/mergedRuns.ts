@@ -5,6 +5,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOperations.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
+import { findClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
@@ -60,7 +61,7 @@ export const findRuns = async (paths: readonly string[]): Promise<Result<readonl
 
 /**
  * Finds the runs for `fromRun`, which needs all logs of a run together. Each directory is one run that
- * includes every text file below it.
+ * includes every text file below it, except for the runs of a cluster that it contains.
  */
 export const findRunsForFromRun = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
   const { directories, files } = await partitionPaths(paths);
@@ -71,7 +72,15 @@ export const findRunsForFromRun = async (paths: readonly string[]): Promise<Resu
       return failure(
         traceProblem("TRC005", { file: directory }, "expected logs in the directory, found none"),
       );
-    runs.push({ directory, files: textFiles });
+    const groups = groupBy(textFiles, (file) => findClusterLogs(path.dirname(file)) ?? directory);
+    const clusterRuns = [...groups.keys()].flatMap((logs) =>
+      logs === directory ? [] : path.join(logs, ".."),
+    );
+    for (const [name, group] of groups) {
+      // The other files of a cluster's run, such as its schedule, are no logs.
+      const logs = group.filter((file) => !clusterRuns.includes(path.dirname(file)));
+      if (logs.length > 0) runs.push({ directory: name, files: logs });
+    }
   }
   if (files.length === 0) return success(runs);
   const explicitFiles = await findTraces(files);
@@ -92,17 +101,17 @@ const findTextFiles = async (directory: string): Promise<readonly string[]> => {
   return textFiles.sort();
 };
 
-/** Groups files into one run per directory. */
+/** Groups files into one run per directory. The logs of a cluster's run are one run, in whatever directories. */
 export const groupByDirectory = async (files: readonly string[]): Promise<readonly MergedRun[]> => {
   const runs = new Map<string, string[]>();
   // A log's rotated files may have been moved to a separate directory.
   const directoryByFile = new Map(
     groupRotatedFiles(files).logs.flatMap((log) =>
-      log.map((file) => [file, path.dirname(log.at(-1) ?? file)]),
+      log.map((file) => [file, runDirectoryOf(log.at(-1) ?? file)]),
     ),
   );
   for (const file of files) {
-    const directory = directoryByFile.get(file) ?? path.dirname(file);
+    const directory = directoryByFile.get(file) ?? runDirectoryOf(file);
     runs.set(directory, [...(runs.get(directory) ?? []), file]);
   }
   return Promise.all(

@@ -71,6 +71,34 @@ describe.skipIf(!toolchain.ok || !hasProc)("cluster()", { timeout: 180_000 }, ()
       ).toHaveLength(2);
     }));
 
+  test("logs in subdirectories are one run, also after they are copied", { tags: "nightly" }, () =>
+    withTempDir(async (directory) => {
+      const script = "cd $CONFORMANCE_FOLDER; mkdir $0; echo became primary >$0/server.log; exec sleep 300";
+      const options = `ports: [], operation: undefined, ready: undefined, schedules: { calm: "repeat 2; run 500" },
+        command: ({ name }) => ["sh", "-c", "${script}", name]`;
+      const result = await start(directory, options, "run", "--project", "servers", "--json");
+      expect(verdictsOf(result)).toEqual([["diverges", "diverges"]]);
+      expect(result.stdout).toMatch(/shrink [^"]*calm-1\/schedule.scenario/u);
+      await start(directory, options, "record", "--project", "servers", "--out", "kept");
+      const { stdout } = await start(directory, options, "check", "--project", "servers", "kept");
+      expect(stdout).toMatch(/0 conform, 2 diverge/u);
+      expect(stdout).not.toContain("TRC005");
+    }),
+  );
+
+  test("a fault without an effect is a warning of run and of record", { tags: "nightly" }, () =>
+    withTempDir(async (directory) => {
+      const options = 'clients: 1, schedules: { twice: "await written; crash b; crash b; await written" }';
+      const { stdout, exitCode } = await start(directory, options, "run", "--project", "clients", "--json");
+      const { targets, warnings } = JSON.parse(stdout) as RunReport;
+      expect(exitCode).toBe(0);
+      expect(warnings.map(({ code }) => code)).toContain("VAC018");
+      expect(targets[0]?.recording?.clusterRuns?.[0]?.faults.map(({ programs }) => programs)).toEqual([1, 0]);
+      const recording = await start(directory, options, "record", "--project", "clients");
+      expect(recording.stdout).toMatch(/VAC018.*"crash b" had no effect/u);
+    }),
+  );
+
   test("a missed event is inconclusive for both systems, and for a later check", { tags: "nightly" }, () =>
     withTempDir(async (directory) => {
       const options =

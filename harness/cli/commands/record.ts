@@ -4,10 +4,13 @@ import { glob } from "tinyglobby";
 import { findPython } from "../../../languages/python/interpreter.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isObject } from "../../../traces/format/jsonValue.ts";
+import { listClusterLogs, SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { problemLines, errorToString, quoteCommand } from "../../text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
+import { idleFaultWarnings } from "../../cluster/evidence.ts";
 import { exitCode } from "../../verdict.ts";
+import { applyAcknowledgements, warningLines } from "../../warnings.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
 import type { RecordFunction, RecordRequest, RecordResult } from "../config/defineConfig.ts";
 import type { Project } from "../config/project.ts";
@@ -38,16 +41,28 @@ export const record = defineCommand(
     checkOptions(project, options);
     const directory = path.join(await makeRunDir("record", options.outDir), "traces");
     const request = { seed, folder: directory, all: false, args, mutant, signal, progress };
-    const { files, failures, notes, problems } = orFail(await recordTraces(project, request));
+    const { files, failures, notes, problems, clusterRuns, warnings } = orFail(
+      await recordTraces(project, request),
+    );
     const traces = await copyTraces(files, directory, options);
     // Traces that were recorded before an interrupt are kept.
     const errors = [...problems, ...(signal.aborted ? [INTERRUPTED] : [])];
     return {
-      json: { command: "record", ...traces[0], traces, failures, notes, errors, warnings: [] },
+      json: {
+        command: "record",
+        ...traces[0],
+        traces,
+        failures,
+        notes,
+        ...(clusterRuns.length > 0 && { clusterRuns }),
+        errors,
+        warnings,
+      },
       text: [
         ...traces.map((trace) => `${describeRecorded(trace)} recorded to ${trace.file}`),
         ...notes,
         ...failures.map((text) => `failed: ${text}`),
+        ...warningLines(warnings),
         ...errors.flatMap((problem) => problemLines("error", problem)),
       ].join("\n"),
       exitCode: exitCode([failures.length === 0 ? "conforms" : "diverges"], errors),
@@ -81,9 +96,18 @@ const copyTraces = async (
     throw usageError("USE022", `the recorder wrote ${files.length} traces`, "Pass a directory to --out.");
   const outputs: (RecordedCounts & { readonly file: string })[] = [];
   const problems: Problem[] = [];
-  const hasUniqueNames = new Set(files.map((file) => path.basename(file))).size === files.length;
+  const clusterLogs = listClusterLogs(files);
+  // In one directory, the logs of several runs of a cluster would become one run.
+  const isFlat =
+    clusterLogs.length <= 1 && new Set(files.map((file) => path.basename(file))).size === files.length;
+  // The schedule marks the logs next to it as one run.
+  for (const logs of isFlat || out === undefined ? [] : clusterLogs) {
+    const schedule = path.join(logs, "..", SCHEDULE_FILE);
+    const target = path.join(out ?? "", path.relative(directory, schedule));
+    failOn(await writeText(target, await readFile(schedule, "utf8"), force));
+  }
   for (const source of files) {
-    const name = hasUniqueNames ? path.basename(source) : path.relative(directory, source);
+    const name = isFlat ? path.basename(source) : path.relative(directory, source);
     const file = out === undefined ? source : isSingleFile ? out : path.join(out, name);
     const texts: string[] = [];
     for (const incarnation of [source, ...(await findEarlierIncarnations(source))]) {
@@ -100,10 +124,11 @@ const copyTraces = async (
 };
 
 type Recorder = Pick<Project, "record" | "file"> &
-  Partial<Pick<Project, "declarations" | "specFile" | "regressions">>;
+  Partial<Pick<Project, "name" | "declarations" | "specFile" | "regressions" | "acknowledge">>;
 
-interface Recording extends Required<Pick<RecordResult, "failures" | "notes">> {
+export interface Recording extends Required<Pick<RecordResult, "failures" | "notes" | "clusterRuns">> {
   readonly files: readonly string[];
+  readonly warnings: readonly Problem[];
   /** The reasons why the runs cannot pass (INC063). */
   readonly problems: readonly Problem[];
 }
@@ -126,7 +151,7 @@ const INTERRUPTED: Problem = {
 };
 
 const runRecorder = async (
-  { record, file, declarations, specFile, regressions }: Recorder,
+  { record, file, name, declarations, specFile, regressions, acknowledge }: Recorder,
   request: RecordRequest,
 ): Promise<Result<Recording>> => {
   const { folder: directory } = request;
@@ -134,6 +159,7 @@ const runRecorder = async (
   await mkdir(directory, { recursive: true });
   const configDir = path.dirname(file ?? ".");
   const context = {
+    project: name,
     configDir,
     regressions: regressions ?? undefined,
     ...(specFile !== undefined && { spec: path.parse(specFile).name }),
@@ -143,17 +169,19 @@ const runRecorder = async (
       ? await runCommand(record, configDir, request)
       : await callFunction(record, { ...context, ...request });
   if (!result.ok) return failure(...result.problems.map((problem) => ({ ...location, ...problem })));
-  const { failures = [], notes = [], inconclusive = [], tracePaths: paths } = result.value;
+  const { failures = [], notes = [], inconclusive = [], clusterRuns = [], tracePaths: paths } = result.value;
   const problems = inconclusive.map(doubtProblem);
   const traces = await findTraces(paths ?? [directory]);
-  if (traces.ok) return success({ files: traces.value, failures, notes, problems });
-  if (problems.length > 0) return success({ files: [], failures, notes, problems });
+  const warnings = applyAcknowledgements(idleFaultWarnings(clusterRuns), acknowledge);
+  const remarks = { failures, notes, clusterRuns, warnings, problems };
+  if (traces.ok) return success({ files: traces.value, ...remarks });
+  if (problems.length > 0) return success({ files: [], ...remarks });
   // Logs may have any file name.
   const logs =
     declarations?.fromLog === undefined || paths !== undefined
       ? []
       : await glob("**/*", { cwd: directory, absolute: true });
-  if (logs.length > 0) return success({ files: logs.toSorted(), failures, notes, problems });
+  if (logs.length > 0) return success({ files: logs.toSorted(), ...remarks });
   return failure({
     code: "CFG071",
     ...location,
@@ -199,12 +227,22 @@ const callFunction = async (
   }
 };
 
+const isString = (item: unknown): boolean => typeof item === "string";
+
+const RESULT_ITEMS: Readonly<Record<keyof RecordResult, (item: unknown) => boolean>> = {
+  failures: isString,
+  inconclusive: isString,
+  tracePaths: isString,
+  notes: isString,
+  clusterRuns: (item) => isObject(item) && Array.isArray(item["faults"]) && Array.isArray(item["links"]),
+};
+
 /** A function may return other fields too, and one of another type must not hide its failures. */
 const toRecordResult = (result: unknown): RecordResult =>
   Object.fromEntries(
-    ["failures", "inconclusive", "tracePaths", "notes"].flatMap((key) => {
-      const texts: unknown = isObject(result) ? result[key] : undefined;
-      return Array.isArray(texts) && texts.every((text) => typeof text === "string") ? [[key, texts]] : [];
+    Object.entries(RESULT_ITEMS).flatMap(([key, isItem]) => {
+      const items: unknown = isObject(result) ? result[key] : undefined;
+      return Array.isArray(items) && items.every(isItem) ? [[key, items]] : [];
     }),
   );
 

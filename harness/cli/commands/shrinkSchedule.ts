@@ -1,15 +1,10 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
-import {
-  formatSchedule,
-  SCHEDULE_FILE,
-  SCHEDULE_SUFFIX,
-  type Schedule,
-  type Step,
-} from "../../cluster/schedule.ts";
+import { formatSchedule, SCHEDULE_SUFFIX, type Schedule, type Step } from "../../cluster/schedule.ts";
 import { ClusterError, toSettings } from "../../cluster/settings.ts";
 import { ScheduleShrinker, type RunOutcome } from "../../cluster/shrinkSchedule.ts";
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";

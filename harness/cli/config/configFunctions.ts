@@ -1,3 +1,4 @@
+import type { RunEvidence } from "../../cluster/evidence.ts";
 import type { FromLog, FromRecords, FromRun, LogPlace } from "../../../traces/logs/logEvent.ts";
 import type { SpecTypes } from "../../../traces/recorder/specTypes.ts";
 
@@ -37,6 +38,8 @@ export interface RecordResult {
   readonly tracePaths?: readonly string[];
   /** Messages to include in the output. */
   readonly notes?: readonly string[];
+  /** From `cluster()`: the traffic of each run, and what each fault did. */
+  readonly clusterRuns?: readonly RunEvidence[];
 }
 
 export interface RecordRequest {
@@ -46,6 +49,8 @@ export interface RecordRequest {
   readonly folder: string;
   /** The name of the spec's module. */
   readonly spec?: string;
+  /** The name of the project. */
+  readonly project?: string | undefined;
   /** The directory of the config file. */
   readonly configDir?: string;
   /** The directory with the system's saved failures, which need not exist. */

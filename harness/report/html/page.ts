@@ -45,6 +45,7 @@ export const write = async (input: ReportInput, debug?: true): Promise<string> =
     verdict: computePageVerdict(json, errors.length > 0),
     caveat,
     systems: listDescribedSystems(json),
+    clusterRuns: listClusterRuns(json),
     entries,
     unlisted: selection.unlisted,
     unlistedCauses: selection.unlistedCauses,
@@ -70,6 +71,12 @@ const listDescribedSystems = (report: Report): PageData["systems"] =>
         description === undefined ? [] : { name, description },
       )
     : [];
+
+const listClusterRuns = (report: Report): PageData["clusterRuns"] => {
+  const targets = report.command === "run" && "targets" in report ? report.targets : [];
+  const runs = targets.flatMap(({ recording }) => recording?.clusterRuns ?? []);
+  return [...new Map(runs.map((run) => [run.directory, run])).values()];
+};
 
 /**
  * Returns the verdict that corresponds to the exit code: an unreadable file, or a warning under --strict, is

@@ -4,6 +4,7 @@ import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import type { RunEvidence } from "../../cluster/evidence.ts";
 import type { CoverageReport } from "../../check/result/coverageReport.ts";
 
 // The data embedded in the HTML report for the viewer (harness/debug/viewer). It is split into parts, and the
@@ -21,6 +22,8 @@ export interface PageData {
   readonly caveat?: string | undefined;
   /** The systems that have a description in the config file. */
   readonly systems?: readonly { readonly name: string; readonly description: string }[];
+  /** The runs of clusters. A run that several systems share is listed once. */
+  readonly clusterRuns?: readonly RunEvidence[];
   readonly entries: readonly PageEntry[];
   /** For each suite with too many traces to list them all, the number of the others by verdict. */
   readonly unlisted?: Readonly<Record<string, Partial<Record<Verdict, number>>>>;

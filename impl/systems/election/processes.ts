@@ -20,14 +20,13 @@ export const recordRuns = async ({
   all,
   ...context
 }: RecordRequest): Promise<Omit<CoreRun, "traces"> & { readonly tracePaths: readonly string[] }> => {
-  const requests = args.length > 0 ? [] : defaultRequests(all, seed);
-  const runs: CoreRun[] =
-    args.length > 0 ? [await runProcesses(readArgs(args, seed), { ...context, folder })] : [];
+  const requests = args.length > 0 ? [readArgs(args, seed)] : defaultRequests(all, seed);
+  const runs: CoreRun[] = [];
   while (runs.length < requests.length) {
     const batch = requests.slice(runs.length, runs.length + CONCURRENT_RUNS).map((request, index) =>
       runProcesses(request, {
         ...context,
-        folder: path.join(folder, `cluster-${runs.length + index + 1}`),
+        folder: args.length > 0 ? folder : path.join(folder, `cluster-${runs.length + index + 1}`),
       }),
     );
     runs.push(...(await Promise.all(batch)));
@@ -35,6 +34,9 @@ export const recordRuns = async ({
   return {
     tracePaths: runs.flatMap(({ traces }) => traces),
     notes: runs.flatMap(({ notes }) => notes),
+    clusterRuns: runs.flatMap(({ clusterRuns = [] }, index) =>
+      clusterRuns.map((run) => ({ ...run, isRandom: requests[index]?.kind === "random" })),
+    ),
     inconclusive: runs.flatMap(({ inconclusive }) => inconclusive),
   };
 };

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { findClusterLogs, SCHEDULE_FILE } from "../../../../traces/files/clusterRun.ts";
 import { encodeTrace } from "../../../../traces/format/encode.ts";
 import { failure, partitionResults, success, type Result } from "../../../../traces/problem.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
@@ -14,7 +15,7 @@ import type { TlcSession } from "../../../tlc/job.ts";
 import type { RecordRequest } from "../../config/defineConfig.ts";
 import type { Project } from "../../config/project.ts";
 import { mergesLogs } from "../../session/groupRuns.ts";
-import { recordTraces } from "../record.ts";
+import { recordTraces, type Recording } from "../record.ts";
 import { commandForProject, runExclusively } from "./projectSession.ts";
 
 /** Returns the defaults for a request to the system's recorder. */
@@ -25,19 +26,31 @@ export const defaultRecordRequest = ({ progress, signal = new AbortController().
   signal,
 });
 
+export const NOTHING_RECORDED: Recording = {
+  files: [],
+  failures: [],
+  notes: [],
+  clusterRuns: [],
+  warnings: [],
+  problems: [],
+};
+
 /**
  * Calls the system's recorder, and concatenates the incarnations of each restarted process into one trace. This
  * is safe because the output directory is new, so all its files belong to this recording.
  */
-export const recordRuns = async (project: Project, request: RecordRequest, spec: LoadedSpec) => {
+export const recordRuns = async (
+  project: Project,
+  request: RecordRequest,
+  spec: LoadedSpec,
+): Promise<Recording> => {
   const recording = await runExclusively(() => recordTraces(project, request));
-  if (!recording.ok) return { files: [], failures: [], notes: [], problems: recording.problems };
-  const { files, failures, notes } = recording.value;
-  if (mergesLogs(spec.declarations)) return { files, failures, notes, problems: recording.value.problems };
+  if (!recording.ok) return { ...NOTHING_RECORDED, problems: recording.problems };
+  if (mergesLogs(spec.declarations)) return recording.value;
   const { values, problems } = partitionResults(
-    await Promise.all(files.map((file) => joinIncarnations(file, request.folder, spec))),
+    await Promise.all(recording.value.files.map((file) => joinIncarnations(file, request.folder, spec))),
   );
-  return { failures, notes, files: values, problems: [...recording.value.problems, ...problems] };
+  return { ...recording.value, files: values, problems: [...recording.value.problems, ...problems] };
 };
 
 const joinIncarnations = async (
@@ -61,32 +74,27 @@ export const clusterOptionsOf = ({ record }: Project): ClusterOptions | undefine
   typeof record === "function" && "options" in record ? (record.options as ClusterOptions) : undefined;
 
 /** Returns what the report says about the recorded runs, or undefined if there is nothing to say. */
-export const describeRecording = async (
+export const describeRecording = (
   project: Project,
-  notes: readonly string[],
+  { notes, clusterRuns, warnings }: Recording,
   traces: readonly TraceReport[],
-): Promise<ProjectReport["recording"]> => {
-  const shrink = await listShrinkCommands(project, traces);
-  return notes.length + shrink.length === 0 ? undefined : { notes, shrink };
+): ProjectReport["recording"] => {
+  const shrink = listShrinkCommands(project, traces);
+  if (notes.length + shrink.length + clusterRuns.length === 0) return undefined;
+  return { notes, shrink, ...(clusterRuns.length > 0 && { clusterRuns, warnings }) };
 };
 
 /** Returns a `shrink` command for each distinct schedule under which a run of the system's cluster diverged. */
-const listShrinkCommands = async (
-  project: Project,
-  traces: readonly TraceReport[],
-): Promise<readonly string[]> => {
+const listShrinkCommands = (project: Project, traces: readonly TraceReport[]): readonly string[] => {
   if (clusterOptionsOf(project) === undefined) return [];
-  const { SCHEDULE_FILE } = await import("../../../cluster/schedule.ts");
   const fileBySchedule = new Map<string, string>();
-  for (const trace of traces.filter(({ verdict }) => verdict === "diverges"))
+  for (const trace of traces.filter(({ verdict }) => verdict === "diverges")) {
     // The trace is the history, the directory of the logs, or one log.
-    for (const parent of ["..", "../.."]) {
-      const file = path.relative(".", path.join(trace.files?.[0] ?? trace.file, parent, SCHEDULE_FILE));
-      const schedule = tryOrNull(() => readFileSync(file, "utf8"));
-      if (schedule === null) continue;
-      if (!fileBySchedule.has(schedule)) fileBySchedule.set(schedule, file);
-      break;
-    }
+    const input = trace.files?.[0] ?? trace.file;
+    const file = path.relative(".", path.join(findClusterLogs(input) ?? input, "..", SCHEDULE_FILE));
+    const schedule = tryOrNull(() => readFileSync(file, "utf8"));
+    if (schedule !== null && !fileBySchedule.has(schedule)) fileBySchedule.set(schedule, file);
+  }
   return [...fileBySchedule.values()].map(
     (file) => `${commandForProject("shrink", project)} ${quoteCommand([file])}`,
   );

@@ -82,7 +82,7 @@ export const runProject = async (
       check,
       mustReach: validation.mustReach ?? listUnreached(project, hasTask("traces")),
       failures,
-      recording: await describeRecording(project, validation.notes, check?.traces ?? []),
+      recording: describeRecording(project, validation.recording, check?.traces ?? []),
       replays: replays.reports,
       replay: replays.reports[0] ?? null,
       regressions: regressions?.reports,

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { glob } from "tinyglobby";
+import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../files.ts";
@@ -215,7 +216,7 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
       continue;
     }
     for (const file of recording.files)
-      mutantByRun.set(mergesLogs(spec.declarations) ? path.dirname(file) : file, mutant);
+      mutantByRun.set(mergesLogs(spec.declarations) ? runDirectoryOf(file) : file, mutant);
     files.push(...recording.files);
     // A mutant may prevent the implementation from writing any trace. That is neither an error nor a kill.
     recordingErrors.set(

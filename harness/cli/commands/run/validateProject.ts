@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { listClusterLogs } from "../../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
@@ -27,10 +28,11 @@ import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addAdvice } from "../check/advice.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
+import type { Recording } from "../record.ts";
 import { mutateSample } from "./mutateSample.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
-import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
+import { defaultRecordRequest, NOTHING_RECORDED, recordRuns } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 
 export interface ProjectValidation
@@ -39,8 +41,7 @@ export interface ProjectValidation
     Pick<SelfTestReport, "badTraces" | "mistakes" | "witnesses"> {
   /** The loaded spec, or null if there was nothing to validate. */
   readonly spec: LoadedSpec | null;
-  /** The notes of the recorder. */
-  readonly notes: readonly string[];
+  readonly recording: Recording;
   readonly problems: readonly Problem[];
   /** Returns a trace in the order in which it was validated, or null if it cannot be read again. */
   readonly traceOf: (name: string) => Promise<Trace | null>;
@@ -56,7 +57,7 @@ export const NOT_VALIDATED: ProjectValidation = {
   badTraces: null,
   mistakes: null,
   failures: [],
-  notes: [],
+  recording: NOTHING_RECORDED,
   spec: null,
   problems: [],
   traceOf: () => Promise.resolve(null),
@@ -170,14 +171,18 @@ const collectTraceFiles = async (
   const defaults = defaultRecordRequest({ ...session, progress: recorderProgress });
   const recorded =
     project.record === null
-      ? { files: [], failures: [], notes: [], problems: [] }
+      ? NOTHING_RECORDED
       : await recordRuns(project, { ...defaults, all, seed, folder: directory }, spec);
   const negative = await findNegativeLogs(project, stored.ok ? stored.value : [], spec);
+  const clusterLogs = listClusterLogs(recorded.files);
   return {
     files: [...(stored.ok ? stored.value : []), ...negative.files, ...recorded.files],
-    unread: await warnUnreadFiles([], stored.ok ? stored.value : [], project),
+    unread: [
+      ...(await warnUnreadFiles([], stored.ok ? stored.value : [], project)),
+      ...(clusterLogs.length === 0 ? [] : await warnUnreadFiles(clusterLogs, recorded.files, project)),
+    ],
     failures: recorded.failures,
-    notes: recorded.notes,
+    recording: recorded,
     problems: [...(stored.ok ? [] : stored.problems), ...negative.problems, ...recorded.problems],
   };
 };

@@ -170,35 +170,6 @@ const election = { spec: "spec/election/BlazingMQLeaderElection.tla", cfg: "spec
 /** Acknowledges that neither the traces (VAC002) nor the driver (VAC023) report these variables. */
 const notObservable = (about, reason) => ["VAC002", "VAC023"].map((code) => ({ code, about, reason }));
 
-/** The variables that the logs of real brokers do not contain, by system. */
-const notInBrokerLogs = {
-  "broker/election": [
-    "connected",
-    "durableTerm",
-    "links",
-    "messages",
-    "quorumSetting",
-    "scoutingRefusals",
-    "spent",
-  ],
-  "broker/state": ["committed", "connected", "left", "links", "messages", "older", "vote"],
-};
-
-const brokerDescriptions = {
-  "broker/election": "logs of real BlazingMQ brokers, against our spec of the election",
-  "broker/state": "logs of real BlazingMQ brokers, against our spec of the cluster state",
-};
-
-const brokerWarnings = (name) => [
-  { code: "VAC002", about: notInBrokerLogs[name], reason: "BlazingMQ does not log these variables." },
-  { code: "VAC003", reason: "The bundled logs are one short run; they only show that real logs are read." },
-  {
-    code: "VAC011",
-    about: ["ApplyScoutingResponseEvent.j"],
-    reason: "The events derived from the log do not name the sender of a scouting response.",
-  },
-];
-
 export default defineConfig({
   projects: [
     {
@@ -306,9 +277,14 @@ export default defineConfig({
     // Logs of real brokers. To validate your own, run `check --project broker DIRECTORY`.
     ...brokers.projects.map((project) => ({
       ...project,
-      description: brokerDescriptions[project.name],
       traces: ["docs/example/brokers/*.log"],
-      acknowledge: brokerWarnings(project.name),
+      acknowledge: [
+        ...project.acknowledge,
+        {
+          code: "VAC003",
+          reason: "The bundled logs are one short run; they only show that real logs are read.",
+        },
+      ],
     })),
   ],
 });

@@ -71,10 +71,11 @@ const SYSTEMS = {
   "ledger/mutants": "impl/mutants/ledger.ts",
 };
 
-/** The config files that ship with the package, keyed by their `--project` name, and the specs they refer to. */
+/** The config files that ship with the package, keyed by their `--project` name, with their exports and their specs. */
 const BUNDLED_CONFIGS = {
   broker: {
     config: "impl/systems/broker/logs.ts",
+    projects: "impl/systems/broker/projects.ts",
     files: [
       ...["BlazingMQLeaderElection.tla", "Logged.tla", "logs.cfg"].map((name) => `spec/election/${name}`),
       ...["BlazingMQLedger.tla", "logs.cfg"].map((name) => `spec/ledger/${name}`),
@@ -138,9 +139,13 @@ const main = async () => {
     build({
       ...common,
       entryPoints: Object.fromEntries(
-        Object.entries(BUNDLED_CONFIGS).map(([name, { config }]) => [`${name}/conformance.config`, config]),
+        Object.entries(BUNDLED_CONFIGS).flatMap(([name, { config, projects }]) => [
+          [`${name}/conformance.config`, config],
+          [`${name}/projects`, projects],
+        ]),
       ),
       outdir: "dist/known",
+      splitting: true,
     }),
     build(recorder),
     build({ ...recorder, format: "cjs", outExtension: { ".js": ".cjs" } }),
@@ -169,7 +174,7 @@ const main = async () => {
     "dist/licences.txt",
     [...licensesOf([...Object.keys(metafile.inputs), ...viewerInputs]), ...tlc].join(LICENSE_SEPARATOR),
   );
-  await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest]);
+  await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest, BUNDLED_CONFIGS.broker.projects]);
   // If TLC was not available, the next package build must try again.
   writeFileSync(STAMP, JSON.stringify({ sources, isPackage: tlc.length > 0 }));
 };

@@ -69,20 +69,42 @@ const clusterStateConfig = {
   },
 };
 
+/** Acknowledges the warnings that follow from what brokers log. */
+const notLogged = (variables: readonly string[]) => [
+  { code: "VAC002", about: variables, reason: "BlazingMQ does not log these variables." },
+  {
+    code: "VAC011",
+    about: ["ApplyScoutingResponseEvent.j"],
+    reason: "The events derived from the log do not name the sender of a scouting response.",
+  },
+];
+
 export default {
   projects: [
     {
       name: "broker/election",
+      description: "logs of real BlazingMQ brokers, against our spec of the election",
       spec: "spec/election/Logged.tla",
       cfg: "spec/election/logs.cfg",
       models: {},
+      acknowledge: notLogged([
+        "connected",
+        "durableTerm",
+        "links",
+        "messages",
+        "quorumSetting",
+        "scoutingRefusals",
+        "spent",
+      ]),
       ...electionConfig,
     },
     {
       name: "broker/state",
+      description: "logs of real BlazingMQ brokers, against our spec of the cluster state",
       spec: "spec/ledger/BlazingMQLedger.tla",
       cfg: "spec/ledger/logs.cfg",
       models: {},
+      acknowledge: notLogged(["committed", "connected", "left", "links", "messages", "older", "vote"]),
       ...clusterStateConfig,
     },
   ],

@@ -1,0 +1,35 @@
+// Starts BlazingMQ's brokers under faults. This file has only run against a stand-in, not against real brokers.
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cluster } from "tla-conformance";
+import { brokerProjects } from "tla-conformance/blazingmq";
+
+const { BMQBRKR = "bmqbrkr", BMQ_ETC = "etc" } = process.env;
+const read = (name) => JSON.parse(readFileSync(`${BMQ_ETC}/${name}`, "utf8"));
+const failover = (fault) => `await elected; run 2000; ${fault}; await elected within 60000; heal; run 5000`;
+
+const brokers = cluster({
+  network: "private",
+  nodes: read("clusters.json").myClusters[0].nodes.map(({ name }) => name),
+  ports: ["tcp"],
+  setup({ name, dir, listen }, nodes) {
+    const [config, clusters] = [read("bmqbrkrcfg.json"), read("clusters.json")];
+    const [{ appConfig: app, taskConfig: task }, [own]] = [config, clusters.myClusters];
+    own.nodes.forEach((node, i) => (node.transport.tcp.endpoint = `tcp://127.0.0.1:${nodes[i].listen.tcp}`));
+    Object.assign(own.partitionConfig, { location: `${dir}/data`, archiveLocation: `${dir}/data/archive` });
+    Object.assign(app, { hostName: name, hostDataCenter: own.nodes.find((n) => n.name === name).dataCenter });
+    Object.assign(app.networkInterfaces.tcpInterface, { port: listen.tcp, listeners: [] });
+    Object.assign(app.stats.printer, { file: `${dir}/stat.%T.%p` });
+    Object.assign(task.logController, { fileName: `${dir}/log.%T.%p`, loggingVerbosity: "INFO" });
+    task.logController.consoleSeverityThreshold = "INFO";
+    task.logController.consoleFormat = "%O %p (%t) %s %c %F:%l %m\n";
+    mkdirSync(`${dir}/data/archive`, { recursive: true });
+    cpSync(BMQ_ETC, `${dir}/etc`, { recursive: true });
+    writeFileSync(`${dir}/etc/bmqbrkrcfg.json`, JSON.stringify(config));
+    writeFileSync(`${dir}/etc/clusters.json`, JSON.stringify(clusters));
+  },
+  command: ({ dir }) => [BMQBRKR, `${dir}/etc`],
+  events: { elected: /ElectorStateChangeCb new state: LEADER/ },
+  schedules: { crash: failover("crash leader"), partition: failover("isolate leader") },
+});
+
+export default { projects: brokerProjects.map((project) => ({ ...project, record: brokers.logs })) };

@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { buildsBenchmark } from "./builds.ts";
 import { checkBenchmark } from "./check.ts";
 import { clusterBenchmark } from "./cluster.ts";
+import { failoverBenchmark } from "./failover.ts";
 import { historiesBenchmark } from "./histories.ts";
 import { logsBenchmark } from "./logs.ts";
 import { recordBenchmark } from "./record.ts";
@@ -16,6 +17,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   builds: buildsBenchmark,
   check: checkBenchmark,
   cluster: clusterBenchmark,
+  failover: failoverBenchmark,
   histories: historiesBenchmark,
   logs: logsBenchmark,
   record: recordBenchmark,

@@ -6,9 +6,11 @@ import { packageFile, packageVersion } from "../harness/files.ts";
 
 export const releaseNotes = (tag: string, version: string, changelog: string): string => {
   if (tag !== `v${version}`) throw new Error(`the tag is ${tag}, but package.json has version ${version}`);
-  const section = changelog.split(/^## /mu).find((text) => text.startsWith(`[${version}] - `));
+  // A release candidate has the notes of its final version.
+  const final = version.replace(/-.*/u, "");
+  const section = changelog.split(/^## /mu).find((text) => text.startsWith(`[${final}] - `));
   const notes = section?.replace(/^.*/u, "").trim() ?? "";
-  if (notes === "") throw new Error(`CHANGELOG.md has no section "## [${version}] - DATE", or it is empty`);
+  if (notes === "") throw new Error(`CHANGELOG.md has no section "## [${final}] - DATE", or it is empty`);
   return notes;
 };
 

@@ -3,7 +3,13 @@ name: ci
 # Runs the quick tests, which take minutes. nightly.yml runs everything.
 on:
   push:
+    branches: [main]
   pull_request:
+
+# A new commit cancels the run of its pull request. Each commit on main keeps its run, which stores a baseline.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
 
 permissions:
   contents: read

@@ -6,6 +6,11 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
   workflow_call:
+    inputs:
+      release:
+        description: Whether a release depends on this run. Untested platforms and the rolling TLC may then fail.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -66,7 +71,11 @@ jobs:
 
   tlc:
     uses: ./.github/workflows/tlc.yml
-    with: { full: true }
+    with:
+      full: true
+      release: ${{ inputs.release == true }}
 
   platforms:
     uses: ./.github/workflows/platforms.yml
+    with:
+      release: ${{ inputs.release == true }}

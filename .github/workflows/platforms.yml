@@ -3,6 +3,11 @@ name: platforms
 # Uses the tool on each operating system as the README describes. ci.yml and nightly.yml call it.
 on:
   workflow_call:
+    inputs:
+      release:
+        description: Whether a release depends on this run. macOS and Windows may then fail.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -11,6 +16,7 @@ jobs:
   readme:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
+    continue-on-error: ${{ inputs.release && matrix.os != 'ubuntu-latest' }}
     strategy:
       fail-fast: false
       matrix: { os: [ubuntu-latest, macos-latest, windows-latest] }
@@ -45,6 +51,7 @@ jobs:
   action:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
+    continue-on-error: ${{ inputs.release && matrix.os != 'ubuntu-latest' }}
     strategy:
       fail-fast: false
       matrix: { os: [ubuntu-latest, macos-latest, windows-2022] }

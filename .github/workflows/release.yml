@@ -10,6 +10,8 @@ permissions:
 
 env:
   PRERELEASE: ${{ contains(github.ref_name, '-') }}
+  # A build that cannot reach GitHub falls back to another TLC, which must not get into a release.
+  TLC_JAR: tla2tools-1.7.4.jar
 
 jobs:
   # Comes first, so that a wrong tag or a broken package is rejected before the long test run.
@@ -42,7 +44,7 @@ jobs:
           cd "$RUNNER_TEMP/project"
           echo '{}' > package.json
           npm install --ignore-scripts ../release/*.tgz
-          ls node_modules/tla-conformance/dist/tla*.jar
+          test "$(cd node_modules/tla-conformance/dist && echo tla*.jar)" = "$TLC_JAR"
           cp node_modules/tla-conformance/docs/example/Lock.* .
           npx --no -- tla-conformance init
           npx --no -- tla-conformance run
@@ -52,6 +54,7 @@ jobs:
           source "$RUNNER_TEMP/venv/bin/activate"
           pip wheel --no-deps --wheel-dir "$RUNNER_TEMP/release" .
           pip install "$RUNNER_TEMP"/release/*.whl
+          test "$(find "$RUNNER_TEMP/venv" -name 'tla*.jar' -printf %f)" = "$TLC_JAR"
           tla-conformance check docs/example/good.ndjson --config docs/example/conformance.config.json
       - uses: actions/upload-artifact@v7
         with:
@@ -61,27 +64,15 @@ jobs:
   everything:
     needs: package
     uses: ./.github/workflows/nightly.yml
+    with: { release: true }
 
-  release:
-    needs: everything
-    runs-on: ubuntu-latest
-    permissions:
-      contents: write
-    steps:
-      - uses: actions/download-artifact@v8
-        with:
-          name: release
-      - run: gh release create "$GITHUB_REF_NAME" ./*.tgz ./*.whl --verify-tag --notes-file notes.md --prerelease="$PRERELEASE"
-        env:
-          GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
-
-  # Attaches an executable for each platform to the GitHub release, for projects that do not use npm.
+  # For projects that use neither npm nor pip. If it fails on an untested platform, the release lacks that executable.
   executable:
-    needs: release
-    permissions:
-      contents: write
+    needs: package
+    continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
+    timeout-minutes: 30
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { os: ubuntu-latest, file: tla-conformance, name: tla-conformance-linux-x64 }
@@ -102,14 +93,34 @@ jobs:
           java-version: 17
       - run: npm ci
       - run: node scripts/executable.js
+      - run: test "$(cd dist && echo tla*.jar)" = "$TLC_JAR"
       - run: dist/${{ matrix.file }} doctor
       - run: ../../../dist/${{ matrix.file }} replay --spec Desk.tla --cfg Desk.cfg --driver driver.mjs
         working-directory: docs/example/desk
       - run: |
-          mv "dist/${{ matrix.file }}" "${{ matrix.name }}"
-          gh release upload "$GITHUB_REF_NAME" "${{ matrix.name }}" dist/licence-of-node.txt --clobber
+          mkdir files
+          mv "dist/${{ matrix.file }}" "files/${{ matrix.name }}"
+          if [ "$RUNNER_OS" = Linux ]; then mv dist/licence-of-node.txt files; fi
+      - uses: actions/upload-artifact@v7
+        with:
+          name: release-${{ matrix.name }}
+          path: files
+
+  # gh publishes the release only when all of its files are uploaded.
+  release:
+    needs: [everything, executable]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with: { pattern: release*, merge-multiple: true, path: files }
+      - run: |
+          mv files/notes.md .
+          gh release create "$GITHUB_REF_NAME" files/* --verify-tag --notes-file notes.md --prerelease="$PRERELEASE"
         env:
           GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
 
   # Publishes the same file to npm with signed provenance, if the repository variable PUBLISH_TO_NPM is "true". It uses
   # trusted publishing, so no secret is needed. The package must already exist: publish its first version manually, then

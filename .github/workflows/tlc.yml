@@ -8,6 +8,10 @@ on:
         description: Whether to include the nightly tests.
         type: boolean
         default: false
+      release:
+        description: Whether a release depends on this run. The rolling build may then fail.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -16,6 +20,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 240
+    continue-on-error: ${{ inputs.release && matrix.tlc == 'v1.8.0' }}
     strategy:
       fail-fast: false
       # v1.8.0 is a rolling release, so its job can start to fail without a change in this repository.

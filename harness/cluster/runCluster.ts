@@ -6,6 +6,7 @@ import { encodeTrace } from "../../traces/format/encode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../traces/format/itf.ts";
 import type { Result } from "../../traces/problem.ts";
 import { errorCode } from "../files.ts";
+import { mutantVariable } from "../mutantVariable.ts";
 import { formatSeconds, pluralize, problemLines } from "../text.ts";
 import { classifyError, describePlace } from "./clientErrors.ts";
 import { Clients } from "./clients.ts";
@@ -106,7 +107,7 @@ const runOnce = async (settings: Settings, request: RunRequest): Promise<Cluster
     configDir: path.resolve(request.configDir ?? "."),
     environment: {
       CONFORMANCE_SEED: String(request.seed),
-      CONFORMANCE_MUTANT: request.mutant ?? process.env["CONFORMANCE_MUTANT"] ?? "",
+      ...mutantVariable(request.mutant),
     },
     network: new Network(settings.network === "private"),
     timeline: new Timeline(settings.events),

@@ -9,6 +9,7 @@ import { findTraces } from "../../../traces/files/traceFile.ts";
 import { problemLines, errorToString, quoteCommand } from "../../text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
 import { idleFaultWarnings } from "../../cluster/evidence.ts";
+import { mutantVariable } from "../../mutantVariable.ts";
 import { exitCode } from "../../verdict.ts";
 import { applyAcknowledgements, warningLines } from "../../warnings.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
@@ -265,14 +266,12 @@ const runCommand = async (
   request: RecordRequest,
 ): Promise<Result<RecordResult>> => {
   const { seed, folder: directory, all, args, signal } = request;
-  // Without --mutant, a recorder inherits the variable, as a driver program does.
-  const mutant = request.mutant ?? process.env["CONFORMANCE_MUTANT"] ?? "";
   if (args.length > 0) return failure(unusedArgumentsProblem(request));
   const env = {
     CONFORMANCE_SEED: String(seed),
     CONFORMANCE_FOLDER: path.resolve(directory),
     CONFORMANCE_ALL: all ? "1" : "",
-    CONFORMANCE_MUTANT: mutant,
+    ...mutantVariable(request.mutant),
   };
   // Import lazily, because most commands do not need execa, which is slow to load.
   const { runShellCommand } = await import("../session/runShellCommand.ts");

@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
 import { withDecrease, withLostItem, withStaleRead, withSwappedTakes } from "./historyFaults.ts";
+import { buildPorcupine, NO_VERDICT } from "./porcupine.ts";
 import { withProcessUsage, type Usage } from "./processUsage.ts";
 import { timeCommand, type Bench, type Benchmark } from "./runner.ts";
 import {
@@ -85,33 +86,63 @@ const START_UP_OPERATIONS = 100;
  * Measures the cost of linearizability checking, for Node and the JVM together, and how it grows with the
  * length of the history.
  */
-export const historiesBenchmark: Benchmark<"operations" | "only"> = {
-  /** `operations` is the shortest of the three lengths. `only` selects one workload by its number. */
-  sizes: { operations: 10_000, only: 0 },
-  run: async (bench, { operations, only }) => {
+export const historiesBenchmark: Benchmark<"operations" | "only" | "porcupine"> = {
+  /**
+   * `operations` is the shortest of the three lengths. `only` selects one workload by its number. With `porcupine`, that
+   * checker also gets the longest history, and this multiple of our CPU time.
+   */
+  sizes: { operations: 10_000, only: 0, porcupine: 0 },
+  run: async (bench, { operations, only, porcupine: timeFactor }) => {
+    const porcupine = timeFactor > 0 ? await buildPorcupine(bench.directory, bench.signal) : undefined;
     // This run is not measured, because the first command on a machine also builds the JVM's class archive.
     await check(bench, "Store", storeHistory(START_UP_OPERATIONS));
     for (const [index, workload] of WORKLOADS.entries()) {
       if (only !== 0 && only !== index + 1) continue;
       bench.print(`${index + 1}. ${workload.title}`);
-      if (workload.count === undefined) await measureGrowth(bench, workload, operations);
-      else await cpuSecondsOf(bench, workload, workload.count);
+      const { count = 4 * operations } = workload;
+      const cpuSeconds =
+        workload.count === undefined
+          ? await measureGrowth(bench, workload, operations)
+          : await cpuSecondsOf(bench, workload, count);
+      if (porcupine === undefined || Number.isNaN(cpuSeconds)) continue;
+      const file = writeHistory(bench, workload.spec, workload.history(count));
+      const { verdict, usage } = await porcupine(file, timeFactor * cpuSeconds);
+      bench.print(`  Porcupine: ${verdict}; ${formatUsage(usage)}`);
+      if (verdict === NO_VERDICT) continue;
+      bench.expect(verdict === workload.verdict, `${workload.title}, Porcupine: ${workload.verdict}`);
+      bench.compare("our CPU time relative to Porcupine", cpuSeconds / (usage?.cpuSeconds ?? NaN));
     }
   },
 };
 
-const measureGrowth = async (bench: Bench, workload: Workload, operations: number): Promise<void> => {
+/** Returns the CPU seconds for the longest history. */
+const measureGrowth = async (bench: Bench, workload: Workload, operations: number): Promise<number> => {
   const startUp = await cpuSecondsOf(bench, workload, START_UP_OPERATIONS);
   const costs: number[] = [];
-  for (const count of [operations, 2 * operations, 4 * operations])
-    costs.push(((await cpuSecondsOf(bench, workload, count)) - startUp) / (count - START_UP_OPERATIONS));
-  if (Number.isNaN(startUp)) return;
+  let cpuSeconds = NaN;
+  for (const count of [operations, 2 * operations, 4 * operations]) {
+    cpuSeconds = await cpuSecondsOf(bench, workload, count);
+    costs.push((cpuSeconds - startUp) / (count - START_UP_OPERATIONS));
+  }
+  if (Number.isNaN(startUp)) return NaN;
   const [shortest = NaN, , longest = NaN] = costs;
   bench.compare(
     `${workload.title}, CPU time per operation after start-up, longest history relative to shortest`,
     shortest > 0 ? longest / shortest : NaN,
     { most: 1.5 },
   );
+  return cpuSeconds;
+};
+
+const formatUsage = (usage: Usage | undefined): string =>
+  usage === undefined
+    ? "CPU time and memory not measured"
+    : `${usage.cpuSeconds.toFixed(1)} CPU seconds, ${usage.peakMiB.toFixed(0)} MiB`;
+
+const writeHistory = (bench: Bench, spec: string, operations: readonly Operation[]): string => {
+  const file = path.join(mkdtempSync(path.join(bench.directory, "history-")), "history.ndjson");
+  writeFileSync(file, historyText(spec, operations));
+  return file;
 };
 
 /**
@@ -121,11 +152,7 @@ const measureGrowth = async (bench: Bench, workload: Workload, operations: numbe
 const cpuSecondsOf = async (bench: Bench, workload: Workload, count: number): Promise<number> => {
   const { verdict, seconds, usage } = await check(bench, workload.spec, workload.history(count));
   const size = `${count.toLocaleString("en-US")} operations`;
-  const usageText =
-    usage === undefined
-      ? "CPU time and memory not measured"
-      : `${usage.cpuSeconds.toFixed(1)} CPU seconds, ${usage.peakMiB.toFixed(0)} MiB`;
-  bench.print(`  ${size}: ${verdict} in ${seconds.toFixed(1)} s; ${usageText}`);
+  bench.print(`  ${size}: ${verdict} in ${seconds.toFixed(1)} s; ${formatUsage(usage)}`);
   bench.expect(verdict === workload.verdict, `${workload.title}, ${size}: ${workload.verdict}`);
   return usage?.cpuSeconds ?? NaN;
 };
@@ -135,9 +162,8 @@ const check = async (
   spec: string,
   operations: readonly Operation[],
 ): Promise<{ verdict: string; seconds: number; usage: Usage | undefined }> => {
-  const directory = mkdtempSync(path.join(bench.directory, "history-"));
-  const file = path.join(directory, "history.ndjson");
-  writeFileSync(file, historyText(spec, operations));
+  const file = writeHistory(bench, spec, operations);
+  const directory = path.dirname(file);
   const specFile = path.join("scripts", "bench", `${spec}.tla`);
   const cfgFile = path.join("scripts", "bench", "History.cfg");
   const args = ["check", "--spec", specFile, "--cfg", cfgFile, "--no-cache", file];

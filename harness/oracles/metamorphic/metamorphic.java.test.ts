@@ -18,18 +18,19 @@ const QUICK_RELATIONS = [
 
 describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it is checked", () => {
   test("on one spec", async () => {
-    const { checkSpec, counts } = createSuite();
+    const { checkSpec, counts, exceptions } = createSuite();
     const selects = (relation: string): boolean => QUICK_RELATIONS.includes(relation);
     expect((await checkSpec({ seed: 7, runs: 100, sampleSize: 1, selects, logs: 100 })).join("\n\n")).toBe(
       "",
     );
     const covered = [...QUICK_RELATIONS, ...ALL_FEATURES, "conforms", "diverges", "inconclusive"];
     expect(covered.filter((key) => !counts.has(key))).toEqual([]);
+    expect(exceptions.describe("frequent")).toEqual([]);
   });
 
   describe("on many specs", { tags: "nightly" }, () => {
     const RUNS_PER_SPEC = 500;
-    const { checkSpec, counts } = createSuite();
+    const { checkSpec, counts, exceptions } = createSuite();
     const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? todaysSeed();
     const length = Math.ceil((readIntegerEnv("METAMORPHIC_RUNS") ?? 30_000) / RUNS_PER_SPEC);
 
@@ -40,6 +41,11 @@ describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it i
       },
       600_000,
     );
+
+    test("the relations seldom need their exceptions", async ({ annotate }) => {
+      await annotate(exceptions.describe("all").join("\n"));
+      expect(exceptions.describe("frequent")).toEqual([]);
+    });
 
     test.skipIf(length < 25)(
       "every relation, and every pair of features, is exercised",

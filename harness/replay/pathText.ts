@@ -23,13 +23,16 @@ export const describeFailure = (
   const originalLabels = labelsAlong(original.graph, original.path);
   const labels = labelsAlong(graph, path);
   const initialIndex = graph.initial.indexOf(path.start);
+  const counterexample = statesAlong(graph, path);
+  const location = graph.locate?.(counterexample.slice(1).at(-1)?.action ?? null);
   return {
     path: originalLabels,
     ...(initialIndex > 0 && { initial: initialIndex + 1 }),
     step: originalLabels.length,
     why: reasons,
+    ...(location && { location }),
     shortest: shortest && labels,
-    counterexample: statesAlong(graph, path),
+    counterexample,
     count: 1,
     examples: [labels],
   };

@@ -37,6 +37,13 @@ export type DifferenceReason =
   /** A known deviation never occurred. */
   | { readonly kind: "deviation"; readonly reason: string; readonly id: string };
 
+/** The start of a definition in a file of the spec. */
+export interface DefinitionLocation {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
 /** One failure, which may occur on many paths. */
 export interface ReplayFailure {
   /** The steps from an initial state up to and including the difference. */
@@ -46,6 +53,11 @@ export interface ReplayFailure {
   /** The position in `path`, from 1; 0 for the initial state and for a failure that belongs to no step. */
   readonly step: number;
   readonly why: readonly DifferenceReason[];
+  /**
+   * The definition of the last action of `shortest`, or else of `path`, or of the initial predicate if there is no
+   * step. Absent for an unused deviation, and for a graph that was read without its spec.
+   */
+  readonly location?: DefinitionLocation | undefined;
   /** The shortest path that was confirmed to reproduce the failure, or null if none was. */
   readonly shortest: readonly string[] | null;
   /**

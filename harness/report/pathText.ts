@@ -1,4 +1,5 @@
 import type { PathLeaf, PathReport, PathStep } from "../replay/pathText.ts";
+import type { ReplayFailure } from "../replay/replayReport.ts";
 import type { ViolationReport } from "../replay/simulation/replayPathFile.ts";
 import { pluralize } from "../text.ts";
 import { flattenLines, joinLines, type Lines } from "./lines.ts";
@@ -15,10 +16,13 @@ export const formatPathReport = displaying(
     steps,
     left: remainingSteps,
     violation,
+    failures: [failure],
   }: PathReport & { readonly violation?: ViolationReport }): string =>
     joinLines(
       `${verdict}: a path of ${pluralize(steps.length - 1 + remainingSteps, "step")}`,
-      steps.flatMap(formatPathStep),
+      steps.flatMap((step, index) =>
+        formatPathStep(step, index, steps, index === failure?.step ? failure : undefined),
+      ),
       remainingSteps > 0 &&
         `${pluralize(remainingSteps, "more step")} could not be run after the divergence: the driver cannot load a state`,
       violation && formatViolation(violation),
@@ -26,7 +30,13 @@ export const formatPathReport = displaying(
 );
 
 /** Says whether the implementation has the bug that a counterexample shows in the spec. */
-const formatViolation = ({ property, outcome, step = 0, isLasso, uncompared }: ViolationReport): Lines => {
+export const formatViolation = ({
+  property,
+  outcome,
+  step = 0,
+  isLasso,
+  uncompared,
+}: ViolationReport): Lines => {
   const where = step === 0 ? "in the initial state" : `at step ${step}`;
   if (outcome === "departs")
     return `not reproduced: the implementation departs from the spec ${where} of the counterexample to ${property}`;
@@ -46,7 +56,12 @@ const formatViolation = ({ property, outcome, step = 0, isLasso, uncompared }: V
  * Formats one step of a path. The first and last steps show all leaves, and the others show only the leaves
  * that changed or that differ from the model. A difference that a reason states is not repeated.
  */
-const formatPathStep = (step: PathStep, index: number, steps: readonly PathStep[]): readonly string[] => {
+const formatPathStep = (
+  step: PathStep,
+  index: number,
+  steps: readonly PathStep[],
+  failure: ReplayFailure | undefined,
+): readonly string[] => {
   const previousValues = new Map(steps[index - 1]?.leaves.map(({ path, model }) => [path, model]));
   const isFirstOrLast = index === 0 || index === steps.length - 1;
   const reportedPaths = step.why.flatMap((reason) => (reason.kind === "state" ? reason.path : []));
@@ -57,7 +72,7 @@ const formatPathStep = (step: PathStep, index: number, steps: readonly PathStep[
   return flattenLines(
     `${step.label === null ? "initial state" : `${index}. ${step.label}`}  ${OUTCOME_LABELS[step.outcome]}`,
     step.excuse !== null && `    ${step.excuse}`,
-    formatReasons(step.why),
+    formatReasons(step.why, failure),
     step.leaves.filter(isShown).map(formatLeaf),
   );
 };

@@ -8,6 +8,8 @@ import { formatEncodingHints } from "./encodingHints.ts";
 import type { RandomReport } from "../replay/random/randomReport.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
 import { displaying } from "./display.ts";
+import { toDisplayPath } from "./cases/displayPath.ts";
+import { formatStepNumber, shownPathOf } from "./failedStep.ts";
 
 /** Formats the text report of `tla-conformance replay`. */
 export const formatReplayReport = displaying((report: ReplayReport): string => {
@@ -39,12 +41,13 @@ export const formatReplayReport = displaying((report: ReplayReport): string => {
 const MAX_PER_SYMPTOM = 2;
 
 /** Describes a failure without its values: the action, the variables that differ, and any other reasons. */
-const symptomOf = ({ shortest, path, why: reasons, passesAlone }: ReplayFailure): string => {
+const symptomOf = (failure: ReplayFailure): string => {
+  const { why: reasons, passesAlone } = failure;
   const leadingName = (text: string): string => text.replace(/[.[(].*/s, "");
   const differences = reasons.map((reason) =>
     reason.kind === "state" ? leadingName(reason.path) : reason.reason,
   );
-  const action = leadingName((shortest ?? path).at(-1) ?? "");
+  const action = leadingName(shownPathOf(failure).at(-1) ?? "");
   return JSON.stringify([action, passesAlone, ...new Set(differences.toSorted())]);
 };
 
@@ -125,13 +128,13 @@ const formatThousands = (count: number): string => String(count).replace(/\B(?=(
 
 /** Formats one failure, using the shortest path if there is one. */
 export const formatReplayFailure = (failure: ReplayFailure): readonly string[] => {
-  const { step, initial, why: reasons, count, command } = failure;
+  const { initial, why: reasons, count, command } = failure;
   const start = initial === undefined ? "" : `, starting in initial state ${initial}`;
-  const path = failure.shortest ?? failure.path;
+  const path = shownPathOf(failure);
   return flattenLines(
-    `difference from the spec${step === 0 ? "" : ` at step ${path.length}`}${start}:`,
+    `difference from the spec${path.length === 0 ? "" : ` at step ${path.length}`}${start}:`,
     path.map((label, index) => `  ${index + 1}. ${label}`),
-    formatReasons(reasons),
+    formatReasons(reasons, failure),
     failure.passesAlone === true &&
       "    not reproduced by these steps alone: the failure is nondeterministic, or depends on state from earlier steps that `start` does not reset",
     count > 1 && `    and ${pluralize(count - 1, "similar failure")}`,
@@ -139,10 +142,24 @@ export const formatReplayFailure = (failure: ReplayFailure): readonly string[] =
   );
 };
 
-export const formatReasons = (reasons: readonly DifferenceReason[]): readonly string[] =>
+/** Formats the reasons for a difference. The first one follows the location of `failure`, if it has one. */
+export const formatReasons = (
+  reasons: readonly DifferenceReason[],
+  failure?: ReplayFailure,
+): readonly string[] =>
   reasons
-    .map((reason) => `    ${formatReplayReason(reason)}`)
+    .map(
+      (reason, index) =>
+        `  ${(index === 0 ? formatLocationPrefix(failure) : undefined) ?? "  "}${formatReplayReason(reason)}`,
+    )
     .concat(formatEncodingHints(reasons, "driverHint"));
+
+/** Formats `FILE:LINE:COLUMN: step N: `. The problem matchers of editors depend on this form. */
+const formatLocationPrefix = (failure: ReplayFailure | undefined): string | undefined => {
+  if (failure?.location === undefined) return undefined;
+  const { file, line, column } = failure.location;
+  return `${toDisplayPath(file)}:${line}:${column}: ${formatStepNumber(shownPathOf(failure).length)}: `;
+};
 
 /** Formats one reason for a failure. */
 export const formatReplayReason = (reason: DifferenceReason): string => {

@@ -14,6 +14,7 @@ import { flattenLines, formatErrors, formatListLine, joinLines, type Lines } fro
 import { formatDeviations, formatExcused, formatExemptions, formatReplayFailure } from "./replayText.ts";
 import { moduleFileName } from "../notation.ts";
 import { displaying } from "./display.ts";
+import { shownPathOf } from "./failedStep.ts";
 
 /** Formats the text report of `tla-conformance graph --simulate`. */
 export const formatSimulationReport = displaying(
@@ -146,8 +147,7 @@ const ABBREVIATED_STEPS = 3;
 /** Formats a failure of a random behaviour, abbreviating the path of every failure after the first. */
 const formatAbbreviatedFailure = (failure: ReplayFailure, index: number): readonly string[] => {
   const [heading = "", ...lines] = formatReplayFailure(failure);
-  const omittedSteps =
-    index === 0 ? 0 : Math.max(0, (failure.shortest ?? failure.path).length - ABBREVIATED_STEPS);
+  const omittedSteps = index === 0 ? 0 : Math.max(0, shownPathOf(failure).length - ABBREVIATED_STEPS);
   return omittedSteps === 0
     ? [heading, ...lines]
     : [

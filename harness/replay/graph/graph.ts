@@ -17,6 +17,7 @@ import {
   type StateGraph,
 } from "./stateGraph.ts";
 import type { WorkDirectory } from "./workDirectory.ts";
+import { createActionLocator } from "../model/actionLocations.ts";
 
 /** The state graph of a model, the test paths that cover it, and a report on both. */
 export interface BuiltGraph extends Pick<OpenGraph, "graph" | "problems"> {
@@ -65,7 +66,11 @@ export const openGraph = async (
   if (!explored.ok) return explored;
   const { table, depth, problems, isRepeatable, runs } = explored.value;
   if (isRepeatable) await cacheEntry?.put({ table, depth, problems });
-  const graph = { ...graphFromTable(table), printer: spec.modules.notation?.printer };
+  const graph = {
+    ...graphFromTable(table),
+    printer: spec.modules.notation?.printer,
+    locate: createActionLocator(spec),
+  };
   if (graph.states === 0 && problems.length === 0) return failure(noStatesProblem(spec));
   session.progress(
     `graph: ${graph.states} states, ${graph.edges} edges${cached === undefined ? "" : " (cached)"}`,

@@ -1,6 +1,7 @@
 import { addAt, intAt } from "./intTables.ts";
 import { createValueDecoder, type StoredValues } from "./valueStore.ts";
 import type { Printer } from "../../notation.ts";
+import type { DefinitionLocation } from "../replayReport.ts";
 import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
 
 /** The label of an edge: an action of the spec and its known arguments. */
@@ -70,7 +71,12 @@ export interface StateGraph {
   readonly isBehaviour?: true;
   /** Set for a translated spec, whose test paths are written in the author's notation. */
   readonly printer?: Printer | undefined;
+  /** Absent for a graph that was read without its spec. */
+  readonly locate?: ActionLocator | undefined;
 }
+
+/** Returns where an action is defined. Null stands for the initial predicate. */
+export type ActionLocator = (action: string | null) => DefinitionLocation | undefined;
 
 /** A graph without its index. */
 type GraphParts = Omit<StateGraph, "edges" | "outStart" | "outEdges">;

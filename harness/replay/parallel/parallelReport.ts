@@ -152,6 +152,8 @@ const toFailure = (
     path,
     step: path.length,
     why: explainFailure(kind, steps, orders).map((reason) => ({ kind: "outcome", reason })),
+    // No single step is to blame, so the first one stands for the group.
+    location: graph.locate?.(labelOf(graph, group.steps[0] ?? -1).action),
     shortest: path,
     counterexample: [...statesAlong(graph, prefix), { action: groupLabel, state: {} }],
     count: failed,

@@ -1,4 +1,6 @@
 import { indexGraph, type GraphLabel, type StateGraph } from "../graph/stateGraph.ts";
+import { createActionLocator } from "../model/actionLocations.ts";
+import type { NumberedModel } from "../model/numberedModel.ts";
 import type { TestPath } from "../testPath.ts";
 import { statesOf, type Behaviour, type Step } from "./behaviour.ts";
 import { outgoingFor } from "./sampledChoices.ts";
@@ -53,12 +55,12 @@ export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly Graph
 export const behaviourPath = (
   behaviour: Behaviour,
   disabledStep: Step | undefined,
-  labels: readonly GraphLabel[],
+  { labels, spec }: Pick<NumberedModel, "labels" | "spec">,
 ): { readonly graph: StateGraph; readonly path: TestPath } => {
   const { graph, numberOf } = behaviourGraph(behaviour, labels);
   const edges = [...behaviour.transitions.keys()];
   return {
-    graph,
+    graph: { ...graph, locate: createActionLocator(spec) },
     path: { start: 0, edges, disabledStep: disabledStep === undefined ? null : numberOf(disabledStep) },
   };
 };

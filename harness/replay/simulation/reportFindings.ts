@@ -89,7 +89,7 @@ const confirm = <World>(
 ): Execution | undefined =>
   [...new Set([shortest, execution])].find(({ behaviour, disabledStep, passesAlone }) => {
     if (passesAlone === true) return false;
-    const { graph, path } = behaviourPath(behaviour, disabledStep, model.labels);
+    const { graph, path } = behaviourPath(behaviour, disabledStep, model);
     return reproduceInNewProcess({ graph, driver }, path)?.length !== 0;
   });
 
@@ -99,7 +99,7 @@ const toFailure = async (
   { generator, seed, save, repeatCommand }: FindingsContext,
 ): Promise<SimulationFailure> => {
   const toFailedPath = ({ behaviour, disabledStep, reasons }: Execution) => ({
-    ...behaviourPath(behaviour, disabledStep, generator.model.labels),
+    ...behaviourPath(behaviour, disabledStep, generator.model),
     reasons,
   });
   const description = describeFailure(toFailedPath(execution), confirmed ? toFailedPath(confirmed) : null);

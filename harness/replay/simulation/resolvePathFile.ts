@@ -76,7 +76,7 @@ export const resolvePathFile = async (
     );
   if (isCounterexample && !isStillViolated(saved, behaviour, model))
     return outdated(saved, `it is no longer a counterexample to ${saved.violates}`);
-  return success({ saved, model, behaviour, ...behaviourPath(behaviour, disabledStep, model.labels) });
+  return success({ saved, model, behaviour, ...behaviourPath(behaviour, disabledStep, model) });
 };
 
 type SavedStep = SavedPath["steps"][number];

@@ -23,7 +23,7 @@ export interface Case {
   readonly subject?: CaseSubject;
 }
 
-export type FileLocation = { readonly file: string; readonly line?: number };
+export type FileLocation = { readonly file: string; readonly line?: number; readonly column?: number };
 
 /** The subject of a case: a trace, a model, or a failure from model-based testing. */
 export type CaseSubject =

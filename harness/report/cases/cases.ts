@@ -3,6 +3,7 @@ import { causesOf } from "../../check/result/causes.ts";
 import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import type { ReplayReport, ReplayResult } from "../../replay/replayReport.ts";
+import type { ViolationReport } from "../../replay/simulation/replayPathFile.ts";
 import { toDisplayPath } from "./displayPath.ts";
 import { type Case, type Cases, makeNamesUnique } from "./case.ts";
 import {
@@ -13,7 +14,10 @@ import {
   formatTrace,
 } from "../checkText.ts";
 import { formatCounterexample } from "../modelText.ts";
-import { formatReplayFailure } from "../replayText.ts";
+import { shownPathOf, unusedDeviationOf } from "../failedStep.ts";
+import { flattenLines } from "../lines.ts";
+import { formatViolation } from "../pathText.ts";
+import { formatReplayFailure, formatReplayReason } from "../replayText.ts";
 import { hasResults, survivingMutants, type ProjectReport, type Report } from "../report.ts";
 import { toDisplayed } from "../display.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";
@@ -157,33 +161,44 @@ const toReplayCases = (
     (
       | Pick<ReplayReport, "edges" | "edgesCovered">
       | Pick<ParallelReport, "parallel">
-      | { readonly path: string; readonly file?: string }
+      | { readonly path: string; readonly file?: string; readonly violation?: ViolationReport }
     ),
 ): readonly Case[] => {
   const { verdict, failures, warnings, spec } = replay;
+  const wholeSpec = spec && { file: spec.file };
   if (failures.length === 0) {
-    const message = verdict === "conforms" ? "" : (warnings[0]?.message ?? "see the text report for details");
+    const details = flattenLines("path" in replay && replay.violation && formatViolation(replay.violation));
+    const message =
+      verdict === "conforms" ? "" : (details[0] ?? warnings[0]?.message ?? "see the text report for details");
     const name =
       "parallel" in replay
         ? `${replay.parallel.groups} groups of concurrent steps`
         : "path" in replay
           ? (replay.file ?? "one path")
           : `${replay.edgesCovered} of ${replay.edges} steps`;
-    return [{ suite, name, verdict, message, details: [] }];
+    return [
+      {
+        suite,
+        name,
+        verdict,
+        message,
+        details: details.filter((line) => line !== message),
+        location: verdict === "conforms" ? undefined : wholeSpec,
+      },
+    ];
   }
   return failures.map((failure) => {
-    const { path, shortest, why: reasons } = failure;
-    const step = (shortest ?? path).at(-1) ?? "the initial state";
-    const details = formatReplayFailure(failure);
-    const reason = details.find((line) => line.startsWith("    "))?.trim() ?? reasons[0]?.kind ?? "";
+    const [reason = ""] = failure.why.map(formatReplayReason);
+    const deviation = unusedDeviationOf(failure);
+    const step = shownPathOf(failure).at(-1) ?? "the initial state";
     return {
       suite,
-      name: step,
+      name: deviation === undefined ? step : `known deviation ${deviation}`,
       verdict: "diverges",
-      message: `${step}: ${reason}`,
-      details,
+      message: deviation === undefined ? `${step}: ${reason.split("\n", 1).join("")}` : reason,
+      details: formatReplayFailure(failure),
       subject: { kind: "replay", failure, spec },
-      location: spec && { file: spec.cfg },
+      location: failure.location ?? wholeSpec,
     };
   });
 };

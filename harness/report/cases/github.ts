@@ -19,8 +19,8 @@ export const formatGithubAnnotations = ({ cases, errors, caveat }: Cases): strin
       location,
     ),
   );
-  const problems = errors.map(({ code, message, repair: suggestedFix, ...location }) =>
-    formatAnnotation("error", code, joinLines(message, suggestedFix).trimEnd(), location),
+  const problems = errors.map(({ code, message, repair: suggestedFix, file, line }) =>
+    formatAnnotation("error", code, joinLines(message, suggestedFix).trimEnd(), { file, line }),
   );
   const notices = caveat === undefined ? [] : [formatAnnotation("notice", "tla-conformance", caveat, {})];
   return joinLines([...problems, ...failures, ...notices].slice(0, MAX_ANNOTATIONS));
@@ -30,9 +30,9 @@ const formatAnnotation = (
   kind: string,
   title: string,
   text: string,
-  { file, line }: Partial<FileLocation>,
+  { file, line, column }: Partial<FileLocation>,
 ): string => {
-  const entries = Object.entries({ file: file && toRepositoryPath(file), line, title });
+  const entries = Object.entries({ file: file && toRepositoryPath(file), line, col: column, title });
   const properties = entries.flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${escapeProperty(String(value))}`],
   );

@@ -100,16 +100,21 @@ const toErrorFinding = ({ code, message, file = ".", line, repair = "" }: Proble
   identity: [code, toRepositoryPath(file), message],
 });
 
-/** Creates a function that returns the SARIF location of a whole line. */
+/** Creates a function that returns the SARIF location of a line, from its column on. */
 const createLocator = (textOf: ReportSources["textOf"]) => {
   const linesOf = createLineReader(textOf);
-  return ({ file, line = 1 }: FileLocation) => {
+  return ({ file, line = 1, column = 1 }: FileLocation) => {
     const startLine = Math.max(1, line);
     const { length } = linesOf(file)[startLine - 1] ?? "";
     return {
       physicalLocation: {
         artifactLocation: { uri: toUri(toRepositoryPath(file)) },
-        region: { startLine, startColumn: 1, endLine: startLine, endColumn: length + 1 },
+        region: {
+          startLine,
+          startColumn: column,
+          endLine: startLine,
+          endColumn: Math.max(column, length + 1),
+        },
       },
     };
   };

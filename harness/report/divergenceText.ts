@@ -35,7 +35,7 @@ export const formatDivergence = (
   divergence: Divergence,
   detail: DetailOptions,
 ): readonly string[] => {
-  const { file = traceFile, line, event, initial, before, incomplete = [], frontier } = divergence;
+  const { file = traceFile, line, event, incomplete = [], frontier } = divergence;
   if (divergence.unmet !== undefined)
     return [
       `  ${file}:${line}: at event ${event}, ${formatEventStep(divergence)}, ${divergence.summary}`,
@@ -66,7 +66,7 @@ export const formatDivergence = (
       addsToAnomaly(divergence) && formatReasons({ ...divergence, looksLike: [] }, detail),
       typeof detail.command === "string" && `  some details are omitted; to see all, run: ${detail.command}`,
     );
-  const listsActions = event !== 0 && !initial && !before;
+  const listsActions = hasEnabledActions(divergence);
   return flattenLines(
     heading,
     formatReasons(divergence, detail, traceFile),
@@ -76,6 +76,16 @@ export const formatDivergence = (
     detail.verbose && frontier.flatMap(formatState),
   );
 };
+
+/** Returns whether the event was compared with the steps of a state, so that `enabled` has a meaning. */
+export const hasEnabledActions = ({ event, initial, before, merged, unmet }: Divergence): boolean =>
+  event !== 0 && !initial && !before && merged?.isReached !== false && unmet === undefined;
+
+/** Returns the remark on the event's own step, which is enabled only if its state or a predicate rules the event out. */
+export const formatObjection = ({ why: reasons }: Divergence): string =>
+  reasons.some(({ kind }) => kind === "state")
+    ? ", but with a different next state"
+    : ", but not as the event describes it";
 
 const formatOtherLines = (file: string, { invoked, also = [] }: Divergence): Lines => {
   const places = also.filter((line) => line !== invoked).map((line) => `${file}:${line}`);
@@ -290,11 +300,8 @@ export const formatEvidence = ({ rest: matchedAfterCount, whole: reachesEnd }: L
 const formatEnabledActions = (divergence: Divergence): readonly string[] => {
   const { enabled, forbidden: violatingSteps = [], incomplete = [] } = divergence;
   const modelValues = new Set(divergence.modelValues);
-  // The event's own step is enabled only if its state or one of its predicates rules the event out.
   const eventStep = formatEventStep(divergence);
-  const objection = divergence.why.some(({ kind }) => kind === "state")
-    ? ", but with a different next state"
-    : ", but not as the event describes it";
+  const objection = formatObjection(divergence);
   const lines = formatActions(enabled, modelValues).map(
     (line) => `    ${line}${line === eventStep ? objection : ""}`,
   );

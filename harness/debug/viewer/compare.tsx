@@ -34,7 +34,7 @@ export const CompareView = ({ data, entry, other, event }: CompareViewProps) => 
   const selectedIndex = Math.max(0, Math.min(lastIndex, event === null ? firstDifference : event - 1));
   return (
     <>
-      <h1>{formatHeadline(firstDifference)}</h1>
+      <h1>{formatHeadline(firstDifference, diagrams)}</h1>
       <div class="split even">
         {diagrams.map((diagram, side) => (
           <div key={side}>
@@ -59,11 +59,17 @@ const compareRuns = (left: PageRun, right: PageRun) => ({
   diagrams: [left, right].map((run) => createDiagram(createRunModel(run), { focus: null })),
 });
 
-const formatHeadline = (firstDifference: number): string => {
+/** Names the event at an index as the diagram of the first run that has it does, such as `event 5` or `step 4`. */
+const nameEvent = (index: number, runs: readonly RunModel[]): string => {
+  const run = runs.find(({ events }) => index < events.length);
+  return `${run?.unit.toLowerCase() ?? "event"} ${run?.events[index]?.seq ?? index + 1}`;
+};
+
+const formatHeadline = (firstDifference: number, runs: readonly RunModel[]): string => {
   if (firstDifference < 0) return "The runs are identical";
   return firstDifference === 0
     ? "The runs differ at the first event"
-    : `The runs are identical up to event ${firstDifference}, then differ`;
+    : `The runs are identical up to ${nameEvent(firstDifference - 1, runs)}, then differ`;
 };
 
 /**
@@ -92,7 +98,7 @@ const StateDifference = ({ runs, index }: { readonly runs: readonly RunModel[]; 
         {steps[0]} {steps[0] === steps[1] ? "in both runs" : `vs. ${steps[1] ?? ""}`}
       </h2>
       {leaves.length === 0 ? (
-        <p class="note">After event {index + 1} the logged state is the same in both runs.</p>
+        <p class="note">After {nameEvent(index, runs)} the logged state is the same in both runs.</p>
       ) : (
         <ChangeTable changes={leaves} printer={runs[0]?.printer} />
       )}

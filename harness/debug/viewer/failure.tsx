@@ -3,7 +3,7 @@ import { useContext } from "preact/hooks";
 import type { PageModules, PageRun } from "../../report/html/pageData.ts";
 import { CopyButton, LongList, Text } from "./value.tsx";
 import { usePart } from "./data.ts";
-import type { DifferenceReason } from "../../replay/replayReport.ts";
+import type { DifferenceReason, ReplayFailure } from "../../replay/replayReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
 import { definedName, findDefinition } from "./specView.tsx";
 import type { Divergence, TraceReport, DivergenceReason, EnabledAction } from "../../check/checkReport.ts";
@@ -13,12 +13,16 @@ import {
   formatCause,
   formatEvidence,
   formatEventPart,
+  formatObjection,
+  hasEnabledActions,
   type FalseCondition,
 } from "../../report/divergenceText.ts";
+import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
+import { findClosestStep } from "../../report/html/closestStep.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
 import { splitCommon } from "../../collections.ts";
 import { sortNumerically } from "../../numericOrder.ts";
-import { truncateText } from "../../text.ts";
+import { pluralize, truncateText } from "../../text.ts";
 import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
 import type { LeafDifference } from "../../spec/values/value.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
@@ -55,20 +59,44 @@ export const Failure = ({ run, modules }: FailureProps) => {
   );
 };
 
-const Reasons = ({ run: { subject, details } }: { readonly run: PageRun }) => {
+const Reasons = ({ run: { subject, details, command } }: { readonly run: PageRun }) => {
   if (subject?.kind === "trace" && subject.trace.divergence !== undefined && !subject.trace.divergence.unmet)
     return <DivergenceDetails trace={subject.trace} divergence={subject.trace.divergence} />;
   if (subject?.kind === "model" && subject.model.violated !== null)
     return <ViolationDetails model={subject.model} violated={subject.model.violated} />;
-  const differences = subject?.kind === "replay" ? extractDifferences(subject.failure.why) : [];
-  if (subject?.kind !== "replay" || differences.length < subject.failure.why.length)
-    return <pre class="details">{details.filter((line) => !/^ +reproduce: /.test(line)).join("\n")}</pre>;
+  // The command has a section of its own.
+  const lines = subject?.kind === "replay" && command !== null ? details.slice(0, -1) : details;
+  const text = <pre class="details">{lines.join("\n")}</pre>;
+  if (subject?.kind !== "replay" || unusedDeviationOf(subject.failure) !== undefined) return text;
+  return <ReplayDetails failure={subject.failure}>{text}</ReplayDetails>;
+};
+
+interface ReplayDetailsProps {
+  readonly failure: ReplayFailure;
+  /** The text report, for a failure that a table of differences does not describe fully. */
+  readonly children: ComponentChildren;
+}
+
+const ReplayDetails = ({ failure, children }: ReplayDetailsProps) => {
+  const { why: reasons, location, count, passesAlone } = failure;
+  const step = shownPathOf(failure).length;
+  const differences = extractDifferences(reasons);
+  const module = Object.keys(useContext(ModulesContext)).find((name) =>
+    location?.file.replaceAll("\\", "/").endsWith(`/${moduleFileName(name)}`),
+  );
   return (
     <>
-      <h2>The implementation diverges from the spec</h2>
-      <ComparisonTable headings={["Implementation", "Spec"]} rows={differences} />
-      {subject.failure.count > 1 && (
-        <p class="note">The same failure occurs at {subject.failure.count} steps in total.</p>
+      <h2>{step === 0 ? "Initial state" : `Step ${step}`}: the implementation diverges from the spec</h2>
+      {differences.length < reasons.length || passesAlone ? (
+        children
+      ) : (
+        <>
+          <ComparisonTable headings={["Implementation", "Spec"]} rows={differences} />
+          {count > 1 && <p class="note">And {pluralize(count - 1, "similar failure")}.</p>}
+        </>
+      )}
+      {location && (
+        <Definition at={{ ...location, module: module ?? location.file.replace(/.*[/\\]/, "") }} />
       )}
     </>
   );
@@ -82,13 +110,14 @@ const ViolationDetails = ({
   readonly violated: string;
 }) => {
   const { lassoTo, expectation, verdict } = model;
+  const at = findDefinition(violated, useContext(ModulesContext));
   return (
     <>
       <h2>
         {violated === "deadlock" ? "Deadlock: no action is enabled" : `${violated} is violated`}
         {verdict === "conforms" ? ", as expected" : ""}
       </h2>
-      <Definition name={violated} />
+      {at && <Definition at={at} />}
       {lassoTo === undefined ? null : (
         <p>
           {lassoTo === "stuttering"
@@ -102,15 +131,13 @@ const ViolationDetails = ({
 };
 
 /** Shows the source of a definition, up to the next blank line or the next definition. */
-const Definition = ({ name }: { readonly name: string }) => {
-  const modules = useContext(ModulesContext);
-  const location = findDefinition(name, modules);
-  if (location === null) return null;
-  const [first, ...laterLines] = (modules[location.module] ?? "").split("\n").slice(location.line - 1);
-  const end = laterLines.findIndex((line) => line.trim() === "" || definedName(line) !== undefined);
-  return (
-    <SpecText at={location}>{[first, ...laterLines.slice(0, end < 0 ? undefined : end)].join("\n")}</SpecText>
-  );
+const Definition = ({ at }: Pick<ExcerptProps, "at">) => {
+  const source = useContext(ModulesContext)[at.module];
+  if (source === undefined)
+    return <p class="note">Defined at {`${moduleFileName(at.module)}:${at.line}`}.</p>;
+  const [first, ...laterLines] = source.split("\n").slice(at.line - 1);
+  const end = laterLines.findIndex((line) => /^\s*$|^={4}/.test(line) || definedName(line) !== undefined);
+  return <SpecText at={at}>{[first, ...laterLines.slice(0, end < 0 ? undefined : end)].join("\n")}</SpecText>;
 };
 
 const DivergenceDetails = ({
@@ -129,7 +156,7 @@ const DivergenceDetails = ({
       <p key={line}>Searched {line.trim()}.</p>
     ))}
     <ComparisonTable
-      headings={["Trace", "Closest step of the spec"]}
+      headings={["Trace", isAboutStep(divergence) ? "Closest step of the spec" : "Spec"]}
       rows={compareWithClosestStep(divergence)}
     />
     {groupReasons(divergence.why).map((reasons, index) => (
@@ -142,9 +169,13 @@ const DivergenceDetails = ({
   </>
 );
 
-const formatHeadline = ({ event, initial, before, why: reasons }: Divergence): string => {
-  if (initial || event === 0) return "This is not an initial state of the spec";
+const formatHeadline = ({ event, initial, before, assertion, merged, why: reasons }: Divergence): string => {
+  if (event === 0) return "The spec has no valid initial state";
+  if (merged?.isReached === false) return `Event ${event}: this operation cannot be linearized`;
+  if (initial)
+    return `Event ${event}: ${reasons[0]?.kind === "law" ? "this initial state violates a property" : "this is not an initial state of the spec"}`;
   if (before) return `Event ${event}: the state before the event does not match the spec`;
+  if (assertion) return `Event ${event}: the state does not match the spec`;
   const isPropertyViolation = reasons.length > 0 && reasons.every(({ kind }) => kind === "law");
   return `Event ${event}: ${isPropertyViolation ? "this step violates a property" : "the spec does not allow this step"}`;
 };
@@ -247,16 +278,15 @@ const LikelyCauses = ({
   );
 
 const EnabledActions = ({ divergence }: { readonly divergence: Divergence }) => {
-  const { enabled, forbidden: violatingSteps = [], initial, action, args, why: reasons } = divergence;
+  const { enabled, forbidden: violatingSteps = [], action, args } = divergence;
   const modelValueSet = new Set(divergence.modelValues);
-  const hasStateMismatch = action !== null && reasons.some(({ kind }) => kind === "state");
-  const eventText = hasStateMismatch ? formatActionCall({ action, args }, modelValueSet) : null;
+  const eventText = action === null ? null : formatActionCall({ action, args }, modelValueSet);
   const steps = [
     ...enabled.map((step) => {
       const text = formatActionCall(step, modelValueSet);
       return {
         action: step.action,
-        text: text === eventText ? `${text}, but with a different next state` : text,
+        text: text === eventText ? text + formatObjection(divergence) : text,
       };
     }),
     ...violatingSteps.map((step) => ({
@@ -264,7 +294,7 @@ const EnabledActions = ({ divergence }: { readonly divergence: Divergence }) => 
       text: `${formatActionCall(step, modelValueSet)} would violate ${step.violates.join(" and ")}`,
     })),
   ];
-  if (initial || divergence.before || divergence.event === 0) return null;
+  if (!hasEnabledActions(divergence)) return null;
   const omission = divergence.incomplete?.find(({ what: part }) => part === "enabled");
   const note = omission && <p class="note">Could not determine all enabled actions: {omission.reason}</p>;
   if (steps.length === 0) return note ?? <p>No other action was enabled.</p>;
@@ -425,24 +455,20 @@ const extractDifferences = (
   });
 
 /**
- * Compares the logged step with the closest step of the spec. That is the same step with a different next
- * state, or else the most likely correction, or else the most similar enabled step. Returns no rows if no
- * step was enabled.
+ * Compares the logged step with the closest step of the spec, which may be the same step with a different next
+ * state. Returns no rows if no step was enabled.
  */
 const compareWithClosestStep = (divergence: Divergence): readonly LeafDifference[] => {
-  const { why: reasons, looksLike: likelyCauses = [], enabled } = divergence;
   const loggedStep = { action: divergence.action ?? "any step", args: divergence.args };
-  const stateDifferences = extractDifferences(reasons);
-  if (stateDifferences.length > 0)
-    return [...compareSteps(loggedStep, loggedStep, divergence), ...stateDifferences];
-  const correction = likelyCauses.find(({ kind }) => kind === "argument" || kind === "action");
-  const [nearest] = enabled.toSorted(
-    (left, right) => similarity(right, loggedStep) - similarity(left, loggedStep),
-  );
-  const step =
-    correction?.action === undefined ? nearest : { action: correction.action, args: correction.args ?? {} };
-  return step === undefined ? [] : compareSteps(loggedStep, step, divergence);
+  const stateDifferences = extractDifferences(divergence.why);
+  if (!isAboutStep(divergence)) return stateDifferences;
+  const step = stateDifferences.length > 0 ? loggedStep : findClosestStep(divergence);
+  return step === undefined ? [] : [...compareSteps(loggedStep, step, divergence), ...stateDifferences];
 };
+
+/** Returns false if the event fails before any step is tried. */
+const isAboutStep = (divergence: Divergence): boolean =>
+  hasEnabledActions(divergence) && !divergence.assertion;
 
 const compareSteps = (
   loggedStep: EnabledAction,
@@ -462,9 +488,3 @@ const compareSteps = (
     })),
   ];
 };
-
-const similarity = (step: EnabledAction, loggedStep: EnabledAction): number =>
-  (step.action === loggedStep.action ? 100 : 0) +
-  Object.entries(step.args).filter(
-    ([name, value]) => JSON.stringify(value) === JSON.stringify(loggedStep.args[name]),
-  ).length;

@@ -8,6 +8,7 @@ import {
   type KnownState,
 } from "../../report/behaviour/behaviour.ts";
 import { assignNodes } from "../../report/behaviour/nodeAssignment.ts";
+import { shownPathOf } from "../../report/failedStep.ts";
 import type { PageRun, PageTimelineEntry } from "../../report/html/pageData.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { Printer } from "../../notation.ts";
@@ -17,6 +18,8 @@ import { QuintPrinter, type Vocabulary } from "../../quint/report/printer.ts";
 export const printerOf = ({ vocabulary }: PageRun): Printer | undefined =>
   vocabulary === undefined ? undefined : new QuintPrinter(vocabulary as Vocabulary);
 
+const UNITS = { trace: "Event", model: "State", replay: "Step" } as const;
+
 /** Builds the view model of a run, once per run. Its functions take the index of an event. */
 export const createRunModel = (run: PageRun) => {
   const events = run.events.map(({ event }) => event);
@@ -24,6 +27,15 @@ export const createRunModel = (run: PageRun) => {
   const trace = run.subject?.kind === "trace" ? run.subject.trace : undefined;
   const failedIndex = findFailedIndex(run, events);
   const printer = printerOf(run);
+  const failure = run.subject?.kind === "replay" ? run.subject.failure : undefined;
+  // The first event of a trace may be an unnamed step rather than an initial state.
+  const formatEvent = createEventFormatter({
+    ...run,
+    printer,
+    startsWithInitialState: trace ? undefined : true,
+  });
+  // Only the labels of a test path say which of its steps are disabled.
+  const labels = failure === undefined ? [] : shownPathOf(failure);
   return {
     run,
     printer,
@@ -38,8 +50,14 @@ export const createRunModel = (run: PageRun) => {
     failedIndex,
     /** The index of the failing event or, in an inconclusive trace, of the first unmatched event. */
     stopIndex: failedIndex ?? findStopIndex(run),
-    // The first event of a trace may be an unnamed step rather than an initial state.
-    textOf: createEventFormatter({ ...run, printer, startsWithInitialState: trace ? undefined : true }),
+    textOf: (index: number): string => labels[(events[index]?.seq ?? 0) - 1] ?? formatEvent(index),
+    /** What the text report calls the things that it numbers. */
+    unit: UNITS[run.subject?.kind ?? "trace"],
+    /** Why the last step of a test path has no state. */
+    missingStateNote:
+      failure !== undefined && "together" in failure
+        ? "These steps ran concurrently, so the spec has no single next state."
+        : "This action is disabled in the spec, so there is no next state.",
     stateAt: createStateLookup(run.events, run.modelValues),
     /** The silent steps that TLC inferred. */
     silentSteps: trace?.silent?.taken ?? [],

@@ -1,6 +1,8 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { Graph, layout, type EdgeLabel, type GraphLabel, type NodeLabel, type Point } from "@dagrejs/dagre";
-import type { CoveredBranch } from "../../check/result/coverageReport.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { moduleFileName } from "../../notation.ts";
+import { countLines } from "../../report/lineCounts.ts";
 import type { PageModules, PageSpec } from "../../report/html/pageData.ts";
 import { linkTo } from "./route.ts";
 import { usePart } from "./data.ts";
@@ -39,7 +41,7 @@ export const SpecView = ({ spec, number, module, line }: SpecViewProps) => {
       </nav>
       <Source
         source={modules[moduleName] ?? ""}
-        regions={listRegions(spec, modules).filter(({ at }) => at.module === moduleName)}
+        coverage={annotateLines(spec, modules, moduleName)}
         selectedLine={line}
       />
     </>
@@ -50,7 +52,11 @@ const formatCoverageSummary = ({ actions, coverage }: PageSpec): string => {
   const actionCount = Object.keys(actions).length;
   if (coverage !== undefined) {
     const { actionsTaken, actionsTotal, branchesTaken, branchesTotal } = coverage;
-    return `The traces cover ${actionsTaken} of ${actionsTotal} actions and ${branchesTaken} of ${branchesTotal} branches.`;
+    const legend =
+      branchesTaken < branchesTotal
+        ? " A line with * was reached, but has a branch that some action never took."
+        : "";
+    return `The traces cover ${actionsTaken} of ${actionsTotal} actions and ${branchesTaken} of ${branchesTotal} branches.${legend}`;
   }
   if (actionCount === 0) return "No traces were validated against this spec.";
   return `The traces cover ${actionCount} ${actionCount === 1 ? "action" : "actions"}. Run check with --coverage to see which actions and branches are not covered.`;
@@ -75,44 +81,63 @@ export const definedName = (line: string): string | undefined =>
   (/^(\w+)(?:\([^=]*\))?\s*==/.exec(line) ??
     /^ {0,2}(?:action|val|def|pure val|pure def) (\w+).*=(?!=)/.exec(line))?.[1];
 
-/** An action or one of its branches, with the number of events that took it. */
-type CoverageRegion = Pick<CoveredBranch, "text" | "taken" | "at" | "endLine">;
+interface LineCoverage {
+  readonly count: number;
+  /** The branches that start on the line and were never taken, as the text report lists them. */
+  readonly untaken: readonly string[];
+}
 
-/**
- * Returns the regions to annotate, with each action before its branches. Without coverage, only the first
- * line of each action is known.
- */
-const listRegions = ({ actions, coverage }: PageSpec, modules: PageModules): readonly CoverageRegion[] =>
-  coverage === undefined
-    ? Object.entries(actions).flatMap(([text, taken]) => {
-        const at = findDefinition(text, modules);
-        return at === null ? [] : [{ text, taken, at, endLine: at.line }];
-      })
-    : coverage.actions.flatMap(({ action, branches, ...actionCoverage }) => [
-        { ...actionCoverage, text: action },
-        ...(branches.length > 1 ? branches : []),
-      ]);
+/** Returns the coverage of a module by line. Without measured coverage, only the first line of each action is known. */
+const annotateLines = (
+  { actions, coverage }: PageSpec,
+  modules: PageModules,
+  module: string,
+): ReadonlyMap<number, LineCoverage> => {
+  if (coverage === undefined)
+    return new Map(
+      Object.entries(actions).flatMap(([action, count]) => {
+        const at = findDefinition(action, modules);
+        return at?.module === module ? [[at.line, { count, untaken: [] }]] : [];
+      }),
+    );
+  const untakenBranches = coverage.actions.flatMap(({ action, branches }) =>
+    branches.flatMap(({ at, text, taken }) =>
+      taken === 0 && at.module === module ? { line: at.line, text: `${action}: ${text}` } : [],
+    ),
+  );
+  const untakenByLine = groupBy(untakenBranches, ({ line }) => line);
+  const lines = (modules[module] ?? "").split(/\r?\n/);
+  return new Map(
+    countLines({ module, file: moduleFileName(module), lines }, coverage.actions).map(([line, count]) => [
+      line,
+      { count, untaken: untakenByLine.get(line)?.map(({ text }) => text) ?? [] },
+    ]),
+  );
+};
 
 interface SourceProps {
   readonly source: string;
-  readonly regions: readonly CoverageRegion[];
+  readonly coverage: ReadonlyMap<number, LineCoverage>;
   readonly selectedLine: number | null;
 }
 
-const Source = ({ source, regions, selectedLine }: SourceProps) => (
+const Source = ({ source, coverage, selectedLine }: SourceProps) => (
   <pre class="module">
     {source.split("\n").map((text, index) => {
       const line = index + 1;
-      const region = regions.findLast(({ at, endLine }) => at.line <= line && line <= endLine);
-      const kind = region === undefined ? "" : region.taken > 0 ? "taken" : "never";
+      const { count, untaken = [] } = coverage.get(line) ?? {};
+      const kind = count === undefined ? "" : count > 0 ? "taken" : "never";
       return (
         <div
           key={line}
           id={`line-${line}`}
           class={line === selectedLine ? `${kind} chosen` : kind}
-          title={region && `${region.text}: ${region.taken} events`}
+          title={untaken.length === 0 ? undefined : ["Never taken:", ...untaken].join("\n")}
         >
-          <span class="count">{region?.at.line === line ? region.taken : ""}</span>
+          <span class="count">
+            {kind === "taken" && untaken.length > 0 && "*"}
+            {count}
+          </span>
           <span class="number">{line}</span>
           {text}
         </div>

@@ -51,7 +51,13 @@ export const loadCaseBehaviour = async (
         ? "the implementation performs an action that is disabled in the spec"
         : "a test path from the spec; the implementation diverges at the last step";
       const spec = subject.spec?.file ?? "replay";
-      return counterexample.length === 0 ? null : toBehaviour(counterexample, moduleName(spec), purpose);
+      if (counterexample.length === 0) return null;
+      const run = toBehaviour(counterexample, moduleName(spec), purpose);
+      // TLC numbers the states of a counterexample from 1, whereas a test path numbers its steps.
+      return {
+        ...run,
+        events: run.events.map(({ line, event }, seq) => ({ line, event: { ...event, seq } })),
+      };
     }
   }
 };

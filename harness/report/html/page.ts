@@ -14,6 +14,7 @@ import { loadCaseBehaviour, createLineReader, type ReportSources } from "../beha
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { findSpecFiles, notationOfCase, type Case, type CaseSubject } from "../cases/case.ts";
 import type { DisplayedRun } from "../behaviour/behaviour.ts";
+import { formatStepNumber, shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { checkReportsIn, type Report } from "../report.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
@@ -184,8 +185,12 @@ const formatCaseSummary = ({ subject }: Case): string => {
       return `${subject.trace.matched} of ${pluralize(subject.trace.events, "event")}`;
     case "model":
       return pluralize(subject.model.distinct, "state");
-    case "replay":
-      return `fails at ${pluralize(subject.failure.count, "step")}`;
+    case "replay": {
+      const { failure } = subject;
+      if (unusedDeviationOf(failure) !== undefined) return "";
+      const others = failure.count > 1 ? `, and ${pluralize(failure.count - 1, "similar failure")}` : "";
+      return `fails at ${formatStepNumber(shownPathOf(failure).length)}${others}`;
+    }
     case undefined:
       return "";
   }

@@ -169,13 +169,21 @@ const DivergenceDetails = ({
   </>
 );
 
-const formatHeadline = ({ event, initial, before, assertion, merged, why: reasons }: Divergence): string => {
+const formatHeadline = ({
+  event,
+  action,
+  initial,
+  before,
+  assertion,
+  merged,
+  why: reasons,
+}: Divergence): string => {
   if (event === 0) return "The spec has no valid initial state";
   if (merged?.isReached === false) return `Event ${event}: this operation cannot be linearized`;
   if (initial)
     return `Event ${event}: ${reasons[0]?.kind === "law" ? "this initial state violates a property" : "this is not an initial state of the spec"}`;
-  if (before) return `Event ${event}: the state before the event does not match the spec`;
-  if (assertion) return `Event ${event}: the state does not match the spec`;
+  if (before || assertion)
+    return `Event ${event}: the state${action === null ? "" : " before the event"} does not match the spec`;
   const isPropertyViolation = reasons.length > 0 && reasons.every(({ kind }) => kind === "law");
   return `Event ${event}: ${isPropertyViolation ? "this step violates a property" : "the spec does not allow this step"}`;
 };

@@ -99,7 +99,7 @@ describe.skipIf(!toolchain.ok)("a driver file on a state graph from TLC", () => 
     expect(steps.slice(1).map(({ label }) => label)).toEqual(failure?.shortest);
     expect(steps.at(-1)).toMatchObject({ outcome: "different", why: failure?.why });
     expect(rerun.text.split("\n").filter((line) => line.includes('"Dan"'))).toEqual([
-      '    queue[3]: the spec expects Cid, the implementation has "Dan"',
+      '  docs/example/desk/Desk.tla:15:1: step 3: queue[3]: the spec expects Cid, the implementation has "Dan"',
     ]);
   });
 });

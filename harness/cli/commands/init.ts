@@ -61,9 +61,10 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   const session = await openSession("init", options, context);
   const libraries = parseLibraries(options) ?? [];
   const spec = orFail(await openWithMainModule({ ...specFiles, libraries }, session));
+  const config = findOwnConfig();
   // The choices go into the config file, and an existing one is kept.
   const choices =
-    isQuintFile(spec.specFile) && findOwnConfig() === null
+    isQuintFile(spec.specFile) && config === null
       ? await chooseQuintModel(spec, { ...specFiles, libraries }, MAX_STATES, session)
       : null;
   const sources = await suiteSources(spec, process.cwd());
@@ -72,15 +73,15 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     sources.map(({ file }) => toRelativePath(file)),
   );
   const project: NewProject = {
-    spec: await specForNewDriver(spec),
+    spec: await specForNewDriver(spec, config),
     specFile: toRelativePath(specFiles.specFile),
     cfgFile: toRelativePath(specFiles.cfgFile),
     libraries: libraries.map(toRelativePath),
     ...choices,
     language,
     scaffold,
+    wheel: findWheelSteps(scaffold.program),
   };
-  const config = findOwnConfig();
   const proposal = await proposeForProject(project, config, { runDir: session.runDir, options, context });
   const { written, kept } = await writeMissingFiles(
     renderProjectFiles(project, config, proposal?.report.config),
@@ -103,7 +104,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
       ? (scaffold.nextSteps ?? [])
       : formatNextSteps(project, scaffold.program)),
   ];
-  const installSteps = findWheelSteps(scaffold.program)?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
+  const installSteps = project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
   const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps];
   const advice = [...proposalLines(proposal, config), ...next];
   return toInitResult({ written, kept }, [...spec.modules.warnings, ...warnings], advice, proposal);
@@ -119,8 +120,7 @@ const findOwnConfig = (): string | null => {
  * Chooses the naming for the driver skeleton and the graph file. It is outer, unless the directory is already set
  * up with another naming, or the driver would receive arguments that the generated types lack.
  */
-const specForNewDriver = async (spec: LoadedSpec): Promise<LoadedSpec> => {
-  const config = findOwnConfig();
+const specForNewDriver = async (spec: LoadedSpec, config: string | null): Promise<LoadedSpec> => {
   if (config !== null) {
     const project = await catchProblems(() => selectProject({ config }));
     return project.ok ? withActionNames(spec, project.value.actionNames ?? "inner") : spec;

@@ -34,6 +34,8 @@ export interface NewProject extends QuintChoices {
   readonly libraries: readonly string[];
   readonly language: Language;
   readonly scaffold: Scaffold;
+  /** The result of `findWheelSteps`. */
+  readonly wheel: WheelSteps | undefined;
 }
 
 const DEFAULT_JAVA_VERSION = 21;
@@ -99,7 +101,7 @@ export const renderProjectFiles = (
         program,
         pathInRepository,
         config: files.find(isConfigFile)?.file,
-        wheel: findWheelSteps(program),
+        wheel: project.wheel,
       }),
     },
   ];

@@ -1,20 +1,61 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { canListSockets, listeningAddresses } from "../../harness/tlc/fixtures/sockets.ts";
 import { serveTrace, openDebugger } from "../../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
 import type { Debugger } from "../../harness/debug/debugger.ts";
+import type { Position } from "../../harness/debug/protocol.ts";
 import { packageFile } from "../../harness/files.ts";
-import { browserFile, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
+import type { CommonOptions } from "../../harness/cli/session/options.ts";
+import { browserFile, isInView, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
 
 // Tests `debug` in a real browser, backed by real TLC.
 
 const hasJava = installedToolchain.ok;
 const example = (name: string): string => packageFile("docs", "example", name);
+
+const LOCK = { spec: example("Lock.tla"), cfg: example("Lock.cfg") };
+
+const SIZES = [
+  { width: 700, height: 800 },
+  { width: 1366, height: 800 },
+  { width: 1920, height: 1080 },
+];
+
+const startDebugger = async (file: string, options: CommonOptions) => {
+  const result = await openDebugger(file, options, {
+    env: process.env,
+    progress: () => undefined,
+    signal: new AbortController().signal,
+  });
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  const { traceDebugger, validationReport, spec } = result.value;
+  return { traceDebugger, server: await serveTrace(traceDebugger, validationReport, spec) };
+};
+
+/** Returns the names of the debugger's essential parts that the user cannot see without scrolling. */
+const findHiddenParts = async (page: Page): Promise<readonly string[]> => {
+  const parts = {
+    previous: page.getByRole("button", { name: "Previous" }),
+    next: page.getByRole("button", { name: "Next" }),
+    expression: page.getByLabel(/ expression$/),
+    state: page.getByRole("region", { name: "Spec state" }).locator("dt").first(),
+    steps: page.getByRole("button", { name: "Show enabled steps" }),
+    edit: page.getByText("Edit this event"),
+    save: page.getByText("Save this trace"),
+    event: page.getByRole("listbox").getByRole("option", { selected: true }).locator("div"),
+    explanation: page.getByRole("region", { name: "Failure" }).getByRole("heading").first(),
+  };
+  await parts.state.waitFor();
+  const hidden: string[] = [];
+  for (const [name, part] of Object.entries(parts)) if (!(await isInView(part))) hidden.push(name);
+  return hidden;
+};
 
 describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", () => {
   // The debugger writes files only inside the working directory.
@@ -27,17 +68,10 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
   beforeAll(async () => {
     mkdirSync("runs", { recursive: true });
     directory = mkdtempSync(path.resolve("runs", "debug-"));
-    const options = { spec: example("Lock.tla"), cfg: example("Lock.cfg"), outDir: directory };
-    const result = await openDebugger(example("broken.ndjson"), options, {
-      env: process.env,
-      progress: () => undefined,
-      signal: new AbortController().signal,
-    });
-    if (!result.ok) throw new Error(JSON.stringify(result.problems));
-    ({ traceDebugger } = result.value);
-    server = await serveTrace(traceDebugger, result.value.validationReport, result.value.spec);
+    const trace = path.relative("", example("broken.ndjson"));
+    ({ traceDebugger, server } = await startDebugger(trace, { ...LOCK, outDir: directory }));
     browser = await startBrowser();
-    page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+    page = await browser.newPage({ viewport: { width: 1200, height: 370 } });
     await page.goto(server.url);
   });
   afterAll(async () => {
@@ -48,15 +82,15 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
   });
 
   test("explores steps and evaluates expressions in the state before an event", async () => {
-    await page.getByRole("button", { name: "Explore the state before this event" }).click();
     await page.getByLabel("TLA+ expression").fill("Head(waiting)");
     await page.getByRole("button", { name: "Evaluate" }).click();
     await page.getByText("Head(waiting) = c3").waitFor();
     await page.getByRole("button", { name: "Show enabled steps" }).click();
     await page.getByRole("button", { name: "Release(c = c1)" }).waitFor();
-    await page.getByRole("button", { name: "Show enabled steps" }).scrollIntoViewIfNeeded();
     await updateScreenshot(page, "debug.png");
     await page.getByRole("button", { name: "Release(c = c1)" }).click();
+    await page.getByRole("region", { name: "Spec state" }).getByText("<<c2>>").waitFor();
+    expect(await page.getByText("Head(waiting) = c3").count()).toBe(0);
     await page.getByRole("button", { name: "Create a trace from these steps" }).click();
     await page.getByRole("link", { name: "conforms edit 1" }).waitFor();
   });
@@ -77,6 +111,112 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
     await page.getByLabel("File name").fill("/tmp/elsewhere.ndjson");
     await page.getByRole("button", { name: "Save", exact: true }).click();
     expect(await page.getByRole("alert").textContent()).toContain("is outside the working directory");
+  });
+
+  /** Opens a page that is closed after the test. */
+  const openPage = async (url: string, viewport = SIZES[1]): Promise<Page> => {
+    const newPage = await browser.newPage({ viewport });
+    onTestFinished(() => newPage.close());
+    await newPage.goto(url);
+    return newPage;
+  };
+
+  test("steps through the events, and keeps the expression", async () => {
+    await page.goto(`${server.url}#/run/0/4`);
+    await page.getByLabel("TLA+ expression").fill("Len(waiting)");
+    await page.getByRole("button", { name: "Previous" }).click();
+    await page.getByRole("region", { name: "Spec state" }).getByText("<<c3>>").waitFor();
+    await page.getByRole("button", { name: "Evaluate" }).click();
+    await page.getByText("Len(waiting) = 1").waitFor();
+    await page.getByRole("button", { name: "Next" }).click();
+    await page.getByText("event 4 of 5").waitFor();
+    await page.getByRole("button", { name: "Next" }).click();
+    await page.getByText("No state of the spec matches the events before this one.").waitFor();
+    expect(await page.getByRole("button", { name: "Next" }).isDisabled()).toBe(true);
+  });
+
+  test.each(SIZES)("shows its controls without scrolling at $width by $height", async (size) => {
+    await page.goto(`${server.url}#/run/0/4`);
+    await page.setViewportSize(size);
+    await page.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
+    expect(await findHiddenParts(page)).toEqual([]);
+  });
+
+  test("skips the states of events that the user has already left", async () => {
+    const slowPage = await openPage(server.url);
+    await slowPage.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
+    const positions: number[] = [];
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    await slowPage.route(server.url, async (route) => {
+      positions.push((route.request().postDataJSON() as { at: Position }).at.position);
+      await released;
+      await route.continue();
+    });
+    for (const event of [3, 2, 1]) {
+      await slowPage.getByRole("button", { name: "Previous" }).click();
+      await slowPage.getByText(`event ${event} of 5`).waitFor();
+      await expect.poll(() => positions, { timeout: 30_000 }).toEqual([2]);
+    }
+    release();
+    await slowPage.getByRole("region", { name: "Spec state" }).getByText("Nobody").waitFor();
+    expect(positions).toEqual([2, 0]);
+  });
+
+  /** Writes broken.ndjson with 1,000 events before its first one. */
+  const writeLongTrace = (): string => {
+    const [header, ...lines] = readFileSync(example("broken.ndjson"), "utf8").trimEnd().split("\n");
+    const events = [
+      ...Array.from({ length: 1000 }, (_, index) => ({
+        action: index % 2 === 0 ? "Acquire" : "Release",
+        args: { c: "c2" },
+      })),
+      ...lines.map((line) => JSON.parse(line) as object),
+    ].map((event, index) => JSON.stringify({ ...event, seq: index + 1 }));
+    const file = path.join(directory, "long.ndjson");
+    writeFileSync(file, `${[header, ...events].join("\n")}\n`);
+    return file;
+  };
+
+  test.for<readonly [name: string, file: () => string, options: CommonOptions]>([
+    ["a long run", writeLongTrace, LOCK],
+    [
+      "a large state with many steps",
+      () => packageFile("traces", "invalid", "elected-by-too-few.ndjson"),
+      {},
+    ],
+    [
+      "a history",
+      () => example("etcd-cluster/stale.ndjson"),
+      { config: example("etcd-cluster/conformance.config.mjs") },
+    ],
+    ["a Quint spec", () => example("quint/overdraft.ndjson"), { spec: example("quint/bank.qnt") }],
+  ])("keeps its controls in view for %s", { tags: "nightly" }, async ([, file, options]) => {
+    const other = await startDebugger(file(), { ...options, outDir: directory });
+    onTestFinished(async () => {
+      await other.server.close();
+      await other.traceDebugger.close();
+    });
+    const otherPage = await openPage(other.server.url);
+    for (const size of SIZES) {
+      await otherPage.setViewportSize(size);
+      await otherPage.reload();
+      await otherPage.getByRole("button", { name: "Show enabled steps" }).click();
+      await otherPage.locator(".explorer .steps li").first().waitFor();
+      expect([size, await findHiddenParts(otherPage)]).toEqual([size, []]);
+    }
+  });
+
+  test("lays out a narrow report so that nothing hides the failure", { tags: "nightly" }, async () => {
+    const file = path.join(directory, "report.html");
+    const input = [example("kv/stale.ndjson"), "--config", example("kv/conformance.config.json")];
+    const output = ["--out-dir", directory, "--reporter", `html=${file}`];
+    spawnSync(process.execPath, [packageFile("dist", "cli.js"), "check", ...input, ...output]);
+    const report = await openPage(`file://${file}`, { width: 700, height: 400 });
+    for (const index of [0, 1]) expect(await isInView(report.locator(".bar.failed").nth(index))).toBe(true);
+    const heading = report.getByRole("region", { name: "Failure" }).getByRole("heading").first();
+    await report.evaluate(`scrollBy(0, ${((await heading.boundingBox())?.y ?? 0) - 20})`);
+    expect(await isInView(heading)).toBe(true);
   });
 
   test.runIf(canListSockets)("listens only on 127.0.0.1", () => {

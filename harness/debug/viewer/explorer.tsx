@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { ComponentChildren } from "preact";
 import type {
   DebuggedTrace,
@@ -10,7 +10,8 @@ import type {
 } from "../protocol.ts";
 import type { PageRun } from "../../report/html/pageData.ts";
 import { truncateText, errorToString } from "../../text.ts";
-import { Text } from "./value.tsx";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
+import { Text, VariableValue } from "./value.tsx";
 import type { Result } from "../../../traces/problem.ts";
 import { parseExactJson, toItfNumber } from "../../../traces/format/exactJson.ts";
 import type { Printer } from "../../notation.ts";
@@ -22,65 +23,157 @@ interface ExplorerProps {
   readonly trace: number;
   /** The index of the selected event. The explorer starts in the state before it. */
   readonly index: number;
+  readonly onSelect: (index: number) => void;
   readonly onValidated: (trace: DebuggedTrace) => void;
 }
 
-/** Lets the user explore the steps that are enabled before an event, and try edits to the event. */
+/** The debugger's controls: steps through the events, and explores the spec's state before the selected one. */
 export const Explorer = (props: ExplorerProps) => {
-  const [states, setStates] = useState<readonly State[] | null>(null);
-  const [stateIndex, setStateIndex] = useState(0);
-  const { trace, index } = props;
-  const loadStates = async (): Promise<void> => {
-    const response = await sendRequest({ kind: "states", at: { trace, position: index } });
-    setStates(response.states);
-  };
-  const state = states?.[stateIndex];
+  const { run, index, onSelect } = props;
+  // The expression outlives the selection, so that the user can evaluate it at one event after another.
+  const [expression, setExpression] = useState("");
   return (
     <section class="explorer" aria-label="Explore">
-      {states === null ? (
-        <ActionForm
-          label="Explore the state before this event"
-          pendingText="Computing the matching states"
-          action={loadStates}
-        />
-      ) : state === undefined ? (
-        <p>No state of the spec matches the events before this one.</p>
-      ) : (
-        <>
-          {states.length > 1 && (
-            <label>
-              State{" "}
-              <select
-                value={stateIndex}
-                onChange={({ currentTarget }) => setStateIndex(Number(currentTarget.value))}
-              >
-                {states.map((_, index) => (
-                  <option key={index} value={index}>
-                    {index + 1} of {states.length}
-                  </option>
-                ))}
-              </select>
-            </label>
-          )}
-          <PathExplorer key={stateIndex} {...props} start={state} />
-        </>
-      )}
-      <EventEditor {...props} />
-      <SaveTrace trace={trace} />
+      <p class="tools stepper">
+        <button type="button" disabled={index === 0} onClick={() => onSelect(index - 1)}>
+          Previous
+        </button>
+        <button type="button" disabled={index >= run.events.length - 1} onClick={() => onSelect(index + 1)}>
+          Next
+        </button>
+        <span class="note">
+          event {Math.min(index + 1, run.events.length)} of {run.events.length}
+        </span>
+      </p>
+      <StateExplorer key={index} {...props} expression={expression} onExpressionInput={setExpression} />
     </section>
   );
 };
 
-/** Lets the user take steps of the spec, one after another. */
-const PathExplorer = ({ start, run, index, onValidated }: ExplorerProps & { readonly start: State }) => {
+interface ExpressionProps {
+  readonly expression: string;
+  readonly onExpressionInput: (expression: string) => void;
+}
+
+/** Lets the user choose a state before the event, take steps of the spec from there, and try edits to the event. */
+const StateExplorer = (props: ExplorerProps & ExpressionProps) => {
+  const { run, trace, index } = props;
+  const matching = useMatchingStates(trace, index);
+  const [stateIndex, setStateIndex] = useState(0);
   const [path, setPath] = useState<readonly EnabledStep[]>([]);
-  const [enabledSteps, setEnabledSteps] = useState<EnabledSteps | null>(null);
-  const state = path.at(-1)?.after ?? start;
+  const states = matching?.states ?? [];
+  const state = path.at(-1)?.after ?? states[stateIndex];
   const printer = printerOf(run);
-  const updatePath = (newPath: readonly EnabledStep[]): void => {
-    setPath(newPath);
-    setEnabledSteps(null);
+  const selectState = (newIndex: number): void => {
+    setStateIndex(newIndex);
+    setPath([]);
   };
+  return (
+    <>
+      <ExpressionEvaluator {...props} state={state} printer={printer} />
+      <section class="spec-state" aria-label="Spec state" tabIndex={0}>
+        <h3>
+          Spec state {path.length === 0 ? "before this event" : "after your steps"}{" "}
+          {states.length > 1 && (
+            <select
+              aria-label="Matching state"
+              value={stateIndex}
+              onChange={({ currentTarget }) => selectState(Number(currentTarget.value))}
+            >
+              {states.map((_, index) => (
+                <option key={index} value={index}>
+                  {index + 1} of {states.length}
+                </option>
+              ))}
+            </select>
+          )}
+        </h3>
+        {state && <Variables state={state} printer={printer} />}
+        <p class="note">{describeMissingStates(matching)}</p>
+      </section>
+      <div class="path">
+        {state && <PathExplorer {...props} state={state} path={path} onPathChange={setPath} />}
+      </div>
+      <div class="editing">
+        <EventEditor {...props} />
+        <SaveTrace trace={trace} />
+      </div>
+    </>
+  );
+};
+
+/** Settles when the debugger has answered all requests for matching states. */
+let statesQueue = Promise.resolve();
+
+/**
+ * Loads the states that match the events before a position, and returns null until then. Only one request runs at a
+ * time, and positions that the user has already left are skipped, so holding an arrow key does not pile up searches.
+ */
+const useMatchingStates = (trace: number, position: number): MatchingStates | null => {
+  const [matching, setMatching] = useState<MatchingStates | null>(null);
+  useEffect(() => {
+    let isSelected = true;
+    statesQueue = statesQueue.then(async () => {
+      if (!isSelected) return;
+      await sendRequest({ kind: "states", at: { trace, position } }).then(setMatching, (error: unknown) =>
+        setMatching({ states: [], incompleteReason: errorToString(error) }),
+      );
+    });
+    return () => {
+      isSelected = false;
+    };
+  }, [trace, position]);
+  return matching;
+};
+
+const describeMissingStates = (matching: MatchingStates | null): string => {
+  if (matching === null) return "Computing the matching states…";
+  const { states, incompleteReason } = matching;
+  if (incompleteReason !== undefined) return `Could not determine all matching states: ${incompleteReason}`;
+  return states.length === 0 ? "No state of the spec matches the events before this one." : "";
+};
+
+interface VariablesProps {
+  readonly state: State;
+  readonly printer: Printer | undefined;
+}
+
+const Variables = ({ state, printer }: VariablesProps) => {
+  // A state can be megabytes long, and every keystroke in the expression field renders this component.
+  const rows = useMemo(
+    () =>
+      Object.entries(state.variables).map(([name, text]) => {
+        const value = tryParseTlaValue(text);
+        const label = printer === undefined ? name : printer.name(name);
+        return label === null ? null : (
+          <div key={name}>
+            <dt>{label}</dt>
+            <dd>
+              {value === null ? (
+                <Text text={text} />
+              ) : (
+                <VariableValue name={name} value={value} printer={printer} />
+              )}
+            </dd>
+          </div>
+        );
+      }),
+    [state],
+  );
+  return <dl class="state">{rows}</dl>;
+};
+
+interface PathExplorerProps extends ExplorerProps {
+  /** The state at the end of the path. */
+  readonly state: State;
+  readonly path: readonly EnabledStep[];
+  readonly onPathChange: (path: readonly EnabledStep[]) => void;
+}
+
+/** Lets the user take steps of the spec, one after another. */
+const PathExplorer = ({ state, path, run, index, onPathChange, onValidated }: PathExplorerProps) => {
+  const [loaded, setLoaded] = useState<{ readonly state: State; readonly steps: EnabledSteps } | null>(null);
+  const printer = printerOf(run);
   const validate = async (): Promise<void> => {
     const earlierEvents = run.events.slice(0, index).map(({ event }) => event);
     const takenSteps = path.map(({ action, args, after }) => ({ action, args, after }));
@@ -102,7 +195,7 @@ const PathExplorer = ({ start, run, index, onValidated }: ExplorerProps & { read
             pendingText="Validating the trace"
             action={validate}
           >
-            <button type="button" onClick={() => updatePath(path.slice(0, -1))}>
+            <button type="button" onClick={() => onPathChange(path.slice(0, -1))}>
               Back
             </button>
           </ActionForm>
@@ -111,15 +204,14 @@ const PathExplorer = ({ start, run, index, onValidated }: ExplorerProps & { read
       <ActionForm
         label="Show enabled steps"
         pendingText="Computing the enabled steps"
-        action={async () => setEnabledSteps(await sendRequest({ kind: "steps", state }))}
+        action={async () => setLoaded({ state, steps: await sendRequest({ kind: "steps", state }) })}
       />
-      {enabledSteps === null ? null : (
+      {loaded?.state === state && (
         <StepList
-          enabledSteps={displayWith(enabledSteps, printer)}
-          onTake={(step) => updatePath([...path, originalOf(step)])}
+          enabledSteps={displayWith(loaded.steps, printer)}
+          onTake={(step) => onPathChange([...path, originalOf(step)])}
         />
       )}
-      <ExpressionEvaluator state={state} printer={printer} />
     </>
   );
 };
@@ -164,30 +256,46 @@ const SaveTrace = ({ trace }: { readonly trace: number }) => {
   );
 };
 
-const ExpressionEvaluator = ({
-  state,
-  printer,
-}: {
+interface Evaluation {
   readonly state: State;
+  readonly expression: string;
+  readonly value: string;
+}
+
+interface ExpressionEvaluatorProps extends ExpressionProps {
+  /** Undefined while the state is being computed, or if there is none. */
+  readonly state: State | undefined;
   readonly printer: Printer | undefined;
-}) => {
-  const [results, setResults] = useState<readonly (readonly [string, string])[]>([]);
+}
+
+/** Evaluates expressions, and lists the values that they have in the current state. */
+const ExpressionEvaluator = ({ state, printer, expression, onExpressionInput }: ExpressionEvaluatorProps) => {
+  const [evaluations, setEvaluations] = useState<readonly Evaluation[]>([]);
   const label = printer === undefined ? "TLA+ expression" : "Quint expression";
-  const evaluate = async (expression: string): Promise<void> => {
-    const value = await sendRequest({ kind: "evaluate", state, expression });
-    setResults([[expression, value], ...results]);
+  const evaluate = async (text: string): Promise<void> => {
+    if (state === undefined) return;
+    const value = await sendRequest({ kind: "evaluate", state, expression: text });
+    setEvaluations((earlier) => [{ state, expression: text, value }, ...earlier]);
   };
   return (
-    <>
-      <ActionForm label="Evaluate" pendingText="Evaluating" action={evaluate}>
-        <input name="text" aria-label={label} placeholder={label} />
+    <div class="evaluator">
+      <ActionForm label="Evaluate" pendingText="Evaluating" action={evaluate} disabled={state === undefined}>
+        <input
+          name="text"
+          aria-label={label}
+          placeholder={label}
+          value={expression}
+          onInput={({ currentTarget }) => onExpressionInput(currentTarget.value)}
+        />
       </ActionForm>
-      {results.map(([expression, value], index) => (
-        <p key={index}>
-          <code>{expression}</code> = <Text text={value} />
-        </p>
-      ))}
-    </>
+      {evaluations
+        .filter((evaluation) => evaluation.state === state)
+        .map((evaluation, index) => (
+          <p key={index}>
+            <code>{evaluation.expression}</code> = <Text text={evaluation.value} />
+          </p>
+        ))}
+    </div>
   );
 };
 
@@ -216,12 +324,13 @@ interface ActionFormProps {
   readonly pendingText: string;
   /** The action, which receives the content of the form field named `text`. */
   readonly action: (text: string) => Promise<void>;
+  readonly disabled?: boolean;
   /** The content shown next to the button. */
   readonly children?: ComponentChildren;
 }
 
 /** A form with a button for an action that takes a second or more and may fail. */
-const ActionForm = ({ label, pendingText, action, children }: ActionFormProps) => {
+const ActionForm = ({ label, pendingText, action, disabled, children }: ActionFormProps) => {
   const [note, setNote] = useState<ComponentChildren>(null);
   const start = (form: HTMLFormElement): void => {
     setNote(<p class="note">{pendingText}…</p>);
@@ -245,7 +354,9 @@ const ActionForm = ({ label, pendingText, action, children }: ActionFormProps) =
     >
       <p class="tools">
         {children}
-        <button type="submit">{label}</button>
+        <button type="submit" disabled={disabled}>
+          {label}
+        </button>
       </p>
       {note}
     </form>

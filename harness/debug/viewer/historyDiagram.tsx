@@ -171,17 +171,22 @@ const describeOmissions = (earlier: number, concurrent: number): string => {
 };
 
 /**
- * Scrolls the failing operation to the center. The labels of bars that start further left stay next to the
- * client names.
+ * Scrolls the failing operations to the center, or the first one if they do not all fit. The labels of bars that
+ * start further left stay next to the client names.
  */
 const scrollToFailure = (container: HTMLElement | null): void => {
-  const bar = container?.querySelector<HTMLElement>(".bar.failed");
+  const bars = [...(container?.querySelectorAll<HTMLElement>(".bar.failed") ?? [])];
+  const [bar] = bars;
   if (!container || !bar) return;
-  container.style.setProperty(
-    "--names",
-    `${container.querySelector<HTMLElement>(".client")?.offsetWidth ?? 0}px`,
-  );
-  container.scrollLeft = bar.offsetLeft + bar.offsetWidth / 2 - container.clientWidth / 2;
+  const namesWidth = container.querySelector<HTMLElement>(".client")?.offsetWidth ?? 0;
+  container.style.setProperty("--names", `${namesWidth}px`);
+  const left = Math.min(...bars.map(({ offsetLeft }) => offsetLeft));
+  const right = Math.max(...bars.map(({ offsetLeft, offsetWidth }) => offsetLeft + offsetWidth));
+  const center =
+    right - left <= container.clientWidth - namesWidth
+      ? (left + right) / 2
+      : bar.offsetLeft + bar.offsetWidth / 2;
+  container.scrollLeft = center - (container.clientWidth + namesWidth) / 2;
   container.scrollTop = bar.offsetTop - container.clientHeight / 2;
 };
 

@@ -100,7 +100,7 @@ const DebugView = (selection: RunSelection) => {
     location.hash = linkTo("run", trace.number);
   };
   return (
-    <>
+    <div class="debugger">
       <nav class="modules" aria-label="Traces">
         {[originalTrace, ...editedTraces].map((trace) => (
           <a
@@ -117,17 +117,17 @@ const DebugView = (selection: RunSelection) => {
         {...selection}
         entry={currentTrace}
         run={currentTrace.run}
-        explorer={(index) => (
+        explorer={(index, onSelect) => (
           <Explorer
-            key={index}
             run={currentTrace.run}
             trace={currentTrace.number}
             index={index}
+            onSelect={onSelect}
             onValidated={addTrace}
           />
         )}
       />
-    </>
+    </div>
   );
 };
 
@@ -221,7 +221,7 @@ interface RunDetailsProps extends RunSelection {
   readonly entry: PageEntry;
   readonly run: PageRun;
   /** Renders the debugger's controls for an event. */
-  readonly explorer?: (index: number) => ComponentChildren;
+  readonly explorer?: (index: number, onSelect: (index: number) => void) => ComponentChildren;
 }
 
 /** Shows the diagram of a run, with the details of the selected event next to it. */
@@ -235,6 +235,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
   const linkedIndex = event === null ? -1 : model.events.findIndex(({ seq }) => seq === event);
   const selected = linkedIndex >= 0 ? linkedIndex : (diagram.stopIndex ?? 0);
   const linkOf = (index: number): string => linkTo("run", number, model.events[index]?.seq ?? 1);
+  const select = (index: number): void => replaceRoute(linkOf(index));
   const spec = entry.spec === null ? undefined : data.specs[entry.spec];
   const { failedIndex, stopIndex } = diagram;
   // A failure may not belong to any event, in which case it is always shown.
@@ -242,16 +243,18 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
   const { timeline = [] } = model.run.header;
   return (
     <>
-      {stopIndex !== null && !model.trace?.divergence?.unmet && (
-        <HistoryDiagram model={model} failedIndex={stopIndex} selected={selected} linkTo={linkOf} />
-      )}
-      {timeline.length > 0 && <TimelineList timeline={timeline} />}
+      <div class="history">
+        {stopIndex !== null && !model.trace?.divergence?.unmet && (
+          <HistoryDiagram model={model} failedIndex={stopIndex} selected={selected} linkTo={linkOf} />
+        )}
+        {timeline.length > 0 && <TimelineList timeline={timeline} />}
+      </div>
       <div class="split">
         <EventDiagram
           label={`Events of ${entry.name}`}
           diagram={diagram}
           selected={selected}
-          onSelect={(index) => replaceRoute(linkOf(index))}
+          onSelect={select}
           onOpen={(fold) => setOpenFolds(new Set([...openFolds, fold]))}
         />
         <div class="panel">
@@ -265,10 +268,10 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
             <pre class="details">{formatPending(model.trace, false).join("\n")}</pre>
           )}
           <EventView model={model} index={selected} linkTo={linkOf} />
-          {explorer?.(selected)}
           <OmissionNotes run={run} />
         </div>
       </div>
+      {explorer?.(selected, select)}
     </>
   );
 };

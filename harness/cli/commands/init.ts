@@ -16,9 +16,10 @@ import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.
 import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { findConfig } from "../config/project.ts";
 import { catchProblems, defineCommand, failOn, usageError, orFail } from "../session/command.ts";
-import { parseLibraries, selectProject } from "../session/openProject.ts";
+import { parseLibraries, selectProject, selectProjects } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
+import { createEditorTask, editorTaskFile } from "../init/editorTask.ts";
 import { ignoreNodeModules } from "../init/gitIgnore.ts";
 import { currentInstallation } from "../session/installation.ts";
 import {
@@ -43,6 +44,7 @@ import { chooseQuintModel, describeQuintChoices, openWithMainModule } from "../i
 interface InitOptions extends CommonOptions {
   readonly language?: string;
   readonly agents?: boolean;
+  readonly vscode?: boolean;
   readonly log?: string;
 }
 
@@ -50,7 +52,7 @@ interface InitOptions extends CommonOptions {
  * Runs `tla-conformance init`, which writes the files that a project needs without overwriting existing ones.
  */
 export const init = defineCommand("init", async (options: InitOptions, context: CommandContext) => {
-  if (options.agents === true) return toInitResult(await writeMissingFiles(agentFiles()), [], []);
+  if (options.agents === true || options.vscode === true) return setUpTools(options);
   const specFiles = { ...chooseSpec(options), quint: parseQuintOptions(options) };
   failOn(requireQuintSpec(specFiles.specFile, options));
   const packageJson = readPackageJson();
@@ -105,10 +107,28 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
       : formatNextSteps(project, scaffold.program)),
   ];
   const installSteps = project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
-  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps];
+  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps, EDITOR_STEP];
   const advice = [...proposalLines(proposal, config), ...next];
   return toInitResult({ written, kept }, [...spec.modules.warnings, ...warnings], advice, proposal);
 });
+
+/** Writes only the files for coding agents or for the editor. */
+const setUpTools = async ({ agents, vscode }: InitOptions): Promise<CommandResult> => {
+  const task = vscode === true ? createEditorTask(await selectProjects({})) : null;
+  const taskFile = task && editorTaskFile(task);
+  const files = await writeMissingFiles([
+    ...(agents === true ? agentFiles() : []),
+    ...(taskFile ? [taskFile] : []),
+  ]);
+  // The file may have comments and other tasks, so it is never edited.
+  const advice =
+    taskFile === null || readReportText(taskFile.file) === taskFile.text
+      ? []
+      : ["", `To use the task, add it to "tasks" in ${taskFile.file}:`, "", JSON.stringify(task, null, 2)];
+  return toInitResult(files, [], advice);
+};
+
+const EDITOR_STEP = "  npx tla-conformance init --vscode        adds a task that shows failures in VS Code";
 
 /** Returns the config file in the current directory, if there is one. */
 const findOwnConfig = (): string | null => {

@@ -191,6 +191,9 @@ Examples:
   # Write only the files for coding agents
   tla-conformance init --agents
 
+  # Add a VS Code task to a project that is set up
+  tla-conformance init --vscode
+
 This command writes a config file, a driver for your spec's actions, and a GitHub Actions workflow.
 For JavaScript, it also adds a recorder, and a script to package.json. Existing files are never overwritten.`,
 

@@ -142,7 +142,7 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
     expect(await findHiddenParts(page)).toEqual([]);
   });
 
-  test("skips the states of events that the user has already left", async () => {
+  test("skips the states of events that the user has already left", { tags: "nightly" }, async () => {
     const slowPage = await openPage(server.url);
     await slowPage.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
     const positions: number[] = [];

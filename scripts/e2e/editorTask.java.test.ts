@@ -109,6 +109,28 @@ describe.skipIf(!installedToolchain.ok)("the problem matchers", () => {
         expect(await problemsOf(...command)).toEqual(["warning VAC017 my logs/a b.ndjson:2"]);
     });
 
+    test("locate the action at which a test of the implementation fails", async () => {
+      const { problemsOf } = createProject(
+        { "my desk": "desk" },
+        { spec: "my desk/Desk.tla", cfg: "my desk/Desk.cfg", driver: "my desk/buggy.mjs" },
+      );
+      const serve = "error my desk/Desk.tla:22:1";
+      for (const command of [
+        ["replay"],
+        ["run"],
+        ["replay", "--path", "Join(c = Ann) > Join(c = Bob) > Serve"],
+      ])
+        expect(new Set(await problemsOf(...command))).toEqual(new Set([serve]));
+    });
+
+    test("locate the action and the initializer of a Quint spec at which a test fails", async () => {
+      const { problemsOf, edit } = createBankProject({ driver: "my spec/driver.mjs" });
+      edit("my spec/driver.mjs", "isFrozen = true", "isFrozen = false");
+      expect(new Set(await problemsOf("replay"))).toEqual(new Set(["error my spec/bank.qnt:18:10"]));
+      edit("my spec/driver.mjs", "isFrozen = false", "isFrozen = true");
+      expect(new Set(await problemsOf("replay"))).toEqual(new Set(["error my spec/bank.qnt:9:10"]));
+    });
+
     test("locate errors in a TLA+ spec", async () => {
       const { problemsOf, edit } = createLockProject("good.ndjson");
       edit("my spec/Lock.tla", "holder' = c", "holder' = unknown");

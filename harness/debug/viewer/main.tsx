@@ -308,7 +308,7 @@ const EventView = ({ model, index, linkTo }: EventProps) => {
     <section aria-label="Event">
       <h2>{model.textOf(index)}</h2>
       <p class="note">
-        Event {event.seq}
+        {model.unit} {event.seq}
         {node === undefined ? "" : `, on ${node}`}
         {isTrace ? `, line ${line}${file === undefined ? "" : ` of ${file}`}` : ""}
         {event.at === undefined ? "" : `, at ${event.at} ms`}
@@ -318,7 +318,7 @@ const EventView = ({ model, index, linkTo }: EventProps) => {
       {event.state === undefined || Object.keys(event.state).length > 0 || isTrace ? (
         <StateView model={model} index={index} />
       ) : (
-        <p class="note">This action is disabled in the spec, so there is no next state.</p>
+        <p class="note">{model.missingStateNote}</p>
       )}
     </section>
   );

@@ -133,6 +133,11 @@ public final class Failure extends RuntimeException {
     return cause instanceof Error || cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
+  /** Returns the symbol of a choice that can neither be listed nor derived from the trace, or null. */
+  public String undeterminedSymbol() {
+    return Quantifiers.unlistedSymbol(description());
+  }
+
   /** Returns the values of the state in which the evaluation failed. The list is empty if there is no such state. */
   public List<String> stateTexts() {
     return query == null || query.from == null ? List.of() : textsOf(query.from.values());

@@ -2,6 +2,8 @@ package conformance.internals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.SemanticNode;
@@ -31,6 +33,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
     CLOSEST,
   }
 
+  private static final String UNLISTED = "TLC cannot list this set, and the trace does not determine the value of ";
   private static final int SOME_VALUES = 16;
   private static final int FORMULAS_PER_TEST = 10;
   private static final long SLOW_NANOSECONDS = 1_000_000_000;
@@ -96,17 +99,16 @@ final class Quantifiers implements ToolCopy.Enumerator {
     return isListed;
   }
 
-  /** `readEvaluationFailure` in runModule.ts finds the symbol and the location in this text. */
+  /** TLC passes on only the message of an exception, so the symbol and the location are found in its text. */
   static String unlistedMessage(SymbolNode symbol, SemanticNode domain) {
     String advice = symbol instanceof FormalParamNode ? "Pass it to the action and log the argument" : "Log all of it";
-    return (
-      "TLC cannot list this set, and the trace does not determine the value of " +
-      symbol.getName() +
-      ". " +
-      advice +
-      ", or make the set smaller\n" +
-      domain.getLocation()
-    );
+    return UNLISTED + symbol.getName() + ". " + advice + ", or make the set smaller\n" + domain.getLocation();
+  }
+
+  /** Returns the symbol of an `unlistedMessage`, or null for any other message. */
+  static String unlistedSymbol(String message) {
+    Matcher matcher = Pattern.compile(Pattern.quote(UNLISTED) + "(\\w+)").matcher(message);
+    return matcher.find() ? matcher.group(1) : null;
   }
 
   /** Narrowing costs more than it saves if there are few values. */

@@ -65,6 +65,15 @@ public final class Model {
       if (chooses) choices.end();
     }
     // An unknown value can only be printed while no choices are being made.
-    return Json.object("message", located.description(), "locations", locations, "values", located.stateTexts());
+    return Json.object(
+      "message",
+      located.description(),
+      "locations",
+      locations,
+      "values",
+      located.stateTexts(),
+      "undetermined",
+      located.undeterminedSymbol()
+    );
   }
 }

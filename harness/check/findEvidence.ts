@@ -3,7 +3,7 @@ import { avoiding } from "../spec/properties/avoidance.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
-import { createRunLookup, type MergedRun } from "./input/mergedRuns.ts";
+import { inputNameOf, runName, type MergedRun } from "./input/mergedRuns.ts";
 import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
 import { validateTraces, type RunSession } from "./validateTraces.ts";
@@ -27,7 +27,7 @@ export const withEvidence = async (
   { verdictsFor, ...session }: EvidenceSession,
 ): Promise<ValidationResult> => {
   const candidates = candidatesIn(result);
-  const runOf = createRunLookup(runs);
+  const runsByName = new Map(runs.map((run) => [runName(run), run]));
   let tlcRuns = result.report.tlc.runs;
   let searchCount = 0;
   const search = async (name: string): Promise<RequirementReport> => {
@@ -36,15 +36,15 @@ export const withEvidence = async (
     let undecided: string | undefined;
     for (let from = 0, to = FIRST_SEARCH_RUNS; from < candidates.length; from = to, to *= 8) {
       session.progress(`looking for a run that reaches ${name}`);
-      const files = candidates.slice(from, to).map(({ file }) => file);
+      const searched = candidates.slice(from, to);
       const { traces, report } = await validateTraces(
-        [...new Set(files.flatMap((file) => runOf(file) ?? []))],
+        [...new Set(searched.flatMap((trace) => runsByName.get(inputNameOf(trace)) ?? []))],
         restricted,
         { ...options, runDir: path.join(session.runDir, `must-reach-${(searchCount += 1)}`) },
       );
       tlcRuns += report.tlc.runs;
       const reports = new Map(traces.map(({ file, outcome }) => [file, outcome.report]));
-      for (const file of files) {
+      for (const { file } of searched) {
         const { verdict, reason = report.errors[0]?.message } = reports.get(file) ?? {};
         if (verdict === "diverges") return { name, reachedBy: file };
         if (verdict !== "conforms")

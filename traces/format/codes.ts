@@ -1,5 +1,6 @@
 import { countRepeats } from "./repeatedProblems.ts";
 import type { Problem } from "../problem.ts";
+import { DEFAULT_TO_NIL, VALUE_FOR_NULL } from "../specTerms.ts";
 
 /** The documentation of one problem code. docs/reference/codes.md is also generated from this table. */
 export interface TraceCode {
@@ -111,7 +112,7 @@ export const TRACE_CODES = {
   TRC028: code(
     "null",
     "a value is null, which TLA+ does not have",
-    "Omit the field, or log the model value that represents null.",
+    `Omit the field, or log ${VALUE_FOR_NULL}.`,
   ),
   TRC029: code(
     "empty event",
@@ -199,7 +200,7 @@ export const TRACE_CODES = {
   TRC048: code(
     "not a TLA+ value",
     "fromLog or fromRun returned a value that TLA+ does not have, such as null, NaN or a promise",
-    'Convert the value, as in `value ?? "Nil"`, or return undefined to leave it unconstrained.',
+    `Convert the value, as in \`value ${DEFAULT_TO_NIL}\`, or return undefined to leave it unconstrained.`,
   ),
 
   // Ordering within a file and across the files of a run

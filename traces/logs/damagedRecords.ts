@@ -2,7 +2,7 @@ import { isObject } from "../format/jsonValue.ts";
 import { isEdnMapAt, parseEdnLine } from "../histories/edn.ts";
 import { hasOnlyUndefinedValues } from "./eventFields.ts";
 import { isStep } from "./fromLog.ts";
-import { REPORTED_LOST, type Condition, type EventForm, type LogEntry } from "./logEntry.ts";
+import { REPORTED_LOSS, type Condition, type EventForm, type LogEntry } from "./logEntry.ts";
 import type { LogEvent } from "./logEvent.ts";
 import { containsObject, findTruncatedObject, isObjectTail, type LogRecord } from "./logRecords.ts";
 
@@ -28,7 +28,7 @@ export const entriesOfRecord = (
   const entries = mayBeLost ? [...gapCandidates(record, isEvent)] : [];
   for (const event of events) {
     const location = { line };
-    if (event.lost === true) entries.push({ location, gapReason: REPORTED_LOST });
+    if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
     if (isEmpty(event)) entries.push({ location, event, relevantIf: "nonEventText" });
     else if (isTruncated && isStep(event)) entries.push({ location, event, relevantIf: "plainText" });
     else entries.push({ location, event });

@@ -8,7 +8,7 @@ import { runExclusively } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
 import { converterProblem, RecordExtractor } from "./extractRecords.ts";
 import { normalizeEvent } from "./fromLog.ts";
-import { createConflictReporter, REPORTED_LOST, type LogEntry } from "./logEntry.ts";
+import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "./logEntry.ts";
 import type { FromRun, LogConverter, LogLine, TimelineEntry } from "./logEvent.ts";
 import { buildTraces, collectConstants } from "./logRuns.ts";
 import { RunNameCheck } from "./runNames.ts";
@@ -109,7 +109,7 @@ const buildNodeTraces = (
       text: texts.get(`${file}:${line}`),
     });
     if (!checked.ok) return checked;
-    const gapFields: Partial<LogEntry> = event.lost === true ? { gapReason: REPORTED_LOST } : {};
+    const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
     entries.push({ location: { file, line, also }, event: checked.value, ...gapFields });
   }
   const problems: Problem[] = [];

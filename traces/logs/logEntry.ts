@@ -6,11 +6,16 @@ export interface LogEntry {
   readonly location: EntryLocation;
   readonly event?: LogEvent;
   readonly gapReason?: string;
+  /** Set if the gap is there because `fromLog` returned `lost`. */
+  readonly isReportedLoss?: true;
   /** Set for a doubtful record. The entry counts only if the condition holds for the whole log. */
   readonly relevantIf?: Condition | undefined;
 }
 
-export const REPORTED_LOST = "fromLog reported lost records here";
+export const REPORTED_LOSS = {
+  gapReason: "fromLog reported lost records here",
+  isReportedLoss: true,
+} as const;
 
 export interface EntryLocation extends RelatedLines {
   readonly line: number;

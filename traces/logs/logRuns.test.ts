@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LogEvent } from "./logEvent.ts";
-import { REPORTED_LOST, type LogEntry } from "./logEntry.ts";
+import { REPORTED_LOSS, type LogEntry } from "./logEntry.ts";
 import { splitIntoRuns } from "./logRuns.ts";
 
 const splitEvents = (...events: readonly LogEvent[]) =>
@@ -172,7 +172,7 @@ describe("the order of events", () => {
 });
 
 describe("a lost record in a log with several runs", () => {
-  const lost = { gapReason: REPORTED_LOST };
+  const lost = REPORTED_LOSS;
   const step = (run: string) => ({ event: { run, action: "Next" } });
   /** Lists the runs that have a gap, and with a question mark those that may lack their first record. */
   const affectedRuns = (...entries: readonly Omit<LogEntry, "location">[]) => {
@@ -204,7 +204,7 @@ describe("a lost record may precede the lines above its gap", () => {
   const uncertainLines = (...events: readonly (LogEvent | "gap")[]) => {
     const entries = events.map((event, index) => ({
       location: { line: index + 1 },
-      ...(event === "gap" ? { gapReason: REPORTED_LOST } : { event: { action: "Next", ...event } }),
+      ...(event === "gap" ? REPORTED_LOSS : { event: { action: "Next", ...event } }),
     }));
     const runs = splitIntoRuns(entries, { file: "a.log", ids: new Set() });
     return (runs.ok ? runs.value : []).flatMap((run) =>

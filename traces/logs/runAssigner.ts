@@ -8,7 +8,6 @@ import {
   createConflictReporter,
   detached,
   isRelevant,
-  REPORTED_LOST,
   type Condition,
   type EntryLocation,
   type LogBatch,
@@ -125,7 +124,7 @@ export class RunAssigner<Run extends AssignedRun> {
     for (const entry of entries) {
       index += 1;
       if (!this.#assumeRelevant(entry)) this.#receiver.add(entry, undefined);
-      else this.#assign(entry.gapReason === REPORTED_LOST ? this.#withRunOf(entry, entries[index]) : entry);
+      else this.#assign(entry.isReportedLoss ? this.#withRunOf(entry, entries[index]) : entry);
     }
   }
 

@@ -1,5 +1,6 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { isExactInteger, isInt32, MAX_DIGITS } from "../format/itf.ts";
+import { USE_MODEL_VALUE } from "../specTerms.ts";
 
 // Serializes the lines that the recorder writes.
 
@@ -210,8 +211,7 @@ const describeUnrepresentable = (value: unknown, path: string): string => {
     if (invalidPart !== undefined)
       return describeUnrepresentable(invalidPart[1], `${path}.${invalidPart[0]}`);
   }
-  if (value === null || value === undefined)
-    return `${path} is ${String(value)}: use a model value instead, such as "Nil"`;
+  if (value === null || value === undefined) return `${path} is ${String(value)}: ${USE_MODEL_VALUE}`;
   if (typeof value === "bigint")
     return `${path} has more than ${MAX_DIGITS} digits, which TLA+ cannot represent`;
   if (typeof value === "number")

@@ -25,7 +25,7 @@ export interface AdviceEntry {
 
 export interface AdviceSession extends ValidationSession {
   /** Reads a run again by its name in reports. Returns null if it is too large, or no longer readable. */
-  readonly readRun: (name: string) => Promise<Trace | null>;
+  readonly readRun: (trace: ValidatedTrace) => Promise<Trace | null>;
   /** Returns the cache entry for a run and the actions to try, if the run can be cached. */
   readonly findEntry?: (
     trace: ValidatedTrace,
@@ -134,9 +134,10 @@ class Adviser {
     return advice;
   }
 
-  async #search({ file, outcome: { report, facts } }: ValidatedTrace): Promise<ConfigAdvice | null> {
+  async #search(validated: ValidatedTrace): Promise<ConfigAdvice | null> {
+    const { report, facts } = validated.outcome;
     const spec = this.#spec;
-    const trace = await this.#session.readRun(file);
+    const trace = await this.#session.readRun(validated);
     const source = trace && toTraceSource(trace, spec);
     if (trace === null || source?.ok !== true) return null;
     const { content, actions } = source.value.stats;

@@ -13,6 +13,7 @@ import { suggestName } from "../../text.ts";
 import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /**
  * The origin of the declarations, for error messages: the config file, or the command line for silent
@@ -84,7 +85,7 @@ export const applyDeclarations = (
 const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {
   if (start === undefined || ifPrintable(() => initialAction(spec), null) !== null) return [];
   const message = "start cannot be used, because the definitions in the initial predicate cannot be inlined";
-  return [{ code: "CFG086", message, repair: "Define the start in TLA+, and name it as INIT in the cfg." }];
+  return [{ code: "CFG086", message, repair: `Define the start in TLA+, and name it as INIT ${IN_CFG}.` }];
 };
 
 const checkMustReach = ({ mustReach = [] }: Declarations, spec: LoadedSpec): readonly Problem[] =>

@@ -15,6 +15,7 @@ import { definitionEffect } from "../../spec/syntax/specModel.ts";
 import { fromItf } from "../../spec/values/value.ts";
 import { suggestName } from "../../text.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /** Checks the predicates of an event, and the operators that it logs like variables or functions. */
 export const checkOperators = (
@@ -106,7 +107,7 @@ const predicateProblem = (name: string, spec: LoadedSpec): Problem | null => {
   if (definition.level > 2)
     return operatorProblem(
       `${name} is a temporal formula, not a predicate on one step`,
-      "List it under PROPERTY in the cfg.",
+      `List it under PROPERTY ${IN_CFG}.`,
     );
   if (isNonBoolean(definition.body, model))
     return operatorProblem(

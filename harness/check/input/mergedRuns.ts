@@ -152,24 +152,30 @@ const partitionPaths = async (paths: readonly string[]) => {
   };
 };
 
-/** Returns the name of the run in reports. */
-export const runName = ({ directory, files }: MergedRun): string =>
-  directory ?? latestFiles(files.toSorted()).join(" + ");
+/** Returns the name of an input in reports. */
+export const runName = (run: string | MergedRun): string =>
+  typeof run === "string" ? run : (run.directory ?? latestFiles(run.files.toSorted()).join(" + "));
 
-/**
- * Returns whether a name in a report refers to this run. A log may contain several runs, named like
- * `app.log (r1)`.
- */
-export const matchesRunName = (run: string | MergedRun, name: string): boolean => {
-  const baseName = typeof run === "string" ? run : runName(run);
-  return name === baseName || name.startsWith(`${baseName} (`);
-};
+/** Returns the name in reports of one of the runs that an input contains. */
+export const nameInInput = (input: string, run: string | undefined): string =>
+  run === undefined ? input : `${input} (${run})`;
 
-/** Returns a function that finds the run to which a name in a report refers. */
-export const createRunLookup = <Run extends string | MergedRun>(runs: readonly Run[]) => {
-  const runsByName = new Map(runs.map((run) => [typeof run === "string" ? run : runName(run), run]));
-  return (name: string): Run | undefined =>
-    runsByName.get(name) ?? runs.find((run) => matchesRunName(run, name));
+/** The names by which a result refers to its run. */
+export interface RunNames {
+  readonly file: string;
+  /** The name of the input, if it differs from `file`. Results that were read from a blob may lack it. */
+  readonly input?: string | undefined;
+}
+
+export const inputNameOf = ({ file, input }: RunNames): string => input ?? file;
+
+/** Returns the inputs that contain any of the traces, in their own order. */
+export const inputsOf = <Run extends string | MergedRun>(
+  traces: readonly RunNames[],
+  runs: readonly Run[],
+): readonly Run[] => {
+  const names = new Set(traces.map(inputNameOf));
+  return runs.filter((run) => names.has(runName(run)));
 };
 
 /**
@@ -210,8 +216,7 @@ export const readRuns = async (
     results.push(await readAndMerge(run, spec, isSelected));
     const baseName = runName(run);
     if (names.size > 1)
-      for (const [index, name] of [...names].entries())
-        positions.set(name === undefined ? baseName : `${baseName} (${name})`, index);
+      for (const [index, name] of [...names].entries()) positions.set(nameInInput(baseName, name), index);
   }
   const { values, problems } = partitionResults(results);
   return { traces: values.flat(), problems, positions };
@@ -305,7 +310,7 @@ const mergeByRunName = (
       const file = run.directory ?? run.files[0] ?? "";
       return failure(traceProblem("TRC011", { file }, "expected events, found headers only"));
     }
-    const file = name === undefined ? runName(run) : `${runName(run)} (${name})`;
+    const file = nameInInput(runName(run), name);
     const counts = sumRecordCounts(logTraces.map((trace) => trace.records));
     const isInOtherLog = (loss: string): boolean => logTraces.every((trace) => trace.unassignedLoss !== loss);
     const missingPredecessor = run.lossReason ?? losses.find(isInOtherLog);

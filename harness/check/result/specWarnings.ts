@@ -53,8 +53,11 @@ const warnOmittedVariables = ({
 const warnUnlistedInvariants = (spec: LoadedSpec): readonly Problem[] => {
   const names = findUnlistedInvariants(spec);
   if (names.length === 0) return [];
-  const message = `these definitions look like invariants but are not listed in the cfg: ${joinNames(names)}`;
-  const suggestedFix = "Add INVARIANT lines for them so that they are checked after each event.";
+  const [listed, listThem] = spec.modules.notation
+    ? ["selected", "Select them with --invariant"]
+    : ["listed in the cfg", "Add INVARIANT lines for them"];
+  const message = `these definitions look like invariants but are not ${listed}: ${joinNames(names)}`;
+  const suggestedFix = `${listThem} so that they are checked after each event.`;
   return [{ code: "CFG043", file: spec.cfg.file, message, repair: suggestedFix }];
 };
 

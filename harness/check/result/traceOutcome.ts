@@ -17,6 +17,7 @@ import {
   assumptionAtGap,
 } from "./doubts.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
+import type { RunNames } from "../input/mergedRuns.ts";
 
 /**
  * The result of validating one trace, including its contribution to the totals. It does not depend on the
@@ -56,8 +57,7 @@ export interface TraceOutcome {
 }
 
 /** A trace, or a run with several logs, and its outcome. */
-export interface ValidatedTrace {
-  readonly file: string;
+export interface ValidatedTrace extends RunNames {
   readonly outcome: TraceOutcome;
   /** If the logs have several runs, a number that orders them, and that is the same in all shards. */
   readonly position?: number | undefined;

@@ -4,6 +4,7 @@ import type { ActionArgument, ActionOccurrence } from "../../spec/actions/action
 import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
+import { IN_NEXT } from "../../../traces/specTerms.ts";
 
 /** A trace that conforms. */
 export interface ConformingTrace {
@@ -395,7 +396,7 @@ const warnUncheckedChoices = ({
     : createWarning(
         "VAC011",
         `these nondeterministic choices in the trace are not arguments of any action, so any value is accepted: ${joinNames(uncheckedChoices)}`,
-        "Choose the value in Next, and pass it to the action as a parameter.",
+        `Choose the value ${IN_NEXT}, and pass it to the action as a parameter.`,
       );
 
 /** Formats a fraction as `1 of 3 traces`, `all 3 traces` or `the only trace`. */

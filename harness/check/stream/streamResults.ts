@@ -8,7 +8,7 @@ import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { HoldReason, StreamingReport } from "../checkReport.ts";
 import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
-import { runName } from "../input/mergedRuns.ts";
+import { nameInInput, runName } from "../input/mergedRuns.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { listCauses } from "../result/causes.ts";
@@ -156,9 +156,14 @@ export class StreamResults {
       const outcome = this.#outcomes.get(run);
       const [part] = run.parts;
       if (outcome === undefined || part === undefined) return [];
-      const file = singleName ?? (run.name === undefined ? inputName : `${inputName} (${run.name})`);
+      const file = singleName ?? nameInInput(inputName, run.name);
       const position = logs.indexOf(part.log.file) * RUNS_PER_LOG + part.split.index;
-      return { file, outcome, position: hasOneRun ? undefined : position };
+      return {
+        file,
+        input: file === inputName ? undefined : inputName,
+        outcome,
+        position: hasOneRun ? undefined : position,
+      };
     });
     const spec = summarizeSpec(this.#spec, this.#coverage);
     if (singleName === undefined) this.#keepShownRuns(runs, traces, spec.literals);

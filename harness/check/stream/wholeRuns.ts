@@ -6,7 +6,7 @@ import { isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { runName, type MergedRun } from "../input/mergedRuns.ts";
+import { nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
 import { withRunSetup } from "../input/runSetup.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
@@ -56,7 +56,7 @@ export class WholeRuns {
   }
 
   nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {
-    return name === undefined ? inputName : `${inputName} (${name})`;
+    return nameInInput(inputName, name);
   }
 
   async *validate(

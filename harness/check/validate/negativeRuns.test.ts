@@ -45,6 +45,13 @@ describe("withNegativeRuns", () => {
     expect(summarize(resultOf({}), [{ file: A, line: 4 }], [A])).toEqual(["CFG096"]);
   });
 
+  it("does not take the runs of another log whose name begins like the name of a run", () => {
+    const other = `${A} (copy)`;
+    const named = resultOf({ [A]: divergesAt(4), [`${other} (x)`]: {} });
+    const traces = named.traces.map((trace) => (trace.file === A ? trace : { ...trace, input: other }));
+    expect(summarize({ ...named, traces }, [{ file: A, line: 4 }], [A, other])).toEqual([true, undefined]);
+  });
+
   it("compares the file in a merged run, and accepts any event that is blocked by the spec", () => {
     const waiting = [
       { file: B, line: 2 },
@@ -67,7 +74,8 @@ describe("withNegativeRuns", () => {
     [[{ file: `${A}.gone` }], [undefined, undefined, "CFG096"]],
     [[{ file: B }], [undefined, undefined]],
   ])("finds the run of each entry: %#", (entries, expected) => {
-    const result = resultOf({ [`${A} (x)`]: {}, [`${A} (y)`]: divergesAt(4, A) });
+    const named = resultOf({ [`${A} (x)`]: {}, [`${A} (y)`]: divergesAt(4, A) });
+    const result = { ...named, traces: named.traces.map((trace) => ({ ...trace, input: A })) };
     expect(
       summarize(
         result,

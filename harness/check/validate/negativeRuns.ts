@@ -5,7 +5,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { tryOrNull } from "../../files.ts";
 import { joinNames } from "../../text.ts";
 import type { TraceReport } from "../checkReport.ts";
-import { createRunLookup, runName, type MergedRun } from "../input/mergedRuns.ts";
+import { inputNameOf, nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { ValidationResult } from "../result/validationResult.ts";
 
@@ -28,7 +28,6 @@ export const withNegativeRuns = (
   entries: readonly NegativeRun[],
   runs: readonly (string | MergedRun)[],
 ): ValidationResult => {
-  const runOf = createRunLookup(runs);
   const marked = new Map<ValidatedTrace, ValidatedTrace>();
   const runByFile = new Map(
     runs.flatMap((run) =>
@@ -38,13 +37,13 @@ export const withNegativeRuns = (
   const mark = (entry: NegativeRun): readonly Problem[] => {
     const run = runByFile.get(canonicalPath(entry.file));
     if (run === undefined) return [];
-    const baseName = typeof run === "string" ? run : runName(run);
-    const traces = result.traces.filter(({ file }) => runOf(file) === run);
+    const baseName = runName(run);
+    const traces = result.traces.filter((trace) => inputNameOf(trace) === baseName);
     // If there are errors, one of them has probably prevented the verdict.
     if (traces.length === 0)
       return result.report.errors.length > 0 ? [] : [entryProblem(entry, "it has no events to validate")];
     const [trace, ...others] = traces.filter(
-      ({ file }) => entry.run === undefined || file === `${baseName} (${entry.run})`,
+      ({ file }) => entry.run === undefined || file === nameInInput(baseName, entry.run),
     );
     const names = joinNames(traces.map(({ file }) => excerpt(file.slice(baseName.length + 2, -1))));
     if (trace === undefined) return [entryProblem(entry, `it has no run named ${excerpt(entry.run)}`)];

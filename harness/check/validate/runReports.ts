@@ -38,7 +38,8 @@ export const completeRunReports = async (
   const reordered = new Map<string, Trace>();
   for (const { file, outcome, trace, logs, position, order } of decided) {
     const report = trace && logs ? { ...outcome.report, ...(await describe(trace, logs)) } : outcome.report;
-    traces.push({ file, outcome: { ...outcome, report }, position });
+    const input = logs && runName(logs);
+    traces.push({ file, ...(input !== file && { input }), outcome: { ...outcome, report }, position });
     if (trace && order) reordered.set(file, reorderTrace(trace, order));
   }
   return { traces, reordered, runWarnings: await listWarnings(decided, spec, session) };

@@ -32,7 +32,7 @@ test.each([
     .map((event, index) => ({ seq: index + 1, ...event }));
   const records = [{ format: "tla-trace", version: 1, spec: "Queue" }, ...events];
   writeFileSync(file, records.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  const trace = await rereadRun(file, [file], { spec: EMPTY_SPEC });
+  const trace = await rereadRun(file, { runs: [file], traces: [{ file }] }, { spec: EMPTY_SPEC });
   expect(trace?.events.map(({ event }) => [event.seq, event.action])).toEqual(
     actions.map((action, index) => [index + 1, action]),
   );

@@ -5,7 +5,7 @@ import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { tryOrNull, createFile, fileSize, makeDirectory, replaceFile } from "../../files.ts";
-import type { MergedRun } from "../../check/input/mergedRuns.ts";
+import { type RunNames, type MergedRun } from "../../check/input/mergedRuns.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
@@ -21,15 +21,24 @@ const latestReads = new WeakMap<
   { readonly run: string | MergedRun; readonly read: Promise<{ readonly traces: readonly Trace[] }> }
 >();
 
+/** The inputs of a check, and the runs that it found in them. */
+interface CheckedRuns {
+  readonly runs: readonly (string | MergedRun)[];
+  readonly traces: readonly RunNames[];
+}
+
 /** Reads a validated run again, by the name that reports use. Returns null if it cannot be read. */
 export const rereadRun = async (
   name: string,
-  runs: readonly (string | MergedRun)[],
+  { runs, traces: results }: CheckedRuns,
   { spec, maxBytes = MAX_REPORT_FILE_BYTES }: { readonly spec: LoadedSpec; readonly maxBytes?: number },
 ): Promise<Trace | null> => {
-  const { matchesRunName, readRuns } = await import("../../check/input/mergedRuns.ts");
+  const { inputsOf, readRuns } = await import("../../check/input/mergedRuns.ts");
   const { readRun } = await import("../../check/input/traceSource.ts");
-  for (const run of runs.filter((candidate) => matchesRunName(candidate, name))) {
+  for (const run of inputsOf(
+    results.filter(({ file }) => file === name),
+    runs,
+  )) {
     const files = typeof run === "string" ? [run] : run.files;
     if (files.some((file) => fileSize(file) > maxBytes)) continue;
     const result = run === name ? await readRun(name, spec) : undefined;

@@ -1,17 +1,30 @@
-/** The phrases of warnings and suggested fixes that refer to a cfg or to the conventions of TLA+. */
-const PHRASES: readonly (readonly [pattern: RegExp, replacement: string])[] = [
-  [/\bare not listed in the cfg\b/, "are not selected"],
-  [/\bAdd INVARIANT lines for them\b/, "Select them with --invariant"],
-  [/\bthe spec or the cfg\b/, "the spec"],
-  [/\bin the cfg(?:'s CONSTRAINT)?(?!\w)/g, "in the spec"],
-  [/\bthe sets that Next quantifies over\b/, "the sets that nondet picks from"],
-  [/\bin Next\b/g, "in the step action"],
-  [/\buse a model value instead, such as "Nil"/, 'use a variant without a value instead, such as "None"'],
-  [/\?\? "Nil"/, '?? "None"'],
-  [/\bthe model value that represents null\b/, 'the variant that represents null, such as "None"'],
-  [/\band TLA\+ has no null\b/, 'and Quint has no null: use a variant without a value, such as "None"'],
-];
+import * as tla from "../../../traces/specTerms.ts";
 
-/** Rewords advice for the author of a Quint spec, who has neither a cfg nor a `Next`. */
+const QUINT_TERMS: Readonly<Record<keyof typeof tla, string>> = {
+  IN_CFG: "in the spec",
+  IN_CONSTRAINT: "in the spec",
+  SPEC_OR_CFG: "the spec",
+  IN_NEXT: "in the step action",
+  SETS_OF_NEXT: "the sets that nondet picks from",
+  USE_MODEL_VALUE: 'use a variant without a value instead, such as "None"',
+  DEFAULT_TO_NIL: '?? "None"',
+  VALUE_FOR_NULL: 'the variant that represents null, such as "None"',
+  HAS_NO_NULL: 'and Quint has no null: use a variant without a value, such as "None"',
+};
+
+const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
+  Object.entries(tla).map(([name, term]) => [term, QUINT_TERMS[name as keyof typeof tla]]),
+);
+
+/** Matches whole terms. One term may begin with another, so the longest comes first. */
+const TERM = new RegExp(
+  `(?<!\\w)(?:${[...REPLACEMENTS.keys()]
+    .sort((left, right) => right.length - left.length)
+    .map((term) => term.replaceAll(/[^\w\s]/g, "\\$&"))
+    .join("|")})(?!\\w)`,
+  "g",
+);
+
+/** Replaces the terms of TLA+ for the author of a Quint spec, who has neither a cfg nor a `Next`. */
 export const rewordAdvice = (text: string): string =>
-  PHRASES.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), text);
+  text.replace(TERM, (term) => REPLACEMENTS.get(term) ?? term);

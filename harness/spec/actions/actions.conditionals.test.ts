@@ -25,7 +25,13 @@ const ifThenElse = (condition: Expression, thenBranch: Expression, elseBranch: E
   builtin("$IfThenElse", condition, thenBranch, elseBranch);
 const caseOf = (...pairs: readonly (readonly [Expression, Expression])[]) =>
   builtin("$Case", ...pairs.map(([condition, body]) => builtin("$Pair", condition, body)));
-const OTHER: Expression = { kind: "opaque", description: "OTHER", at: nextRange(), level: 0 };
+const OTHER: Expression = {
+  kind: "opaque",
+  description: "OTHER",
+  origin: "otherArm",
+  at: nextRange(),
+  level: 0,
+};
 const FALSE_LITERAL = builtin("FALSE");
 
 /**

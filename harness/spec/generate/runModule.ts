@@ -14,6 +14,7 @@ import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 import { authored, type SpecText } from "../load/authoredSource.ts";
 import { moduleFileName } from "../../notation.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */
 export interface GeneratedRun extends GeneratedFiles, Pick<TlcJob, "dialogue" | "onMessage"> {
@@ -88,20 +89,21 @@ export interface EvaluationFailure {
   readonly message: string;
   readonly locations: string;
   readonly values: readonly string[];
+  /** The symbol of a choice that Quantifiers.java can neither list nor derive from the trace. */
+  readonly undetermined: string | null;
 }
 
 /** Matches the markers of TLC's tool mode, which TLC also includes in exception messages. */
 const MARKERS = /@!@!@(?:START|END)MSG \d+(?::\d+)? @!@!@\n?/g;
 
-/** Matches the symbol of a choice that Quantifiers.java can neither list nor derive from the trace. */
-const UNDETERMINED_SYMBOL = /(?<=the trace does not determine the value of )\w+/;
-
 export const readEvaluationFailure = (failure: EvaluationFailure, spec: LoadedSpec): EvaluationError => {
-  const original = originalChoice(UNDETERMINED_SYMBOL.exec(failure.message)?.[0] ?? "", spec);
-  const message = failure.message
-    .replaceAll(MARKERS, "")
-    .replace(UNDETERMINED_SYMBOL, (symbol) => original?.symbol ?? symbol)
-    .trim();
+  const { undetermined } = failure;
+  const original = originalChoice(undetermined ?? "", spec);
+  const text = failure.message.replaceAll(MARKERS, "").trim();
+  // Only a generated symbol has an original, and no other word of a message is spelled like it.
+  const message = original
+    ? text.replace(/\w+/g, (word) => (word === undetermined ? original.symbol : word))
+    : text;
   const locations = [failure.locations, message]
     .flatMap((text) => text.split("\n"))
     .flatMap((line) => findLocation(line) ?? []);
@@ -114,7 +116,7 @@ export const readEvaluationFailure = (failure: EvaluationFailure, spec: LoadedSp
     { message, locations: original === undefined ? locations : [original.at], states },
     spec,
   );
-  if (UNDETERMINED_SYMBOL.test(message)) return { ...error, kind: "open-choice" };
+  if (undetermined !== null) return { ...error, kind: "open-choice" };
   return isFailedAssertion(failure, locations, spec) ? { ...error, kind: "assertion" } : error;
 };
 
@@ -188,5 +190,5 @@ export const falseAssumptionProblem = (message: string, file: string): Problem =
   code: "SPC052",
   file,
   message: `an assumption of the spec is false with these constants: ${message}`,
-  repair: "Choose constants that satisfy the spec's ASSUME, both in the cfg and in the trace header.",
+  repair: `Choose constants that satisfy the spec's ASSUME, both ${IN_CFG} and in the trace header.`,
 });

@@ -43,6 +43,7 @@ import { isStandardModule, globalDefinition } from "../syntax/specModel.ts";
 import { unassignedInInit, unassignedInNext } from "../actions/unassignedVariables.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { authoredLocation } from "./authoredSource.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /** A spec and its cfg, parsed and analyzed. */
 export interface LoadedSpec extends Pick<SpecFiles, "specFile" | "cfgFile" | "quint"> {
@@ -313,7 +314,13 @@ export const applyOverrides = (model: SpecModel, { constants }: Cfg): SpecModel 
       overrides.set(definition.uid, {
         ...definition,
         level: 0,
-        body: { kind: "opaque", description: "assigned a value in the cfg", at: definition.at, level: 0 },
+        body: {
+          kind: "opaque",
+          description: `assigned a value ${IN_CFG}`,
+          origin: "cfg",
+          at: definition.at,
+          level: 0,
+        },
       });
   // If the cfg specifies both a value and an operator, TLC uses the operator.
   for (const constant of constants.filter(({ kind }) => kind === "operator")) {

@@ -22,6 +22,7 @@
 import { groupItems } from "../../collections.ts";
 import type { Cfg } from "../load/cfg.ts";
 import {
+  isOtherGuard,
   subexpressionsOf as operandsOf,
   type BoundGroup,
   type Expression,
@@ -297,7 +298,7 @@ const translateConditional = (part: FormulaPart, context: Context): Formula | nu
   // As in TLC, the first arm with a true guard applies.
   return operands.map(operandsOf).reduceRight<Formula>((otherwise, [guard, value]) => {
     if (guard === undefined || value === undefined) return context.skip("unsupported", part);
-    const isOther = guard.kind === "opaque" && guard.description === "OTHER";
+    const isOther = isOtherGuard(guard);
     return isOther ? branch(value) : ifThenElse(guard, branch(value), otherwise);
   }, TRUE);
 };

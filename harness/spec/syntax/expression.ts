@@ -56,7 +56,16 @@ export type Expression =
       readonly body: Expression;
     })
   /** A node that the harness does not analyze, such as a definition in a standard module or a proof step. */
-  | (Node & { readonly kind: "opaque"; readonly description: string });
+  | (Node & {
+      readonly kind: "opaque";
+      /** For messages only. */
+      readonly description: string;
+      /** Set for the body of a standard operator, a value from the cfg, and the guard of the OTHER arm of a CASE. */
+      readonly origin?: "standard" | "cfg" | "otherArm";
+    });
+
+export const isOtherGuard = (expression: Expression): boolean =>
+  expression.kind === "opaque" && expression.origin === "otherArm";
 
 export type Application = Extract<Expression, { kind: "apply" }>;
 export type Let = Extract<Expression, { kind: "let" }>;

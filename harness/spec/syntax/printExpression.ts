@@ -1,5 +1,6 @@
 import { memoizeByIdentity } from "../../collections.ts";
 import {
+  isOtherGuard,
   subexpressionsOf,
   locationKey,
   collectReachable,
@@ -49,7 +50,7 @@ export const printExpression = (expression: Expression, scope: Scope): string =>
     case "substitution":
       return printExpression(expression.body, substitutionScope(expression, scope));
     case "opaque":
-      if (expression.description === "OTHER") return "OTHER";
+      if (isOtherGuard(expression)) return "OTHER";
       throw new UnprintableError(expression.description);
     case "apply":
       return printApplication(expression, scope);

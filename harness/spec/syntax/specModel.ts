@@ -156,7 +156,7 @@ const decodeBody = (body: XmlNode, symbols: Symbols): Expression => {
   while (inner.name === "SubstInNode") inner = child(inner, "body")?.children[0] ?? inner;
   const at = rangeOf(inner);
   return isStandardModule(at.module)
-    ? { kind: "opaque", description: "defined in a standard module", at, level: 0 }
+    ? { kind: "opaque", description: "defined in a standard module", origin: "standard", at, level: 0 }
     : decodeExpression(body, symbols);
 };
 
@@ -237,7 +237,10 @@ const markOtherArm = (arm: Expression): Expression => {
   return test?.kind === "string" && test.text === "$Other"
     ? {
         ...arm,
-        operands: [{ kind: "opaque", at: test.at, level: test.level, description: "OTHER" }, ...body],
+        operands: [
+          { kind: "opaque", at: test.at, level: test.level, description: "OTHER", origin: "otherArm" },
+          ...body,
+        ],
       }
     : arm;
 };

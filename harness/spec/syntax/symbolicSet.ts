@@ -61,7 +61,7 @@ const resolve = (set: Expression, context: Context): SymbolicSet | null => {
   const { definition, argumentTexts } = call;
   if (definition.body.kind === "opaque") {
     // The cfg may have overridden a standard operator with a value.
-    const isStandard = definition.body.description === "defined in a standard module";
+    const isStandard = definition.body.origin === "standard";
     const name = unqualifiedName(definition.name);
     const mayBeInfinite = INFINITE_SETS.has(name);
     return isStandard && (mayBeInfinite || name === "..") ? { expression: set, mayBeInfinite } : null;

@@ -190,8 +190,7 @@ export const operatorOf = ({ expression, scope }: Term): string | undefined => {
   if (kind === "builtin") return name;
   const { spec, mayBeOverridden } = scope.analysis.facts;
   const definition = kind === "defined" ? spec.model.definitions.get(uid) : undefined;
-  const isStandard =
-    definition?.body.kind === "opaque" && definition.body.description === "defined in a standard module";
+  const isStandard = definition?.body.kind === "opaque" && definition.body.origin === "standard";
   return isStandard && definition.level === 0 && !mayBeOverridden(definition)
     ? unqualifiedName(name)
     : undefined;

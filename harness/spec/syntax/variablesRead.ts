@@ -1,7 +1,7 @@
 import path from "node:path";
 import { memoizeByIdentity } from "../../collections.ts";
 import { restrictionExpressions } from "../actions/behaviour.ts";
-import { makeCall, subexpressionsOf, type Definition, type Expression } from "./expression.ts";
+import { isOtherGuard, makeCall, subexpressionsOf, type Definition, type Expression } from "./expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { unqualifiedName } from "./scope.ts";
 import { globalDefinition, definingModule, definitionEffect } from "./specModel.ts";
@@ -77,13 +77,12 @@ export const dependenciesOf = (roots: readonly Expression[], spec: LoadedSpec): 
     flags.isImpure ||= isImpureOperator(definition, spec);
     // The bodies of operators in the standard modules are unavailable, but a constant operator depends only
     // on its operands.
-    if (definition.body.kind === "opaque" && isConstantBody(definition.body.description))
-      flags.isOpaque ||= definition.level > 0;
+    if (isConstantBody(definition.body)) flags.isOpaque ||= definition.level > 0;
     else pending.push(definition.body);
     pending.push(...overridesOf(definition, spec));
   };
   for (let expression = pending.pop(); expression !== undefined; expression = pending.pop()) {
-    if (expression.kind === "opaque") flags.isOpaque ||= expression.description !== "OTHER";
+    if (expression.kind === "opaque") flags.isOpaque ||= !isOtherGuard(expression);
     if (expression.kind === "substitution") {
       pending.push(expression.body);
       for (const { uid, value } of expression.substitutions) {
@@ -102,8 +101,8 @@ export const dependenciesOf = (roots: readonly Expression[], spec: LoadedSpec): 
   return { ...flags, symbols, freeSymbols: [...symbols].filter((uid) => !boundIds.has(uid)) };
 };
 
-const isConstantBody = (description: string): boolean =>
-  description === "defined in a standard module" || description === "assigned a value in the cfg";
+const isConstantBody = (body: Expression): boolean =>
+  body.kind === "opaque" && (body.origin === "standard" || body.origin === "cfg");
 
 /**
  * Returns the expressions with which the cfg may override a definition. The model includes the overrides that

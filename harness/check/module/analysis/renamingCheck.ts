@@ -2,7 +2,7 @@ import { isInt32 } from "../../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
 import { memoize } from "../../../collections.ts";
 import type { ActionArgument, ActionOccurrence } from "../../../spec/actions/actionContext.ts";
-import { makeApplication, type Definition } from "../../../spec/syntax/expression.ts";
+import { isOtherGuard, makeApplication, type Definition } from "../../../spec/syntax/expression.ts";
 import { unqualifiedName } from "../../../spec/syntax/scope.ts";
 import { globalDefinition } from "../../../spec/syntax/specModel.ts";
 import { childValues, fromItf, type TlaValue } from "../../../spec/values/value.ts";
@@ -461,4 +461,4 @@ const isPlain = (value: TlaValue): boolean =>
 
 /** Omits the OTHER of a CASE. */
 const tests = (conditions: readonly Term[]): readonly Term[] =>
-  conditions.filter(({ expression }) => expression.kind !== "opaque" || expression.description !== "OTHER");
+  conditions.filter(({ expression }) => !isOtherGuard(expression));

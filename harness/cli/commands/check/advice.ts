@@ -26,13 +26,13 @@ export const addAdvice = async (
     runs.includes(file) && outcome.facts.records === undefined
       ? session.cache?.result<ConfigAdvice | null>(spec, "advice", await hashFiles([file]), unlogged)
       : undefined;
-  const readRun: AdviceSession["readRun"] = async (name) => {
-    const { createRunLookup, matchesRunName } = await import("../../../check/input/mergedRuns.ts");
-    const input = createRunLookup(runs)(name);
+  const readRun: AdviceSession["readRun"] = async (trace) => {
+    const { inputNameOf, inputsOf } = await import("../../../check/input/mergedRuns.ts");
+    const [input] = inputsOf([trace], runs);
     if (input === undefined || estimateBytes(input) > MAX_BYTES) return null;
-    const traces = result.traces.filter(({ file }) => matchesRunName(input, file));
+    const traces = result.traces.filter((other) => inputNameOf(other) === inputNameOf(trace));
     const events = traces.reduce((sum, { outcome }) => sum + outcome.report.events, 0);
-    return events > MAX_EVENTS ? null : rereadRun(name, runs, { spec });
+    return events > MAX_EVENTS ? null : rereadRun(trace.file, { runs, traces: result.traces }, { spec });
   };
   return withAdvice(result, spec, { ...session, readRun, findEntry });
 };

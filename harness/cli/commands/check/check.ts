@@ -198,7 +198,7 @@ const createRereaders = (
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
   const limit = traces.length > MANY_RUNS ? { maxBytes: MAX_BYTES_AMONG_MANY_RUNS } : {};
   const traceOf = async (file: string): Promise<Trace | null> =>
-    reordered.get(file) ?? rereadRun(file, runs, { spec, ...limit });
+    reordered.get(file) ?? rereadRun(file, { runs, traces }, { spec, ...limit });
   const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
     const trace = await traceOf(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");

@@ -5,7 +5,7 @@ import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import { matchesRunName } from "../../../check/input/mergedRuns.ts";
+import { inputsOf } from "../../../check/input/mergedRuns.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
   buildCheckReport,
@@ -108,14 +108,16 @@ export const validateProject = async (
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
+  const checked = { runs, traces: validation.traces };
+  const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);
   const readInOrder = async (run: string): Promise<string | Trace> =>
     quickResult.reordered.get(run) ??
-    (runs.includes(run) ? run : await rereadRun(run, runs, { spec, maxBytes: Infinity })) ??
+    (runs.includes(run) ? run : await rereadRun(run, checked, { spec, maxBytes: Infinity })) ??
     run;
   const sample =
     project.witnesses > 0 && traces.some((trace) => trace.verdict === "conforms") && !isAborted(session)
       ? await checkWitnessSample(
-          { traces, runs, size: project.witnesses, project, spec },
+          { traces: positive, runs, size: project.witnesses, project, spec },
           inSubdirectory(session, "witnesses"),
         )
       : undefined;
@@ -130,7 +132,7 @@ export const validateProject = async (
     spec,
     problems: distinctProblems([...problems, ...report.errors, ...(sample?.problems ?? [])]),
     traceOf: async (name) =>
-      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await rereadRun(name, runs, { spec })),
+      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await rereadRun(name, checked, { spec })),
   };
 };
 
@@ -225,7 +227,7 @@ const explainDivergences = async (
   const diverging = result.traces.filter((trace) => isDiverging(trace) && !trace.outcome.expected);
   if (diverging.length === 0) return { explained: result, reordered: new Map<string, Trace>() };
   session.progress(`explaining ${pluralize(diverging.length, "divergence")}`);
-  const divergingRuns = runs.filter((run) => diverging.some(({ file }) => matchesRunName(run, file)));
+  const divergingRuns = inputsOf(diverging, runs);
   const { reordered, ...validation } = await validateTraces(divergingRuns, spec, session);
   const outcomes = new Map(validation.traces.map(({ file, outcome }) => [file, outcome]));
   const traces = result.traces.map((trace) => {

@@ -3,7 +3,6 @@ import { traceProblem } from "../format/codes.ts";
 import { groupBy } from "../groupBy.ts";
 import { excerpt } from "../format/jsonValue.ts";
 import type { Problem } from "../problem.ts";
-import type { TraceEvent } from "../format/traceTypes.ts";
 import { eventsBeforeWindow } from "./lateEvents.ts";
 import { hasRanks, type Process, type ProcessEvent } from "./processes.ts";
 import {
@@ -15,26 +14,29 @@ import {
   type TimeRange,
 } from "./times.ts";
 
-/** An event that happens before another event. */
-export interface Predecessor {
-  /** Undefined if the event is not in any log. */
-  readonly event: TraceEvent | undefined;
-  /** A description of the event, for messages. */
-  readonly description: string;
-  /** Whether the event may be missing because it is a silent step. */
-  readonly isSilent?: boolean;
+/** In a list of predecessors, an event that is in no log. */
+export const MISSING = -1;
+/** Like `MISSING`, if the event may be a silent step. */
+export const MISSING_SILENT = -2;
+
+/** An order between events, which are identified by their indexes in `HappensBefore.events`. */
+interface Relation {
+  /** Problems that make any order impossible: TRC054, TRC055, TRC061, TRC063, TRC064. */
+  readonly problems: readonly Problem[];
+  /** Of several predecessors in one process, only the last needs to be listed. */
+  readonly predecessorsOf: (index: number) => readonly number[];
+  /** Describes the predecessors of an event for a message, in the order of `predecessorsOf`. */
+  readonly describePredecessors: (index: number) => readonly string[];
 }
 
 /** The happens-before relation between events of different processes. */
-export interface HappensBefore {
-  /** Problems that make any order impossible: TRC054, TRC055, TRC061, TRC063, TRC064. */
-  readonly problems: readonly Problem[];
-  /**
-   * Returns an event's predecessors. Of several predecessors in one process, only the last needs to be
-   * listed.
-   */
-  readonly predecessorsOf: (event: TraceEvent) => readonly Predecessor[];
+export interface HappensBefore extends Relation {
+  /** The events of the first process, then those of the second, and so on. */
+  readonly events: readonly ProcessEvent[];
+  readonly firstIndexOf: (process: Process) => number;
 }
+
+type NumberedEvents = Pick<HappensBefore, "events" | "firstIndexOf">;
 
 /**
  * Builds the happens-before relation from message ids, event ids, `nodeSeq`, vector clocks, timestamps and
@@ -46,9 +48,8 @@ export const createHappensBefore = (
   silent?: readonly string[],
 ): HappensBefore => {
   const allowsMissing = silent !== undefined;
-  const events = processes.flatMap((sequence) =>
-    sequence.events.map(({ line, event }): ProcessEvent => ({ sequence, file: sequence.file, line, event })),
-  );
+  const numbered = numberEvents(processes);
+  const { events } = numbered;
   // The referenced event may have been lost in a gap. An event that refers to it then stays blocked.
   const mayBeLost = allowsMissing || processes.some(({ gap }) => gap);
   const relations = [
@@ -56,26 +57,57 @@ export const createHappensBefore = (
     orderByIds(events, EVENT_ID_FIELDS, { mayBeLost, isSilent: false }),
     orderByNodeSeq(events, processes),
     orderByVectorClocks(events, allowsMissing),
-    orderByTimestamps(processes),
-    orderByRank(processes.filter(({ late }) => late === undefined)),
-    orderByWindows(processes),
-  ];
+    orderByTimestamps(processes, numbered),
+    orderByRank(processes, numbered),
+    orderByWindows(processes, numbered),
+  ].filter((relation) => relation !== undefined);
   return {
+    ...numbered,
     problems: relations.flatMap(({ problems }) => problems),
     // This runs for every event, and most runs are ordered by only one of the relations.
-    predecessorsOf: (event) => {
+    predecessorsOf: (index) => {
       let all = NO_PREDECESSORS;
       for (const { predecessorsOf } of relations) {
-        const more = predecessorsOf(event);
+        const more = predecessorsOf(index);
         if (more.length > 0) all = all.length === 0 ? more : all.concat(more);
       }
       return all;
     },
+    describePredecessors: (index) => relations.flatMap((relation) => relation.describePredecessors(index)),
   };
 };
 
-const NO_PREDECESSORS: readonly Predecessor[] = [];
-const UNORDERED: HappensBefore = { problems: [], predecessorsOf: () => NO_PREDECESSORS };
+const numberEvents = (processes: readonly Process[]): NumberedEvents => {
+  const events: ProcessEvent[] = [];
+  const firstIndexes = new Map<Process, number>();
+  for (const sequence of processes) {
+    firstIndexes.set(sequence, events.length);
+    for (const { line, event } of sequence.events)
+      events.push({ index: events.length, sequence, file: sequence.file, line, event });
+  }
+  return { events, firstIndexOf: (process) => firstIndexes.get(process) ?? 0 };
+};
+
+const NO_PREDECESSORS: readonly number[] = [];
+
+/** Creates a relation from a table of predecessors. `fill` sets the entries of the events that have any. */
+const tabulate = (
+  events: readonly ProcessEvent[],
+  fill: (table: (readonly number[])[]) => void,
+  describe = ({ line }: ProcessEvent): string => `line ${line}`,
+): Relation => {
+  const table = events.map(() => NO_PREDECESSORS);
+  fill(table);
+  const predecessorsOf = (index: number): readonly number[] => table[index] ?? NO_PREDECESSORS;
+  return {
+    problems: [],
+    predecessorsOf,
+    describePredecessors: (index) =>
+      predecessorsOf(index)
+        .flatMap((predecessor) => events[predecessor] ?? [])
+        .map(describe),
+  };
+};
 
 /** Returns whether any message is sent by one of the named actions. */
 const isSentByAny = (events: readonly ProcessEvent[], names: readonly string[] = []): boolean =>
@@ -110,24 +142,24 @@ const orderByIds = (
   events: readonly ProcessEvent[],
   { defining, referring, describe }: IdFields,
   { mayBeLost, isSilent }: { readonly mayBeLost: boolean; readonly isSilent: boolean },
-): HappensBefore => {
+): Relation | undefined => {
   if (events.every(({ event }) => event[referring] === undefined && (defining === "id" || !event.sent)))
-    return UNORDERED;
+    return undefined;
   const toList = (ids: string | readonly string[] | undefined): readonly string[] =>
     typeof ids === "string" ? [ids] : (ids ?? []);
-  const definitions = new Map<string, Pick<ProcessEvent, "file" | "line" | "event">>();
+  const definitions = new Map<string, ProcessEvent>();
   const problems: Problem[] = [];
   // Programs often number each log's records from 1, so a duplicate id matters only if an event refers to it.
   const referencedIds =
     defining === "id" ? new Set(events.flatMap(({ event }) => toList(event[referring]))) : undefined;
-  for (const { file, line, event } of events)
-    for (const id of toList(event[defining])) {
+  for (const located of events)
+    for (const id of toList(located.event[defining])) {
       if (referencedIds?.has(id) === false) continue;
       const earlier = definitions.get(id);
-      if (earlier === undefined) definitions.set(id, { file, line, event });
+      if (earlier === undefined) definitions.set(id, located);
       else {
         const text = `${defining}: expected a unique id, found ${excerpt(id)}, which is already used at ${earlier.file}:${earlier.line}`;
-        problems.push(traceProblem("TRC054", { file, line }, text));
+        problems.push(traceProblem("TRC054", { file: located.file, line: located.line }, text));
       }
     }
   for (const { file, line, event } of mayBeLost ? [] : events)
@@ -136,14 +168,12 @@ const orderByIds = (
         const text = `${referring}: expected ${describe(id)} in some file, found none`;
         problems.push(traceProblem("TRC061", { file, line }, text));
       }
+  const idsOf = (index: number): readonly string[] => toList(events[index]?.event[referring]);
+  const missing = isSilent ? MISSING_SILENT : MISSING;
   return {
     problems,
-    predecessorsOf: (event) =>
-      toList(event[referring]).map((id): Predecessor => ({
-        event: definitions.get(id)?.event,
-        description: describe(id),
-        isSilent,
-      })),
+    predecessorsOf: (index) => idsOf(index).map((id) => definitions.get(id)?.index ?? missing),
+    describePredecessors: (index) => idsOf(index).map(describe),
   };
 };
 
@@ -151,14 +181,17 @@ const orderByIds = (
  * Orders the events of nodes that appear in several files, which need `nodeSeq` or clocks. A node in one file
  * has that file's order.
  */
-const orderByNodeSeq = (events: readonly ProcessEvent[], processes: readonly Process[]): HappensBefore => {
+const orderByNodeSeq = (
+  events: readonly ProcessEvent[],
+  processes: readonly Process[],
+): Relation | undefined => {
   // The lines of a sorted export are already ordered by their ranks.
   const ranked = new Set(processes.filter(hasRanks));
   const numberedEvents = events.filter(
     ({ sequence, event }) => !ranked.has(sequence) && event.clock === undefined && !isOperation(event),
   );
   const problems: Problem[] = [];
-  const previous = new Map<TraceEvent, readonly Predecessor[]>();
+  const chains: (readonly number[])[] = [];
   for (const [node, nodeEvents] of groupBy(numberedEvents, ({ event }) => event.node)) {
     const nodeProcesses = [
       ...new Set(nodeEvents.map(({ sequence }): Process => sequence.late?.log ?? sequence)),
@@ -169,48 +202,57 @@ const orderByNodeSeq = (events: readonly ProcessEvent[], processes: readonly Pro
       nodeProcesses.every((sequence) => isTimedLog(sequence.events, node))
     )
       continue;
-    const byNodeSeq = new Map<number, TraceEvent>();
-    for (const { file, line, event } of nodeEvents) {
+    const byNodeSeq = new Map<number, number>();
+    for (const { index, file, line, event } of nodeEvents) {
       const { nodeSeq } = event;
       if (nodeSeq === undefined || byNodeSeq.has(nodeSeq)) {
         const actual = nodeSeq === undefined ? "none" : `${nodeSeq} twice`;
         const text = `nodeSeq: expected a unique number because node ${excerpt(node)} appears in several files, found ${actual}`;
         problems.push(traceProblem("TRC063", { file, line }, text));
-      } else byNodeSeq.set(nodeSeq, event);
+      } else byNodeSeq.set(nodeSeq, index);
     }
-    const ordered = [...byNodeSeq].sort(([left], [right]) => left - right);
-    for (const [index, [, event]] of ordered.entries()) {
-      const [number, previousEvent] = ordered[index - 1] ?? [];
-      if (previousEvent !== undefined)
-        previous.set(event, [
-          { event: previousEvent, description: `event ${number ?? 0} of ${excerpt(node)}` },
-        ]);
-    }
+    chains.push([...byNodeSeq].sort(([left], [right]) => left - right).map(([, index]) => index));
   }
-  return { problems, predecessorsOf: (event) => previous.get(event) ?? NO_PREDECESSORS };
+  if (chains.length === 0) return undefined;
+  const fill = (table: (readonly number[])[]): void => {
+    for (const chain of chains)
+      for (const [position, index] of chain.slice(1).entries())
+        table[index] = chain.slice(position, position + 1);
+  };
+  const describe = ({ event }: ProcessEvent): string =>
+    `event ${event.nodeSeq ?? 0} of ${excerpt(event.node)}`;
+  return { ...tabulate(events, fill, describe), problems };
 };
 
 /** Orders each event after all logged events that its vector clock includes. Problems: TRC055, TRC064. */
-const orderByVectorClocks = (events: readonly ProcessEvent[], allowsMissing: boolean): HappensBefore => {
-  if (events.every(({ event }) => event.clock === undefined)) return UNORDERED;
+const orderByVectorClocks = (
+  events: readonly ProcessEvent[],
+  allowsMissing: boolean,
+): Relation | undefined => {
+  if (events.every(({ event }) => event.clock === undefined)) return undefined;
   const nodes = new Set(events.map(({ event }) => event.node ?? ""));
   const clockedEvents = events
-    .flatMap(({ event }) => (event.clock ? { count: clockEntry(event.node ?? "", event.clock), event } : []))
+    .flatMap(({ index, event: { node = "", clock } }) =>
+      clock ? { index, node, count: clockEntry(node, clock) } : [],
+    )
     .sort((left, right) => left.count - right.count);
-  const eventsByNode = groupBy(clockedEvents, ({ event }) => event.node ?? "");
+  const eventsByNode = groupBy(clockedEvents, ({ node }) => node);
+  const includedEvents = (index: number): typeof clockedEvents => {
+    const { node: ownNode = "", clock = {} } = events[index]?.event ?? {};
+    return Object.entries(clock).flatMap(([node, count]) =>
+      allowsMissing && count > 0 && !nodes.has(node)
+        ? { index: MISSING, node, count }
+        : (lastUpTo(eventsByNode.get(node) ?? [], node === ownNode ? count - 1 : count) ?? []),
+    );
+  };
   return {
     problems: checkVectorClocks(events, nodes).filter(({ code }) => !allowsMissing || code !== "TRC064"),
-    predecessorsOf: ({ node = "", clock = {} }) =>
-      Object.entries(clock).flatMap(([otherNode, count]): readonly Predecessor[] => {
-        const describe = (event: string): string =>
-          `${event} of ${excerpt(otherNode)} (included in its vector clock)`;
-        if (allowsMissing && count > 0 && !nodes.has(otherNode))
-          return [{ event: undefined, description: describe("any event") }];
-        const last = lastUpTo(eventsByNode.get(otherNode) ?? [], otherNode === node ? count - 1 : count);
-        return last === undefined
-          ? []
-          : [{ event: last.event, description: describe(`event ${last.count}`) }];
-      }),
+    predecessorsOf: (index) => includedEvents(index).map((included) => included.index),
+    describePredecessors: (index) =>
+      includedEvents(index).map(
+        ({ index: included, node, count }) =>
+          `${included === MISSING ? "any event" : `event ${count}`} of ${excerpt(node)} (included in its vector clock)`,
+      ),
   };
 };
 
@@ -221,7 +263,8 @@ const lastUpTo = <T extends { readonly count: number }>(sorted: readonly T[], co
  * Orders events that share a clock (that of a file or a node): an event that starts after another has ended
  * happens after it.
  */
-const orderByTimestamps = (processes: readonly Process[]): HappensBefore => {
+const orderByTimestamps = (processes: readonly Process[], numbered: NumberedEvents): Relation | undefined => {
+  if (processes.length < 2) return undefined;
   const timed = processes.map((sequence) => {
     const node = sequence.events[0]?.event.node;
     const ranges = monotonicRanges(sequence.events.map(({ event }) => event));
@@ -235,6 +278,7 @@ const orderByTimestamps = (processes: readonly Process[]): HappensBefore => {
   });
   return orderByIntervals(
     timed,
+    numbered,
     (left, right) =>
       (left.clockNode !== undefined && left.clockNode === right.clockNode) ||
       (left.file !== undefined && left.file === right.file) ||
@@ -253,27 +297,35 @@ const sourceFileOf = ({ file, events }: Process): string | undefined => {
 };
 
 /** Orders the events of one log by rank. */
-const orderByRank = (processes: readonly Process[]): HappensBefore => {
-  const ranked = processes.filter(hasRanks).map((sequence) => ({
-    sequence,
-    ranges: sequence.events.map(({ rank }) => ({ earliest: rank ?? -Infinity, latest: rank ?? Infinity })),
-  }));
-  return orderByIntervals(ranked, (left, right) => left.sequence.file === right.sequence.file);
+const orderByRank = (processes: readonly Process[], numbered: NumberedEvents): Relation | undefined => {
+  const ranked = processes
+    .filter((process) => process.late === undefined && hasRanks(process))
+    .map((sequence) => ({
+      sequence,
+      ranges: sequence.events.map(({ rank }) => ({ earliest: rank ?? -Infinity, latest: rank ?? Infinity })),
+    }));
+  return ranked.length < 2
+    ? undefined
+    : orderByIntervals(ranked, numbered, (left, right) => left.sequence.file === right.sequence.file);
 };
 
 /** Orders the events of each log that has late events. */
-const orderByWindows = (processes: readonly Process[]): HappensBefore => {
-  const predecessors = new Map<TraceEvent, readonly Predecessor[]>();
-  for (const { log, chain } of processes.flatMap(({ late }) => late ?? []))
-    for (const window of chain)
-      predecessors.set(
-        window.located.event,
-        eventsBeforeWindow(window, log.chains).map(({ event, line }) => ({
-          event,
-          description: `line ${line}`,
-        })),
-      );
-  return { problems: [], predecessorsOf: (event) => predecessors.get(event) ?? NO_PREDECESSORS };
+const orderByWindows = (
+  processes: readonly Process[],
+  { events, firstIndexOf }: NumberedEvents,
+): Relation | undefined => {
+  const chains = processes.flatMap((process) =>
+    process.late ? { ...process.late, first: firstIndexOf(process) } : [],
+  );
+  if (chains.length === 0) return undefined;
+  const firstIndexes = new Map(chains.map(({ chain, first }) => [chain, first]));
+  return tabulate(events, (table) => {
+    for (const { log, chain, first } of chains)
+      for (const [position, window] of chain.entries())
+        table[first + position] = eventsBeforeWindow(window, log.chains).map(
+          (earlier) => (firstIndexes.get(earlier.chain) ?? 0) + earlier.index,
+        );
+  });
 };
 
 interface TimedProcess {
@@ -287,45 +339,53 @@ interface TimedProcess {
  */
 const orderByIntervals = <T extends TimedProcess>(
   processes: readonly T[],
+  { events, firstIndexOf }: NumberedEvents,
   isComparable: (left: T, right: T) => boolean,
-): HappensBefore => {
+): Relation => {
   const hasSharedClock = processes.every((current) =>
     processes.every((candidate) => candidate === current || isComparable(current, candidate)),
   );
-  const predecessorsByEvent = new Map<TraceEvent, Predecessor[]>();
-  const completedProcesses = processes
-    .filter(({ ranges }) => ranges[0]?.latest !== Infinity)
-    .map((process) => ({
-      process,
-      events: process.sequence.events.map(({ event, line }): Predecessor => ({
-        event,
-        description: `line ${line}`,
-      })),
-    }));
-  for (const current of processes) {
-    const comparable = completedProcesses
-      .filter(({ process }) => process !== current && isComparable(current, process))
-      .map(({ process: { ranges }, events }) => ({
-        events,
-        ranges,
-        counts: countEndedBefore(current.ranges, ranges),
-      }));
-    for (const [index, { event }] of comparable.length === 0 ? [] : current.sequence.events.entries()) {
-      let latestStart = -Infinity;
-      for (const { ranges, counts } of hasSharedClock ? comparable : []) {
-        const count = counts[index] ?? 0;
-        const last = count === 0 ? undefined : ranges[count - 1];
-        if (last !== undefined) latestStart = Math.max(latestStart, Math.min(last.earliest, last.latest));
-      }
-      const predecessors: Predecessor[] = [];
-      for (const { events, ranges, counts } of comparable) {
-        const position = (counts[index] ?? 0) - 1;
-        const last =
-          position < 0 || (ranges[position]?.latest ?? Infinity) < latestStart ? undefined : events[position];
-        if (last !== undefined) predecessors.push(last);
-      }
-      predecessorsByEvent.set(event, predecessors);
+  const completedProcesses = processes.filter(({ ranges }) => ranges[0]?.latest !== Infinity);
+  return tabulate(events, (table) => {
+    for (const current of processes) {
+      const peers = completedProcesses
+        .filter((process) => process !== current && isComparable(current, process))
+        .map(({ sequence, ranges }) => ({
+          first: firstIndexOf(sequence),
+          ranges,
+          counts: countEndedBefore(current.ranges, ranges),
+        }));
+      if (peers.length === 0) continue;
+      const first = firstIndexOf(current.sequence);
+      for (const position of current.ranges.keys())
+        table[first + position] = lastEndedBefore(position, peers, hasSharedClock);
     }
+  });
+};
+
+/** Another process, with the number of its events that ended before each event of the current process started. */
+interface Peer {
+  readonly first: number;
+  readonly ranges: readonly TimeRange[];
+  readonly counts: readonly number[];
+}
+
+const lastEndedBefore = (
+  position: number,
+  peers: readonly Peer[],
+  hasSharedClock: boolean,
+): readonly number[] => {
+  let latestStart = -Infinity;
+  if (hasSharedClock)
+    for (const { ranges, counts } of peers) {
+      const count = counts[position] ?? 0;
+      const last = count === 0 ? undefined : ranges[count - 1];
+      if (last !== undefined) latestStart = Math.max(latestStart, Math.min(last.earliest, last.latest));
+    }
+  const predecessors: number[] = [];
+  for (const { first, ranges, counts } of peers) {
+    const last = (counts[position] ?? 0) - 1;
+    if (last >= 0 && (ranges[last]?.latest ?? Infinity) >= latestStart) predecessors.push(first + last);
   }
-  return { problems: [], predecessorsOf: (event) => predecessorsByEvent.get(event) ?? NO_PREDECESSORS };
+  return predecessors;
 };

@@ -64,12 +64,14 @@ const windowsOf = (events: readonly LocatedEvent[], initialCount: number): reado
 export const eventsBeforeWindow = (
   { start }: StepWindow,
   chains: readonly Chain[],
-): readonly LocatedEvent[] => {
-  const candidates = chains.flatMap(
-    (chain) => chain[countWhile(chain, ({ position }) => position < start) - 1] ?? [],
-  );
-  const latestStart = Math.max(...candidates.map((candidate) => candidate.start));
-  return candidates.filter(({ position }) => position >= latestStart).map(({ located }) => located);
+): readonly { readonly chain: Chain; readonly index: number }[] => {
+  const candidates = chains.flatMap((chain) => {
+    const index = countWhile(chain, ({ position }) => position < start) - 1;
+    const window = chain[index];
+    return window === undefined ? [] : { chain, index, window };
+  });
+  const latestStart = Math.max(...candidates.map(({ window }) => window.start));
+  return candidates.filter(({ window }) => window.position >= latestStart);
 };
 
 /** Reports the first event of a log whose `late` has no meaning. */

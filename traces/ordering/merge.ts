@@ -1,9 +1,15 @@
 import { copyWith } from "../copyWith.ts";
 import { joinOperations, type ParametersOf } from "../histories/operations.ts";
-import { createHappensBefore, type Predecessor, type HappensBefore } from "./happensBefore.ts";
+import { createHappensBefore, MISSING, MISSING_SILENT, type HappensBefore } from "./happensBefore.ts";
 import { traceProblem } from "../format/codes.ts";
 import { canonicalText, excerpt } from "../format/jsonValue.ts";
-import { isInitialEvent, splitIntoProcesses, type LateLog, type Process } from "./processes.ts";
+import {
+  type ProcessEvent,
+  isInitialEvent,
+  splitIntoProcesses,
+  type LateLog,
+  type Process,
+} from "./processes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
 import { processIndexes, programOrderPredecessors, addTimestampOrder } from "./runOrder.ts";
@@ -123,26 +129,31 @@ const mergeProcesses = (
   const isInitial = (next: LocatedEvent | undefined): boolean =>
     next !== undefined && setsInitialState(next.event);
   for (const index of processes.keys()) while (isInitial(merge.heads[index]?.next) && merge.take(index));
-  const initialIndexes = [...merge.events.keys()];
+  const initialIndexes = [...merge.permutation.keys()];
   const hasTimestamps = processes.map(({ events, late }) => hasAnyTimestamp(late?.log.events ?? events));
   const isTimed = skew === undefined ? !hasTimestamps.includes(false) : hasTimestamps.includes(true);
   const takeNext = (): boolean => (isTimed ? merge.takeEarliest() : merge.takeFirst());
   while (merge.gap() === undefined && takeNext());
-  const { heads, events, order } = merge;
-  const gap = merge.gap() ?? findMissingPredecessor(heads);
-  const cycle = gap === undefined ? cycleProblems(heads, merge.indexes) : [];
+  const { heads, permutation, order } = merge;
+  const gap = merge.gap() ?? findMissingPredecessor(heads, happensBefore);
+  const cycle = gap === undefined ? cycleProblems(merge, happensBefore) : [];
   if (cycle.length > 0) return failure(...cycle);
   // The remaining events of other processes may have happened before the gap, or after it.
-  const countBeforeGap = events.length;
+  const countBeforeGap = permutation.length;
   while (takeNext());
-  const markedEvents = merge.isComplete
-    ? events
-    : markMissingPredecessors(events, order, { processes, happensBefore });
+  const missing = merge.isComplete ? undefined : describeMissingPredecessors(order, processes, happensBefore);
+  const events = permutation.map((source, index) => {
+    const { sequence } = happensBefore.events[source] as ProcessEvent;
+    const located = sequence.events[source - happensBefore.firstIndexOf(sequence)] as LocatedEvent;
+    const event = copyWith(located.event, { seq: index + 1 });
+    const copy = copyWith(located, { file: located.file ?? sequence.file, event });
+    const missingPredecessor = missing?.get(index);
+    const marked = missingPredecessor === undefined ? copy : copyWith(copy, { missingPredecessor });
+    return index < countBeforeGap ? marked : copyWith(marked, { isOptional: true });
+  });
   const isMerged = (_: Process, index: number): boolean => order.processes[index]?.length !== 0;
   return success<MergedProcesses>({
-    events: markedEvents.map((located, index) =>
-      index < countBeforeGap ? located : { ...located, isOptional: true },
-    ),
+    events,
     order: orderAfterInitial(order, initialIndexes),
     gap,
     processes: [...processes.filter(isMerged), ...processes.filter((item, index) => !isMerged(item, index))],
@@ -157,7 +168,9 @@ interface Head {
   readonly sequence: Process;
   readonly position: number;
   readonly next: LocatedEvent | undefined;
-  readonly predecessors: readonly Predecessor[];
+  /** The index of `next` in the happens-before relation, to which `predecessors` also refer. */
+  readonly source: number;
+  readonly predecessors: readonly number[];
   /**
    * The event's time, made monotonic. Timestamps may go backward slightly if several threads wrote the file.
    */
@@ -174,24 +187,38 @@ class Merge {
   /** The heads of the processes that have events left, by time and then by index. */
   readonly #queue: Head[];
   readonly #indexesWithGap: readonly number[];
-  readonly events: LocatedEvent[] = [];
-  /** The index of each event in the merged trace. */
-  readonly indexes = new Map<TraceEvent, number>();
+  /** The events taken so far, by their indexes in the happens-before relation. */
+  readonly permutation: number[] = [];
+  /** The inverse of `permutation`, which is -1 for an event that has not been taken. */
+  readonly #mergedIndexes: Int32Array;
   readonly order: { readonly processes: readonly number[][]; readonly predecessors: (readonly number[])[] };
   /** Whether every predecessor of the events taken so far is in some file. */
   isComplete = true;
 
   constructor(processes: readonly Process[], happensBefore: HappensBefore) {
     this.#happensBefore = happensBefore;
-    this.heads = processes.map((sequence, index) => this.#headOf({ sequence, index }, 0, -Infinity));
+    this.#mergedIndexes = new Int32Array(happensBefore.events.length).fill(-1);
+    this.heads = processes.map((sequence, index) =>
+      this.#headAfter({
+        sequence,
+        index,
+        position: -1,
+        source: happensBefore.firstIndexOf(sequence) - 1,
+        time: -Infinity,
+      }),
+    );
     this.#queue = this.heads.filter(({ next }) => next !== undefined).sort(compareHeads);
     this.#indexesWithGap = processes.flatMap(({ gap }, index) => (gap === undefined ? [] : [index]));
     this.order = { processes: processes.map(() => []), predecessors: [] };
   }
 
-  #headOf({ sequence, index }: Pick<Head, "sequence" | "index">, position: number, latest: number): Head {
+  #headAfter(previous: Omit<Head, "next" | "predecessors">): Head {
+    const { sequence, index, time: latest } = previous;
+    const position = previous.position + 1;
+    const source = previous.source + 1;
     const next = sequence.events[position];
-    if (next === undefined) return { index, sequence, position, next, predecessors: [], time: Infinity };
+    if (next === undefined)
+      return { index, sequence, position, next, source, predecessors: [], time: Infinity };
     const { event } = next;
     const time = isOperation(event)
       ? rangeOf(event).latest
@@ -203,30 +230,31 @@ class Merge {
       sequence,
       position,
       next,
-      predecessors: this.#happensBefore.predecessorsOf(event),
+      source,
+      predecessors: this.#happensBefore.predecessorsOf(source),
       time: Math.max(latest, time),
     };
   }
 
   /** Takes the next event of a process. Returns false if there is none or it is blocked. */
   take(index: number): boolean {
-    const { indexes, events, order } = this;
+    const { permutation, order } = this;
     const head = this.heads[index];
-    if (head?.next === undefined || !this.#isReady(head)) return false;
-    const { sequence, position, next, predecessors, time } = head;
-    this.isComplete &&= predecessors.every(({ event }) => event !== undefined);
-    const eventIndex = events.length;
-    order.processes[index]?.push(eventIndex);
-    order.predecessors.push(
-      predecessors
-        .map(({ event }) => event && indexes.get(event))
-        .filter((predecessorIndex) => predecessorIndex !== undefined),
-    );
-    indexes.set(next.event, eventIndex);
-    const event = copyWith(next.event, { seq: eventIndex + 1 });
-    events.push(copyWith(next, { file: next.file ?? sequence.file, event }));
-    this.#replaceHead(head, this.#headOf(head, position + 1, time));
+    if (head === undefined || !this.#isReady(head)) return false;
+    const predecessors: number[] = [];
+    for (const source of head.predecessors)
+      if (source < 0) this.isComplete = false;
+      else predecessors.push(this.#mergedIndexes[source] ?? -1);
+    order.processes[index]?.push(permutation.length);
+    order.predecessors.push(predecessors);
+    this.#mergedIndexes[head.source] = permutation.length;
+    permutation.push(head.source);
+    this.#replaceHead(head, this.#headAfter(head));
     return true;
+  }
+
+  isTaken(source: number): boolean {
+    return source >= 0 && this.#mergedIndexes[source] !== -1;
   }
 
   /** The time of a process never decreases, so its new head can only move toward the end of the queue. */
@@ -262,10 +290,8 @@ class Merge {
   }
 
   #isReady({ next, predecessors }: Head): boolean {
-    return (
-      next !== undefined &&
-      predecessors.every(({ event, isSilent }) => (event ? this.indexes.has(event) : isSilent))
-    );
+    for (const source of predecessors) if (source !== MISSING_SILENT && !this.isTaken(source)) return false;
+    return next !== undefined;
   }
 
   /**
@@ -287,14 +313,11 @@ class Merge {
   }
 }
 
-const cycleProblems = (
-  heads: readonly Head[],
-  indexes: ReadonlyMap<TraceEvent, number>,
-): readonly Problem[] =>
-  heads.flatMap(({ sequence: { file }, next, predecessors }) => {
+const cycleProblems = (merge: Merge, { describePredecessors }: HappensBefore): readonly Problem[] =>
+  merge.heads.flatMap(({ sequence: { file }, next, source, predecessors }) => {
     if (next === undefined) return [];
-    const predecessor = predecessors.find(({ event }) => event === undefined || !indexes.has(event));
-    const text = `expected a causal order, found a cycle: this event must follow ${predecessor?.description ?? "nothing"}, which in turn must follow this event`;
+    const blocking = describePredecessors(source)[predecessors.findIndex((other) => !merge.isTaken(other))];
+    const text = `expected a causal order, found a cycle: this event must follow ${blocking ?? "nothing"}, which in turn must follow this event`;
     return [traceProblem("TRC062", { file, line: next.line }, text)];
   });
 
@@ -302,43 +325,41 @@ const cycleProblems = (
  * Returns a gap if an event's predecessor is in no file, which happens if a process is killed before it logs
  * the event.
  */
-const findMissingPredecessor = (heads: readonly Head[]): LocatedGap | undefined =>
-  heads.flatMap(({ sequence, next, predecessors }): readonly LocatedGap[] => {
-    const missing = predecessors.find(({ event, isSilent }) => !event && isSilent !== true);
-    if (next === undefined || missing === undefined) return [];
-    const reason = `${missing.description} is not in any log: a log may be missing, or its program was killed before writing the event`;
+const findMissingPredecessor = (
+  heads: readonly Head[],
+  { describePredecessors }: HappensBefore,
+): LocatedGap | undefined =>
+  heads.flatMap(({ sequence, next, source, predecessors }): readonly LocatedGap[] => {
+    if (next === undefined || !predecessors.includes(MISSING)) return [];
+    const missing = describePredecessors(source)[predecessors.indexOf(MISSING)];
+    const reason = `${missing} is not in any log: a log may be missing, or its program was killed before writing the event`;
     return [{ file: next.file ?? sequence.file, line: next.line, skipped: 0, reason }];
   })[0];
 
 /**
- * Marks the events that may have happened after a send that may be a silent step. Events that the missing event's
- * process did log happened before it.
+ * Returns a description for each merged event that may have happened after a send that may be a silent step.
+ * Events that the missing event's process did log happened before it.
  */
-const markMissingPredecessors = (
-  events: readonly LocatedEvent[],
+const describeMissingPredecessors = (
   { processes: indexesByProcess, predecessors: predecessorsByEvent }: RunOrder,
-  {
-    processes,
-    happensBefore,
-  }: { readonly processes: readonly Process[]; readonly happensBefore: HappensBefore },
-): readonly LocatedEvent[] => {
+  processes: readonly Process[],
+  { firstIndexOf, predecessorsOf, describePredecessors }: HappensBefore,
+): ReadonlyMap<number, string> => {
   const missingPredecessors = new Map<number, string>();
   const previous = programOrderPredecessors(indexesByProcess);
   const senders = processes.flatMap((sequence, index) =>
     sequence.events.some(({ event }) => (event.sent ?? []).length > 0) ? [index] : [],
   );
   for (const [index, sequence] of processes.entries()) {
-    const [missing] = sequence.events.flatMap(({ event }, position) =>
-      happensBefore
-        .predecessorsOf(event)
-        .flatMap((predecessor) =>
-          predecessor.event === undefined ? { position, description: predecessor.description } : [],
-        ),
-    );
-    if (missing === undefined) continue;
+    const first = firstIndexOf(sequence);
+    const missingOf = (position: number): number =>
+      predecessorsOf(first + position).findIndex((source) => source < 0);
+    const position = sequence.events.findIndex((_, candidate) => missingOf(candidate) >= 0);
+    if (position < 0) continue;
+    const description = `${describePredecessors(first + position)[missingOf(position)]} is not in any log`;
     const [sender = -1, ...otherSenders] = senders.filter((senderIndex) => senderIndex !== index);
     const unaffected = new Set([
-      ...(indexesByProcess[index]?.slice(0, missing.position) ?? []),
+      ...(indexesByProcess[index]?.slice(0, position) ?? []),
       ...((otherSenders.length === 0 && indexesByProcess[sender]) || []),
     ]);
     // The set grows during the iteration.
@@ -348,14 +369,10 @@ const markMissingPredecessors = (
         previous.get(eventIndex) ?? eventIndex,
       ])
         unaffected.add(earlier);
-    for (const eventIndex of events.keys())
-      if (!unaffected.has(eventIndex))
-        missingPredecessors.set(eventIndex, `${missing.description} is not in any log`);
+    for (const eventIndex of predecessorsByEvent.keys())
+      if (!unaffected.has(eventIndex)) missingPredecessors.set(eventIndex, description);
   }
-  return events.map((located, eventIndex) => {
-    const missingPredecessor = missingPredecessors.get(eventIndex);
-    return missingPredecessor === undefined ? located : { ...located, missingPredecessor };
-  });
+  return missingPredecessors;
 };
 
 /** Removes empty processes, and orders the first step of each process after the initial-state events. */

@@ -36,6 +36,8 @@ export interface LateLog extends Process {
 
 /** An event together with its process and that process's file. */
 export interface ProcessEvent extends Pick<LocatedEvent, "line" | "event"> {
+  /** The index among the events of all processes. */
+  readonly index: number;
   readonly sequence: Process;
   readonly file: string;
 }

@@ -5,7 +5,7 @@ import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { MergedRun } from "./input/mergedRuns.ts";
-import { inReportOrder, isFile, type Run } from "./input/run.ts";
+import { inputOf, isTrace, inReportOrder, isFile, type Run } from "./input/run.ts";
 import { combineResults } from "./result/validationResult.ts";
 import type { StreamSession } from "./stream/validateStream.ts";
 import { validateRuns, type ValidatedRuns } from "./validate/validateRuns.ts";
@@ -48,7 +48,7 @@ export const validateTraces = async (
   });
   const { runName } = await import("./input/mergedRuns.ts");
   const names = inReportOrder(runs).map((run) =>
-    isFile(run) ? run : "files" in run ? runName(run) : run.file,
+    isTrace(run) ? run.file : isFile(run) ? run : runName(inputOf(run)),
   );
   const { report, ...combined } = combineResults(results, names);
   return {
@@ -78,7 +78,7 @@ const selectLargeLogs = async (
   if (spec.declarations?.fromRun !== undefined) return [];
   const largeLogs: (string | MergedRun)[] = [];
   for (const run of runs) {
-    if (!isFile(run) && "events" in run) continue;
+    if (!isFile(run) && !("files" in run)) continue;
     if (estimateBytes(run) <= thresholds.smallLogBytes) continue;
     const { converterOf } = await import("./input/fileKind.ts");
     if ((await converterOf(filesOf(run), spec)) !== undefined) largeLogs.push(run);

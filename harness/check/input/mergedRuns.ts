@@ -22,7 +22,7 @@ import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
-import { toTraceList, readAsLog, withHeader, type RunFiles } from "./traceSource.ts";
+import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
@@ -33,15 +33,15 @@ import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { converterOf } from "./fileKind.ts";
+import type { ReadLogs } from "./run.ts";
 
 /**
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
  * directory.
  */
-export interface MergedRun extends RunFiles {
+export interface MergedRun {
+  readonly files: readonly string[];
   readonly directory?: string | undefined;
-  /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
-  readonly lossReason?: string | undefined;
 }
 
 /**
@@ -200,7 +200,7 @@ export const pathsForRun = async (
 
 /** Reads and merges runs. A run that cannot be merged is omitted and reported as a problem. */
 export const readRuns = async (
-  runs: readonly MergedRun[],
+  runs: readonly (MergedRun | ReadLogs)[],
   spec: LoadedSpec,
   ownsRun: RunFilter = () => true,
 ) => {
@@ -213,8 +213,9 @@ export const readRuns = async (
       names.add(name);
       return ownsRun(name, file);
     };
-    results.push(await readAndMerge(run, spec, isSelected));
-    const baseName = runName(run);
+    const read = "logs" in run ? run : { input: run, logs: await readRunTraces(run.files, spec) };
+    results.push(mergeLogs(read, spec, isSelected));
+    const baseName = runName(read.input);
     if (names.size > 1)
       for (const [index, name] of [...names].entries()) positions.set(nameInInput(baseName, name), index);
   }
@@ -222,14 +223,9 @@ export const readRuns = async (
   return { traces: values.flat(), problems, positions };
 };
 
-/** Reads and merges the logs of a run. The result has several traces if the logs name several runs. */
-const readAndMerge = async (
-  run: MergedRun,
-  spec: LoadedSpec,
-  ownsRun: RunFilter,
-): Promise<Result<readonly Trace[]>> => {
-  const prefetched = await run.takeLogs?.();
-  const runTraces = prefetched ?? (await readRunTraces(run.files, spec));
+/** Merges the logs of a run. The result has several traces if the logs name several runs. */
+const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<readonly Trace[]> => {
+  const { input, logs: runTraces } = run;
   if (!runTraces.ok) return runTraces;
   // The logs may have been read before SANY reported the module's name.
   const withSpecName = (trace: Trace): Trace => ({
@@ -237,7 +233,7 @@ const readAndMerge = async (
     header: { ...trace.header, spec: spec.model.rootModule },
   });
   const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
-    .filter((trace) => ownsRun(trace.run, run.files[0] ?? ""))
+    .filter((trace) => ownsRun(trace.run, input.files[0] ?? ""))
     .map((trace) =>
       spec.declarations?.fromRun === undefined
         ? fromAuthoredTrace(withHeader(trace, spec), spec)
@@ -296,7 +292,7 @@ export const withLateOrder = (trace: Trace, spec: LoadedSpec): Result<Trace> => 
 
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
 const mergeByRunName = (
-  run: MergedRun,
+  { input: run, lossReason }: ReadLogs,
   { traces, story: timeline, records }: RunTraces,
   losses: readonly string[],
   spec: LoadedSpec,
@@ -313,7 +309,7 @@ const mergeByRunName = (
     const file = nameInInput(runName(run), name);
     const counts = sumRecordCounts(logTraces.map((trace) => trace.records));
     const isInOtherLog = (loss: string): boolean => logTraces.every((trace) => trace.unassignedLoss !== loss);
-    const missingPredecessor = run.lossReason ?? losses.find(isInOtherLog);
+    const missingPredecessor = lossReason ?? losses.find(isInOtherLog);
     const events = merged.value.events.map((located) =>
       missingPredecessor === undefined ? located : { ...located, missingPredecessor },
     );

@@ -1,8 +1,22 @@
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { MergedRun } from "./mergedRuns.ts";
+import type { RunTraces } from "../../../traces/logs/fromRun.ts";
+import type { Result } from "../../../traces/problem.ts";
 
-/** A run to validate: the path of a trace or log, several logs to merge, or a trace in memory. */
-export type Run = string | MergedRun | Trace;
+/** Logs that have been read, but not merged. They may be only those parts of the input that belong to one run. */
+export interface ReadLogs {
+  readonly input: MergedRun;
+  readonly logs: Result<RunTraces>;
+  /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
+  readonly lossReason?: string | undefined;
+}
+
+/** A run to validate: the path of a trace or log, logs to read and merge, logs to merge, or a trace in memory. */
+export type Run = string | MergedRun | ReadLogs | Trace;
+
+export const isTrace = (run: Run): run is Trace => typeof run === "object" && "events" in run;
+
+export const inputOf = (run: MergedRun | ReadLogs): MergedRun => ("logs" in run ? run.input : run);
 
 export const isFile = (run: unknown): run is string => typeof run === "string";
 

@@ -6,7 +6,7 @@ import { fileSize } from "../../files.ts";
 import type { RunFilter } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { MergedRun } from "./mergedRuns.ts";
-import { isFile, type Run } from "./run.ts";
+import { inputOf, isTrace, type ReadLogs, isFile, type Run } from "./run.ts";
 import {
   EVENT_BYTES,
   openFileSource,
@@ -32,6 +32,8 @@ export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
   readonly takeScan: (file: string) => Promise<Result<TraceSource>> | undefined;
+  /** Likewise for the logs of a run. */
+  readonly takePrefetchedLogs: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }
@@ -60,7 +62,7 @@ export class RunReader {
   unreadCount = 0;
   readonly #runs: readonly Run[];
   readonly #options: ReadOptions;
-  readonly #concurrentFiles = new Map<string, MergedRun>();
+  readonly #concurrentFiles = new Map<string, MergedRun | ReadLogs>();
 
   constructor(runs: readonly Run[], options: ReadOptions) {
     this.#runs = runs;
@@ -97,24 +99,22 @@ export class RunReader {
 
   /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
   async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
-    const runs = this.#runs.flatMap((run) => {
-      const content = isFile(run) ? this.#concurrentFiles.get(run) : run;
-      return content === undefined ? [] : { run, content };
-    });
+    const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
     if (runs.length === 0) return undefined;
     // Most checks do not need to merge logs.
     const { readRuns, withLateOrder } = await import("./mergedRuns.ts");
     const origins: MergedOrigin[] = [];
-    for (const { run, content } of runs) {
-      if ("events" in content) {
-        const trace = withLateOrder(content, spec);
+    for (const run of runs) {
+      if (isTrace(run)) {
+        const trace = withLateOrder(run, spec);
         if (trace.ok) origins.push({ run, trace: trace.value });
         else this.errors.push(...trace.problems);
         continue;
       }
-      const { traces, problems, positions } = await readRuns([content], spec, this.#options.ownsRun);
+      const logs = await this.#take(run);
+      const { traces, problems, positions } = await readRuns([logs], spec, this.#options.ownsRun);
       for (const trace of traces)
-        origins.push({ run, trace, logs: content, position: positions.get(trace.file) });
+        origins.push({ run, trace, logs: inputOf(logs), position: positions.get(trace.file) });
       this.errors.push(...problems);
     }
     this.count += origins.length - runs.length;
@@ -122,6 +122,18 @@ export class RunReader {
       bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
       entries: this.#prepare(origins, ({ trace }) => Promise.resolve(toTraceSource(trace, spec))),
     };
+  }
+
+  /** Returns a run with its logs, if they have been read. They are not kept, so that their memory can be freed. */
+  async #take(run: Exclude<Run, Trace>): Promise<MergedRun | ReadLogs> {
+    if (isFile(run)) {
+      const opened = this.#concurrentFiles.get(run) ?? { files: [run] };
+      this.#concurrentFiles.delete(run);
+      return opened;
+    }
+    if ("logs" in run) return run;
+    const logs = await this.#options.takePrefetchedLogs(run);
+    return logs === undefined ? run : { input: run, logs };
   }
 
   async *#prepare<From extends Origin>(

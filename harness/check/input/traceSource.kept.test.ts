@@ -32,8 +32,8 @@ const open = async (firstOverlap: number, mayKeepEvents: boolean) => {
   const file = path.join(directory, `${firstOverlap}-${mayKeepEvents}.ndjson`);
   await writeFile(file, `{"format":"tla-trace","version":1,"spec":"S"}\n${lines.join("")}`);
   const source = await openFileSource(file, SPEC, { mayKeepEvents });
-  if (!source.ok || !("files" in source.value)) throw new Error("expected a run to merge");
-  return { file, kept: await source.value.takeLogs?.() };
+  if (!source.ok || "read" in source.value) throw new Error("expected a run to merge");
+  return { file, kept: "logs" in source.value ? source.value.logs : undefined };
 };
 
 test("the events that a scan keeps are those of a second read, including their exact times", async () => {

@@ -34,6 +34,8 @@ import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { quintLabelsOf } from "./quintLabels.ts";
 import { classifyFile, type FileKind } from "./fileKind.ts";
+import type { MergedRun } from "./mergedRuns.ts";
+import type { ReadLogs } from "./run.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {
@@ -61,16 +63,6 @@ export interface TraceSource {
   /** The warnings that say what a logged start assumes. */
   readonly assumptions?: readonly Problem[];
   readonly read: () => EventCursor;
-}
-
-/** The files of a run whose events must be merged. */
-export interface RunFiles {
-  readonly files: readonly string[];
-  /**
-   * Returns the logs if they have already been read. They are returned only once, so that their memory can be
-   * freed.
-   */
-  readonly takeLogs?: () => Promise<Result<RunTraces>> | undefined;
 }
 
 /**
@@ -112,7 +104,7 @@ export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
   { kind, prefetched, signal, mayKeepEvents = false }: OpenOptions = {},
-): Promise<Result<TraceSource | RunFiles>> => {
+): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
   const records = collectRecordsFor(spec);
   const logRuns = await readAsLog(file, spec, records?.addLog(), kind);
   if (logRuns !== undefined)
@@ -154,26 +146,29 @@ export const openFileSource = async (
   if (events > MAX_EVENTS && (needsMapping || !isSequential))
     return failure(heldRunProblem(file, isSequential ? "values" : "unordered"));
   const kept = gap === undefined ? inspector.keptEvents : undefined;
-  if (!isSequential) return success(toRunFiles(file, kept && { traces: [{ file, header, events: kept }] }));
+  if (!isSequential) return success(toRunToMerge(file, kept && { traces: [{ file, header, events: kept }] }));
   // A conversion may depend on all values of the run, so the events cannot be streamed.
   return needsMapping
     ? toFileSource(await readTrace(file), digest, spec)
     : success({ ...scanned.value, assumptions: startWarnings(start, spec) });
 };
 
-const toLogSource = (file: string, log: RunTraces, spec: LoadedSpec): Result<TraceSource | RunFiles> => {
+const toLogSource = (
+  file: string,
+  log: RunTraces,
+  spec: LoadedSpec,
+): Result<TraceSource | MergedRun | ReadLogs> => {
   const [run, ...otherRuns] = log.traces;
   if (run !== undefined && otherRuns.length === 0 && isTotallyOrdered(run)) {
     const trace = withRunSetup(run, log.records?.of(run.run), spec);
     return trace.ok ? toTraceSource(trace.value, spec) : trace;
   }
-  return success(toRunFiles(file, log));
+  return success(toRunToMerge(file, log));
 };
 
-const toRunFiles = (file: string, log: RunTraces | undefined): RunFiles => {
-  if (log === undefined) return { files: [file] };
-  const prefetchedLogs = [Promise.resolve(success(log))];
-  return { files: [file], takeLogs: () => prefetchedLogs.pop() };
+const toRunToMerge = (file: string, logs: RunTraces | undefined): MergedRun | ReadLogs => {
+  const input = { files: [file] };
+  return logs === undefined ? input : { input, logs: success(logs) };
 };
 
 /** Prepares a file that was read into memory. Its verdict is not cached if that would lose a warning. */

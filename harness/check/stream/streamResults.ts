@@ -135,10 +135,7 @@ export class StreamResults {
 
   /** Adds the result for histories in which no operation succeeded. */
   async addEmptyHistories(traces: readonly Trace[], session: MeteredSession): Promise<void> {
-    const run = {
-      ...this.#sources.context.input(),
-      takeLogs: () => Promise.resolve(success({ traces })),
-    };
+    const run = { input: this.#sources.context.input(), logs: success({ traces }) };
     const result = await validateRuns([run], this.#spec, { ...session, counter: undefined });
     this.#emptyHistories = result.traces;
     this.errors = [...this.errors, ...result.report.errors];

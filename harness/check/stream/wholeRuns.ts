@@ -14,6 +14,7 @@ import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
+import { isTrace, type ReadLogs } from "../input/run.ts";
 
 /** What the stages of a check know about its logs. */
 export interface StreamContext {
@@ -75,7 +76,7 @@ export class WholeRuns {
       const result = await validateRuns(inputs, spec, { ...session, runDir, counter: undefined });
       session.meter.runs += result.report.tlc.runs;
       const byName = new Map(result.traces.map((trace) => [trace.file, trace]));
-      const isSingle = inputs.some((candidate) => "events" in candidate);
+      const isSingle = inputs.some(isTrace);
       const pairs = group.flatMap((run) => {
         const trace = byName.get(isSingle ? inputName : this.nameOf(run, inputName));
         return trace === undefined ? [] : [[run, trace] as const];
@@ -93,7 +94,7 @@ export class WholeRuns {
     return trace && { ...trace, file, events: trace.events.map((event) => ({ file: trace.file, ...event })) };
   }
 
-  #toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (MergedRun | Trace)[] {
+  #toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
     const { table, records, isSingleRun } = this.#context;
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];
@@ -102,7 +103,7 @@ export class WholeRuns {
       only && isTotallyOrdered(only) ? withRunSetup(only, records?.of(run.name), spec) : undefined;
     if (single?.ok === true) return [single.value];
     const logs = traces.ok ? success({ traces: traces.value, records }) : traces;
-    return [{ ...input, takeLogs: () => Promise.resolve(logs), lossReason: this.#context.lossReason(run) }];
+    return [{ input, logs, lossReason: this.#context.lossReason(run) }];
   }
 
   #build(run: StreamRun): Result<readonly Trace[]> {

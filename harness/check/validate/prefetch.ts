@@ -4,7 +4,8 @@ import type { RunConverters, RunTraces } from "../../../traces/logs/fromRun.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { fileSize } from "../../files.ts";
-import type { RunFiles, TraceSource } from "../input/traceSource.ts";
+import type { TraceSource } from "../input/traceSource.ts";
+import type { MergedRun } from "../input/mergedRuns.ts";
 
 /** Reads the first traces or runs of a check while the spec is still being parsed. */
 export interface Prefetcher<Item = string, Content = TraceSource> {
@@ -18,6 +19,8 @@ export interface Prefetcher<Item = string, Content = TraceSource> {
    */
   readonly take: (item: Item) => Promise<Result<Content>> | undefined;
 }
+
+export type RunPrefetcher = Prefetcher<MergedRun, RunTraces>;
 
 /**
  * Creates a prefetcher for trace files. Use it only without composed events, so that scanning does not depend
@@ -41,8 +44,11 @@ export const createTracePrefetcher = (files: readonly string[]): Prefetcher =>
  * Creates a prefetcher for runs that `fromRun` converts. The caller must set the spec's name in their
  * headers.
  */
-export const createRunPrefetcher = (runs: readonly RunFiles[], converters: Omit<RunConverters, "spec">) =>
-  createPrefetcher<RunFiles, RunTraces>(runs, async () => {
+export const createRunPrefetcher = (
+  runs: readonly MergedRun[],
+  converters: Omit<RunConverters, "spec">,
+): RunPrefetcher =>
+  createPrefetcher(runs, async () => {
     const { readRunLogs } = await import("../../../traces/logs/fromRun.ts");
     return {
       sizeOf: ({ files }) => files.reduce((sum, file) => sum + fileSize(file), 0),

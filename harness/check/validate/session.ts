@@ -2,7 +2,7 @@ import type { RunFilter } from "../../shard.ts";
 import type { VerdictStore } from "../result/traceOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { BatchSession } from "./batches.ts";
-import type { Prefetcher } from "./prefetch.ts";
+import type { Prefetcher, RunPrefetcher } from "./prefetch.ts";
 
 export interface ValidationSession extends Omit<BatchSession, "coverage"> {
   /** Whether to report which branches of the spec the traces took. */
@@ -11,6 +11,8 @@ export interface ValidationSession extends Omit<BatchSession, "coverage"> {
   readonly verdicts?: VerdictStore | undefined;
   /** Trace files that were prefetched while the spec was loading. */
   readonly prefetcher?: Pick<Prefetcher, "take"> | undefined;
+  /** Likewise for the runs that `fromRun` converts. */
+  readonly runPrefetcher?: Pick<RunPrefetcher, "take"> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }

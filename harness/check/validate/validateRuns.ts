@@ -97,8 +97,13 @@ const readAndSearch = async (
     import("../input/runReader.ts"),
     import("./validateSources.ts"),
   ]);
-  const { signal, ownsRun, prefetcher, counter } = session;
-  const reader = new RunReader(runs, { signal, ownsRun, takeScan: (file) => prefetcher?.take(file) });
+  const { signal, ownsRun, prefetcher, runPrefetcher, counter } = session;
+  const reader = new RunReader(runs, {
+    signal,
+    ownsRun,
+    takeScan: (file) => prefetcher?.take(file),
+    takePrefetchedLogs: (run) => runPrefetcher?.take(run),
+  });
   const files = runs.filter(isFile);
   const { spec, ...sources } = await reader.readFiles(loadedSpec);
   const results = files.length === 0 ? [] : [await validateSources(sources, spec, session, record)];

@@ -15,6 +15,7 @@ import { inReportOrder, isFile } from "../../../check/input/run.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import {
+  type RunPrefetcher,
   createRunPrefetcher,
   createTracePrefetcher,
   type Prefetcher,
@@ -128,10 +129,10 @@ export const checkOpened = async (
 ): Promise<CheckResult> => {
   const { everyOrder } = options;
   const coverage = wantsCoverage(options);
-  const { prefetcher, runs, plan, traces, files } = input;
+  const { prefetcher, runPrefetcher, runs, plan, traces, files } = input;
   const verdicts = session.cache?.verdicts(spec, { coverage });
-  const searchOptions = { everyOrder, triesOtherOrder: true, showProgress: true };
-  const runSession = { ...session, ...searchOptions, prefetcher, coverage, verdicts, ownsRun: plan.ownsRun };
+  const searchOptions = { everyOrder, triesOtherOrder: true, showProgress: true, coverage, verdicts };
+  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
   const { reordered, ...runResults } = await (options.witness === undefined
     ? validateTraces(runs, spec, runSession)
     : (await import("./witnesses.ts")).validateWithWitnesses(
@@ -292,7 +293,7 @@ interface CheckInput {
   readonly runs: readonly (string | MergedRun)[];
   readonly plan: ShardPlan;
   readonly prefetcher?: Prefetcher | undefined;
-  readonly runPrefetcher?: Pick<Prefetcher, "start" | "stop"> | undefined;
+  readonly runPrefetcher?: RunPrefetcher | undefined;
   /** The names that reports use for the traces of all shards, in order. */
   readonly traces: readonly string[];
   /** The files of all shards. */
@@ -369,11 +370,7 @@ export const findInput = async (
 const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
   const { fromLog, fromRun } = declarations;
   if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs };
-  const runPrefetcher = createRunPrefetcher(runs, { fromLog, fromRun });
-  return {
-    runPrefetcher,
-    runs: runs.map((run) => ({ ...run, takeLogs: () => runPrefetcher.take(run) })),
-  };
+  return { runs, runPrefetcher: createRunPrefetcher(runs, { fromLog, fromRun }) };
 };
 
 /**

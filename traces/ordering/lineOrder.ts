@@ -1,11 +1,13 @@
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
-import { hasLateEvents } from "./lateEvents.ts";
+import { isLate, hasLateEvents } from "./lateEvents.ts";
 import { hasOperations, isIndeterminate, isOperation, rangeOf, usesVectorClocks } from "./times.ts";
 import { mayPrecedeEarlierLines } from "./unreadEvents.ts";
+import { isFromRecorder, isReadOnlyOperation } from "../histories/operations.ts";
 
-// The rules for whether the lines of one log give the order of its steps. `isTotallyOrdered` decides that for a whole
-// trace. A log that is still being read needs the stricter rules for single events, because later lines are unknown.
+// The rules for whether the lines of one log give the order of its steps. `isTotallyOrdered` decides that for a trace
+// in memory, and `ScannedOrder` for a file that is scanned. A log that is still being read needs the stricter rules for
+// single events, because later lines are unknown.
 
 /**
  * Returns whether the events are totally ordered. Equal timestamps, vector clocks, and lost or concurrent
@@ -13,11 +15,39 @@ import { mayPrecedeEarlierLines } from "./unreadEvents.ts";
  */
 export const isTotallyOrdered = ({ events, gap }: Trace): boolean =>
   (gap === undefined || !hasOperations(events)) &&
-  !mayPrecedeEarlierLines(gap) &&
+  !mayHaveLateSteps({ events, gap }) &&
   events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
   !usesVectorClocks(events.map(({ event }) => event)) &&
-  !hasLateEvents(events) &&
   !events.some(createOverlapTest());
+
+/** Returns whether a logged or a lost step may have happened before the lines above it. */
+export const mayHaveLateSteps = ({ events, gap }: Pick<Trace, "events" | "gap">): boolean =>
+  hasLateEvents(events) || mayPrecedeEarlierLines(gap);
+
+/** Finds out whether the lines of a trace file can be validated as they are, without keeping its events. */
+export class ScannedOrder {
+  /** Whether the events so far rule that out, whatever follows. */
+  hasOverlap = false;
+  #hasOperations = false;
+  #hasReadOnlyOperations = false;
+  readonly #overlaps = createOverlapTest();
+
+  add(located: LocatedEvent): void {
+    if (this.hasOverlap) return;
+    const { event } = located;
+    this.hasOverlap = this.#overlaps(located) || isLate(event);
+    this.#hasOperations ||= isOperation(event);
+    this.#hasReadOnlyOperations ||= isReadOnlyOperation(event);
+  }
+
+  /** A recorder logs every invocation, so its gap hides none. Only the merge converts its read-only operations. */
+  isSequential({ header, gap }: Pick<Trace, "header" | "gap">): boolean {
+    const needsMerge = isFromRecorder({ header })
+      ? this.#hasReadOnlyOperations
+      : this.#hasOperations && gap !== undefined;
+    return !this.hasOverlap && !needsMerge && !mayPrecedeEarlierLines(gap);
+  }
+}
 
 /**
  * Creates a stateful predicate to call on each event in turn. It returns true if operations overlap or are
@@ -57,3 +87,12 @@ export const isTimedApart = (
   firstNode: string | undefined,
   skew: number | undefined,
 ): boolean => skew !== undefined && at !== undefined && node !== firstNode;
+
+/** Creates a stateful predicate for the events of a growing trace. Its steps are sequential until it returns false. */
+export const createSequenceTest = (skew: number | undefined): ((event: TraceEvent) => boolean) => {
+  let firstNode: string | undefined;
+  return (event) => {
+    firstNode ??= event.node;
+    return !mayReorder(event) && !isTimedApart(event, firstNode, skew);
+  };
+};

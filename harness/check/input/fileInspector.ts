@@ -1,10 +1,7 @@
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import { createRepeatCounter } from "../../../traces/format/repeatedProblems.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { isReadOnlyOperation } from "../../../traces/histories/operations.ts";
-import { isLate } from "../../../traces/ordering/lateEvents.ts";
-import { createOverlapTest } from "../../../traces/ordering/lineOrder.ts";
-import { isOperation } from "../../../traces/ordering/times.ts";
+import { ScannedOrder } from "../../../traces/ordering/lineOrder.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -15,13 +12,8 @@ import { fromAuthoredEvent } from "./authoredForms.ts";
 
 /** Looks at each event of a trace file while it is scanned: checks its names, and finds out how to validate it. */
 export class FileInspector {
-  readonly seen = {
-    readOnly: false,
-    overlap: false,
-    operations: false,
-    fraction: false,
-    authoredForms: false,
-  };
+  readonly order = new ScannedOrder();
+  readonly seen = { fraction: false, authoredForms: false };
   /** The events that replace the initial state. */
   readonly start: LocatedEvent[] = [];
   /** All events so far, or undefined if they are not kept. */
@@ -29,7 +21,6 @@ export class FileInspector {
 
   readonly #trace: { readonly file: string };
   readonly #spec: LoadedSpec;
-  readonly #overlaps = createOverlapTest();
   readonly #nameProblems = createRepeatCounter();
 
   constructor(file: string, spec: LoadedSpec, keepsEvents: boolean) {
@@ -40,19 +31,18 @@ export class FileInspector {
 
   add(logged: LocatedEvent): void {
     const located = fromAuthoredEvent(logged, this.#spec);
-    const { seen, start } = this;
+    const { order, seen, start } = this;
     const { event } = located;
     seen.authoredForms ||= located !== logged;
-    seen.readOnly ||= isReadOnlyOperation(event);
-    seen.operations ||= isOperation(event);
     seen.fraction ||= eventHasFraction(event);
-    seen.overlap ||= this.#overlaps(located) || isLate(event);
+    order.add(located);
     const isStart = event.seq === start.length + 1 && startEvents([located], this.#spec).length > 0;
     if (isStart) start.push(located);
     for (const problem of checkEventNames(this.#trace, isStart ? asFirstEvent(located) : located, this.#spec))
       this.#nameProblems.add(problem);
     const keptCount = this.keptEvents?.push(located) ?? 0;
-    if (keptCount > (seen.overlap ? MAX_EVENTS : thresholds.keptOrderedEvents)) this.keptEvents = undefined;
+    if (keptCount > (order.hasOverlap ? MAX_EVENTS : thresholds.keptOrderedEvents))
+      this.keptEvents = undefined;
   }
 
   nameProblems(): readonly Problem[] {

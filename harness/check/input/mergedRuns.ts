@@ -26,14 +26,13 @@ import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
-import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
-import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { converterOf } from "./fileKind.ts";
 import type { ReadLogs } from "./run.ts";
+import { mayHaveLateSteps } from "../../../traces/ordering/lineOrder.ts";
 
 /**
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
@@ -284,8 +283,7 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
 
 /** Adds the happens-before relation to a trace in memory that has late events and has not been merged. */
 export const withLateOrder = (trace: Trace, spec: LoadedSpec): Result<Trace> => {
-  if (trace.order !== undefined || !(hasLateEvents(trace.events) || mayPrecedeEarlierLines(trace.gap)))
-    return success(trace);
+  if (trace.order !== undefined || !mayHaveLateSteps(trace)) return success(trace);
   const merged = mergeTraces([trace], undefined, spec.declarations?.silent ?? [], mergeOptionsFor(spec));
   return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
 };

@@ -1,7 +1,7 @@
 import { type Problem, type Result, failure, success } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { isFromRecorder, joinOperations } from "../../../traces/histories/operations.ts";
+import { joinOperations } from "../../../traces/histories/operations.ts";
 import { createOverlapTest, isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
@@ -25,7 +25,6 @@ import { hasFraction } from "./values/loggedAtoms.ts";
 import { checkFractions } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 import type { RecordListener } from "../../../traces/logs/runRecords.ts";
-import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";
@@ -113,13 +112,14 @@ export const openFileSource = async (
   // `fromRun` reads the files of a run in its own way.
   const keepsEvents = mayKeepEvents && earlyScan === undefined && spec.declarations?.fromRun === undefined;
   const inspector = new FileInspector(file, spec, keepsEvents);
-  const { seen, start } = inspector;
+  const { order, seen, start } = inspector;
   const inspectEvent = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     inspector.add(located);
   };
   // The statistics of a run to merge are collected after the merge.
-  const scanned = await (earlyScan ?? scanSource(file, spec.declarations, inspectEvent, () => !seen.overlap));
+  const scanned = await (earlyScan ??
+    scanSource(file, spec.declarations, inspectEvent, () => !order.hasOverlap));
   if (!scanned.ok) return scanned;
   if (earlyScan !== undefined) await forEachEvent(scanned.value, inspectEvent);
   const { header, gap, events, digest } = scanned.value;
@@ -134,10 +134,7 @@ export const openFileSource = async (
     ...checkStart({ file, events: start }, spec),
   ];
   if (problems.length > 0) return failure(...problems);
-  const isSequential =
-    !seen.overlap &&
-    !mayPrecedeEarlierLines(gap) &&
-    !(isFromRecorder({ header }) ? seen.readOnly : seen.operations && gap !== undefined);
+  const isSequential = order.isSequential(scanned.value);
   const needsMapping =
     spec.declarations?.values !== undefined ||
     seen.authoredForms ||

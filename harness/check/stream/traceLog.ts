@@ -15,7 +15,7 @@ import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { LineMap } from "../../../traces/logs/lineMap.ts";
-import { isTimedApart, mayReorder } from "../../../traces/ordering/lineOrder.ts";
+import { createSequenceTest } from "../../../traces/ordering/lineOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
@@ -49,7 +49,7 @@ class Incarnation implements LogRun {
   header: TraceHeader = OMITTED_HEADER;
   isHeld = false;
   steps = 0;
-  firstNode: string | undefined;
+  readonly keepsOrder: ReturnType<typeof createSequenceTest>;
   /** Whether `seq` has skipped a number, or a line was no event. */
   isIrregular = false;
   /** The event on the line that was read last. */
@@ -58,6 +58,7 @@ class Incarnation implements LogRun {
 
   constructor(index: number, file: string, spec: LoadedSpec) {
     this.index = index;
+    this.keepsOrder = createSequenceTest(spec.declarations?.skew);
     this.reader = createReader(createProblemList(file), spec, {
       maxEvents: Infinity,
       onHeader: (header) => (this.header = header),
@@ -204,15 +205,10 @@ export class TraceLog implements SplitLog {
     const { latest: located } = run;
     run.steps += 1;
     run.isIrregular ||= located?.event.seq !== run.steps;
-    run.firstNode ??= located?.event.node;
     if (located !== undefined && isOperation(located.event) && isFromRecorder(run))
       this.#refusals.push(recordedOperationProblem(this.file, located.line));
     if (run.isHeld) return;
-    run.isHeld =
-      located === undefined ||
-      run.isIrregular ||
-      mayReorder(located.event) ||
-      isTimedApart(located.event, run.firstNode, this.#spec.declarations?.skew);
+    run.isHeld = located === undefined || run.isIrregular || !run.keepsOrder(located.event);
     if (located === undefined || run.isHeld) this.#listener.hold(run, "unordered");
     else this.#listener.step(run, located);
   }

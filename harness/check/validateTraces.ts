@@ -80,8 +80,8 @@ const selectLargeLogs = async (
   for (const run of runs) {
     if (!isFile(run) && !("files" in run)) continue;
     if (estimateBytes(run) <= thresholds.smallLogBytes) continue;
-    const { converterOf } = await import("./input/fileKind.ts");
-    if ((await converterOf(filesOf(run), spec)) !== undefined) largeLogs.push(run);
+    const { classifyFiles, converterOf } = await import("./input/fileKind.ts");
+    if (converterOf(await classifyFiles(filesOf(run), spec)) !== undefined) largeLogs.push(run);
   }
   return largeLogs;
 };

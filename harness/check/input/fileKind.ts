@@ -11,6 +11,10 @@ export type FileKind = "trace" | "itf" | LogConverter;
 
 type Spec = Pick<LoadedSpec, "declarations">;
 
+/** Returns the kind that a file has whatever the config file says. */
+const declaredKind = (file: string, start: string): "trace" | "itf" | undefined =>
+  isTraceStart(start) ? "trace" : isItfFile(file) ? "itf" : undefined;
+
 /**
  * Decides how a file is read, whatever its size and whoever reads it. The records of a log may happen to be valid
  * events, so only a header rules out `fromLog`. `start` is the start of a growing log.
@@ -23,24 +27,37 @@ export const classifyFile = async (
   if (file.endsWith(".ndjson") && (fromLog ?? findFromLog) === undefined) return success("trace");
   // The reader of traces reports why a file is unreadable.
   const text = start ?? (await readTextPrefix(file));
-  if (text === undefined || isTraceStart(text)) return success("trace");
-  if (isItfFile(file)) return success("itf");
+  if (text === undefined) return success("trace");
+  const declared = declaredKind(file, text);
+  if (declared !== undefined) return success(declared);
   const converter = (await findFromLog?.()) ?? success(fromLog);
   if (!converter.ok) return converter;
   if (converter.value !== undefined) return success(converter.value);
   return isTlcDumpStart(text) ? failure(tlcDumpProblem(file)) : success(isItfStart(text) ? "itf" : "trace");
 };
 
-/** Returns the converter of files that are all logs. If it cannot be loaded, `classifyFile` reports why. */
-export const converterOf = async (
-  files: readonly string[],
-  spec: Spec,
-): Promise<LogConverter | undefined> => {
-  let converter: LogConverter | undefined;
-  for (const file of files) {
-    const kind = await classifyFile(file, spec);
-    if (!kind.ok || typeof kind.value === "string") return undefined;
-    converter = kind.value;
-  }
-  return converter;
+export type FileKinds = readonly (readonly [file: string, kind: Result<FileKind>])[];
+
+export const classifyFiles = async (files: readonly string[], spec: Spec): Promise<FileKinds> => {
+  const kinds: FileKinds[number][] = [];
+  for (const file of files) kinds.push([file, await classifyFile(file, spec)]);
+  return kinds;
+};
+
+/** Returns the converter of files that are all logs. If it cannot be loaded, their kinds say why. */
+export const converterOf = (kinds: FileKinds): LogConverter | undefined => {
+  const converters = kinds.flatMap(([, kind]) =>
+    kind.ok && typeof kind.value !== "string" ? kind.value : [],
+  );
+  return converters.length === kinds.length ? converters.at(-1) : undefined;
+};
+
+/**
+ * Returns whether `classifyFile` would give all files to a converter, if there is one. Files are grouped into runs
+ * before the converter is looked for. Unreadable files are reported later, by the reader.
+ */
+export const areLogs = async (files: readonly string[]): Promise<boolean> => {
+  for (const file of files)
+    if (declaredKind(file, (await readTextPrefix(file)) ?? "") !== undefined) return false;
+  return true;
 };

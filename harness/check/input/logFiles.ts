@@ -16,21 +16,11 @@ import {
 import { findSimilarNames } from "../../../traces/files/similarNames.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
-import { isTraceStart, isItfFile } from "../../../traces/files/fileStart.ts";
 import { tryOrNull } from "../../files.ts";
+import { areLogs } from "./fileKind.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These
 // functions choose an interpretation and warn about it.
-
-/**
- * Returns whether all files are plain logs rather than traces. Unreadable files are reported later, by the
- * reader.
- */
-export const areLogs = async (files: readonly string[]): Promise<boolean> => {
-  for (const file of files)
-    if (isItfFile(file) || isTraceStart((await readTextPrefix(file)) ?? "")) return false;
-  return true;
-};
 
 /**
  * Groups files into runs when the user has not specified whether to merge. Each file is a run, except that a

@@ -30,7 +30,7 @@ import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
-import { converterOf } from "./fileKind.ts";
+import { classifyFiles, converterOf } from "./fileKind.ts";
 import type { ReadLogs } from "./run.ts";
 import { mayHaveLateSteps } from "../../../traces/ordering/lineOrder.ts";
 
@@ -260,13 +260,15 @@ const readLogFiles = async (
   spec: LoadedSpec,
   onRecord: RecordListener | undefined,
 ): Promise<readonly Result<readonly Trace[]>[]> => {
-  const fromLog = files.length > 1 ? await converterOf(files, spec) : undefined;
+  const kinds = await classifyFiles(files, spec);
+  const fromLog = files.length > 1 ? converterOf(kinds) : undefined;
   if (fromLog !== undefined)
     return [
       allWithListsAsSets(await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord }), spec),
     ];
   const results: Result<readonly Trace[]>[] = [];
-  for (const file of files) results.push(await readRunFile(file, spec, onRecord));
+  for (const [file, kind] of kinds)
+    results.push((await readAsLog(file, kind, spec, onRecord)) ?? (await readRunFile(file)));
   return results;
 };
 
@@ -327,16 +329,10 @@ const mergeByRunName = (
 };
 
 /**
- * Reads one file of a run. Its process may have been killed, so the file may have a truncated last line or no
+ * Reads one trace of a run. Its process may have been killed, so the file may have a truncated last line or no
  * events.
  */
-const readRunFile = async (
-  file: string,
-  spec: LoadedSpec,
-  onRecord: RecordListener | undefined,
-): Promise<Result<readonly Trace[]>> => {
-  const log = await readAsLog(file, spec, onRecord);
-  if (log !== undefined) return log;
+const readRunFile = async (file: string): Promise<Result<readonly Trace[]>> => {
   const result = await readTrace(file);
   if (result.ok || !result.problems.every(({ code }) => TRUNCATION_CODES.has(code)))
     return toTraceList(result);

@@ -14,7 +14,7 @@ import {
   type TraceSource,
   withItfChoices,
 } from "./traceSource.ts";
-import { classifyFile, type FileKind } from "./fileKind.ts";
+import { classifyFiles } from "./fileKind.ts";
 
 /** Says where a source comes from. */
 export interface Origin {
@@ -73,8 +73,7 @@ export class RunReader {
   /** Reads the files whose line order is their step order. ITF files need the returned spec. */
   async readFiles(loadedSpec: LoadedSpec): Promise<Sources & { readonly spec: LoadedSpec }> {
     const files = this.#runs.filter(isFile);
-    const kinds = new Map<string, Result<FileKind>>();
-    for (const file of files) kinds.set(file, await classifyFile(file, loadedSpec));
+    const kinds = new Map(await classifyFiles(files, loadedSpec));
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);

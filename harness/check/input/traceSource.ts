@@ -105,7 +105,7 @@ export const openFileSource = async (
   { kind, prefetched, signal, mayKeepEvents = false }: OpenOptions = {},
 ): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
   const records = collectRecordsFor(spec);
-  const logRuns = await readAsLog(file, spec, records?.addLog(), kind);
+  const logRuns = await readAsLog(file, kind ?? (await classifyFile(file, spec)), spec, records?.addLog());
   if (logRuns !== undefined)
     return logRuns.ok ? toLogSource(file, { traces: logRuns.value, records }, spec) : logRuns;
   const earlyScan = prefetched ?? (isSmallFile(file) ? scanSource(file, spec.declarations) : undefined);
@@ -236,7 +236,7 @@ type Spec = Pick<LoadedSpec, "behaviour" | "declarations" | "model" | "modelValu
 /** Reads a trace, or a log with a single run that `fromLog` converts. */
 export const readRun = async (file: string, spec: LoadedSpec): Promise<Result<Trace>> => {
   const records = collectRecordsFor(spec);
-  const logRuns = await readAsLog(file, spec, records?.addLog());
+  const logRuns = await readAsLog(file, await classifyFile(file, spec), spec, records?.addLog());
   const runs = logRuns ?? toTraceList(await readTrace(file));
   if (!runs.ok) return runs;
   const [trace, ...otherRuns] = logRuns === undefined ? runs.value.map(withJoinedOperations) : runs.value;
@@ -276,11 +276,10 @@ const withJoinedOperations = (trace: Trace): Trace => {
  */
 export const readAsLog = async (
   file: string,
+  kind: Result<FileKind>,
   spec: LoadedSpec,
   onRecord?: RecordListener,
-  knownKind?: Result<FileKind>,
 ): Promise<Result<readonly Trace[]> | undefined> => {
-  const kind = knownKind ?? (await classifyFile(file, spec));
   if (!kind.ok) return kind;
   if (kind.value === "trace") return undefined;
   if (kind.value === "itf") {

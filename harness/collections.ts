@@ -19,12 +19,12 @@ export const once = <T>(compute: () => T): (() => T) => {
   return () => (result === undefined ? (result = compute()) : result);
 };
 
-/** Memoizes a function by a string key of its argument. The default key is the argument's JSON. */
+/** Memoizes a function by a scalar key of its argument. The default key is the argument's JSON. */
 export const memoize = <T, R>(
   compute: (value: T) => R,
-  keyOf: (value: T) => string | undefined = JSON.stringify,
+  keyOf: (value: T) => unknown = JSON.stringify,
 ): ((value: T) => R) => {
-  const cache = new Map<string | undefined, R>();
+  const cache = new Map<unknown, R>();
   return (value) => {
     const key = keyOf(value);
     const cached = cache.get(key);
@@ -33,6 +33,13 @@ export const memoize = <T, R>(
     cache.set(key, result);
     return result;
   };
+};
+
+/** Like `memoize` with its default key, but saves the JSON of a scalar. */
+export const memoizeByValue = <T, R>(compute: (value: T) => R): ((value: T) => R) => {
+  const ofObject = memoize(compute);
+  const ofScalar = memoize(compute, (value) => value);
+  return (value) => (typeof value === "object" ? ofObject(value) : ofScalar(value));
 };
 
 /**

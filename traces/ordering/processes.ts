@@ -47,7 +47,8 @@ export interface ProcessEvent extends Pick<LocatedEvent, "line" | "event"> {
  * `isTimed` is set, timestamps order the events of different nodes within a file.
  */
 export const splitIntoProcesses = (traces: readonly Trace[], isTimed: boolean): readonly Process[] => {
-  const receivedIds = new Set(traces.flatMap(({ events }) => events.map(({ event }) => event.received)));
+  const receivedIds = new Set<string | undefined>();
+  for (const { events } of traces) for (const { event } of events) receivedIds.add(event.received);
   return groupIncarnations(traces)
     .map((incarnations) => withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations))
     .flatMap((sequence) => splitProcess(sequence, splitOverlapping(sequence.events)))

@@ -65,13 +65,20 @@ export const usesVectorClocks = (events: readonly Pick<TraceEvent, "node" | "clo
  * timestamps may go backward. An event without a timestamp happened between its neighbors.
  */
 export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] => {
-  const ranges = events.map(stepRangeOf);
-  const ends = runningMax(ranges.map(({ latest }) => latest));
-  const negatedStarts = runningMax(ranges.map(({ earliest }) => -earliest).toReversed()).toReversed();
-  return ranges.map((_, index) => ({
-    earliest: -(negatedStarts[index] ?? Infinity),
-    latest: ends[index] ?? Infinity,
-  }));
+  // Each finite end becomes the highest so far, and each finite start the lowest from there on.
+  let [highestEnd, lowestStart] = [-Infinity, Infinity];
+  const ranges = events.map((event) => {
+    const { earliest, latest } = stepRangeOf(event);
+    return { earliest, latest: latest === Infinity ? latest : (highestEnd = Math.max(highestEnd, latest)) };
+  });
+  // An unknown end is that of the next event, and an unknown start that of the previous one.
+  let [nextEnd, previousStart] = [Infinity, -Infinity];
+  for (const range of ranges.toReversed()) {
+    range.latest = nextEnd = Math.min(nextEnd, range.latest);
+    if (range.earliest !== -Infinity) range.earliest = lowestStart = Math.min(lowestStart, range.earliest);
+  }
+  for (const range of ranges) range.earliest = previousStart = Math.max(previousStart, range.earliest);
+  return ranges;
 };
 
 /**
@@ -102,17 +109,6 @@ export const countWhile = <Item>(items: readonly Item[], holds: (item: Item) => 
     else high = middle;
   }
   return low;
-};
-
-/** Returns the running maximum. An infinite entry takes the value of the next finite one. */
-const runningMax = (numbers: readonly number[]): readonly number[] => {
-  let highest = -Infinity;
-  const maxima = numbers.map((value) => (value === Infinity ? value : (highest = Math.max(highest, value))));
-  let next = Infinity;
-  return maxima
-    .toReversed()
-    .map((value) => (next = Math.min(next, value)))
-    .toReversed();
 };
 
 /** Compares without subtracting, because the difference of two infinities is NaN. */

@@ -1,7 +1,7 @@
-import type { LoggedValue } from "../../../traces/format/itf.ts";
+import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
-import { createNumbering, memoize } from "../../collections.ts";
+import { createNumbering, memoizeByValue } from "../../collections.ts";
 import { encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
@@ -56,24 +56,16 @@ export const buildTables = (
   const events = createNumbering();
   const variableEncoders = variables.map((name) => {
     const isVariable = stateVariables.includes(name);
-    const number = memoize((logged: LoggedValue | undefined) =>
+    const number = memoizeByValue((logged: LoggedValue | undefined) =>
       parts.number(encodeVariable({ name, isVariable }, logged, encoder, spec)),
     );
     return ({ state }: TraceEvent): number => number(state?.[name]);
   });
-  const argumentEncoders = [[], ...parameters].map((loggedParameters) =>
-    memoize(([logged, where]: readonly [TraceEvent["args"], TraceEvent["where"]]) => {
-      const texts = loggedParameters.map((name) => encoder.argument(logged?.[name]));
-      const calls = predicateOperands(where, spec).map(([name, operands]) =>
-        tuple([predicates.indexOf(name) + 1, encoder.print(operands)]),
-      );
-      return parts.number(tuple(predicates.length === 0 ? texts : [...texts, tuple(calls)]));
-    }),
-  );
+  const argumentsText = createArgumentEncoder(encoder, predicates, spec);
   const representativeEvents: TraceEvent[] = [];
   const internEvent = (event: TraceEvent, picks?: PickedEvent["picks"]): number => {
     const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
-    const args = argumentEncoders[action]?.([event.args, event.where]) ?? 0;
+    const args = parts.number(argumentsText(event, action === 0 ? [] : parameters[action - 1]));
     const picksPart = picks === undefined ? 0 : parts.number(encoder.picks(picks));
     const number = events.number(
       encodeList([action, args, ...variableEncoders.map((encode) => encode(event)), picksPart]),
@@ -102,6 +94,28 @@ export const buildTables = (
     silentRules,
     startStates: traces.map(({ start = [] }) => start.map((state) => tuple(state.map(encoder.print)))),
     initialValues: traces.map((trace) => encodeInitialValues(trace, spec, encoder)),
+  };
+};
+
+/** Returns a function that encodes the arguments of an event, in the order of `names`, and its predicates. */
+const createArgumentEncoder = (
+  encoder: ValueEncoder,
+  predicates: readonly string[],
+  spec: LoadedSpec,
+): ((event: TraceEvent, names?: readonly string[]) => string) => {
+  // Few events have the same arguments, but most of their values repeat.
+  const argumentText = memoizeByValue((logged: ItfValue | undefined) => encoder.argument(logged));
+  const callsText = memoizeByValue((where: TraceEvent["where"]) =>
+    tuple(
+      predicateOperands(where, spec).map(([name, operands]) =>
+        tuple([predicates.indexOf(name) + 1, encoder.print(operands)]),
+      ),
+    ),
+  );
+  return ({ args, where }, names = []) => {
+    const texts = names.map((name) => argumentText(args?.[name]));
+    if (predicates.length > 0) texts.push(callsText(where));
+    return tuple(texts);
   };
 };
 

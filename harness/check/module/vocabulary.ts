@@ -3,6 +3,7 @@ import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../input/composition.ts";
 import { startParts } from "./startStates.ts";
+import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
 /** The names that events may use. The definitions that match events depend on these, but not on logged values. */
 export interface Vocabulary {
@@ -24,22 +25,28 @@ export interface Vocabulary {
 
 /** Returns the names that the traces use. */
 export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): Vocabulary => {
-  const actions = new Set<string>();
-  const args = new Set<string>();
+  const argsByAction = new Map<string, Set<string>>();
   const names = new Set<string>();
   const predicates = new Set<string>();
-  for (const { event: stepEvent, silentRules = [] } of traces.flatMap(({ events }) => events))
-    for (const event of [stepEvent, ...silentRules.map(eventOfRule)]) {
-      if (event.action !== undefined) actions.add(event.action);
-      for (const name in event.args) args.add(`${event.action ?? ""} ${name}`);
-      for (const name in event.where) predicates.add(name);
-      for (const name in event.state) names.add(name);
+  const add = ({ action, args, where, state }: TraceEvent): void => {
+    if (action !== undefined) {
+      let logged = argsByAction.get(action);
+      if (logged === undefined) argsByAction.set(action, (logged = new Set()));
+      for (const name in args) logged.add(name);
+    }
+    for (const name in where) predicates.add(name);
+    for (const name in state) names.add(name);
+  };
+  for (const { events } of traces)
+    for (const { event, silentRules } of events) {
+      add(event);
+      silentRules?.map(eventOfRule).forEach(add);
     }
   return {
     ...orderVariables(names, spec),
-    actions: [...actions],
-    parameters: [...actions].map((action) =>
-      loggableArgumentsOf(action, spec).filter((name) => args.has(`${action} ${name}`)),
+    actions: [...argsByAction.keys()],
+    parameters: [...argsByAction].map(([action, logged]) =>
+      loggableArgumentsOf(action, spec).filter((name) => logged.has(name)),
     ),
     predicates: [...predicates],
     constants: new Set(Object.keys(traces[0]?.header.constants ?? {})),

@@ -45,7 +45,8 @@ export const toRunEvents = (
   };
   const isDependedOn = new Uint8Array(groups.length);
   for (const direct of dependencies) for (const index of direct) isDependedOn[index] = 1;
-  const events: RunEvent[] = [];
+  // An empty array that is filled out of order would become a hash table.
+  const events = new Array<RunEvent>(groups.length);
   let process = 0;
   for (const processEvents of processes) {
     for (const [position, index] of processEvents.entries()) {
@@ -80,16 +81,14 @@ export const assertValidOrder = (
   order: readonly number[],
   isComplete: boolean,
 ): void => {
-  const visited = new Set<number>();
+  const visited = new Uint8Array(events.length);
+  const isVisited = (index: number): boolean => visited[index] === 1;
   for (const index of order) {
-    if (
-      visited.has(index) ||
-      events[index]?.predecessors.every((predecessor) => visited.has(predecessor)) !== true
-    )
+    if (isVisited(index) || events[index]?.predecessors.every(isVisited) !== true)
       throw new Error(`the search ordered event ${index + 1} twice or before one of its predecessors`);
-    visited.add(index);
+    visited[index] = 1;
   }
-  if (isComplete && events.some(({ isDetached }, index) => !isDetached && !visited.has(index)))
+  if (isComplete && events.some(({ isDetached }, index) => !isDetached && !isVisited(index)))
     throw new Error("the search omitted a required event");
 };
 
@@ -102,12 +101,19 @@ export const completeOrder = (
   path: { readonly order: readonly number[]; readonly skipped: readonly number[] },
   next?: number,
 ): readonly OrderedEvent[] => {
-  const effective = new Set(path.order);
-  for (const index of path.skipped) effective.delete(index);
-  const indexes = new Set([...path.order, ...(next === undefined ? [] : [next]), ...events.keys()]);
-  return [...indexes].map((index) =>
-    events[index]?.isIndeterminate === true ? { index, tookEffect: effective.has(index) } : { index },
-  );
+  const skipped = new Set(path.skipped);
+  const isListed = new Uint8Array(events.length);
+  const order: OrderedEvent[] = [];
+  const add = (index: number, isOnPath: boolean): void => {
+    if (isListed[index] === 1) return;
+    isListed[index] = 1;
+    const isIndeterminate = events[index]?.isIndeterminate === true;
+    order.push(isIndeterminate ? { index, tookEffect: isOnPath && !skipped.has(index) } : { index });
+  };
+  for (const index of path.order) add(index, true);
+  if (next !== undefined) add(next, false);
+  for (const index of events.keys()) add(index, false);
+  return order;
 };
 
 /**
@@ -122,18 +128,24 @@ export const stepsInOrder = (
   if (segment.order === undefined && order.every(({ tookEffect }) => tookEffect === undefined))
     return segment.events;
   const firstSeq = events.reduce((min, { steps }) => Math.min(min, steps[0].event.seq), Infinity);
-  return order.flatMap(({ index, tookEffect }, position) =>
-    (events[index]?.steps ?? []).map((original): ExpandedStep => {
-      const step = original.indeterminate ? { ...original, indeterminate: undefined } : original;
-      const seq = segment.order === undefined ? step.event.seq : firstSeq + position;
-      if (tookEffect !== false) return copyWith(step, { event: copyWith(step.event, { seq }) });
-      const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
-      return {
-        ...step,
-        optional,
-        silentRules: undefined,
-        event: { ...step.event, seq, state: undefined, where: undefined },
-      };
-    }),
-  );
+  const steps: ExpandedStep[] = [];
+  order.forEach(({ index, tookEffect }, position) => {
+    for (const step of events[index]?.steps ?? [])
+      steps.push(
+        decidedStep(step, segment.order === undefined ? step.event.seq : firstSeq + position, tookEffect),
+      );
+  });
+  return steps;
+};
+
+const decidedStep = (original: ExpandedStep, seq: number, tookEffect: boolean | undefined): ExpandedStep => {
+  const step = original.indeterminate ? { ...original, indeterminate: undefined } : original;
+  if (tookEffect !== false) return copyWith(step, { event: copyWith(step.event, { seq }) });
+  const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
+  return {
+    ...step,
+    optional,
+    silentRules: undefined,
+    event: { ...step.event, seq, state: undefined, where: undefined },
+  };
 };

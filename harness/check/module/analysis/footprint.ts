@@ -1,6 +1,6 @@
 import { isPartialFunction, type ItfValue, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { memoizeByIdentity, memoize } from "../../../collections.ts";
+import { memoizeByValue, memoizeByIdentity, memoize } from "../../../collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -101,15 +101,20 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
   });
   // Histories contain many distinct values that do not identify any cell. Omitting an argument can only
   // enlarge a footprint, so it is sound to use a placeholder value to guess which scalar arguments matter.
-  const argumentMatters = memoize(([action, name]: readonly [string | undefined, string]) =>
-    serialize(actionFootprint({ action, args: { [name]: PLACEHOLDER } })).includes(PLACEHOLDER),
+  const argumentTestOf = memoizeByValue((action: string | undefined) =>
+    memoizeByValue((name: string) =>
+      serialize(actionFootprint({ action, args: { [name]: PLACEHOLDER } })).includes(PLACEHOLDER),
+    ),
   );
-  const relevantArguments = (action: string | undefined, args: TraceEvent["args"] = {}): TraceEvent["args"] =>
-    Object.fromEntries(
-      Object.entries(args).filter(
-        ([name, value]) => typeof value === "object" || argumentMatters([action, name]),
-      ),
+  const relevantArguments = (
+    action: string | undefined,
+    args: TraceEvent["args"] = {},
+  ): TraceEvent["args"] => {
+    const matters = argumentTestOf(action);
+    return Object.fromEntries(
+      Object.entries(args).filter(([name, value]) => typeof value === "object" || matters(name)),
     );
+  };
   const readByDefinition = memoize((name: string): readonly string[] => {
     const definition = globalDefinition(name, spec.model);
     return definition === undefined ? variables : variablesRead(makeCall(definition), spec);
@@ -123,11 +128,12 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
     variables.includes(name)
       ? loggedCells(logged).map((part) => ({ variable: name, part, mode: "read" }))
       : definitionReads(name);
-  return ({ action, args, state = {}, before = {}, where = {} }) => {
+  return ({ action, args, state, before, where }) => {
     const footprint = actionFootprint({ action, args: relevantArguments(action, args) });
-    const reads = [...Object.entries(before), ...Object.entries(state)].flatMap(loggedReads);
+    if ((state ?? before ?? where) === undefined) return footprint;
+    const reads = [...Object.entries(before ?? {}), ...Object.entries(state ?? {})].flatMap(loggedReads);
     // A predicate assigns nothing, so it only reads the variables that it mentions, primed or not.
-    reads.push(...Object.keys(where).flatMap(definitionReads));
+    reads.push(...Object.keys(where ?? {}).flatMap(definitionReads));
     // Equal events return the same object, so that callers can use it as a cache key.
     return reads.length === 0 || footprint === writesAll ? footprint : [...footprint, ...reads];
   };

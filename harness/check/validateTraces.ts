@@ -9,6 +9,7 @@ import { inputOf, isTrace, inReportOrder, isFile, type Run } from "./input/run.t
 import { combineResults } from "./result/validationResult.ts";
 import type { StreamSession } from "./stream/validateStream.ts";
 import { validateRuns, type ValidatedRuns } from "./validate/validateRuns.ts";
+import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 
 export interface RunSession extends Omit<StreamSession, "counter"> {
   /**
@@ -75,7 +76,8 @@ const selectLargeLogs = async (
   runs: readonly Run[],
   spec: LoadedSpec,
 ): Promise<readonly (string | MergedRun)[]> => {
-  if (spec.declarations?.fromRun !== undefined) return [];
+  const { fromLog, findFromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
+  if (fromRun !== undefined || (fromLog ?? findFromLog) === undefined) return [];
   const largeLogs: (string | MergedRun)[] = [];
   for (const run of runs) {
     if (!isFile(run) && !("files" in run)) continue;

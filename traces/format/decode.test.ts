@@ -73,6 +73,7 @@ const REJECTED: readonly RejectedCase[] = [
   ["event not an object", "TRC026:2", file("[1]")],
   ["duplicate field", "TRC027:2", file(event(1, ',"action":"Other"'))],
   ["duplicate variable", "TRC027:2", file('{"seq":1,"state":{"x":1,"y":[],"\\u0078":2}}')],
+  ["duplicate next to a large integer", "TRC027:2", file('{"seq":1,"state":{"x":1,"x":9007199254740993}}')],
   ["null value", "TRC028:2", traceWithValue("[1,null]")],
   ["null argument", "TRC028:2", file(event(1, ',"args":{"i":null}'))],
   ["null field", "TRC028:2", file(event(1, ',"node":null'))],

@@ -29,8 +29,8 @@ import {
 import { unreadFeaturesOf, withLateLoss } from "../ordering/unreadEvents.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck } from "../ordering/exactTimes.ts";
-import { InexactFraction, parseExactJson } from "./exactJson.ts";
-import { parseTraceLine } from "./exactLine.ts";
+import { InexactFraction } from "./exactJson.ts";
+import { parseLineWithNumerals } from "./exactLine.ts";
 import { foreignFileProblem, resemblesTraceText, resemblesTraceValue } from "./foreignFile.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
 
@@ -347,10 +347,10 @@ export const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
     return line.terminated ? invalidLine("TRC013", encodingError.message) : truncatedLine(line);
   if (text.includes("\0")) return invalidLine("TRC013", "expected text, found NUL bytes");
   const { depth, keys, mayBeRounded } = outlineJson(text);
-  let value: unknown;
+  let parsed: ReturnType<typeof parseLineWithNumerals>;
   try {
     // The digits of a line that is too deep are not restored, because that is recursive.
-    value = parseTraceLine(text, mayBeRounded && depth <= MAX_DEPTH);
+    parsed = parseLineWithNumerals(text, mayBeRounded && depth <= MAX_DEPTH);
   } catch (error) {
     if (error instanceof InexactFraction) return invalidLine("TRC038", error.message);
     if (!(error instanceof SyntaxError)) throw error;
@@ -359,9 +359,7 @@ export const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
   }
   if (depth > MAX_DEPTH)
     return invalidLine("TRC015", `expected at most ${MAX_DEPTH} levels of nesting, found ${depth}`);
-  // Each `#bigint` that stands for a numeral adds a key.
-  if (keys === countKeys(mayBeRounded ? parseExactJson(text, Number, false) : value))
-    return { ok: true, value };
+  if (keys + parsed.addedKeys === countKeys(parsed.value)) return { ok: true, value: parsed.value };
   const key = excerpt(scanJson(text).duplicateKeys[0]);
   return invalidLine("TRC027", `expected unique keys, found ${key} twice in one object`);
 };

@@ -64,10 +64,15 @@ export const toBigIntOrNumber = (numeral: string): bigint | number => {
   return number === 0 && isRounded(numeral) ? Math.sign(1 / number) * Number.MIN_VALUE : number;
 };
 
+/** Reads a numeral in an ITF value. An integer keeps its digits, and a fraction is rounded. */
+export const toRoundedItfNumber = (numeral: string): ItfValue => {
+  const number = toBigIntOrNumber(numeral);
+  return typeof number === "bigint" ? { "#bigint": String(number) } : number;
+};
+
 /** Reads a numeral in a value of the trace format. Throws if it is a fraction that would be rounded. */
 export const toItfNumber = (numeral: string): ItfValue => {
-  const number = toBigIntOrNumber(numeral);
-  if (typeof number === "bigint") return { "#bigint": String(number) };
+  const number = toRoundedItfNumber(numeral);
   if (Number.isFinite(number)) throw new InexactFraction(numeral);
   return number;
 };

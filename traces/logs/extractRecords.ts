@@ -75,7 +75,7 @@ export class RecordExtractor {
         const extractions = pending instanceof Promise ? await pending : pending;
         if (typeof extractions === "string")
           return failure(converterProblem("fromLog", extractions, { file, line }));
-        this.ledger.hasLists ||= extractions[0]?.value !== value;
+        if (extractions[0]?.value !== value) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
         else for (const extraction of extractions) this.#keep(extraction, { file, line });

@@ -302,7 +302,7 @@ export class LogReader {
   #addRecord(record: LogRecord, conversions: readonly Conversion[]): void {
     const file = this.#file;
     const { line, text } = record;
-    this.#ledger.hasLists ||= Array.isArray(record.value) && conversions[0]?.value !== record.value;
+    if (Array.isArray(record.value) && conversions[0]?.value !== record.value) this.#ledger.noteList();
     const checkedEvents: LogEvent[] = [];
     const invalidEvents: ReturnedEvent[] = [];
     for (const { events } of conversions)

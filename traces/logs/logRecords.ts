@@ -141,7 +141,7 @@ export const RECORD_SEPARATOR = "\u001e";
 /** Matches the separators before a JSON object or array, or on an otherwise empty line. */
 const SEQUENCE_START = /\u001e+(?=\s*(?:[{[]|$)|\r?\n)/y;
 
-const COLOR_CODE = /\u001b\[[\d;:]*m/g;
+export const COLOR_CODE: RegExp = /\u001b\[[\d;:]*m/g;
 
 /** Matches a line with only whitespace and the punctuation between array elements, or a record such as `[]`. */
 const SEPARATOR_LINE = /^[\s[\],]*$/;

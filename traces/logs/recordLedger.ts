@@ -34,7 +34,7 @@ export class RecordLedger {
   #run: string | undefined;
   #hasRunWithoutStart = false;
   /** Set once a line has been a list of records. */
-  hasLists = false;
+  #hasLists = false;
 
   constructor(converter: Pick<LogConverter, "maySkip">) {
     this.counter = new RecordCounter(converter);
@@ -51,11 +51,16 @@ export class RecordLedger {
     return { file, line, run: this.#run };
   }
 
+  /** Notes that a line was a list of records. A reader calls this if it has divided the line itself. */
+  noteList(): void {
+    this.#hasLists = true;
+  }
+
   /** Counts a record. Returns false if it is skipped at once, and `maySkip` does not allow that. */
   add(unit: Unit, line: LogLine): boolean {
     const { events } = unit;
     const place = this.placeOf(line, events);
-    this.hasLists ||= unit.part !== undefined && Array.isArray(unit.record);
+    if (unit.part !== undefined && Array.isArray(unit.record)) this.noteList();
     if (this.#hasRunWithoutStart && events.length > 0 && events.every(isWholeStep)) {
       this.counter.addMapped(place);
       return true;
@@ -69,7 +74,7 @@ export class RecordLedger {
     const mapped = events.filter(isMapped);
     const [first] = mapped;
     if (first === undefined && Array.isArray(unit.record) && unit.record.length === 0)
-      this.#defer({ unit, place }, () => this.hasLists);
+      this.#defer({ unit, place }, () => this.#hasLists);
     else if (first === undefined) {
       if (!startsRun || "action" in named) return this.counter.skip(unit, place);
       this.#defer({ unit, place }, () => !this.#hasRunWithoutStart);

@@ -148,6 +148,31 @@ test.for<readonly [reason: string, fields: object]>([
   expect(reasons).toEqual([reason]);
 });
 
+test.for<readonly [fields: object, held: readonly string[]]>([
+  [{ late: 0 }, ["a: late", "b: late"]],
+  [{}, []],
+])(
+  "a later record of another run has %j, which holds the runs with a gap if it has late",
+  async ([fields, expected]) => {
+    const calls: string[] = [];
+    const ignore = (): void => undefined;
+    const gap: RunListener["gap"] = ({ name }) => void calls.push(`${name}: gap`);
+    const hold: RunListener["hold"] = ({ name }, why) => void calls.push(`${name}: ${why}`);
+    const conversion = { spec, fromLog: (record: unknown) => record as object, isLive: false };
+    const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap, hold });
+    const push = (records: readonly object[], lineOffset?: number) => {
+      const text = records.map((record) => `${JSON.stringify(record)}\n`).join("");
+      return log.push({ log: "a.log", file: "a.log", lineOffset, text });
+    };
+    const stepOf = (run: string): object => ({ run, action: "A" });
+    await push([stepOf("a"), { run: "a", lost: true }, stepOf("b"), stepOf("c"), stepOf("c")], 0);
+    expect(calls).toEqual(["a: gap"]);
+    await push([{ ...stepOf("b"), ...fields }]);
+    expect(await log.end()).toEqual([]);
+    expect(calls.slice(1)).toEqual(expected);
+  },
+);
+
 test.for<readonly [reads: string, convert: FromLog, isDoubtful: boolean]>([
   ["isLast", (_, { isLast }) => ({ action: isLast ? "Crash" : "A" }), true],
   ["only the line", (_, { line: number }) => ({ action: "A", id: number }), false],

@@ -3,6 +3,7 @@ import { leafOccurrences } from "./actionContext.ts";
 import { branchesOf, splitAction, type Branch, type Formula } from "./actionStructure.ts";
 import { unwrapSubstitutions, type Definition } from "../syntax/expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 
 /** The actions and branches of a spec, numbered independently of any trace. */
 export interface CoveragePlan {
@@ -25,9 +26,9 @@ export interface PlannedAction {
 
 /**
  * Enumerates the branches of every action of Next. Operators that only combine named actions do not count as
- * actions.
+ * actions. The search, the report and each group of runs in a large log share the plan of a spec.
  */
-export const planCoverage = (spec: LoadedSpec): CoveragePlan => {
+export const planCoverage: (spec: LoadedSpec) => CoveragePlan = memoizeByIdentity((spec: LoadedSpec) => {
   const actions: PlannedAction[] = [];
   const notes: string[] = [];
   const overridden = overriddenOperators(spec);
@@ -42,7 +43,7 @@ export const planCoverage = (spec: LoadedSpec): CoveragePlan => {
     firstBranch += branches.length;
   }
   return { actions, notes };
-};
+});
 
 /** Returns the number that is recorded for a stuttering step. It differs from every branch number. */
 export const stutteringBranch = ({ actions }: Pick<CoveragePlan, "actions">): number =>

@@ -3,7 +3,7 @@ import type { Deviation, SpecState, SpecStep, SystemResponse } from "../driver.t
 import type { DriverContext } from "./driverContext.ts";
 import { plainArgs } from "./plainValue.ts";
 import type { PlainStep } from "./userDriver.ts";
-import { parseExactJson, toBigIntOrNumber } from "../../../traces/format/exactJson.ts";
+import { parseExactJson, toRoundedItfNumber } from "../../../traces/format/exactJson.ts";
 
 /** A parsed response from a driver process (docs/reference/driver-protocol.md). */
 export interface DriverResponse {
@@ -78,10 +78,7 @@ const omitEmptyArgs = (step: unknown): unknown => {
 };
 
 /** No spec has a fraction, so one that is rounded cannot match either. */
-const readNumeral = (numeral: string): unknown => {
-  const number = toBigIntOrNumber(numeral);
-  return typeof number === "bigint" ? { "#bigint": String(number) } : number;
-};
+const readNumeral = toRoundedItfNumber;
 
 export const tryParseJson = (text: string): Readonly<Record<string, unknown>> | null => {
   try {

@@ -31,17 +31,10 @@ import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { classifyFiles, converterOf } from "./fileKind.ts";
-import type { ReadLogs } from "./run.ts";
+import type { MergedRun, ReadLogs } from "./run.ts";
 import { mayHaveLateSteps } from "../../../traces/ordering/lineOrder.ts";
 
-/**
- * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
- * directory.
- */
-export interface MergedRun {
-  readonly files: readonly string[];
-  readonly directory?: string | undefined;
-}
+export type { MergedRun };
 
 /**
  * Finds the runs to merge in the given paths. Files passed directly form one run, and so does each directory

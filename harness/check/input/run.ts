@@ -1,7 +1,15 @@
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { MergedRun } from "./mergedRuns.ts";
 import type { RunTraces } from "../../../traces/logs/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
+
+/**
+ * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
+ * directory.
+ */
+export interface MergedRun {
+  readonly files: readonly string[];
+  readonly directory?: string | undefined;
+}
 
 /** Logs that have been read, but not merged. They may be only those parts of the input that belong to one run. */
 export interface ReadLogs {

@@ -33,8 +33,7 @@ import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { quintLabelsOf } from "./quintLabels.ts";
 import { classifyFile, type FileKind } from "./fileKind.ts";
-import type { MergedRun } from "./mergedRuns.ts";
-import type { ReadLogs } from "./run.ts";
+import type { MergedRun, ReadLogs } from "./run.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
 export interface TraceSource {

@@ -38,5 +38,6 @@ export const entryNotesOf = (earlierRecords: readonly unknown[]): EntryNote[] =>
   return Reflect.get(earlierRecords, KEY) as EntryNote[];
 };
 
+/** This runs for every record of every log. `earlierRecords` may be a proxy, so it is accessed only once. */
 export const takeEntryNotes = (earlierRecords: readonly unknown[]): readonly EntryNote[] =>
-  entryNotesOf(earlierRecords).splice(0);
+  (Reflect.get(earlierRecords, KEY) as EntryNote[] | undefined)?.splice(0) ?? [];

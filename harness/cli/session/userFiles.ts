@@ -5,7 +5,7 @@ import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { tryOrNull, createFile, fileSize, makeDirectory, replaceFile } from "../../files.ts";
-import { type RunNames, type MergedRun } from "../../check/input/mergedRuns.ts";
+import type { MergedRun, RunNames } from "../../check/input/mergedRuns.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
@@ -35,10 +35,8 @@ export const rereadRun = async (
 ): Promise<Trace | null> => {
   const { inputsOf, readRuns } = await import("../../check/input/mergedRuns.ts");
   const { readRun } = await import("../../check/input/traceSource.ts");
-  for (const run of inputsOf(
-    results.filter(({ file }) => file === name),
-    runs,
-  )) {
+  const named = results.filter(({ file }) => file === name);
+  for (const run of inputsOf(named, runs)) {
     const files = typeof run === "string" ? [run] : run.files;
     if (files.some((file) => fileSize(file) > maxBytes)) continue;
     const result = run === name ? await readRun(name, spec) : undefined;

@@ -2,6 +2,7 @@ import { pluralize } from "../text.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Verdict } from "../verdict.ts";
 import type { ReplayReport } from "./replayReport.ts";
+import { IN_CFG } from "../../traces/specTerms.ts";
 
 /**
  * The verdict rule of all replay modes. One failure is enough to diverge. To conform, a replay must have
@@ -82,7 +83,7 @@ export function* replayWarnings(outcome: ReplayOutcome): Generator<Problem> {
     yield {
       code: "INC083",
       message: "no step is enabled in any initial state of the model: nothing was tested",
-      repair: "Raise the bounds in the cfg, or run tla-conformance graph to see why no action is enabled.",
+      repair: `Raise the bounds ${IN_CFG}, or run tla-conformance graph to see why no action is enabled.`,
     };
   if (rate === 0)
     yield {

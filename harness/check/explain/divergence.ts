@@ -34,6 +34,7 @@ import { explainPredicates } from "./predicateReasons.ts";
 import { limitReasons } from "./reasonGroups.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { SETS_OF_NEXT } from "../../../traces/specTerms.ts";
 
 /**
  * Returns the divergence of a trace that has no valid initial state. It is reported as event 0, on the header
@@ -290,7 +291,7 @@ const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): st
   if (instanceTexts.length === 0 && isIncomplete("successors", evidence))
     return `could not determine why ${action} is not allowed`;
   return instanceTexts.length > 0
-    ? `${action} has no instance with these arguments: they are outside the sets that Next quantifies over${formatInstances(instanceTexts)}`
+    ? `${action} has no instance with these arguments: they are outside ${SETS_OF_NEXT}${formatInstances(instanceTexts)}`
     : `${action} has no successor in any state that matches the events before it`;
 };
 

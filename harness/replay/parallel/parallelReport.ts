@@ -15,6 +15,7 @@ import { formatGroup, formatConcurrentPath } from "./concurrentPath.ts";
 import type { RaceKind } from "./raceKinds.ts";
 import { sortByDistance, allLinearizations } from "./linearizations.ts";
 import { rejectionAt, toSequentialPath, type RaceViolation } from "./groupRunner.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /**
  * The JSON document of `tla-conformance replay --parallel`. Keys shared with ReplayReport have the same
@@ -114,7 +115,7 @@ const inconclusiveProblems = ({ runs, open, astray, isAborted }: RaceSearchResul
     problems.push({
       code: "INC093",
       message: "no run of concurrent steps could be checked against the state graph",
-      repair: "Raise the bounds in the cfg so that the model's states have enabled steps.",
+      repair: `Raise the bounds ${IN_CFG} so that the model's states have enabled steps.`,
     });
   if (astray > 0)
     problems.push({

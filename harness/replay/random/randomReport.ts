@@ -4,6 +4,7 @@ import type { StateGraph } from "../graph/stateGraph.ts";
 import type { ReplayFailure, ReplayReport, ReplayResult } from "../replayReport.ts";
 import { decideVerdict } from "../replayVerdict.ts";
 import type { RandomWalks, ShrunkDifference, WalksOptions } from "./randomWalks.ts";
+import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /**
  * The JSON document of `tla-conformance replay --random`. Keys shared with ReplayReport have the same
@@ -99,8 +100,7 @@ const randomWarnings = ({ stopped, walks, open }: RandomWalks, requested: number
     warnings.push({
       code: "INC091",
       message: `${open} random walks ended early: the implementation hit a known deviation, chose an outcome outside the graph, or made a choice that the driver does not report`,
-      repair:
-        "To continue after a deviation, implement `load` in the driver. Otherwise relax the constraint in the cfg.",
+      repair: `To continue after a deviation, implement \`load\` in the driver. Otherwise relax the constraint ${IN_CFG}.`,
     });
   return warnings;
 };

@@ -9,6 +9,7 @@ import type { BehaviourGenerator } from "./generator.ts";
 import { parseSamples, parseValues, type PathFile, type SavedPath } from "./pathFile.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";
 import { isSampledIn, likelySamples } from "./sampledChoices.ts";
+import { SPEC_OR_CFG } from "../../../traces/specTerms.ts";
 
 /** A saved path as a behaviour of the current spec. */
 export interface ResolvedPath {
@@ -124,5 +125,5 @@ const outdated = ({ file }: PathFile, reason: string): Result<never> =>
     code: "RPL011",
     file,
     message: `the saved path does not match the model: ${reason}`,
-    repair: "If the spec or the cfg was changed on purpose, edit or delete the file.",
+    repair: `If ${SPEC_OR_CFG} was changed on purpose, edit or delete the file.`,
   });

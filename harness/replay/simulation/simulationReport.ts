@@ -20,6 +20,7 @@ import {
   totalOf,
   type SimulationStats,
 } from "./statistics.ts";
+import { IN_CFG, IN_CONSTRAINT } from "../../../traces/specTerms.ts";
 
 export interface SimulationSummary extends SimulationStats {
   /** The number of behaviours requested, or with a time budget, the number that ran. */
@@ -88,14 +89,13 @@ const samplingAdvice = ({ ends, behaviours }: SimulationStats): Pick<Problem, "r
 const NO_STEPS: Problem = {
   code: "INC090",
   message: "no behaviour has a step",
-  repair: "Raise the bounds in the cfg so that some action is enabled, or simulate for longer.",
+  repair: `Raise the bounds ${IN_CFG} so that some action is enabled, or simulate for longer.`,
 };
 
 const cutShortWarning = ({ cutShort, behaviours, median, depth }: SimulationSummary): Problem => ({
   code: "VAC091",
   message: `${cutShort} of ${pluralize(behaviours, "behaviour")} were cut short: the median has ${median} of ${pluralize(depth, "step")}`,
-  repair:
-    "Raise the bounds in the cfg's CONSTRAINT, or lower --depth if the model is not meant to go deeper.",
+  repair: `Raise the bounds ${IN_CONSTRAINT}, or lower --depth if the model is not meant to go deeper.`,
 });
 
 export const simulateReport = (
@@ -185,7 +185,7 @@ function* untestedParts({ counts, chooses }: SimulationResult, stats: Simulation
     yield {
       code: "INC095",
       message: `nearly all behaviours were cut short, and none took ${untaken.join(", ")}`,
-      repair: "Raise the bounds in the cfg's CONSTRAINT until the behaviours reach these actions.",
+      repair: `Raise the bounds ${IN_CONSTRAINT} until the behaviours reach these actions.`,
       ...samplingAdvice(stats),
     };
   const blocked = countOf(stats.ends, "deviation");

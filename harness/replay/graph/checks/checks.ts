@@ -28,6 +28,7 @@ import type {
   StateSummary,
   NearestState,
 } from "./checksReport.ts";
+import { IN_CFG } from "../../../../traces/specTerms.ts";
 
 /** The checks that need only the graph. */
 type StateChecks = Omit<ChecksReport, "branches">;
@@ -278,8 +279,7 @@ export const checksWarnings = (
     warnings.push({
       code: "VAC030",
       message: `${formatFraction(names.length, actions, "action")} of the spec ${names.length === 1 ? "is" : "are"} never taken: ${joinNames(names)}`,
-      repair:
-        "Raise the bounds in the cfg that disable these actions, or find out why they are never enabled.",
+      repair: `Raise the bounds ${IN_CFG} that disable these actions, or find out why they are never enabled.`,
     });
   const warn = (
     code: string,

@@ -1,6 +1,6 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
 import { parseLogfmt } from "../../../../traces/logs/logfmt.ts";
-import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
+import { COLOR_CODE, type LogRecord } from "../../../../traces/logs/logRecords.ts";
 import { findEmbeddedJson } from "../../../../traces/logs/recordKinds.ts";
 import { literal, member, type Use } from "./code.ts";
 import { findPatterns, type LinePattern, type Vocabulary } from "./linePatterns.ts";
@@ -74,15 +74,13 @@ const WRAPPERS: readonly Wrapper[] = [
             .replaceAll(COLOR_CODE, "")
         : message;
     },
-    code: 'Buffer.from(record.MESSAGE ?? "").toString().replaceAll(/\\x1b\\[[\\d;]*m/g, "")',
+    code: 'Buffer.from(record.MESSAGE ?? "").toString().replaceAll(/\\x1b\\[[\\d;:]*m/g, "")',
   },
   ...["textPayload", "msg", "message", "event"].map((field): Wrapper => ({
     ...inField(` in the field ${field}`, field),
     isMessage: true,
   })),
 ];
-
-const COLOR_CODE = /\u001b\[[\d;]*m/g;
 
 const PAYLOADS = [
   { name: "JSON", helper: "parseJson", parse: (text: string): unknown => findEmbeddedJson(text)?.[1] },

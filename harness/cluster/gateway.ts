@@ -18,6 +18,9 @@ export interface Namespace {
   readonly nsenter: string;
 }
 
+/** What the scripts print about a program that is not installed. */
+const MISSING = "is missing";
+
 /** Each script has the runner's network as `$0`, which it must never take for its own. */
 const REQUIRE_OWN_NETWORK = `own=$(readlink /proc/self/ns/net) && [ "$own" != "$0" ] || exit`;
 
@@ -35,8 +38,8 @@ exec unshare --net "$@"`;
  */
 const SCRIPT = `${REQUIRE_OWN_NETWORK}
 PATH=$PATH:/usr/sbin:/sbin
-command -v ip >/dev/null || { echo "ip is missing" >&2; exit; }
-command -v nsenter || { echo "nsenter is missing" >&2; exit; }
+command -v ip >/dev/null || { echo "ip ${MISSING}" >&2; exit; }
+command -v nsenter || { echo "nsenter ${MISSING}" >&2; exit; }
 read -r addresses && ip link set lo up || exit
 for address in $addresses; do ip address add "$address" dev lo 2>/dev/null; done
 "$@"
@@ -84,7 +87,7 @@ export class Gateway {
     let errors = "";
     this.#child.stdin?.on("error", () => undefined);
     this.#child.stderr?.on("data", (text: Buffer) => (errors += text.toString()));
-    this.#child.on("error", () => (errors ||= "unshare is missing"));
+    this.#child.on("error", () => (errors ||= `unshare ${MISSING}`));
     this.#child.on("message", (message: GatewayMessage, socket) => {
       // The caller of the request must first get the chance to add its listener.
       if ("earlyFor" in message) return void setImmediate(() => this.#emitEarly(message, socket));
@@ -188,7 +191,7 @@ const mapIds = (pid: number): void => {
 
 const unavailable = (
   reason: string,
-  repair = /is missing|keep-caps/u.test(reason) ? INSTALL : ALLOW,
+  repair = reason.includes(MISSING) || reason.includes("keep-caps") ? INSTALL : ALLOW,
 ): ClusterError =>
   new ClusterError(
     `cannot give the nodes a private network: ${reason}`,

@@ -151,7 +151,7 @@ const realVerb = (verb: CommandVerb<Fault>): CommandVerb<Action> => {
     usage,
     read: (words, scope) => {
       const fault = words.includes("noticed") ? usageError(usage) : verb.read(words, scope);
-      return isParseError(fault) && fault.repair.startsWith("usage: ")
+      return isParseError(fault) && fault.repair === usageError(verb.usage).repair
         ? usageError(usage)
         : (fault as ParseResult<Action>);
     },

@@ -11,7 +11,7 @@ import { withTempDir } from "../check/fixtures/validate.ts";
 import { packageFile } from "../files.ts";
 import { listeningAddresses } from "../tlc/fixtures/sockets.ts";
 import { REGISTER, registerCluster, request } from "./fixtures/registerCluster.ts";
-import type { ClusterOptions, OperationContext, ScheduleSource } from "./options.ts";
+import type { ClusterOptions, Command, OperationContext, ScheduleSource } from "./options.ts";
 import { listenOnFreePort } from "./ports.ts";
 import { runCluster, scheduleOrThrow, type RunRequest } from "./runCluster.ts";
 import { parseSchedule } from "./schedule.ts";
@@ -186,6 +186,27 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
       expect((await run("wrong a", { nodes: ["a"], steps }, { operation: undefined })).doubts).toEqual([
         expect.stringMatching(/^the step wrong failed: no\uFFFD at \S+runCluster.test.ts:\d+$/u),
       ]);
+    });
+
+    test("a node that dials while its further programs are being started is no client", async () => {
+      // The environment is computed for each program, so this delays the runner after the first one has started.
+      const env = ({ name }: { name: string }) => {
+        if (name === "b") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);
+        return {};
+      };
+      const command: Options["command"] = (node, nodes) => [
+        registerCluster.command(node, nodes) as Command,
+        ["sleep", 300],
+      ];
+      const { doubts, summary } = await run("isolate b; await written; await written", {
+        env,
+        command,
+        clients: 1,
+      });
+      expect({ doubts, summary }).toEqual({
+        doubts: [],
+        summary: expect.stringContaining("1 fault, ") as string,
+      });
     });
 
     test("a port in use is reported with the server's error", async () => {

@@ -83,9 +83,11 @@ export class Servers {
 
   async start(node: ClusterNode): Promise<void> {
     const { settings, network, signal } = this.#context;
+    const programs = this.programsOf(node);
+    // A program may dial at once, and would be taken for a client if the proxies did not know its marker yet.
+    await network.call("setProcesses", node.name, programs.processes);
     await network.call("setUp", node.name, true);
     signal.throwIfAborted();
-    const programs = this.programsOf(node);
     const result = settings.command(node, this.nodes);
     const commands = (
       Array.isArray(result) && Array.isArray(result[0]) ? result : [result]

@@ -5,7 +5,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOperations.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
-import { findClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
+import { listClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
@@ -17,6 +17,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { readRunLogs, type RunTraces } from "../../../traces/logs/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../shard.ts";
+import { isInside } from "../../files.ts";
 import { memoize } from "../../collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
@@ -53,7 +54,7 @@ export const findRuns = async (paths: readonly string[]): Promise<Result<readonl
 
 /**
  * Finds the runs for `fromRun`, which needs all logs of a run together. Each directory is one run that
- * includes every text file below it, except for the runs of a cluster that it contains.
+ * includes every text file below it, unless it has several runs of a cluster, which stay separate.
  */
 export const findRunsForFromRun = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
   const { directories, files } = await partitionPaths(paths);
@@ -64,15 +65,10 @@ export const findRunsForFromRun = async (paths: readonly string[]): Promise<Resu
       return failure(
         traceProblem("TRC005", { file: directory }, "expected logs in the directory, found none"),
       );
-    const groups = groupBy(textFiles, (file) => findClusterLogs(path.dirname(file)) ?? directory);
-    const clusterRuns = [...groups.keys()].flatMap((logs) =>
-      logs === directory ? [] : path.join(logs, ".."),
-    );
-    for (const [name, group] of groups) {
-      // The other files of a cluster's run, such as its schedule, are no logs.
-      const logs = group.filter((file) => !clusterRuns.includes(path.dirname(file)));
-      if (logs.length > 0) runs.push({ directory: name, files: logs });
-    }
+    const clusterRuns = listClusterLogs(textFiles).map((logs) => path.join(logs, ".."));
+    const runOf = (file: string): string =>
+      (clusterRuns.length > 1 ? clusterRuns.find((run) => isInside(run, file)) : undefined) ?? directory;
+    for (const [name, group] of groupBy(textFiles, runOf)) runs.push({ directory: name, files: group });
   }
   if (files.length === 0) return success(runs);
   const explicitFiles = await findTraces(files);

@@ -9,6 +9,7 @@ import { applyDeclarations } from "../input/applyDeclarations.ts";
 import { authorNameOf } from "../input/authoredNames.ts";
 import { setsInitialState } from "../input/loggedStart.ts";
 import { withInitialEvent } from "../input/runSetup.ts";
+import { footprintsOf } from "../module/analysis/footprint.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 
 /** A change of the config file that may let a diverging run match. */
@@ -18,7 +19,10 @@ export interface ConfigChange {
   readonly startFrom?: ConfigAdvice["startFrom"];
 }
 
-/** Returns the actions that are not silent yet, and that none of the logged action names covers. */
+/**
+ * Returns the actions that are not silent yet, and that none of the logged action names covers. Read-only actions are
+ * left out, because they lead to no other state.
+ */
 export const findUnloggedActions = (loggedNames: readonly string[], spec: LoadedSpec): readonly string[] => {
   const logged = new Set(loggedNames.flatMap((name) => splitActionNames(name)));
   const leaves = spec.shape.occurrences.filter(({ leaf }) => leaf);
@@ -28,7 +32,9 @@ export const findUnloggedActions = (loggedNames: readonly string[], spec: Loaded
   const known = new Set(
     [...loggedLeaves, ...(planSilentSteps(spec)?.occurrences ?? [])].map(({ name }) => name),
   );
-  return [...new Set(leaves.map(({ name }) => name))].filter((name) => !known.has(name));
+  const mayWrite = (action: string): boolean =>
+    footprintsOf(spec)({ seq: 0, action }).some(({ mode }) => mode !== "read");
+  return [...new Set(leaves.map(({ name }) => name))].filter((name) => !known.has(name) && mayWrite(name));
 };
 
 /** Returns what a run could start from instead of an initial state of the spec. */

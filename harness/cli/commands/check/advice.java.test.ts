@@ -213,6 +213,13 @@ describe.skipIf(!toolchain.ok)("advice after a divergence", () => {
     expect([trace?.verdict, trace?.advice]).toEqual(["diverges", undefined]);
   });
 
+  it("makes no trial if the unlogged actions are read-only", NIGHTLY, async () => {
+    const spec = PRESS.replace("oiled' = ~oiled", "~inked /\\ oiled' = oiled");
+    const logs = { "a.ndjson": ["Roll", "Feed", "Stamp", "Stamp"].map((action) => ({ action })) };
+    const results = [await checkLogs(logs, { spec }), await checkLogs(logs)];
+    expect(results.map(({ json }) => json.tlc.runs)).toEqual([1, 2]);
+  });
+
   it("is cached with the verdict", NIGHTLY, async () => {
     const checkAgain = createProject({ "a.ndjson": stamps(3) }, { options: { cache: true } });
     const [first, second] = [await checkAgain(), await checkAgain()];

@@ -249,7 +249,7 @@ const throwFailure = (context: DriverContext, failure: CommandFailure, step: Spe
   const isStep = failure.request === null || failure.request.kind === "step";
   if (step === null || !isStep || failure.kind === "protocolError" || failure.kind === "startFailed")
     return context.fail(code, formatFailure(failure, step), FIXES[failure.kind]);
-  const reason = `${failure.reason.replace(/^the driver /, "")}${formatUncertainty(failure, step, encodingFor(context.spec.signature))}${formatOutput(failure, "")}`;
+  const reason = `${failure.predicate ?? failure.reason}${formatUncertainty(failure, step, encodingFor(context.spec.signature))}${formatOutput(failure, "")}`;
   return context.failAt(step, { code, reason, cost: failure.kind === "timeout" ? TIMEOUT_COST : 1 });
 };
 

@@ -61,6 +61,8 @@ export interface CommandFailure {
   readonly kind: "startFailed" | "exited" | "timeout" | "protocolError";
   /** A description of the failure. */
   readonly reason: string;
+  /** For an exit or a timeout during a request: the description without its subject, such as "exited with code 1". */
+  readonly predicate?: string | undefined;
   /** The request at which the driver failed, or null if that is uncertain. */
   readonly request: DriverRequest | null;
   /** The driver's last lines of output, including the cause of a crash. */
@@ -228,7 +230,7 @@ const adaptBatchSize = (): void => {
  * Handles a driver failure. A driver may buffer its responses, so the first missing response need not belong
  * to the step that failed. To find that step, this restarts the driver and resends the steps one at a time.
  */
-const fail = (kind: CommandFailure["kind"], reason: string): void => {
+const fail = (kind: CommandFailure["kind"], reason: string, predicate?: string): void => {
   if (hasEnded) return;
   if (isCanceling && driver.isReady) {
     restartDriver([]);
@@ -246,6 +248,7 @@ const fail = (kind: CommandFailure["kind"], reason: string): void => {
   const failure: CommandFailure = {
     kind,
     reason,
+    predicate,
     request: concurrent ?? pending[0] ?? null,
     output: driver.output,
   };
@@ -267,6 +270,9 @@ const fail = (kind: CommandFailure["kind"], reason: string): void => {
     .map((request): QueuedRequest => ({ ...request, isRepeat: true }));
   restartDriver([...history, ...pending, ...queue]);
 };
+
+const failBecauseDriver = (kind: CommandFailure["kind"], predicate: string): void =>
+  fail(kind, `the driver ${predicate}`, predicate);
 
 const lengthThroughLastStep = (requests: readonly DriverRequest[]): number =>
   requests.findLastIndex((request) => !isStartOrLoad(request)) + 1;
@@ -343,7 +349,7 @@ const listen = (instance: DriverProcess): void => {
   child.on("exit", () =>
     setTimeout(() => {
       if (!isCurrent()) return;
-      fail(instance.isReady ? "exited" : "startFailed", formatExit(child));
+      failBecauseDriver(instance.isReady ? "exited" : "startFailed", formatExit(child));
     }, OUTPUT_GRACE_MS),
   );
 };
@@ -351,7 +357,7 @@ const listen = (instance: DriverProcess): void => {
 const OUTPUT_GRACE_MS = 50;
 
 const formatExit = ({ exitCode, signalCode }: DriverProcess["child"]): string =>
-  `the driver ${signalCode === null ? `exited with code ${exitCode ?? 0}` : `was terminated by ${signalCode}`}`;
+  signalCode === null ? `exited with code ${exitCode ?? 0}` : `was terminated by ${signalCode}`;
 
 let outbox: string[] = [];
 
@@ -446,10 +452,10 @@ const watchdog = setInterval(() => {
   const startTimeout = Math.max(timeout, START_TIMEOUT_MS);
   if (!driver.isReady) {
     if (idleMs > startTimeout)
-      fail("startFailed", `the driver did not respond within ${startTimeout / 1000} s`);
+      failBecauseDriver("startFailed", `did not respond within ${startTimeout / 1000} s`);
   } else if (isCanceling && idleMs > timeout / 5) restartDriver([]);
   else if (batchEnds.length > 0 && idleMs > timeout)
-    fail("timeout", `the driver did not respond within ${timeout / 1000} s`);
+    failBecauseDriver("timeout", `did not respond within ${timeout / 1000} s`);
 }, 100);
 
 port.on("message", (message: EngineMessage) => {
@@ -492,7 +498,7 @@ const close = async (): Promise<CommandFailure | null> => {
   // A driver that was never used, or did not get through its prefetched steps, has not reached its shutdown.
   const isIdle = wasWorking && driver.lateResponses >= pendingCount;
   if (!isIdle || (child.exitCode === 0 && driver.hasLoggedStopError !== true)) return null;
-  const description = child.exitCode === 0 ? "the driver failed" : formatExit(child);
+  const description = child.exitCode === 0 ? "the driver failed" : `the driver ${formatExit(child)}`;
   return {
     kind,
     reason: kind === "exited" ? description : `the driver did not exit within ${timeout / 1000} s`,

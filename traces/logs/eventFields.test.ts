@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { integers64 } from "../fixtures/integers.ts";
 import { decodeTrace } from "../format/decode.ts";
+import { mistakeOf } from "../format/repeatedProblems.ts";
 import type { Trace } from "../format/trace.ts";
 import { mergeTraces } from "../ordering/merge.ts";
 import { compare } from "../ordering/times.ts";
@@ -40,6 +41,23 @@ const problemOf = (result: Result<unknown>): string =>
 const ID = "1541815603606036481";
 const RECORD = `{"id":${ID},"start":1766420000000000001,"end":1766420000000000002}`;
 const withValue = (v: unknown) => ({ action: "A", args: { v } });
+
+test.for([
+  ["a field of the wrong type", (n: number) => `{"id":${n}}`, ({ id }: Fields) => ({ action: id })],
+  [
+    "a rounded number",
+    (n: number) => `{"id":${ID}${n}}`,
+    ({ id }: Fields) => withValue(Number(id as unknown)),
+  ],
+] as const)("%s is one mistake, whatever its values", async ([, recordOf, fromLog]) => {
+  const problems = [];
+  for (const n of [1, 2]) {
+    const result = await read(`${recordOf(n)}\n`, fromLog);
+    problems.push(...(result.ok ? [] : result.problems));
+  }
+  expect(new Set(problems.map(({ message }) => message)).size).toBe(2);
+  expect(new Set(problems.map(mistakeOf)).size).toBe(1);
+});
 
 describe("a large number", () => {
   const parse = (json: string) => withValue((JSON.parse(json) as Fields).id);

@@ -15,7 +15,7 @@ type Grouping = Pick<Declarations, "merge" | "fromLog" | "findFromLog" | "fromRu
 export const mergesLogs = ({ merge, fromRun }: Grouping = {}): boolean =>
   merge === true || fromRun !== undefined;
 
-export const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: Grouping): boolean =>
+export const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: Grouping = {}): boolean =>
   fromLog !== undefined || (findFromLog !== undefined && files.some((file) => !file.endsWith(".ndjson")));
 
 /**

@@ -90,5 +90,7 @@ describe.skipIf(!toolchain.ok)("tla-conformance check on log files", () => {
       verdicts: ["diverges", "diverges", "conforms"],
       warnings: ["TRC019 a.log"],
     });
+    const { text } = await runCommand(createProject(logs, 'traces: ["*.log"]'), context);
+    expect(text.match(/TRC019 \S+/g)).toEqual([expect.stringMatching(/a\.log:2:$/)]);
   });
 });

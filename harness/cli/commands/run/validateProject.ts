@@ -5,6 +5,7 @@ import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
+import { truncatedLineWarnings } from "../../../check/input/logFiles.ts";
 import { inputsOf } from "../../../check/input/mergedRuns.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
@@ -31,7 +32,13 @@ import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
 import { mutateSample } from "./mutateSample.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
-import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
+import {
+  groupIntoRuns,
+  mayHaveLogs,
+  mergesLogs,
+  warnUnreadFiles,
+  type Runs,
+} from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 
@@ -122,9 +129,13 @@ export const validateProject = async (
         )
       : undefined;
   const explain = commandForProject("explain", project);
+  const truncations = mayHaveLogs(files, spec.declarations)
+    ? await truncatedLineWarnings({ ...report, traces })
+    : [];
+  const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
   return {
     witnesses: sample?.tally,
-    check: traces.length === 0 ? null : { ...report, ...summarize(traces, report), traces, verdict, explain },
+    check: traces.length === 0 ? null : { ...check, warnings: [...check.warnings, ...truncations] },
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
     mistakes: await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes")),

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
@@ -73,6 +73,17 @@ describe.skipIf(!installedToolchain.ok)("the problem matchers", () => {
   });
 
   describe("for other output", { tags: "nightly" }, () => {
+    test("are the same if one command sets up the project and the task", async () => {
+      const { inProject, read, run } = createLockProject("good.ndjson");
+      await run("init", "--vscode");
+      const task = read(TASKS);
+      for (const file of [TASKS, "conformance.config.json"]) rmSync(inProject(file));
+      expect(await run("init", "--vscode", "--spec", "my spec/Lock.tla")).toMatch(
+        /wrote +conformance\.config/,
+      );
+      expect(read(TASKS)).toBe(task);
+    });
+
     test("find nothing in a run that passes, and the divergence in one that fails", async () => {
       const { problemsOf, inProject } = createLockProject("good.ndjson");
       expect(await problemsOf("run", "--verbose")).toEqual([]);

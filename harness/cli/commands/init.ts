@@ -19,7 +19,7 @@ import { catchProblems, defineCommand, failOn, usageError, orFail } from "../ses
 import { parseLibraries, selectProject, selectProjects } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
-import { createEditorTask, editorTaskFile } from "../init/editorTask.ts";
+import { createEditorTask, editorTaskFile, type SpecSources } from "../init/editorTask.ts";
 import { ignoreNodeModules } from "../init/gitIgnore.ts";
 import { currentInstallation } from "../session/installation.ts";
 import {
@@ -52,7 +52,10 @@ interface InitOptions extends CommonOptions {
  * Runs `tla-conformance init`, which writes the files that a project needs without overwriting existing ones.
  */
 export const init = defineCommand("init", async (options: InitOptions, context: CommandContext) => {
-  if (options.agents === true || options.vscode === true) return setUpTools(options);
+  if (wantsOnlyTools(options)) {
+    const { advice, ...files } = await writeToolFiles(options, () => selectProjects({}));
+    return toInitResult(files, [], advice);
+  }
   const specFiles = { ...chooseSpec(options), quint: parseQuintOptions(options) };
   failOn(requireQuintSpec(specFiles.specFile, options));
   const packageJson = readPackageJson();
@@ -85,9 +88,40 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     wheel: findWheelSteps(scaffold.program),
   };
   const proposal = await proposeForProject(project, config, { runDir: session.runDir, options, context });
-  const { written, kept } = await writeMissingFiles(
-    renderProjectFiles(project, config, proposal?.report.config),
+  const files = renderProjectFiles(project, config, proposal?.report.config);
+  const { written, kept, warnings } = await writeProject(project, files, spec, session);
+  // Remove the run directory, because its mere presence can keep pip from installing the project.
+  if (warnings.length === 0) await removeRunDir(session);
+  const nextSteps = [
+    ...(choices === null ? [] : describeQuintChoices(spec, choices)),
+    ...(scaffold.program === undefined
+      ? (scaffold.nextSteps ?? [])
+      : formatNextSteps(project, scaffold.program)),
+  ];
+  const installSteps = project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
+  // A new config file may import the package, which need not be installed yet.
+  const tools = await writeToolFiles(options, async () =>
+    config === null ? [{ specFile: specFiles.specFile, libraries }] : selectProjects({}),
   );
+  const editorSteps = options.vscode === true ? tools.advice : [EDITOR_STEP];
+  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps, ...editorSteps];
+  return toInitResult(
+    { written: [...written, ...tools.written], kept: [...kept, ...tools.kept] },
+    [...spec.modules.warnings, ...warnings],
+    [...proposalLines(proposal, config), ...next],
+    proposal,
+  );
+});
+
+/** Writes the missing files and a driver program's graph, and adds to the project's own files. */
+const writeProject = async (
+  project: NewProject,
+  files: readonly NewFile[],
+  spec: LoadedSpec,
+  session: Session,
+) => {
+  const { scaffold } = project;
+  const { written, kept } = await writeMissingFiles(files);
   const warnings: Problem[] = [];
   if (scaffold.program !== undefined) {
     const file = graphFile(spec, scaffold.program);
@@ -98,23 +132,19 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     }
   } else if (await addScript()) written.push('package.json: added the "conformance" script');
   if (await ignoreNodeModules(".")) written.push(".gitignore: added node_modules");
-  // Remove the run directory, because its mere presence can keep pip from installing the project.
-  if (warnings.length === 0) await removeRunDir(session);
-  const nextSteps = [
-    ...(choices === null ? [] : describeQuintChoices(spec, choices)),
-    ...(scaffold.program === undefined
-      ? (scaffold.nextSteps ?? [])
-      : formatNextSteps(project, scaffold.program)),
-  ];
-  const installSteps = project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
-  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps, EDITOR_STEP];
-  const advice = [...proposalLines(proposal, config), ...next];
-  return toInitResult({ written, kept }, [...spec.modules.warnings, ...warnings], advice, proposal);
-});
+  return { written, kept, warnings };
+};
 
-/** Writes only the files for coding agents or for the editor. */
-const setUpTools = async ({ agents, vscode }: InitOptions): Promise<CommandResult> => {
-  const task = vscode === true ? createEditorTask(await selectProjects({})) : null;
+/** The editor's task needs a config file, and a log needs a converter, so the project is then set up too. */
+const wantsOnlyTools = ({ agents, vscode, log }: InitOptions): boolean =>
+  log === undefined && (vscode === true ? findConfig(process.cwd()) !== null : agents === true);
+
+/** Writes the files for coding agents and for the editor, if the options ask for them. */
+const writeToolFiles = async (
+  { agents, vscode }: InitOptions,
+  listSystems: () => Promise<readonly SpecSources[]>,
+) => {
+  const task = vscode === true ? createEditorTask(await listSystems()) : null;
   const taskFile = task && editorTaskFile(task);
   const files = await writeMissingFiles([
     ...(agents === true ? agentFiles() : []),
@@ -125,7 +155,7 @@ const setUpTools = async ({ agents, vscode }: InitOptions): Promise<CommandResul
     taskFile === null || readReportText(taskFile.file) === taskFile.text
       ? []
       : ["", `To use the task, add it to "tasks" in ${taskFile.file}:`, "", JSON.stringify(task, null, 2)];
-  return toInitResult(files, [], advice);
+  return { ...files, advice };
 };
 
 const EDITOR_STEP = "  npx tla-conformance init --vscode        adds a task that shows failures in VS Code";

@@ -41,7 +41,7 @@ export interface EditorTask {
   readonly problemMatcher: readonly ProblemMatcher[];
 }
 
-type SpecSources = Pick<Project, "specFile" | "libraries">;
+export type SpecSources = Pick<Project, "specFile" | "libraries">;
 
 const NAME = "tla-conformance";
 const WORKSPACE = "${workspaceFolder}";

@@ -70,7 +70,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "--agents",
         "write only the files for coding agents: instructions and the MCP server configuration",
       ),
-      common("--vscode", "write only a VS Code task that shows failures in the editor"),
+      common("--vscode", "add a VS Code task that shows failures in the editor"),
       shared.LIBRARY,
       ...shared.QUINT_OPTIONS,
       shared.JSON_OUTPUT,

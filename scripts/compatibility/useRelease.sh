@@ -91,6 +91,10 @@ ls gate/regressions/*.path.json gate/saved/*/*.path.json jobs/witnesses/*/Witnes
   tla replay --emit vitest --out suite
   tla graph --no-branches --out Wallet.graph.json
 )
+# A config file that init proposes for a log, and the editor's task.
+mkdir proposed
+cp Lock.tla Lock.cfg raw/lock.log proposed
+(cd proposed && tla init --log lock.log --vscode && rm -rf runs)
 
 # Keep only those parts of the run directories and the cache that later commands read.
 find runs kept -type f ! -name '*.json' ! -name '*.html' ! -name '*.ndjson' -delete

@@ -201,6 +201,7 @@ const RELEASED_REFERENCES = {
     "docs/reference/values.md",
     "docs/reference/witnesses.md",
   ],
+  "1.1.0": ["docs/reference/logs.md#logged-start"],
 };
 
 test("every page that a released version prints is still in the package", () => {

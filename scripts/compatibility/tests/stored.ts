@@ -214,6 +214,24 @@ const STORED_SINCE_1_0_0: Cases = {
   },
 };
 
+const STORED_SINCE_1_1_0: Cases = {
+  "a proposed config file": {
+    cwd: "proposed",
+    run: "tla check lock.log --json",
+    json: { traces: [{ ...PASSES, matched: 5 }] },
+  },
+  "an editor task": {
+    cwd: "proposed",
+    // The task's patterns must still find the failing event in the output.
+    run: `sed 2d lock.log > wrong.log; tla check wrong.log | node -e '
+      const lines = fs.readFileSync(0, "utf8").split("\\n");
+      for (const { pattern } of require("./.vscode/tasks.json").tasks[0].problemMatcher)
+        for (const match of pattern.regexp ? lines.map((line) => line.match(pattern.regexp)) : [])
+          if (match) console.log(match[pattern.file], match[pattern.line])'`,
+    out: [/^wrong\.log 3$/m, /^Lock\.tla 32$/m],
+  },
+};
+
 /** Returns the cases for the project that a release stored. */
 export const storedCases = (release: string): Cases => {
   if (release === "10ec786") return STORED;
@@ -225,6 +243,7 @@ export const storedCases = (release: string): Cases => {
     ...(release !== "188175e" && STORED_SINCE_B72DA68),
     ...(!["188175e", "b72da68"].includes(release) && STORED_SINCE_C5BBAEF),
     ...(!["188175e", "b72da68", "c5bbaef"].includes(release) && STORED_SINCE_1_0_0),
+    ...(!["188175e", "b72da68", "c5bbaef", "1.0.0"].includes(release) && STORED_SINCE_1_1_0),
   });
   // The hand-written files are the same as in dc8a0cc, and the programs in shelf/ test the copied client files.
   return Object.fromEntries(

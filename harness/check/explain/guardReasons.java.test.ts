@@ -9,8 +9,9 @@ VARIABLES mail, clock
 Init == mail = {[from |-> "a", to |-> "b"]} /\ clock = 0
 Tick == clock' = clock + 1 /\ UNCHANGED mail
 Stop == mail = {} /\ UNCHANGED <<mail, clock>>
+Ring == clock * clock = 2 /\ UNCHANGED <<mail, clock>>
 Handle(i, m) == mail' = mail \ {m} /\ UNCHANGED clock
-Next == Tick \/ Stop \/ \E m \in mail : Handle(m.to, m)`;
+Next == Tick \/ Stop \/ Ring \/ \E m \in mail : Handle(m.to, m)`;
 
 const explain = async (event: Line, options: Options = {}) => {
   const { run } = await checkRuns({ run: [[event]] }, { module, reasons: "all", ...options });
@@ -29,7 +30,7 @@ describe.skipIf(!toolchain.ok)("the reason for a mismatch", () => {
   });
 
   test("is shown if the bound on silent steps makes the verdict inconclusive", async () => {
-    const text = await explain({ action: "Stop" }, { declarations: { silent: ["Tick"] } });
-    expect(text).toMatch(/^inconclusive[^]*this condition is false: mail = \{\}/);
+    const text = await explain({ action: "Ring" }, { declarations: { silent: ["Tick"] } });
+    expect(text).toMatch(/^inconclusive[^]*this condition is false: clock \* clock = 2/);
   });
 });

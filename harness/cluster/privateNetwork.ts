@@ -14,6 +14,9 @@ import { listUdpSockets, type SocketEntry } from "./procfs.ts";
 /** The time for which a UDP port that was open counts as open. */
 const UDP_CACHE_MS = 20;
 
+/** The default holds only some 250 datagrams while this process is busy. Linux limits it to `net.core.rmem_max`. */
+const UDP_BUFFER_BYTES = 4 * 2 ** 20;
+
 /**
  * Gives each node its own 127.0.0.1. There, the ports of the other nodes lead to this class, which therefore knows who
  * dialed. On the 127.0.0.1 of the clients, the ports of all nodes lead here.
@@ -99,9 +102,9 @@ export class PrivateNetwork extends Links {
 
   async #bind({ node, port }: Endpoint, address: string | undefined): Promise<UdpSocket> {
     const gateway = this.#gateways.get(node ?? "");
-    if (gateway !== undefined) return gateway.bind(port, address);
-    const socket = createSocket("udp4");
-    await once(socket.bind(port, HOST), "listening");
+    const socket = gateway === undefined ? createSocket("udp4") : await gateway.bind(port, address);
+    if (gateway === undefined) await once(socket.bind(port, HOST), "listening");
+    socket.setRecvBufferSize(UDP_BUFFER_BYTES);
     return socket;
   }
 

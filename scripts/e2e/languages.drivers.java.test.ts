@@ -80,7 +80,8 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
   test.skipIf(program.isMissing || !toolchain.ok).each(cases)(
     "gives the expected result under replay if it $odd",
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }) => {
-      const { json } = await runReplay(odd);
+      // The default walks take most of a test's time.
+      const { json } = await runReplay(odd, isNightly ? {} : { walkSteps: 200 });
       const { failures, ...report } = json as ReplayReport;
       expect(report.verdict, JSON.stringify(json)).toBe(verdict);
       const lastStep = failures[0]?.shortest?.at(-1)?.replaceAll('"', "") ?? "";

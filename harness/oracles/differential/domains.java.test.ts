@@ -6,7 +6,7 @@ import { childValues, toItf } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { runTlc } from "../../tlc/run.ts";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, NIGHTLY_WITH_TLC, withTempDir } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
 
@@ -70,35 +70,31 @@ const listWithTlc = (sets: readonly string[]): Promise<readonly (readonly ItfVal
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
 
-test(
-  `reduced domains agree with plain TLC (seed ${seed})`,
-  { skip: !toolchain.ok, tags: ["nightly"] },
-  async () => {
-    const random = createRandom(seed);
-    const sets = Array.from({ length: 50 }, () => generateSet(random));
-    const lists = await listWithTlc(sets);
-    expect(lists).toHaveLength(sets.length);
-    const nonempty = lists.filter((list) => list.length > 0);
-    const runs = lists.flatMap((list, index) => {
-      const members = new Set(list.map((element) => JSON.stringify(element)));
-      const run = (conforms: boolean, event: Line): [string, Log[]] => [
-        `${conforms ? "conforms" : "diverges"}: ${JSON.stringify(event)} in ${sets[index] ?? ""}`,
-        [[event]],
-      ];
-      const others = Array.from({ length: 6 }, () => random.pick(random.pick(nonempty)));
-      const values = [...list.slice(0, 1), ...list.slice(-1), ...others, 0, 1, 2, 3, "x"];
-      return [
-        run(list.length > 0, { action: `Unused${index}` }),
-        ...values.map((v) => run(members.has(JSON.stringify(v)), { action: `Used${index}`, args: { v } })),
-      ];
-    });
-    const module = [
-      HEAD,
-      ...sets.map((_, index) => `Used${index}(v) == k' = k\nUnused${index} == k' = k`),
-      "Next ==",
-      ...sets.map((set, index) => String.raw`  \/ \E v \in (${set}) : Used${index}(v) \/ Unused${index}`),
-    ].join("\n");
-    for (const options of [{}, { search: "exhaustive" }] as const)
-      expect(wrongVerdicts(await checkRuns(Object.fromEntries(runs), { module, ...options }))).toEqual([]);
-  },
-);
+test(`reduced domains agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
+  const random = createRandom(seed);
+  const sets = Array.from({ length: 50 }, () => generateSet(random));
+  const lists = await listWithTlc(sets);
+  expect(lists).toHaveLength(sets.length);
+  const nonempty = lists.filter((list) => list.length > 0);
+  const runs = lists.flatMap((list, index) => {
+    const members = new Set(list.map((element) => JSON.stringify(element)));
+    const run = (conforms: boolean, event: Line): [string, Log[]] => [
+      `${conforms ? "conforms" : "diverges"}: ${JSON.stringify(event)} in ${sets[index] ?? ""}`,
+      [[event]],
+    ];
+    const others = Array.from({ length: 6 }, () => random.pick(random.pick(nonempty)));
+    const values = [...list.slice(0, 1), ...list.slice(-1), ...others, 0, 1, 2, 3, "x"];
+    return [
+      run(list.length > 0, { action: `Unused${index}` }),
+      ...values.map((v) => run(members.has(JSON.stringify(v)), { action: `Used${index}`, args: { v } })),
+    ];
+  });
+  const module = [
+    HEAD,
+    ...sets.map((_, index) => `Used${index}(v) == k' = k\nUnused${index} == k' = k`),
+    "Next ==",
+    ...sets.map((set, index) => String.raw`  \/ \E v \in (${set}) : Used${index}(v) \/ Unused${index}`),
+  ].join("\n");
+  for (const options of [{}, { search: "exhaustive" }] as const)
+    expect(wrongVerdicts(await checkRuns(Object.fromEntries(runs), { module, ...options }))).toEqual([]);
+});

@@ -6,7 +6,7 @@ import { toItf, childValues } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { runTlc } from "../../tlc/run.ts";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, NIGHTLY_WITH_TLC, withTempDir } from "../../check/fixtures/validate.ts";
 import {
   CHOICE_CONSTANTS,
   CHOICE_DEFINITIONS,
@@ -16,8 +16,6 @@ import {
 } from "./fixtures/choiceSpec.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
-
-const options = { skip: !toolchain.ok, tags: ["nightly"] };
 
 /** The values of n and s, and the entries of f. */
 type State = readonly ItfValue[];
@@ -108,7 +106,7 @@ const compare = async (module: string, runs: readonly ReturnType<typeof generate
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
 
-test(`steps with large choices agree with plain TLC (seed ${seed})`, options, async () => {
+test(`steps with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
   const random = createRandom(seed);
   const actions = Array.from({ length: 60 }, () =>
     withPrimes(new ChoiceFormula(random, true).generate(), true),
@@ -121,7 +119,7 @@ test(`steps with large choices agree with plain TLC (seed ${seed})`, options, as
   await compare(moduleWith(START, actions), runs);
 });
 
-test(`initial states with large choices agree with plain TLC (seed ${seed})`, options, async () => {
+test(`initial states with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
   const random = createRandom(seed, 1);
   const formulas = Array.from({ length: 8 }, () => new ChoiceFormula(random, false).generate());
   const primed = formulas.map((formula) => withPrimes(formula, true));

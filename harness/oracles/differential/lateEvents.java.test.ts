@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkRuns, event, SEARCHES, wrongVerdicts } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
+import { NIGHTLY_WITH_TLC } from "../../check/fixtures/validate.ts";
 import { createRandom } from "./fixtures/random.ts";
 
 const module = String.raw`EXTENDS Naturals
@@ -57,18 +57,22 @@ const conforms = (logs: Logs): boolean => {
   return search(0, lines);
 };
 
-const options = { skip: !toolchain.ok, tags: ["nightly"] };
+test.for(SEARCHES)(
+  "late events agree with an enumeration of all orders: %s",
+  NIGHTLY_WITH_TLC,
+  async ([, search]) => {
+    const runs = Array.from({ length: 200 }, (_, seed) => generateLogs(seed));
+    expect(Math.abs(runs.filter(conforms).length - 100)).toBeLessThan(70);
+    const named = Object.fromEntries(
+      runs.map((logs, seed) => [`${conforms(logs) ? "conforms" : "diverges"}: ${seed}`, logs]),
+    );
+    expect(wrongVerdicts(await checkRuns(named, { ...search, module, declarations: { skew: 0 } }))).toEqual(
+      [],
+    );
+  },
+);
 
-test.for(SEARCHES)("late events agree with an enumeration of all orders: %s", options, async ([, search]) => {
-  const runs = Array.from({ length: 200 }, (_, seed) => generateLogs(seed));
-  expect(Math.abs(runs.filter(conforms).length - 100)).toBeLessThan(70);
-  const named = Object.fromEntries(
-    runs.map((logs, seed) => [`${conforms(logs) ? "conforms" : "diverges"}: ${seed}`, logs]),
-  );
-  expect(wrongVerdicts(await checkRuns(named, { ...search, module, declarations: { skew: 0 } }))).toEqual([]);
-});
-
-test("messages, after, Init and gaps apply to late events", options, async () => {
+test("messages, after, Init and gaps apply to late events", NIGHTLY_WITH_TLC, async () => {
   const late = (fields = {}) => event("Swap 0 1", { late: 5, ...fields });
   const runs = {
     "diverges: message": [[event("Swap 1 2", { sent: ["m"] }), late({ received: "m" })]],

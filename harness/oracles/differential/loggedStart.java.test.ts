@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Log } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
+import { NIGHTLY_WITH_TLC } from "../../check/fixtures/validate.ts";
 import { createRandom } from "./fixtures/random.ts";
 
-const options = { skip: !toolchain.ok, tags: ["nightly"] };
 const declarations = { start: "logged" } as const;
 
 const module = String.raw`EXTENDS Naturals
@@ -42,7 +41,7 @@ const generateRun = (seed: number): readonly [string, readonly Log[]] => {
   return [`${conforms ? "conforms" : "diverges"}: ${seed}`, logs];
 };
 
-test("a logged start agrees with an enumeration of the initial states", options, async () => {
+test("a logged start agrees with an enumeration of the initial states", NIGHTLY_WITH_TLC, async () => {
   const runs = Object.fromEntries(Array.from({ length: 200 }, (_, seed) => generateRun(seed)));
   expect(Math.abs(Object.keys(runs).filter((name) => name.startsWith("conforms")).length - 100)).toBeLessThan(
     70,
@@ -53,7 +52,7 @@ test("a logged start agrees with an enumeration of the initial states", options,
   }
 });
 
-test("a logged start works with infinite sets, and rejects contradictions", options, async () => {
+test("a logged start works with infinite sets, and rejects contradictions", NIGHTLY_WITH_TLC, async () => {
   const init = (state: object): Log => [{ action: "Init", state }];
   const runs = {
     "conforms: in the set": [init({ x: 70, f: [1, 2] })],

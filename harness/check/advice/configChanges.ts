@@ -9,7 +9,7 @@ import { applyDeclarations } from "../input/applyDeclarations.ts";
 import { authorNameOf } from "../input/authoredNames.ts";
 import { setsInitialState } from "../input/loggedStart.ts";
 import { withInitialEvent } from "../input/runSetup.ts";
-import { footprintsOf } from "../module/analysis/footprint.ts";
+import { footprintsOf, onlyReads } from "../module/analysis/footprint.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 
 /** A change of the config file that may let a diverging run match. */
@@ -32,8 +32,7 @@ export const findUnloggedActions = (loggedNames: readonly string[], spec: Loaded
   const known = new Set(
     [...loggedLeaves, ...(planSilentSteps(spec)?.occurrences ?? [])].map(({ name }) => name),
   );
-  const mayWrite = (action: string): boolean =>
-    footprintsOf(spec)({ seq: 0, action }).some(({ mode }) => mode !== "read");
+  const mayWrite = (action: string): boolean => !onlyReads(footprintsOf(spec)({ seq: 0, action }));
   return [...new Set(leaves.map(({ name }) => name))].filter((name) => !known.has(name) && mayWrite(name));
 };
 

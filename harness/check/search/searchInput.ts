@@ -11,6 +11,7 @@ import {
   modesConflict,
   type Access,
   type Footprint,
+  onlyReads,
 } from "../module/analysis/footprint.ts";
 import type { BatchTables } from "../module/tables.ts";
 import { createMergeFields } from "./mergeInput.ts";
@@ -135,7 +136,7 @@ const serializeRuns = (
     const footprints =
       usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(withRules) : undefined;
     const isReadOnly = (index: number): boolean =>
-      footprints?.[index]?.every(({ mode }) => mode === "read") ?? false;
+      footprints?.[index] !== undefined && onlyReads(footprints[index]);
     const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
     const serializeTiming = createTimingSerializer(segment, spec);
     const serializeEvent = (event: RunEvent, index: number): string => {

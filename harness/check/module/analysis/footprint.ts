@@ -51,6 +51,9 @@ const serialize = (value: unknown): string =>
 /** Returns a key that is the same for equal footprints. Many events share a footprint. */
 export const footprintKey = memoizeByIdentity((footprint: Footprint): string => serialize(footprint));
 
+/** Returns whether a step with this footprint changes nothing. */
+export const onlyReads = (footprint: Footprint): boolean => footprint.every(({ mode }) => mode === "read");
+
 /** Returns whether two footprints conflict, that is, whether the order of their events can matter. */
 export const footprintsConflict = (first: Footprint, second: Footprint): boolean =>
   first.some((left) => second.some((right) => modesConflict(left, right) && mayOverlap(left, right)));

@@ -3,7 +3,7 @@ import { memoizeByIdentity } from "../../../collections.ts";
 import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ValueClass } from "../../input/values/valueClass.ts";
-import { canAnalyzeSteps, footprintsOf } from "./footprint.ts";
+import { canAnalyzeSteps, footprintsOf, onlyReads } from "./footprint.ts";
 import { RenamingCheck, type ConstantTest } from "./renamingCheck.ts";
 import { AnalysisError, createSpecFacts } from "../../../spec/syntax/terms.ts";
 
@@ -47,7 +47,7 @@ export const planMerging = (
   const analyzed = actions.map((action) => ({
     action,
     needs: analyzeAction(action, check, spec),
-    isReadOnly: footprintsOf(spec)({ seq: 0, action }).every(({ mode }) => mode === "read"),
+    isReadOnly: onlyReads(footprintsOf(spec)({ seq: 0, action })),
   }));
   const writers = analyzed.filter(({ isReadOnly }) => !isReadOnly);
   if (writers.some(({ needs }) => needs === undefined)) return undefined;

@@ -335,7 +335,7 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
           while (!fs.existsSync("flood")) await timers.promises.setTimeout(10);
           for (let count = 1; count <= 4200; count += 1) {
             own.send("x", Number(port));
-            // The kernel would drop what does not fit in the relay's receive queue.
+            // The kernel would drop datagrams if the relay's receive queue overflowed.
             if (count % 100 === 0)
               do await timers.promises.setTimeout(5);
               while (/ [0-9A-F]{8}:(?!0{8})[0-9A-F]{8} /.test(fs.readFileSync("/proc/net/udp", "utf8")));

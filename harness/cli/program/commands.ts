@@ -66,10 +66,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       common("--language <name>", "the project's language (default: detected from its files)").choices(
         LANGUAGES.map(({ name }) => name),
       ),
-      common(
-        "--agents",
-        "write only the files for coding agents: instructions and the MCP server configuration",
-      ),
+      common("--agents", "add the files for coding agents: instructions and the MCP server configuration"),
       common("--vscode", "add a VS Code task that shows failures in the editor"),
       shared.LIBRARY,
       ...shared.QUINT_OPTIONS,

@@ -12,10 +12,13 @@ import conformance.protocol.Property;
 import conformance.protocol.Request;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import tlc2.util.FP64;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
@@ -49,6 +52,7 @@ public final class Batch {
   Value[] firstEvents;
   /** The silent steps that are relevant to each kind of event (relevantSilentSteps.ts). */
   private Value[] relevantSteps;
+  private final Map<Set<Long>, Integer> relevanceNumbers = new HashMap<>();
   int monitors;
   final List<Obligation> obligations = new ArrayList<>();
   /** The reductions that have pruned anything in the current run. */
@@ -116,6 +120,13 @@ public final class Batch {
       if (!isRelevant) return false;
     }
     return !kinds.isEmpty();
+  }
+
+  /** Returns a positive number that lists of kinds share only if the same silent steps are relevant to them. */
+  int relevanceOf(List<Integer> kinds) {
+    Set<Long> rows = new HashSet<>();
+    for (int kind : kinds) rows.add(relevantSteps[kind].fingerPrint(FP64.New()));
+    return relevanceNumbers.computeIfAbsent(rows, unused -> relevanceNumbers.size() + 1);
   }
 
   /** Determines whether the step for an event computes its arguments, which costs time and may fail. */

@@ -189,21 +189,28 @@ final class Evaluator extends Choices.Policy {
 
   /** Returns the successors of a state under an event. `kind` is the index of the event among the distinct events. */
   Successors step(State from, int action, int kind) {
-    long key = ((long) from.id << 32) | ((long) kind << 2) | action;
     try {
-      return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], key);
+      return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], keyOf(from, action, kind));
     } catch (EventGuard.Refusal refusal) {
       refusal.kind = kind;
       throw refusal;
     }
   }
 
-  /** Returns the silent steps that may be relevant to some kinds of events, or all for null. They are not cached. */
-  Successors relevantSilent(State from, List<Integer> kinds) {
-    if (kinds == null) return evaluate(SILENT, from, null, null);
+  /**
+   * Returns the silent steps that may be relevant to some kinds of events, or all for null. A caller that may forget
+   * one of the states must not have them cached.
+   */
+  Successors relevantSilent(State from, List<Integer> kinds, boolean isCached) {
+    Long key = isCached ? keyOf(from, SILENT, kinds == null ? 0 : batch.relevanceOf(kinds)) : null;
+    if (kinds == null) return evaluate(SILENT, from, null, key);
     Value[] numbers = new Value[kinds.size()];
     for (int i = 0; i < numbers.length; i++) numbers[i] = IntValue.gen(kinds.get(i) + 1);
-    return evaluate(RELEVANT_SILENT, from, new TupleValue(numbers), null);
+    return evaluate(RELEVANT_SILENT, from, new TupleValue(numbers), key);
+  }
+
+  private static long keyOf(State from, int action, int kind) {
+    return ((long) from.id << 32) | ((long) kind << 2) | action;
   }
 
   /** Returns the steps of one of the actions in Next, with any arguments. */

@@ -28,7 +28,7 @@ final class Leap {
       if (Cells.mix(evaluator.fingerprint(node.state)) % Thresholds.leapTicks == 0) return;
       batch.watch(search);
       int known = evaluator.stateCount;
-      Successors next = evaluator.relevantSilent(node.state, kinds);
+      Successors next = evaluator.relevantSilent(node.state, kinds, false);
       if (!isSameStep(next, first)) return;
       State state = next.states.get(0);
       if (search.timetable.effectOf(node, node.state, state) != Effect.APPROACHES) return;

@@ -626,7 +626,7 @@ final class Search {
   }
 
   private Successors silentSteps(Node node, List<Integer> kinds) {
-    return kinds == null ? allSilent(node) : evaluator.relevantSilent(node.state, kinds);
+    return evaluator.relevantSilent(node.state, kinds, true);
   }
 
   private Successors allSilent(Node node) {

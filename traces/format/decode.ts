@@ -269,6 +269,8 @@ export class TraceReader {
   #addEvent(located: LocatedEvent): void {
     const { event } = located;
     this.#seq = event.seq;
+    if (this.#gap !== undefined && this.#firstNode === undefined && event.node !== undefined)
+      this.#gap.firstWithNode = event;
     this.#firstNode ??= event.node;
     this.#hasLateField ||= event.late !== undefined;
     if (this.#gap !== undefined) {

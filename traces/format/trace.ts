@@ -62,6 +62,8 @@ export interface LocatedGap {
    * the times of operations, and the vector clocks or timestamps of a second node.
    */
   readonly unread?: readonly ("late" | "operations" | "clocks" | "times")[];
+  /** The first event that names a node, if it is after the gap. An earlier incarnation may have had another node. */
+  readonly firstWithNode?: TraceEvent;
 }
 
 /** An event and its location. */

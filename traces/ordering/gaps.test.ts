@@ -104,3 +104,32 @@ test("the other files of a restarted program show what a gap may hide", async ()
   expect(await classify([[operation], [GAP]], undefined, names)).toBe("/A");
   expect(await classify([[step("B", { at: 5 }), GAP], [operation]], undefined, names)).toBe("/B");
 });
+
+describe.for([
+  { order: "timestamps", skew: 0, at: (node: string, at: number) => ({ node, at }) },
+  {
+    order: "vector clocks",
+    skew: undefined,
+    at: (node: string, at: number) => ({ node, clock: { [node]: at } }),
+  },
+])("with $order, the node after a gap counts in whichever incarnation it is named", ({ skew, at }) => {
+  const [before, init] = [step("A", at("a", 1)), step("Init")];
+  test.for([
+    ["the gap ends the first", (after: object) => [[before, GAP], [after]]],
+    ["the gap starts the second", (after: object) => [[before], [GAP, after]]],
+    ["the gap follows a restart", (after: object) => [[before], [init, GAP, after]]],
+    [
+      "a later one has a gap too",
+      (after: object) => [
+        [before, GAP],
+        [init, GAP, after],
+      ],
+    ],
+    ["the first event has no node", (after: object) => [[step("N"), before, GAP], [after]]],
+  ] as const)("%s", async ([, logsOf]) => {
+    const classifyWith = (node: string) =>
+      classify(logsOf(step("B", at(node, 2))), skew, ["a.ndjson.1", "a.ndjson"]);
+    expect(await classifyWith("a")).toMatch(/^AN?\/$/u);
+    expect(await classifyWith("b")).toMatch(/^\/AN?$/u);
+  });
+});

@@ -245,8 +245,7 @@ const joinIncarnations = (
     .slice(usable.length)
     .reduce((sum, trace) => sum + trace.events.length + (trace.gap?.skipped ?? 0), gap.skipped);
   const located = { file: usable.at(-1)?.file ?? file, ...gap, skipped };
-  const later = [{ ...usable.at(-1), events: [] }, ...incarnations.slice(usable.length)];
-  return { file, events, gap: withUnreadParts(located, later, events[0]?.event.node) };
+  return { file, events, gap: withUnreadParts(located, events, incarnations.slice(usable.length)) };
 };
 
 /**

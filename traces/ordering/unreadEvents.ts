@@ -22,17 +22,22 @@ export const unreadFeaturesOf = (
 export const withLateLoss = (gap: LocatedGap): LocatedGap =>
   gap.unread?.includes("late") === true ? gap : { ...gap, unread: [...(gap.unread ?? []), "late"] };
 
-/** Adds to a gap what later parts of its log show. Like the lines after the gap, they are not validated. */
+/** Adds to a gap what the other incarnations of its program show. Those after the gap are not validated. */
 export const withUnreadParts = (
   gap: LocatedGap,
-  parts: readonly Pick<Trace, "events" | "gap" | "afterLeadingGap">[],
-  firstNode: string | undefined,
+  validated: Trace["events"],
+  laterParts: readonly Pick<Trace, "events" | "gap">[],
 ): LocatedGap => {
-  const unread = new Set(gap.unread);
-  for (const part of parts) {
+  let firstNode = validated.find(({ event }) => event.node !== undefined)?.event.node;
+  const unread = new Set<UnreadFeature>();
+  const add = (event: TraceEvent): void => {
+    firstNode ??= event.node;
+    for (const feature of unreadFeaturesOf(event, firstNode)) unread.add(feature);
+  };
+  for (const part of [{ events: [], gap }, ...laterParts]) {
+    for (const { event } of part.events) add(event);
+    if (part.gap?.firstWithNode !== undefined) add(part.gap.firstWithNode);
     for (const feature of part.gap?.unread ?? []) unread.add(feature);
-    for (const { event } of [...part.events, ...(part.afterLeadingGap?.events ?? [])])
-      for (const feature of unreadFeaturesOf(event, firstNode)) unread.add(feature);
   }
   return unread.size === 0 ? gap : { ...gap, unread: [...unread] };
 };

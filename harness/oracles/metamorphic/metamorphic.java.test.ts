@@ -39,7 +39,8 @@ describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it i
       async (seed) => {
         expect((await checkSpec({ seed, runs: RUNS_PER_SPEC, sampleSize: 4 })).join("\n\n")).toBe("");
       },
-      600_000,
+      // Most seeds take two minutes. With unbounded silent steps, the exhaustive searches can take much longer.
+      1_800_000,
     );
 
     test("the relations seldom need their exceptions", async ({ annotate }) => {

@@ -90,6 +90,7 @@ describe("an event is certain only if it happens before every lost event", () =>
       "/A",
       0,
     ],
+    ["no node after the gap", [[step("A", { node: "a", at: 5 }), GAP, step("B", { at: 1 })]], "A/", 0],
   ])("%s", async ([, logs, expected, skew]) => {
     // Without a certain event, it does not matter which of the others are read.
     const normalize = (text: string): string => (expected === "/" ? text.replace(/\/.*/u, "/") : text);

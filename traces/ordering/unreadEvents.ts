@@ -13,7 +13,8 @@ export const unreadFeaturesOf = (
 ): readonly UnreadFeature[] => {
   const late: readonly UnreadFeature[] = event.late === undefined ? [] : ["late"];
   if (isOperation(event)) return [...late, "operations"];
-  if (event.node === firstNode) return late;
+  // A log is only split by node if all its events have one.
+  if (event.node === undefined || event.node === firstNode) return late;
   if (event.clock !== undefined) return [...late, "clocks"];
   return event.at !== undefined && event.nodeSeq === undefined ? [...late, "times"] : late;
 };

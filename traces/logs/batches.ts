@@ -29,10 +29,13 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
   // A list that is no batch shows only whether an empty result stands for a part, or for an optional second event.
   const isComplete = events.length === results.length && events.every(isMapped);
   const lists = events.some(namesFollowingEvents) ? [] : findLists(record, !isComplete);
-  const batches = lists.filter(({ isBatch }) => isBatch).map(({ parts }) => parts);
-  const [batch] = batches;
-  const candidates = [...batches, ...(isComplete ? [] : lists.map(({ parts }) => parts))];
-  const aligned = candidates.find((parts) => parts.length === results.length);
+  const batches = lists.filter(({ isBatch }) => isBatch);
+  const batch = batches[0]?.parts;
+  // If a batch has more parts than results, one is missing, whatever the length of a list inside its parts.
+  const isInFilteredBatch = ({ path }: List): boolean =>
+    batches.some((outer) => outer.parts.length > results.length && path.startsWith(`${outer.path}[]`));
+  const candidates = [...batches, ...(isComplete ? [] : lists.filter((list) => !isInFilteredBatch(list)))];
+  const aligned = candidates.find(({ parts }) => parts.length === results.length)?.parts;
   if (aligned !== undefined)
     return aligned.map((part, index) => ({ record, part, events: results[index] ? [results[index]] : [] }));
   if (batch === undefined) return splitByResult(record, events);
@@ -82,6 +85,7 @@ const splitByResult = (record: unknown, events: readonly ReturnedEvent[]): reado
 
 /** The items of all lists that have the same path in a record, apart from positions. */
 interface List {
+  readonly path: string;
   readonly parts: Part[];
   /** Whether the list is the record, or else each item has a message and nothing that contains the list has one. */
   isBatch: boolean;
@@ -110,7 +114,11 @@ const below = (outer: Position, name: string, wrap: Position["rebuild"]): Positi
 const findLists = (record: unknown, looksInMessages: boolean): readonly List[] => {
   const lists = new Map<string, List>();
   const visitList = (items: readonly unknown[], position: Position): void => {
-    const list = lists.get(position.path) ?? { parts: [], isBatch: !position.isInMessage };
+    const list = lists.get(position.path) ?? {
+      path: position.path,
+      parts: [],
+      isBatch: !position.isInMessage,
+    };
     lists.set(position.path, list);
     const inner = below(position, "[]", (item) => [item]);
     for (const item of items) {

@@ -75,6 +75,12 @@ describe("a part of a batch that gives no event", () => {
     expect(await read([batch("a", "tick"), batch("tick")], filtered)).toBe("A (1 {scopes}) (1 tick)");
   });
 
+  test("is noticed if a list inside a part is as long as the filtered results", async () => {
+    const log = [{ items: [{ msg: "tick", ids: [1] }, { msg: "start" }] }, { action: "B" }];
+    const convert = (record: object) => ("items" in record ? [{ run: "x" }] : { run: "x", ...record });
+    expect(await read(log, convert, ["start"])).toBe("CFG095 at 1");
+  });
+
   test("is allowed by the kind of its record, or by a function that sees it as the only part", async () => {
     const isTick = (record: unknown) => spansOf(record as Batch).every(({ name }) => name === "tick");
     expect(await read([batch("a", "tick")], orNothing, ["{scopes}"])).toBe("A (1 tick)");

@@ -12,6 +12,7 @@ import conformance.protocol.Property;
 import conformance.protocol.Request;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +53,7 @@ public final class Batch {
   Value[] firstEvents;
   /** The silent steps that are relevant to each kind of event (relevantSilentSteps.ts). */
   private Value[] relevantSteps;
+  private long[] relevanceFingerprints;
   private final Map<Set<Long>, Integer> relevanceNumbers = new HashMap<>();
   int monitors;
   final List<Obligation> obligations = new ArrayList<>();
@@ -124,8 +126,13 @@ public final class Batch {
 
   /** Returns a positive number that lists of kinds share only if the same silent steps are relevant to them. */
   int relevanceOf(List<Integer> kinds) {
+    if (relevanceFingerprints == null) {
+      relevanceFingerprints = Arrays.stream(relevantSteps)
+        .mapToLong(row -> row.fingerPrint(FP64.New()))
+        .toArray();
+    }
     Set<Long> rows = new HashSet<>();
-    for (int kind : kinds) rows.add(relevantSteps[kind].fingerPrint(FP64.New()));
+    for (int kind : kinds) rows.add(relevanceFingerprints[kind]);
     return relevanceNumbers.computeIfAbsent(rows, unused -> relevanceNumbers.size() + 1);
   }
 

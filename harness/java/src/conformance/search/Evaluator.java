@@ -190,11 +190,15 @@ final class Evaluator extends Choices.Policy {
   /** Returns the successors of a state under an event. `kind` is the index of the event among the distinct events. */
   Successors step(State from, int action, int kind) {
     try {
-      return evaluate(action, from, action == SILENT ? null : batch.events.kinds[kind], keyOf(from, action, kind));
+      return evaluate(action, from, batch.events.kinds[kind], keyOf(from, action, kind));
     } catch (EventGuard.Refusal refusal) {
       refusal.kind = kind;
       throw refusal;
     }
+  }
+
+  Successors allSilent(State from) {
+    return relevantSilent(from, null, true);
   }
 
   /**

@@ -616,21 +616,17 @@ final class Search {
 
   /** Returns the evaluation that includes the silent step to a node. */
   Successors silentStepsTo(Node node) {
-    if (node.ruleCounts == null) return allSilent(node.parent);
+    if (node.ruleCounts == null) return evaluator.allSilent(node.parent.state);
     int rule = Arrays.mismatch(node.ruleCounts, node.parent.ruleCounts);
     return evaluator.step(node.parent.state, Evaluator.TAKE_LABELLED, node.event.rules.kind(rule));
   }
 
   List<State> silentSuccessors(Node node) {
-    return note(node, null, allSilent(node));
+    return note(node, null, evaluator.allSilent(node.state));
   }
 
   private Successors silentSteps(Node node, List<Integer> kinds) {
     return evaluator.relevantSilent(node.state, kinds, true);
-  }
-
-  private Successors allSilent(Node node) {
-    return evaluator.step(node.state, Evaluator.SILENT, 0);
   }
 
   private Node silentChild(Node node, State state) {

@@ -106,7 +106,7 @@ public final class Steps {
 
   /** Each action is evaluated on its own, so that an error or a limit in one action does not hide the others. */
   List<Step> from(State source, int kind) {
-    if (kind == SILENT) return stepsIn(evaluator.step(source, Evaluator.SILENT, 0));
+    if (kind == SILENT) return stepsIn(evaluator.allSilent(source));
     if (kind != ANY) return stepsIn(evaluator.step(source, Evaluator.TAKE_LABELLED, kind));
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < actionCount; i++) steps.addAll(stepsIn(evaluator.actionSteps(source, i)));

@@ -90,7 +90,7 @@ public final class Transitions {
 
   private boolean hasSilentStep(State from) throws Incomplete {
     if (batch.maxSilent == 0) return false;
-    for (State state : statesOf(evaluator.step(from, Evaluator.SILENT, 0))) if (state != from) return true;
+    for (State state : statesOf(evaluator.allSilent(from))) if (state != from) return true;
     return false;
   }
 

@@ -3,8 +3,15 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { bool, int, canonicalText } from "../../spec/values/value.ts";
-import { createUncachedSession, loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { bool, int, canonicalText, model } from "../../spec/values/value.ts";
+import { loadTestSpec } from "../fixtures/runs.ts";
+import {
+  createTestSession,
+  createUncachedSession,
+  loadFixtureSpec,
+  toolchain,
+  withTempDir,
+} from "../fixtures/validate.ts";
 import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
 import type { TraceSession } from "./traceEvaluator.ts";
 
@@ -65,6 +72,26 @@ test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and trun
       encoding: "utf8",
     });
     expect(repeated.match(/:\d+ answer /g)).toHaveLength(2);
+  }),
+);
+
+test.skipIf(!toolchain.ok)("a set that is too large to list comes back as any version of TLC prints it", () =>
+  withTempDir(async (directory) => {
+    const module = String.raw`EXTENDS Integers
+VARIABLE s
+Init == s = {}
+Has == {-3, 9} \in s /\ s' = {}
+Next == Has`;
+    const spec = await loadTestSpec(directory, { module });
+    await withEvaluatorPool(createTestSession(directory), async (session) => {
+      const ask = (...texts: readonly string[]) => {
+        const queries = texts.map((text) => ({ states: [[model(text)]] }));
+        return listSteps({ header, queries, limit: 5 }, spec, session);
+      };
+      const lists = listsOf(await ask("SUBSET -3..9", "SUBSET (-3..9)", "SUBSET (-2..10)"));
+      expect(lists.map(({ steps, error }) => error ?? steps.length)).toEqual([1, 1, 0]);
+      expect(JSON.stringify(await ask(String.raw`SUBSET -3..9 \ Nat`))).toContain("too large to list");
+    });
   }),
 );
 

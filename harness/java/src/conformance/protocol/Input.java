@@ -160,7 +160,7 @@ public class Input {
     if (word.equals("Conf_Empty")) return EMPTY;
     Value[] operands = skip("(") ? values(")") : null;
     if (word.equals("Conf_Below")) return Conf_BigInt.of(Conf_BigInt.integerOf(operands[0]).not());
-    if (word.equals("Conf_Printed")) return new PrintedValue(((StringValue) operands[0]).val.toString()).value();
+    if (word.equals("Conf_Printed")) return PrintedValue.parse(((StringValue) operands[0]).val.toString());
     if (word.equals("Conf_Pair")) return TLC.MakeFcn(operands[0], operands[1]);
     if (word.equals("Conf_Merge")) return TLC.CombineFcn(operands[0], operands[1]);
     throw new IllegalStateException("the request has the unknown name " + word);
@@ -175,7 +175,11 @@ public class Input {
   /** In an answer, a set that is too large to list looks like a model value. It must not come back as one. */
   private static Value modelValue(String name) {
     if (name.indexOf(' ') < 0 && name.indexOf('.') < 0) return ModelValue.make(name);
-    throw Failure.of(new IllegalStateException("The state contains a set that is too large to list: " + name));
+    throw unlistedSet(name);
+  }
+
+  static Failure unlistedSet(String text) {
+    return Failure.of(new IllegalStateException("The state contains a set that is too large to list: " + text));
   }
 
   RecordValue record(String separator) {

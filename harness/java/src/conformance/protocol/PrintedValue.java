@@ -20,16 +20,25 @@ final class PrintedValue extends Input {
 
   private static final Pattern MODEL_VALUE = Pattern.compile("(?!(TRUE|FALSE)\\b)\\d*[A-Za-z_]"),
     RECORD_SET = Pattern.compile("\\[\\w+:"),
-    RECORD = Pattern.compile("\\[[^ \\[{(<]+ \\|->");
+    RECORD = Pattern.compile("\\[[^ \\[{(<]+ \\|->"),
+    END = Pattern.compile("\\z");
 
-  PrintedValue(String text) {
+  private PrintedValue(String text) {
     super(text);
+  }
+
+  /** Refuses a text such as `SUBSET 1..9 \cup Nat`, of which only the start is a value. */
+  static Value parse(String text) {
+    PrintedValue input = new PrintedValue(text);
+    Value value = input.value();
+    if (!input.isAt(END)) throw unlistedSet(text);
+    return value;
   }
 
   @Override
   public Value value() {
     if (skip("SUBSET ")) return new SubsetValue(value());
-    if (skip("(")) return productOrFunction();
+    if (skip("(")) return parenthesized();
     if (isAt(MODEL_VALUE)) return ModelValue.make(word());
     if (isAt(RECORD_SET) && skip("[")) {
       RecordValue fields = record(":");
@@ -44,7 +53,8 @@ final class PrintedValue extends Input {
     return skip("..") ? Conf_BigRange.of(Conf_BigInt.integerOf(value), new BigInteger(word())) : value;
   }
 
-  private Value productOrFunction() {
+  /** Parses a product, a function, or the interval that TLC 1.8 parenthesizes in `SUBSET (1..20)`. */
+  private Value parenthesized() {
     List<Value> factors = new ArrayList<>();
     Value function = null;
     for (; !skip(")"); skip(function == null ? "\\X" : "@@")) {
@@ -54,6 +64,7 @@ final class PrintedValue extends Input {
         function = function == null ? pair : TLC.CombineFcn(function, pair);
       } else factors.add(value);
     }
-    return function != null ? function : new SetOfTuplesValue(factors.toArray(new Value[0]));
+    if (function != null) return function;
+    return factors.size() == 1 ? factors.get(0) : new SetOfTuplesValue(factors.toArray(new Value[0]));
   }
 }

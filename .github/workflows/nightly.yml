@@ -18,7 +18,8 @@ permissions:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    # The metamorphic tests run in one worker, and can take four hours on a slow machine.
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

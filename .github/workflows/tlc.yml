@@ -19,7 +19,8 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    # The metamorphic tests run in one worker, and can take four hours on a slow machine.
+    timeout-minutes: 360
     continue-on-error: ${{ inputs.release && matrix.tlc == 'v1.8.0' }}
     strategy:
       fail-fast: false

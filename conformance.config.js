@@ -227,7 +227,7 @@ export default defineConfig({
     },
     {
       name: "published",
-      description: "our implementation of the election, against the spec that Bloomberg published",
+      description: "our implementation of the election, against our restatement of Bloomberg's spec",
       spec: "spec/published/BlazingMQLeaderElection.tla",
       cfg: "spec/published/trace.cfg",
       models: publishedModels,
@@ -274,15 +274,16 @@ export default defineConfig({
         },
       ],
     },
-    // Logs of real brokers. To validate your own, run `check --project broker DIRECTORY`.
+    // To validate the logs of real brokers, run `check --project broker DIRECTORY`.
     ...brokers.projects.map((project) => ({
       ...project,
+      description: `logs that our own implementation wrote in BlazingMQ's format, against ${project.spec}`,
       traces: ["docs/example/brokers/*.log"],
       acknowledge: [
         ...project.acknowledge,
         {
           code: "VAC003",
-          reason: "The bundled logs are one short run; they only show that real logs are read.",
+          reason: "The example logs are one short simulated run. They only show that the converter works.",
         },
       ],
     })),

@@ -83,7 +83,7 @@ export default {
   projects: [
     {
       name: "broker/election",
-      description: "logs of real BlazingMQ brokers, against our spec of the election",
+      description: "logs in BlazingMQ's format, against our spec of the election",
       spec: "spec/election/Logged.tla",
       cfg: "spec/election/logs.cfg",
       models: {},
@@ -100,7 +100,7 @@ export default {
     },
     {
       name: "broker/state",
-      description: "logs of real BlazingMQ brokers, against our spec of the cluster state",
+      description: "logs in BlazingMQ's format, against our spec of the cluster state",
       spec: "spec/ledger/BlazingMQLedger.tla",
       cfg: "spec/ledger/logs.cfg",
       models: {},

@@ -1,8 +1,16 @@
 import type { CoveredBranch, CoverageReport } from "../check/result/coverageReport.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { CoverageFilesReport } from "./report.ts";
+import { untakenActionNames, type ProjectCoverage } from "./projectCoverage.ts";
+import type { CoverageFilesReport, ProjectReport } from "./report.ts";
 import { pluralize, formatTable } from "../text.ts";
-import { flattenLines, joinLines, formatErrors, formatListLine, formatSpecLocation } from "./lines.ts";
+import {
+  flattenLines,
+  joinLines,
+  formatErrors,
+  formatListLine,
+  formatSpecLocation,
+  type Lines,
+} from "./lines.ts";
 
 /** Formats the text report of `tla-conformance coverage`. */
 export const formatCoverageReport = (report: CoverageFilesReport, errors: readonly Problem[]): string =>
@@ -38,7 +46,60 @@ export const formatCoverage = (coverage: CoverageReport): readonly string[] => {
   );
 };
 
-const formatBranch = ({ at, calls, text, possible }: CoveredBranch): string => {
+/** Says how many actions a system's checks compared with its code, and names all others. */
+export const summarizeProjectCoverage = (
+  coverage: ProjectCoverage,
+  { check, replays, simulations = [], regressions = [] }: ProjectReport,
+): readonly [figure: string, details: string] => {
+  const names = untakenActionNames(coverage).join(", ");
+  const hasFailure = [...(check?.traces ?? []), ...replays, ...simulations, ...regressions].some(
+    ({ verdict }) => verdict !== "conforms",
+  );
+  return [
+    `${coverage.actionsTaken} of ${coverage.actionsTotal}`,
+    names === ""
+      ? "every action was compared with the code"
+      : `${hasFailure ? "not taken in a passing test" : "never compared with the code"}: ${names}`,
+  ];
+};
+
+/** Formats a table of the checks that took each action, followed by the missing branches of the taken actions. */
+export const formatProjectCoverage = ({
+  actions,
+  branchesTaken,
+  branchesTotal,
+  notes,
+}: ProjectCoverage): readonly string[] => {
+  const rows = actions.map(({ action, takenBy, branches }) => [
+    action,
+    `${branches.filter(({ taken }) => taken === true).length} of ${branches.length}`,
+    takenBy.join(", ") || "nothing",
+  ]);
+  const listBranches = (title: string, state: false | null): Lines => {
+    const lines = actions
+      .filter(({ takenBy }) => takenBy.length > 0)
+      .flatMap(({ action, branches }) =>
+        branches
+          .filter(({ taken }) => taken === state)
+          .map((branch) => `    ${action}: ${formatBranch(branch)}`),
+      );
+    return lines.length > 0 && [`  ${title}:`, ...lines];
+  };
+  return flattenLines(
+    `branches compared: ${branchesTaken} of ${branchesTotal}`,
+    formatTable([["action", "branches", "taken by"], ...rows]).map((line) => `  ${line}`),
+    listBranches("branches never taken", false),
+    listBranches("branches not known to be taken", null),
+    notes.map((note) => `  ${note}`),
+  );
+};
+
+const formatBranch = ({
+  at,
+  calls,
+  text,
+  possible = 0,
+}: Pick<CoveredBranch, "at" | "calls" | "text"> & { readonly possible?: number }): string => {
   const [call] = calls ?? [];
   const callSite = call === undefined ? "" : `, called at ${call.line}:${call.column}`;
   const candidateText = possible === 0 ? "" : `; ${pluralize(possible, "event")} could have taken it`;

@@ -16,6 +16,7 @@ import type { ReplayReport } from "../replay/replayReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import type { DoctorCheck } from "../tlc/doctor.ts";
 import type { Verdict } from "../verdict.ts";
+import type { ProjectCoverage } from "./projectCoverage.ts";
 
 /** The result of a command. It is printed by `--json`, and every other report format is derived from it. */
 export type Report = ResultReport | (BaseReport & FailedReport);
@@ -89,6 +90,8 @@ export interface FailedReport<Command extends string = string> {
 export interface RunReport extends ReportWithVerdict {
   readonly command: "run";
   readonly all: boolean;
+  /** False with `--no-mutation`. */
+  readonly mutation?: boolean;
   readonly seed: number;
   readonly doctor: readonly DoctorCheck[];
   /** The results for each system in the config file. */
@@ -118,6 +121,12 @@ export interface ProjectReport {
   readonly replays: readonly (ReplayReport & { readonly name: string })[];
   /** The first element of `replays`. */
   readonly replay: ReplayReport | null;
+  /** One report per simulated model. Absent in the shard results of versions that did not simulate. */
+  readonly simulations?: readonly NamedSimulation[];
+  /** What all checks together compared with the code. Absent if the run was stopped or the spec has errors. */
+  readonly coverage?: ProjectCoverage | undefined;
+  /** Set if `--bail` stopped the run before this system was finished. */
+  readonly stopped?: true | undefined;
   /** The results of the saved failures. Absent if there are none. */
   readonly regressions?: readonly PathFileReport[];
   readonly selfTest: SelfTestReport;
@@ -129,6 +138,8 @@ export interface ProjectReport {
   /** Absent if there is nothing to say about the recording. */
   readonly recording?: RecordingReport | undefined;
 }
+
+export type NamedSimulation = SimulationReplayReport & { readonly name: string };
 
 interface RecordingReport {
   readonly notes: readonly string[];
@@ -180,8 +191,8 @@ export interface WitnessTally {
 export interface MutantReport {
   readonly name: string;
   readonly description: string;
-  /** What killed the mutant first: a replay, a negative test (`forbidden step`) or a recorded trace. */
-  readonly caughtBy: "replay" | "forbidden step" | "trace" | null;
+  /** What killed the mutant first: a replay, a negative test (`forbidden step`), a recorded trace or a simulation. */
+  readonly caughtBy: "replay" | "forbidden step" | "trace" | "simulation" | null;
   /** The cfg file and step, or the trace file and line, that killed the mutant. */
   readonly where: string | null;
 }

@@ -7,6 +7,7 @@ import { formatSeconds, formatTable, pluralize } from "../text.ts";
 import { flattenLines, formatErrors } from "./lines.ts";
 import { isAcknowledged, warningLine } from "../warnings.ts";
 import { describeRequirement, formatCheckReport } from "./checkText.ts";
+import { formatProjectCoverage, summarizeProjectCoverage } from "./coverageText.ts";
 import { formatDriftSummary } from "./driftText.ts";
 import { describeMissingChecks, formatModelReport } from "./modelText.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
@@ -15,10 +16,12 @@ import { costlyHeldRuns, describeHeld } from "./heldRunsText.ts";
 import { describeSkippedKind } from "./recordsText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
+import { formatSimulatedReplayReport } from "./simulationText.ts";
 import {
   survivingMutants,
   type DriftReport,
   type MutantReport,
+  type NamedSimulation,
   type ProjectReport,
   type RunReport,
   type WitnessTally,
@@ -33,13 +36,19 @@ type Row = readonly [check: string, result: string, details: string];
 interface Section {
   readonly heading: string;
   readonly rows: readonly Row[];
+  /** The lines that only `--verbose` shows. */
+  readonly details?: readonly string[] | undefined;
   readonly warnings: readonly Problem[];
 }
 
 /** Formats the text report of `run`: first the failures, then a summary for each system, and last the verdict. */
 export const formatRunReport = displaying((report: RunReport, verbose: boolean): string => {
   const { targets: projects, drift, errors, since = [] } = report;
-  const sections = [...projects.map(projectSection), ...(drift === undefined ? [] : [driftSection(drift)])];
+  const isShard = report.shard !== undefined;
+  const sections = [
+    ...projects.map((project) => projectSection(project, isShard)),
+    ...(drift === undefined ? [] : [driftSection(drift)]),
+  ];
   // Warnings that belong to no section, such as those about the cache. Compare by value, because a report
   // that was combined from shards has been through JSON.
   const sectionWarnings = new Set(
@@ -52,11 +61,13 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
     [...projects.flatMap((project) => failureLines(project, verbose)), ...formatErrors(errors)],
     ...sections
       .filter(({ rows }) => rows.length > 0)
-      .map(({ heading, rows, warnings }) => [
+      .map(({ heading, rows, details = [], warnings }) => [
         heading,
-        ...[...table.splice(0, rows.length), ...summarizeWarnings(warnings, verbose)].map(
-          (line) => `  ${line}`,
-        ),
+        ...[
+          ...table.splice(0, rows.length),
+          ...(verbose ? details : []),
+          ...summarizeWarnings(warnings, verbose),
+        ].map((line) => `  ${line}`),
       ]),
     summarizeWarnings(otherWarnings, verbose),
     undetectedMutationsNote(projects),
@@ -99,9 +110,14 @@ const undetectedMutationsNote = (projects: readonly ProjectReport[]): readonly s
       ];
 };
 
-/** Returns the warnings of a system's recording, trace validation and replays. */
-export const projectWarnings = ({ recording, check, replays }: ProjectReport): readonly Problem[] =>
-  [recording, check, ...replays].flatMap((report) => report?.warnings ?? []);
+/** Returns the warnings of a system's recording, trace validation, replays and simulations. */
+export const projectWarnings = ({
+  recording,
+  check,
+  replays,
+  simulations = [],
+}: ProjectReport): readonly Problem[] =>
+  [recording, check, ...replays, ...simulations].flatMap((report) => report?.warnings ?? []);
 
 const verdictLine = (report: RunReport): string => {
   const { verdict, shard, durationMs, seed, runDir, targets, errors } = report;
@@ -110,7 +126,8 @@ const verdictLine = (report: RunReport): string => {
   const errorCount = errors.length === 0 ? "" : `; ${pluralize(errors.length, "error")}, shown above`;
   const hasSlowChecks = targets.some(({ leftOut, selfTest }) => leftOut + selfTest.untried > 0);
   const hint = hasSlowChecks ? "; run --all includes the slow checks" : "";
-  return `${result} in ${formatSeconds(durationMs)} (seed ${seed}, ${runDir})${unchecked === undefined ? "" : `; ${unchecked}`}${errorCount}${hint}`;
+  const skipped = report.mutation === false ? "; mutation testing was skipped" : "";
+  return `${result} in ${formatSeconds(durationMs)} (seed ${seed}, ${runDir})${unchecked === undefined ? "" : `; ${unchecked}`}${errorCount}${skipped}${hint}`;
 };
 
 const toolchainLine = ({ doctor }: RunReport): string => {
@@ -136,7 +153,9 @@ const driftSection = (drift: DriftReport): Section => {
   };
 };
 
-const projectSection = (project: ProjectReport): Section => {
+const projectSection = (project: ProjectReport, isShard: boolean): Section => {
+  // Other shards compare other actions, so only `merge` shows the coverage.
+  const coverage = isShard ? undefined : project.coverage;
   const { name, model, check, failures, replays, regressions = [], notDeclared, mustReach } = project;
   const hasNoTraces = notDeclared.includes("traces") && notDeclared.includes("record");
   const rows: readonly (Row | false)[] = [
@@ -148,13 +167,17 @@ const projectSection = (project: ProjectReport): Section => {
     ...(check === null ? [] : costlyHeldRuns(check).map(heldRow)),
     hasNoTraces && ["trace validation", "skipped", "the config file sets neither traces nor record"],
     ...replays.map(replayRow),
+    ...(project.simulations ?? []).map(simulationRow),
     regressions.length > 0 && regressionRow(regressions),
     notDeclared.includes("driver") && ["model-based testing", "skipped", "the config file sets no driver"],
+    coverage !== undefined && ["actions compared", ...summarizeProjectCoverage(coverage, project)],
     ...selfTestRows(project),
+    project.stopped === true && ["remaining checks", "skipped", "--bail stopped the run"],
   ];
   return {
     heading: project.description === undefined ? name : `${name}: ${project.description}`,
     rows: rows.filter((row) => row !== false),
+    details: coverage && formatProjectCoverage(coverage),
     warnings: projectWarnings(project),
   };
 };
@@ -193,13 +216,12 @@ const describeUncheckedModels = (models: ModelReport["models"]): readonly string
     return `${models.length === 1 ? "" : `in model ${name}, `}${text}${hint}`;
   });
 
-const validationRow = ({ traces, verdict, coverage }: CheckReport): Row => {
+const validationRow = ({ traces, verdict }: CheckReport): Row => {
   const sum = (key: "matched" | "events"): number => traces.reduce((total, trace) => total + trace[key], 0);
   const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
   const details = [
     `${pluralize(traces.length, "trace")}, ${sum("matched")} of ${sum("events")} events matched`,
     ...(pendingCount > 0 ? [`${pendingCount} with pending obligations`] : []),
-    ...(coverage ? [`${coverage.actionsTaken} of ${coverage.actionsTotal} actions covered`] : []),
   ];
   return ["trace validation", verdict ?? "not checked", details.join("; ")];
 };
@@ -252,6 +274,21 @@ const replayRow = (replay: ProjectReport["replays"][number]): Row => {
   ];
   return ["model-based testing", verdict, details.join("; ")];
 };
+
+const simulationRow = ({
+  name,
+  verdict,
+  tests,
+  steps,
+  edgesCovered,
+  negative,
+  failuresTotal,
+}: NamedSimulation): Row => [
+  "simulation",
+  verdict,
+  `model ${name}: ${pluralize(tests, "behaviour")}, ${edgesCovered} of ${pluralize(steps, "step")} matched, ${pluralize(negative.checked, "test")} of disabled actions` +
+    (failuresTotal > 0 ? `; ${pluralize(failuresTotal, "failure")}` : ""),
+];
 
 const witnessRow = ({ accepted, rejected, unevaluated }: WitnessTally): Row => [
   "independent recheck",
@@ -324,6 +361,9 @@ const failureLines = (project: ProjectReport, verbose: boolean): readonly string
     ...replays
       .filter(({ verdict }) => verdict !== "conforms")
       .map((replay) => formatReplayReport({ ...replay, warnings: [] })),
+    ...(project.simulations ?? [])
+      .filter(({ verdict }) => verdict !== "conforms")
+      .map((report) => formatSimulatedReplayReport({ ...report, warnings: [], errors: [] })),
     ...(project.regressions ?? [])
       .filter(({ verdict }) => verdict !== "conforms")
       .flatMap((report) => [
@@ -343,6 +383,7 @@ const TECHNIQUE_NAMES: Readonly<Record<NonNullable<MutantReport["caughtBy"]>, st
   replay: "model-based testing",
   "forbidden step": "a negative test",
   trace: "trace validation",
+  simulation: "simulation",
 };
 
 const formatMutantResult = ({ caughtBy: killedBy, where }: MutantReport): string =>

@@ -6,6 +6,7 @@ import { buildCheckReport, combineResults } from "../../check/result/validationR
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
 import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
 import { listModuleFiles } from "../../report/html/page.ts";
+import { combineCoverage } from "../../report/projectCoverage.ts";
 import type { ProjectReport, RunReport } from "../../report/report.ts";
 import { formatShard } from "../../shard.ts";
 import { buildModelReport } from "../../spec/model/checkModels.ts";
@@ -184,7 +185,7 @@ const combineProjectReports = (
   units: readonly string[],
 ): ProjectReport => {
   const collectInOrder = <T extends { readonly name: string }>(
-    unit: "model" | "replay",
+    unit: "model" | "replay" | "simulation",
     select: (part: ProjectReport) => readonly T[],
   ) => {
     const unitIndex = ({ name }: T): number => units.indexOf(unitName[unit](first.name, name));
@@ -193,6 +194,7 @@ const combineProjectReports = (
   const selfTests = shardReports.map(({ selfTest }) => selfTest);
   const replays = collectInOrder("replay", (shardReport) => shardReport.replays);
   const models = collectInOrder("model", (shardReport) => shardReport.model.models);
+  const coverages = shardReports.flatMap(({ coverage }) => coverage ?? []);
   const { tlc, runDir } = first.model;
   return {
     ...first,
@@ -208,6 +210,9 @@ const combineProjectReports = (
     recording: shardReports.find(({ recording }) => recording !== undefined)?.recording,
     replays,
     replay: replays[0] ?? null,
+    simulations: collectInOrder("simulation", ({ simulations = [] }) => simulations),
+    coverage: coverages.length < shardReports.length ? undefined : combineCoverage(coverages),
+    stopped: shardReports.find(({ stopped }) => stopped)?.stopped,
     regressions: shardReports.find(({ regressions }) => regressions !== undefined)?.regressions,
     selfTest: {
       badTraces: firstNonNull(selfTests.map(({ badTraces }) => badTraces)),

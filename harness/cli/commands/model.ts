@@ -1,7 +1,7 @@
 import path from "node:path";
 import { allOf } from "../../../traces/problem.ts";
 import { defineCommand, usageError, orFail } from "../session/command.ts";
-import type { Project, ProjectModel } from "../config/project.ts";
+import { isModelChecked, type Project, type ProjectModel } from "../config/project.ts";
 import { checkModels } from "../../spec/model/checkModels.ts";
 import { addActionArguments } from "../../debug/counterexampleSteps.ts";
 import { counterexampleToPath, writePathFile } from "../../replay/simulation/pathFile.ts";
@@ -105,7 +105,16 @@ const selectModels = (
   { models, specFile, cfgFile, quint, libraries }: Project,
   options: ModelOptions,
 ): readonly ProjectModel[] => {
-  if (!selectsModel(options)) return models.filter(({ slow }) => options.all === true || !slow);
+  if (!selectsModel(options)) {
+    const checkedModels = models.filter(isModelChecked);
+    if (checkedModels.length === 0 && models.length > 0)
+      throw usageError(
+        "USE010",
+        "every model in the config file is only simulated",
+        "Select the model to check with --cfg, or with the options for Quint.",
+      );
+    return checkedModels.filter(({ slow }) => options.all === true || !slow);
+  }
   const source = { specFile, cfgFile, libraries, replay: false, slow: false };
   if (quint !== undefined) return [{ ...source, name: modelName({ cfgFile, quint }), quint }];
   const configuredModel = models.find((model) => path.resolve(model.cfgFile) === path.resolve(cfgFile));

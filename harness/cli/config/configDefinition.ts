@@ -99,6 +99,14 @@ const Model = Schema.Union([
       Schema.Boolean,
       "Use this model's state graph for model-based testing. By default, the state graph of `cfg` is used.",
     ),
+    simulate: optional(
+      integerBetween(1, 1_000_000),
+      "Test the driver with this many random behaviours of the model, which `--seed` determines. The model is then model-checked only if it also sets `violates`, `figures`, `maxSteps` or `replay`.",
+    ),
+    depth: optional(
+      integerBetween(1, 10_000),
+      "The maximum number of steps in a behaviour of `simulate`. Default: 100.",
+    ),
     slow: optional(Schema.Boolean, "Check this model only with `--all`."),
   }),
 ]).annotate({

@@ -44,6 +44,13 @@ export type ModelConfig =
       readonly maxSteps?: number;
       /** Use this model's state graph for model-based testing. By default, the state graph of `cfg` is used. */
       readonly replay?: boolean;
+      /**
+       * Test the driver with this many random behaviours of the model, which `--seed` determines. The model is then
+       * model-checked only if it also sets `violates`, `figures`, `maxSteps` or `replay`.
+       */
+      readonly simulate?: number;
+      /** The maximum number of steps in a behaviour of `simulate`. Default: 100. */
+      readonly depth?: number;
       /** Check this model only with `--all`. */
       readonly slow?: boolean;
     };

@@ -48,8 +48,15 @@ export type DriverReference = string | DriverCommand;
 export interface ProjectModel extends ModelCheckRequest {
   /** Whether the model's state graph is used for model-based testing. */
   readonly replay: boolean;
+  /** The number of random behaviours for model-based testing, and their maximum length. */
+  readonly simulate?: number;
+  readonly depth?: number;
   /** Whether the model is checked only with `run --all`. */
   readonly slow: boolean;
 }
+
+/** A simulated model may be too large to explore, unless another key says what exploring it must yield. */
+export const isModelChecked = ({ simulate, replay, violates, figures, maxSteps }: ProjectModel): boolean =>
+  simulate === undefined || replay || (violates ?? figures ?? maxSteps) !== undefined;
 
 export { findConfig } from "./findConfig.ts";

@@ -55,7 +55,9 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
   const names = systems.map(({ name }) => name);
   if (isMultiProject && (names.includes(undefined) || new Set(names).size < names.length))
     return invalid(file, "every entry of projects needs a unique name");
-  const [specError] = systems.flatMap((system) => findSpecError(system, isMultiProject) ?? []);
+  const [specError] = systems.flatMap(
+    (system) => findSpecError(system, isMultiProject) ?? listSimulationErrors(system),
+  );
   if (specError !== undefined) return invalid(file, specError);
   if (
     systems.some(
@@ -102,6 +104,13 @@ const findSpecError = (
     return "quint and maxSteps apply only to a spec whose name ends in .qnt";
   return cfg === undefined ? "cfg is missing" : undefined;
 };
+
+const listSimulationErrors = ({ driver, models = {} }: PartialSystem): readonly string[] =>
+  Object.entries(models).flatMap(([key, model]) => {
+    const { simulate, depth } = model === "holds" ? {} : model;
+    if (simulate === undefined) return depth === undefined ? [] : `model ${key}: depth needs simulate`;
+    return driver === undefined ? `model ${key}: simulate needs a driver` : [];
+  });
 
 /** Validates a config against config.schema.json. Selecting the union member first gives more specific errors. */
 export const validateConfig: Validator = (content) =>

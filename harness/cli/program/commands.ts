@@ -82,6 +82,8 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       "run every check in the config file: model checking, model-based testing, trace validation and mutation testing (see docs/reference/config.md)",
     options: [
       common("--all", "include the checks that are marked as slow, and all mutants"),
+      common("--bail", "stop at the first check that does not pass"),
+      common("--no-mutation", "skip the seeded mutants and the trace mutations"),
       common(
         "--since <commit>",
         "also report what has changed since this commit (default in a GitHub pull request: its base)",

@@ -5,6 +5,9 @@ Examples:
   # Run every check of every system in the config file
   tla-conformance run
 
+  # Find out quickly whether a change to the code breaks conformance
+  tla-conformance run --bail --no-mutation
+
   # Include the slow checks, and write a report for the browser
   tla-conformance run --all --reporter html=report.html`,
 

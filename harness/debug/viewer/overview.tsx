@@ -5,6 +5,7 @@ import type { PageData, PageEntry } from "../../report/html/pageData.ts";
 import { pluralize, formatSeconds } from "../../text.ts";
 import type { Verdict } from "../../verdict.ts";
 import { ClusterRuns } from "./clusterRuns.tsx";
+import { ComparedActions } from "./comparedActions.tsx";
 import { Badge, LongList } from "./value.tsx";
 import { linkTo } from "./route.ts";
 
@@ -46,6 +47,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
         ))}
       </ul>
       <Problems label="Errors" problems={data.errors} />
+      <ComparedActions systems={data.coverage ?? []} />
       <Suites entries={entries} unlisted={data.unlisted} />
       <ClusterRuns runs={data.clusterRuns ?? []} />
       <Problems label="Warnings" problems={data.warnings} />

@@ -38,11 +38,18 @@ const defaultNegativeRate = (labels: number, { behaviours = Infinity, depth }: S
   return Math.min(1, Number((perStep / labels).toPrecision(2)));
 };
 
-/** Tests an implementation with random behaviours. With a time budget, the test ends at the first failure. */
+export interface SimulationTest {
+  /** The fraction of the disabled steps to test. */
+  readonly negative?: number;
+  /** Whether the test ends at the first failure, as it always does with a time budget. */
+  readonly endsAtFailure?: boolean;
+}
+
+/** Tests an implementation with random behaviours. */
 export const replaySimulation = async <World>(
   generator: BehaviourGenerator,
   driver: ReplayDriver<World>,
-  { negative, ...request }: SimulationRequest & { readonly negative?: number },
+  { negative, endsAtFailure = false, ...request }: SimulationRequest & SimulationTest,
   session: GeneratorSession,
 ): Promise<{ readonly replayed: ReplayedSimulation; readonly findings: Findings }> => {
   const { model } = generator;
@@ -76,7 +83,8 @@ export const replaySimulation = async <World>(
       addCount(totals, "failedSteps");
     return behaviour;
   };
-  const isDone = (): boolean => request.seconds !== undefined && findings.failures.size > 0;
+  const isDone = (): boolean =>
+    (endsAtFailure || request.seconds !== undefined) && findings.failures.size > 0;
   const length = Math.min(request.depth, thresholds.simulationPartSteps);
   const simulation = await simulate(generator, request, { ...detail, length, run, isDone }, session);
   const deviations = driver.deviations.map(({ id, reason, where }) => ({ id, reason, where }));

@@ -83,6 +83,9 @@ const toProjectCases = (project: ProjectReport): readonly Case[] => {
     ...model.models.map((modelResult) => toModelCase(`${name}: models`, modelResult)),
     ...(check === null ? [] : toTraceCases(`${name}: traces`, check)),
     ...replays.flatMap((replay) => toReplayCases(`${name}: replay ${replay.name}`, replay)),
+    ...(project.simulations ?? []).flatMap((report) =>
+      toReplayCases(`${name}: simulation ${report.name}`, report),
+    ),
     ...(project.regressions ?? []).flatMap((replay) => toReplayCases(`${name}: regression tests`, replay)),
     ...failures.map((message) => createSystemFailure(`${name}: recording`, message, model)),
     ...listSelfTestFailures(project).map((message) =>

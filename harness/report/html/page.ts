@@ -14,6 +14,8 @@ import { loadCaseBehaviour, createLineReader, type ReportSources } from "../beha
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { findSpecFiles, notationOfCase, type Case, type CaseSubject } from "../cases/case.ts";
 import type { DisplayedRun } from "../behaviour/behaviour.ts";
+import { formatProjectCoverage, summarizeProjectCoverage } from "../coverageText.ts";
+import { toDisplayed } from "../display.ts";
 import { formatStepNumber, shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { checkReportsIn, type Report } from "../report.ts";
 import type { ReportInput } from "../reportInput.ts";
@@ -46,6 +48,7 @@ export const write = async (input: ReportInput, debug?: true): Promise<string> =
     verdict: computePageVerdict(json, errors.length > 0),
     caveat,
     systems: listDescribedSystems(json),
+    coverage: listCoverage(json),
     clusterRuns: listClusterRuns(json),
     entries,
     unlisted: selection.unlisted,
@@ -72,6 +75,18 @@ const listDescribedSystems = (report: Report): PageData["systems"] =>
         description === undefined ? [] : { name, description },
       )
     : [];
+
+const listCoverage = (report: Report): PageData["coverage"] =>
+  ("targets" in report && report.shard === undefined ? report.targets : []).flatMap((project) => {
+    if (project.coverage === undefined) return [];
+    const coverage = toDisplayed(project.coverage);
+    const [figure, remark] = summarizeProjectCoverage(coverage, project);
+    return {
+      name: project.name,
+      summary: `${figure} actions; ${remark}`,
+      details: formatProjectCoverage(coverage),
+    };
+  });
 
 const listClusterRuns = (report: Report): PageData["clusterRuns"] => {
   const targets = report.command === "run" && "targets" in report ? report.targets : [];

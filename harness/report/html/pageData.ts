@@ -22,6 +22,7 @@ export interface PageData {
   readonly caveat?: string | undefined;
   /** The systems that have a description in the config file. */
   readonly systems?: readonly { readonly name: string; readonly description: string }[];
+  readonly coverage?: readonly PageCoverage[];
   /** The runs of clusters. A run that several systems share is listed once. */
   readonly clusterRuns?: readonly RunEvidence[];
   readonly entries: readonly PageEntry[];
@@ -34,6 +35,13 @@ export interface PageData {
   readonly warnings: readonly Problem[];
   /** Set if the page is served by the `debug` command, which handles its requests. */
   readonly debug?: true;
+}
+
+/** What the checks of one system have compared with its code, as in the text report. */
+export interface PageCoverage {
+  readonly name: string;
+  readonly summary: string;
+  readonly details: readonly string[];
 }
 
 /** A trace, a model or a model-based testing failure, as listed in the overview. */

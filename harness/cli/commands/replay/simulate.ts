@@ -1,7 +1,7 @@
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
-import { replaySimulation } from "../../../replay/simulation/replaySimulation.ts";
-import { reportFindings } from "../../../replay/simulation/reportFindings.ts";
+import { replaySimulation, type SimulationTest } from "../../../replay/simulation/replaySimulation.ts";
+import { reportFindings, type FindingsContext } from "../../../replay/simulation/reportFindings.ts";
 import { withSimulator, type SimulationRequest } from "../../../replay/simulation/simulate.ts";
 import {
   simulationReplayReport,
@@ -9,11 +9,13 @@ import {
 } from "../../../replay/simulation/simulationReport.ts";
 import { formatSimulatedReplayReport } from "../../../report/simulationText.ts";
 import { formatShard } from "../../../shard.ts";
+import type { Flags } from "../../../text.ts";
 import { digestOf } from "../../../tlc/cache/store.ts";
 import { exitCode } from "../../../verdict.ts";
 import { orFail } from "../../session/command.ts";
 import { parseDuration, type CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";
+import type { Attempt } from "../../session/testDriver.ts";
 import {
   DEFAULT_RANDOM_DEPTH,
   formatReplayCommand,
@@ -34,39 +36,61 @@ export const createSimulationRequest = (
     ? { behaviours: simulate, depth: depth ?? DEFAULT_RANDOM_DEPTH, seed }
     : { seconds: parseDuration(simulate), depth: depth ?? DEFAULT_TIMED_DEPTH, seed };
 
-/** Runs `tla-conformance replay --simulate`, which tests random behaviours of a model without its graph. */
-export const replaySimulated = async (job: ReplayJob): Promise<CommandResult> => {
+interface DriverSimulation
+  extends SimulationTest, Pick<FindingsContext, "save">, Pick<SimulationResult, "acknowledge"> {
+  readonly mutant?: string;
+  /** Formats a `replay` command for the same model and driver. */
+  readonly commandFor: (flags: Flags) => string;
+}
+
+/** Tests a driver with random behaviours, and shrinks the failures. It is shared by `replay` and `run`. */
+export const simulateDriver = async (
+  { spec, session, driver }: Attempt,
+  request: SimulationRequest,
+  { mutant, save, commandFor, acknowledge, ...test }: DriverSimulation,
+): Promise<SimulationResult> => {
   const startTime = performance.now();
-  const { spec, session, driver, options, blobRequest, project } = job;
-  const request = { ...createSimulationRequest(options, session), shard: blobRequest?.shard };
   const outcome = await withSimulator(spec, session, request, (generator) =>
-    driver.use(createModelDriveRequest(spec, options.mutant), async (activeDriver) => {
+    driver.use(createModelDriveRequest(spec, mutant), async (activeDriver) => {
       const { replayed, findings } = await replaySimulation(
         generator,
         activeDriver,
-        { ...request, negative: options.negative },
+        { ...request, ...test },
         session,
       );
       const reported = await reportFindings(findings, activeDriver, {
         ...session,
         generator,
-        save: (path) => savePath(path, job),
+        save,
         repeatCommand: (behaviours) =>
-          formatSimulateCommand({ ...options, negative: replayed.negativeRate }, { ...request, behaviours }),
+          commandFor(simulateFlags({ ...request, behaviours }, replayed.negativeRate)),
       });
       return { ...replayed, ...reported };
     }),
   );
   const simulation = orFail(outcome);
   const variables = driver.isNative ? [] : spec.model.variables.map(({ name }) => name);
-  const part: SimulationResult = {
+  return {
     ...simulation,
     warnings: uncomparedWarnings(simulation.compared, variables),
-    acknowledge: project.acknowledge,
+    acknowledge,
     spec: { file: spec.specFile, cfg: spec.cfgFile },
     runDir: session.runDir,
     durationMs: Math.round(performance.now() - startTime),
   };
+};
+
+/** Runs `tla-conformance replay --simulate`, which tests random behaviours of a model without its graph. */
+export const replaySimulated = async (job: ReplayJob): Promise<CommandResult> => {
+  const { spec, session, options, blobRequest, project } = job;
+  const request = { ...createSimulationRequest(options, session), shard: blobRequest?.shard };
+  const part = await simulateDriver(job, request, {
+    mutant: options.mutant,
+    negative: options.negative,
+    acknowledge: project.acknowledge,
+    save: (path) => savePath(path, job),
+    commandFor: (flags) => formatReplayCommand(options, flags),
+  });
   const input = {
     model: digestOf(
       [...spec.modules.byName.values()].map(({ bytes }) => String(bytes)),
@@ -90,14 +114,13 @@ export const toSimulationResult = (result: SimulationResult): CommandResult => {
 };
 
 /** Formats the command that runs the first behaviours of a simulation. */
-export const formatSimulateCommand = (
-  options: ReplayCommandOptions,
-  { behaviours, depth, seed, shard }: SimulationRequest,
-): string =>
-  formatReplayCommand(options, {
-    "--simulate": behaviours,
-    "--depth": depth,
-    "--seed": seed,
-    "--negative": options.negative === 0 ? "none" : options.negative,
-    "--shard": shard && formatShard(shard),
-  });
+export const formatSimulateCommand = (options: ReplayCommandOptions, request: SimulationRequest): string =>
+  formatReplayCommand(options, simulateFlags(request, options.negative));
+
+const simulateFlags = ({ behaviours, depth, seed, shard }: SimulationRequest, negative?: number): Flags => ({
+  "--simulate": behaviours,
+  "--depth": depth,
+  "--seed": seed,
+  "--negative": negative === 0 ? "none" : negative,
+  "--shard": shard && formatShard(shard),
+});

@@ -1,13 +1,21 @@
 import path from "node:path";
+import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
+import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { commandLine, type Flags } from "../../../text.ts";
 import { createConcurrencyLimiter, type TlcSession } from "../../../tlc/job.ts";
-import { findConfig, type Project } from "../../config/project.ts";
+import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
+import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
+import type { DriverNaming } from "../../session/specForDriver.ts";
+import { testDriver, type DriverTest, type TestedDriver } from "../../session/testDriver.ts";
 
 /** The options that every part of `run` receives. */
 export interface RunSettings {
   /** Whether to include slow models and all mutants. */
   readonly all: boolean;
+  /** Whether to test the mutants and the trace mutations. */
+  readonly mutation: boolean;
   readonly seed: number;
 }
 
@@ -25,6 +33,31 @@ export const isAborted = ({ signal }: TlcSession): boolean => signal?.aborted ==
  * recorder running next to it would record spurious timeouts of the processes that it manages.
  */
 export const runExclusively = createConcurrencyLimiter(1);
+
+/** Starts a driver, which can take minutes during which other systems may be tested, and then tests it exclusively. */
+export const testDriverExclusively = async <R>(
+  driver: DriverReference,
+  naming: DriverNaming,
+  session: Session,
+  test: Omit<DriverTest<R>, "open">,
+): Promise<TestedDriver<R> & { readonly wasOpened: boolean }> => {
+  const open = (spec: LoadedSpec) => openDriver(driver, driverSpecInfo(spec), session);
+  const opened = await open(naming.spec);
+  const tested = await runExclusively(() =>
+    testDriver(naming, session, {
+      ...test,
+      open: async (spec) => (spec === naming.spec ? opened : open(spec)),
+    }),
+  );
+  return { ...tested, wasOpened: opened.ok };
+};
+
+/** Formats a `replay` command for one model of a system. */
+export const replayCommand = (project: Project, spec: LoadedSpec, flags: Flags): string =>
+  commandForProject("replay", project, {
+    ...modelFlags(spec, (file) => path.relative(process.cwd(), file)),
+    ...flags,
+  });
 
 /** Formats a command line that selects the same system as this run. */
 export const commandForProject = (command: string, { name, file }: Project, flags: Flags = {}): string =>

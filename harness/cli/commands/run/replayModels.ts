@@ -1,10 +1,6 @@
-import path from "node:path";
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
-import type { ProjectReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
@@ -13,12 +9,12 @@ import { catchProblems, commandError, failOn, orFail } from "../../session/comma
 import { openSpec } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
-import { testDriver, type Attempt } from "../../session/testDriver.ts";
+import type { Attempt } from "../../session/testDriver.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
-import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
+import type { ReplayedGraph } from "./coverageParts.ts";
+import { inSubdirectory, isAborted, replayCommand, testDriverExclusively } from "./projectSession.ts";
 import type { ReplayModel } from "./workUnits.ts";
-import { modelFlags } from "../../session/quintOptions.ts";
 
 /** The state graph of a named model. */
 export interface ModelGraph extends DriverNaming {
@@ -54,67 +50,63 @@ const buildCompleteGraph = async (spec: LoadedSpec, session: Session): Promise<B
 };
 
 /**
- * Replays the state graphs of this shard against the system's driver, and returns all graphs under the driver's
- * names. A graph whose names are a guess is replayed in any shard, because wrong names would kill every mutant. So is
- * that of a Quint spec, whose labels depend on the driver's `chooses`.
+ * Returns whether mutation testing must replay a graph that belongs to another shard. If its names are a guess, wrong
+ * names would kill every mutant, and the labels of a Quint spec depend on the driver's `chooses`.
  */
-export const replayGraphs = async (
+export const dependsOnDriver = ({ guess, spec }: ModelGraph): boolean =>
+  guess !== undefined || spec.modules.quint !== undefined;
+
+interface GraphReplay {
+  /** The graph under the driver's names, or undefined if the test could not start, so that no other graph can. */
+  readonly graph?: ModelGraph;
+  readonly replayed?: readonly ReplayedGraph[];
+  readonly problems: readonly Problem[];
+}
+
+/** Replays a state graph against the system's driver. */
+export const replayModel = async (
   project: Project,
-  givenGraphs: readonly ModelGraph[],
-  isInShard: (graph: ModelGraph) => boolean,
+  given: ModelGraph,
   session: Session,
-) => {
+): Promise<GraphReplay> => {
   const { driver: reference } = project;
-  const graphs = [...givenGraphs];
-  const reports: ProjectReport["replays"][number][] = [];
-  const problems: Problem[] = [];
-  for (const [index, graph] of givenGraphs.entries()) {
-    if (reference === null || isAborted(session)) break;
-    const dependsOnDriver =
-      graph.guess !== undefined ||
-      (graph.spec.modules.quint !== undefined && Object.keys(project.mutants).length > 0);
-    if (!isInShard(graph) && !dependsOnDriver) continue;
-    const { name } = graph;
-    session.progress(`replaying ${name}`);
-    const walkSteps = walkStepsFromEnvironment(process.env);
-    if (!walkSteps.ok) return { reports, problems: [...problems, ...walkSteps.problems], graphs };
-    const open = (spec: LoadedSpec) => openDriver(reference, driverSpecInfo(spec), session);
-    const commandFor = (testPath: string | null): string =>
-      commandForProject("replay", project, {
-        ...modelFlags(graph.spec, (file) => path.relative(process.cwd(), file)),
-        "--path": testPath ?? undefined,
-      });
-    const options = {
-      commandFor,
-      walkSteps: walkSteps.value,
-      progress: session.progress,
-      signal: session.signal,
-    };
-    const run = async (attempt: Attempt) => {
-      const { spec } = attempt;
-      const builtGraph =
-        spec === graph.spec ? graph.builtGraph : await buildCompleteGraph(spec, attempt.session);
-      attempt.whenDecided(({ isReported }) => isReported && (graphs[index] = { name, spec, builtGraph }));
-      return replayBuiltGraph(builtGraph, attempt, options);
-    };
-    // Starting a driver can take minutes, during which other systems may be tested.
-    const opened = await open(graph.spec);
-    const { result, errors, warnings } = await runExclusively(() =>
-      testDriver(graph, inSubdirectory(session, name), {
-        open: async (spec) => (spec === graph.spec ? opened : open(spec)),
-        run,
-        outcomesOf: (report) => [report],
-      }),
-    );
-    if (!opened.ok && !result.ok) {
-      if (!isAborted(session)) problems.push(...result.problems);
-      break;
-    }
-    if (!isInShard(graph)) continue;
-    problems.push(...errors, ...(result.ok ? (result.value.errors ?? []) : result.problems));
-    if (!result.ok) continue;
-    const allWarnings = applyAcknowledgements([...result.value.warnings, ...warnings], project.acknowledge);
-    reports.push({ ...result.value, warnings: allWarnings, name });
-  }
-  return { reports, problems, graphs };
+  const { name } = given;
+  if (reference === null || isAborted(session)) return { problems: [] };
+  session.progress(`replaying ${name}`);
+  const walkSteps = walkStepsFromEnvironment(process.env);
+  if (!walkSteps.ok) return walkSteps;
+  const commandFor = (testPath: string | null): string =>
+    replayCommand(project, given.spec, { "--path": testPath ?? undefined });
+  const options = {
+    commandFor,
+    walkSteps: walkSteps.value,
+    progress: session.progress,
+    signal: session.signal,
+  };
+  let graph = given;
+  const run = async (attempt: Attempt) => {
+    const { spec } = attempt;
+    const builtGraph =
+      spec === given.spec ? given.builtGraph : await buildCompleteGraph(spec, attempt.session);
+    attempt.whenDecided(({ isReported }) => isReported && (graph = { name, spec, builtGraph }));
+    return replayBuiltGraph(builtGraph, attempt, options);
+  };
+  const { result, errors, warnings, wasOpened } = await testDriverExclusively(
+    reference,
+    given,
+    inSubdirectory(session, name),
+    {
+      run,
+      outcomesOf: (report) => [report],
+    },
+  );
+  if (!wasOpened && !result.ok) return { problems: isAborted(session) ? [] : result.problems };
+  if (!result.ok) return { graph, problems: [...errors, ...result.problems] };
+  const allWarnings = applyAcknowledgements([...result.value.warnings, ...warnings], project.acknowledge);
+  const report = { ...result.value, warnings: allWarnings, name };
+  return {
+    graph,
+    replayed: [{ spec: graph.spec, graph: graph.builtGraph.graph, report }],
+    problems: [...errors, ...(report.errors ?? [])],
+  };
 };

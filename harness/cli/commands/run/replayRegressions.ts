@@ -1,22 +1,23 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { failure, partitionResults, type Result } from "../../../../traces/problem.ts";
+import { failure, partitionResults, success, type Result } from "../../../../traces/problem.ts";
 import { groupItems } from "../../../collections.ts";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { withGenerator } from "../../../replay/simulation/generator.ts";
 import { PATH_FILE_SUFFIX, readPathFile, type PathFile } from "../../../replay/simulation/pathFile.ts";
 import { replayPathFile, type PathFileReport } from "../../../replay/simulation/replayPathFile.ts";
-import { resolvePathFile } from "../../../replay/simulation/resolvePathFile.ts";
+import { resolvePathFile, type ResolvedPath } from "../../../replay/simulation/resolvePathFile.ts";
+import { createTally } from "../../../replay/simulation/statistics.ts";
+import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import { testDriver, type Attempt } from "../../session/testDriver.ts";
-import { commandForProject, inSubdirectory, isAborted, runExclusively } from "./projectSession.ts";
+import type { Attempt } from "../../session/testDriver.ts";
+import { coverageOfBehaviours } from "./coverageParts.ts";
+import { commandForProject, inSubdirectory, isAborted, testDriverExclusively } from "./projectSession.ts";
 
 /** Returns the saved failures of a system, relative to the current directory. */
 export const listRegressionFiles = ({ regressions, driver }: Project): readonly string[] =>
@@ -33,7 +34,7 @@ export const listRegressionFiles = ({ regressions, driver }: Project): readonly 
 export const replayRegressions = async (project: Project, session: Session) => {
   const { driver } = project;
   const files = partitionResults(await Promise.all(listRegressionFiles(project).map(readPathFile)));
-  const results: Result<PathFileReport>[] = [];
+  const results: Result<ReplayedPath>[] = [];
   for (const [index, paths] of groupItems(files.values, ({ specFile, cfgFile, quint }) =>
     JSON.stringify([specFile, cfgFile, quint]),
   ).entries()) {
@@ -44,14 +45,25 @@ export const replayRegressions = async (project: Project, session: Session) => {
     results.push(...(group.ok ? group.value : [group]));
   }
   const { values, problems } = partitionResults(results);
-  return { reports: values, problems: [...files.problems, ...problems] };
+  return { replayed: values, problems: [...files.problems, ...problems] };
+};
+
+interface ReplayedPath {
+  readonly report: PathFileReport;
+  readonly coverage: CoveragePart;
+}
+
+const withCoverage = (report: PathFileReport, { model, behaviour }: ResolvedPath): ReplayedPath => {
+  const tally = createTally(model, behaviour.transitions.length);
+  if (report.verdict === "conforms") tally.add(behaviour, 1);
+  return { report, coverage: coverageOfBehaviours(model.spec, tally.result(), "regressions") };
 };
 
 const replayPaths = async (
   paths: readonly [PathFile, ...PathFile[]],
   project: Project & { readonly driver: DriverReference },
   session: Session,
-): Promise<readonly Result<PathFileReport>[]> => {
+): Promise<readonly Result<ReplayedPath>[]> => {
   const [{ specFile, cfgFile, quint }] = paths;
   session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
   const loaded = orFail(await openSpec({ specFile, cfgFile, quint, libraries: project.libraries }, session));
@@ -62,11 +74,10 @@ const replayPaths = async (
         Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),
       ),
     );
-  const open = (spec: LoadedSpec) => openDriver(project.driver, driverSpecInfo(spec), session);
-  // Other systems may be tested while TLC and the driver start.
-  const [resolved, opened] = [await resolveAll(naming.spec, session), await open(naming.spec)];
+  // Other systems may be tested while TLC starts.
+  const resolved = await resolveAll(naming.spec, session);
   const run = async ({ spec, driver, session: specSession }: Attempt) => {
-    const reports: Result<PathFileReport>[] = [];
+    const reports: Result<ReplayedPath>[] = [];
     for (const testPath of spec === naming.spec ? resolved : await resolveAll(spec, specSession)) {
       if (!testPath.ok) {
         reports.push(testPath);
@@ -76,17 +87,15 @@ const replayPaths = async (
       const finish = driver.use(createModelDriveRequest(spec), (activeDriver) =>
         replayPathFile(testPath.value, activeDriver, command),
       );
-      reports.push(await finish(specSession));
+      const report = await finish(specSession);
+      reports.push(report.ok ? success(withCoverage(report.value, testPath.value)) : report);
     }
     return reports;
   };
-  const { result, errors } = await runExclusively(() =>
-    testDriver(naming, session, {
-      open: async (spec) => (spec === naming.spec ? opened : open(spec)),
-      run,
-      outcomesOf: (reports) =>
-        reports.map((report) => (report.ok ? report.value : { errors: report.problems })),
-    }),
-  );
+  const { result, errors } = await testDriverExclusively(project.driver, naming, session, {
+    run,
+    outcomesOf: (reports) =>
+      reports.map((report) => (report.ok ? report.value.report : { errors: report.problems })),
+  });
   return [...orFail(result), ...errors.map((problem) => failure(problem))];
 };

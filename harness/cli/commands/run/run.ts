@@ -15,6 +15,7 @@ import { selectProjects } from "../../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../../session/options.ts";
 import { openSession, type Session } from "../../session/session.ts";
 import { findDrift, hasLinks } from "../drift.ts";
+import { Bail } from "./bail.ts";
 import { findOutdatedGraphs } from "./outdatedGraphs.ts";
 import { RunProgress } from "./runProgress.ts";
 import { runProject } from "./runProject.ts";
@@ -23,26 +24,29 @@ import { listSteps, listWorkUnits } from "./workUnits.ts";
 
 interface RunOptions extends CommonOptions {
   readonly all?: boolean;
+  readonly bail?: boolean;
+  /** False for `--no-mutation`. */
+  readonly mutation?: boolean;
   readonly since?: string;
 }
 
 /** Runs `tla-conformance run`, which performs every check that the config file declares. */
 export const run = defineCommand("run", async (options: RunOptions, context: CommandContext) => {
-  const { all = false, verbose = false } = options;
+  const { all = false, mutation = true, verbose = false } = options;
   const startTime = performance.now();
-  const blobRequest = await prepareBlob("run", [], options);
+  const blobRequest = await prepareBlob("run", [], asFlags(options));
   const projects = withoutSlowProjects(await selectProjects(options), options);
-  const session = await openSession("run", options, context).then((opened) =>
-    options.jobs === undefined ? withFewerShortRuns(opened) : opened,
-  );
+  const bail = new Bail(options.bail === true, context.signal);
+  const session = await openRunSession(options, { ...context, signal: bail.signal });
   const { seed, runDir, toolchain } = session;
   const doctorChecks = await describeSetup(toolchain, context.env);
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
-  const units = listWorkUnits(projects, all);
+  const units = listWorkUnits(projects, { all, mutation });
   const shardUnits = new Set(selectShardItems(units, shard).map(({ name }) => name));
   const isInShard = (unit: string): boolean => shardUnits.has(unit);
   const stepCount = projects.flatMap((project) => listSteps(project, all, isInShard)).length;
-  const settings = { all, seed, isInShard, progress: new RunProgress(session, stepCount, verbose) };
+  const progress = new RunProgress(session, stepCount, verbose);
+  const settings = { all, mutation, seed, bail, isInShard, progress };
   // A replay uses only one core, so TLC can work on another system at the same time.
   const results = await mapConcurrently(projects, session.jobs, (project) =>
     runProject(project, settings, session),
@@ -61,6 +65,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     shard: shardName,
     verdict,
     all,
+    mutation,
     seed,
     targets: projectReports,
     errors,
@@ -70,25 +75,29 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     tlc: { version: toolchain.jar.version ?? "unknown" },
     doctor: doctorChecks,
   };
-  const report =
-    shardName === undefined && !interrupted
-      ? await withDriftAndChanges(checksReport, projects, session, { since: options.since, env: context.env })
-      : checksReport;
+  const isComplete = shardName === undefined && !bail.signal.aborted;
+  const base = { since: options.since, env: context.env };
+  const report = isComplete ? await withDriftAndChanges(checksReport, projects, session, base) : checksReport;
   const result: CommandResult = {
     ...toRunResult(report, verbose),
     traceOf: async (file) => results.find(({ report }) => hasTrace(report, file))?.traceOf(file) ?? null,
   };
   if (blobRequest === undefined) return result;
-  const unitNames = units.map(({ name }) => name);
-  const input = await hashShardInput(projects, unitNames);
-  return {
-    ...result,
-    shardResult: { ...blobRequest, input, found: { kind: "run", report, units: unitNames } },
-  };
+  const found = { kind: "run", report, units: units.map(({ name }) => name) } as const;
+  const input = await hashShardInput(projects, found.units);
+  return { ...result, shardResult: { ...blobRequest, input, found } };
 });
 
-/** Replays and recorders keep one core busy, and each further JVM has to compile TLC again. */
-const withFewerShortRuns = (session: Session): Session => {
+/** A blob lists the options as the flags that were typed. */
+const asFlags = ({ mutation, ...options }: RunOptions): CommonOptions => ({
+  ...options,
+  ...(mutation === false && { noMutation: true }),
+});
+
+/** By default, allows fewer short TLC runs: replays keep one core busy, and each further JVM has to compile TLC again. */
+const openRunSession = async (options: RunOptions, context: CommandContext): Promise<Session> => {
+  const session = await openSession("run", options, context);
+  if (options.jobs !== undefined) return session;
   const { jobs, limiter = (task) => task() } = session;
   const limitShortRuns = createConcurrencyLimiter(jobs - 1);
   return { ...session, shortRunLimiter: (task) => limitShortRuns(() => limiter(task)) };
@@ -161,10 +170,20 @@ export const summarizeRun = (
 
 /**
  * Returns all verdicts for one system. An accepted negative trace or a surviving mutant counts as a divergence.
- * The system is inconclusive if its traces could not be validated, or if no trace mutation was detected.
+ * The system is inconclusive if its traces could not be validated, if `--bail` stopped it, or if no
+ * trace mutation was detected.
  */
 const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verdict[] => {
-  const { model, check, replays, regressions = [], selfTest, failures, notDeclared: unsetKeys } = report;
+  const {
+    model,
+    check,
+    replays,
+    simulations = [],
+    regressions = [],
+    selfTest,
+    failures,
+    notDeclared: unsetKeys,
+  } = report;
   const { badTraces: negativeTraces, mistakes: traceMutations } = selfTest;
   const hasTraces = !unsetKeys.includes("traces") || !unsetKeys.includes("record");
   const diverges =
@@ -172,10 +191,11 @@ const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verd
     (negativeTraces !== null && negativeTraces.refused < negativeTraces.total) ||
     survivingMutants(report).length > 0;
   // In a sharded run, another shard may validate the traces.
-  const isInconclusive = (check === null && hasTraces && !isShard) || traceMutations?.killed === 0;
+  const isInconclusive =
+    report.stopped === true || (check === null && hasTraces && !isShard) || traceMutations?.killed === 0;
   return [
     ...model.models.flatMap(({ verdict }) => verdict ?? []),
-    ...[...replays, ...regressions].map(({ verdict }) => verdict),
+    ...[...replays, ...simulations, ...regressions].map(({ verdict }) => verdict),
     ...(check === null ? [] : [check.verdict ?? "inconclusive"]),
     ...(diverges ? (["diverges"] as const) : []),
     ...(isInconclusive ? (["inconclusive"] as const) : []),

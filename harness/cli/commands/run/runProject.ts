@@ -2,25 +2,26 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { addActionArguments } from "../../../debug/counterexampleSteps.ts";
-import type { ProjectReport } from "../../../report/report.ts";
+import { combineCoverage } from "../../../report/projectCoverage.ts";
+import { survivingMutants, type ProjectReport } from "../../../report/report.ts";
 import { checkModels } from "../../../spec/model/checkModels.ts";
 import type { ModelReport } from "../../../spec/model/modelReport.ts";
-import type { Project, ProjectModel } from "../../config/project.ts";
+import { isModelChecked, type Project, type ProjectModel } from "../../config/project.ts";
 import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { hasCurrentTypes } from "../types.ts";
+import type { Bail } from "./bail.ts";
+import { coverageOfReplay, emptyCoverage } from "./coverageParts.ts";
 import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { describeRecording } from "./recordRuns.ts";
-import { buildModelGraphs, replayGraphs } from "./replayModels.ts";
-import { replayRegressions } from "./replayRegressions.ts";
 import type { RunProgress } from "./runProgress.ts";
+import { testModels } from "./testModels.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
 import { NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
 import {
   hasRunsToValidate,
   listSteps,
   selectModels,
-  selectReplayModels,
   unitName,
   type ProjectTask,
   type Step,
@@ -30,6 +31,7 @@ interface ProjectOptions extends RunSettings {
   /** Returns whether a unit of work belongs to this shard. */
   readonly isInShard: (unit: string) => boolean;
   readonly progress: RunProgress;
+  readonly bail: Bail;
 }
 
 interface ProjectResult extends Pick<ProjectValidation, "traceOf"> {
@@ -44,60 +46,109 @@ export const runProject = async (
   options: ProjectOptions,
   runSession: Session,
 ): Promise<ProjectResult> => {
-  const { isInShard, progress, ...settings } = options;
+  const { isInShard, progress, bail, ...settings } = options;
+  const { name } = project;
   const { begin, sessionFor } = trackProgress(project, options, runSession);
-  const hasTask = (task: ProjectTask): boolean => isInShard(unitName.task(project.name, task));
-  const hasReplay = ({ name }: { readonly name: string }) => isInShard(unitName.replay(project.name, name));
+  const runTask = async <T>(task: ProjectTask, run: () => Promise<T>, hasFailed: (result: T) => boolean) =>
+    isInShard(unitName.task(name, task)) ? bail.check(name, run, hasFailed) : null;
   const models = selectModels(project, settings.all);
   begin("model checking");
-  const shardModels = models.filter(({ name }) => isInShard(unitName.model(project.name, name)));
-  const model = await checkAndExplainModels(shardModels, sessionFor("model"));
+  const model = await checkShardModels(project, models, options, sessionFor("model"));
   begin("model-based testing");
-  // Mutation testing needs every graph, including those that other shards replay.
-  const built = await buildModelGraphs(
-    project,
-    selectReplayModels(project, models).filter((candidate) => hasReplay(candidate) || hasTask("mutants")),
-    sessionFor("graph"),
-  );
-  const { graphs, ...replays } = await replayGraphs(project, built.values, hasReplay, sessionFor("graph"));
-  const regressions = hasTask("regressions")
-    ? await replayRegressions(project, sessionFor("regressions"))
-    : null;
+  const tests = await testModels(project, models, { isInShard, bail, sessionFor });
   begin("trace validation");
-  const recorderProgress = (text: string): void => progress.message(project.name, text);
-  const validation = hasTask("traces")
-    ? await validateProject(project, { ...settings, recorderProgress }, sessionFor("check"))
-    : NOT_VALIDATED;
-  const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
-  begin("mutation testing");
-  const { problems: mutantProblems, ...mutationResults } = hasTask("mutants")
-    ? await testMutants(project, { ...settings, graphs, spec, session: sessionFor("mutants") })
-    : NO_MUTANTS;
-  const typeProblems = hasTask("types") ? await checkGeneratedTypes(project, sessionFor("types")) : [];
-  return {
-    report: {
-      name: project.name,
-      description: project.description,
-      model,
-      check,
-      mustReach: validation.mustReach ?? listUnreached(project, hasTask("traces")),
-      failures,
-      recording: describeRecording(project, validation.recording, check?.traces ?? []),
-      replays: replays.reports,
-      replay: replays.reports[0] ?? null,
-      regressions: regressions?.reports,
-      selfTest: { badTraces, mistakes, ...mutationResults, ...(witnesses && { witnesses }) },
-      notDeclared: listUnsetKeys(project),
-      leftOut: project.models.length - models.length,
-    },
-    traceOf: validation.traceOf,
-    problems: [
-      ...model.errors,
-      ...typeProblems,
-      ...[built, replays, regressions, validation].flatMap((result) => result?.problems ?? []),
-      ...mutantProblems,
-    ],
+  const callbacks = {
+    recorderProgress: (text: string) => progress.message(name, text),
+    onFailure: () => bail.reportFailure(name),
   };
+  const validate = () => validateProject(project, { ...settings, ...callbacks }, sessionFor("check"));
+  const validation = (await runTask("traces", validate, hasFailedValidation)) ?? NOT_VALIDATED;
+  const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
+  const coverage = await measureCoverage(project, validation, tests, sessionFor("coverage"));
+  begin("mutation testing");
+  const mutantInput = { ...settings, graphs: tests.graphs, simulations: tests.simulations.conforming, spec };
+  const mutate = () => testMutants(project, { ...mutantInput, session: sessionFor("mutants") });
+  const { problems: mutantProblems, ...mutationResults } =
+    (await runTask("mutants", mutate, ({ problems }) => problems.length > 0)) ?? NO_MUTANTS;
+  const checkTypes = () => checkGeneratedTypes(project, sessionFor("types"));
+  const typeProblems = (await runTask("types", checkTypes, ({ length }) => length > 0)) ?? [];
+  const report: ProjectReport = {
+    name,
+    description: project.description,
+    model,
+    check,
+    mustReach: validation.mustReach ?? listUnreached(project, options),
+    failures,
+    recording: describeRecording(project, validation.recording, check?.traces ?? []),
+    ...listTestReports(tests),
+    coverage,
+    selfTest: { badTraces, mistakes, ...mutationResults, ...(witnesses && { witnesses }) },
+    notDeclared: listUnsetKeys(project),
+    leftOut: project.models.length - models.length,
+    ...(bail.hasStopped && { stopped: true }),
+  };
+  if (survivingMutants(report).length > 0) bail.reportFailure(name);
+  const problems = [model.errors, typeProblems, tests.problems, validation.problems, mutantProblems].flat();
+  return { report, traceOf: validation.traceOf, problems };
+};
+
+type ModelTests = Awaited<ReturnType<typeof testModels>>;
+
+const listTestReports = ({ replayed, regressions, simulations: { reported } }: ModelTests) => ({
+  replays: replayed.map(({ report }) => report),
+  replay: replayed[0]?.report ?? null,
+  simulations: reported.map(({ report }) => report),
+  regressions: regressions?.map(({ report }) => report),
+});
+
+/** Detects the failures for which `validateProject` does not call `onFailure`. */
+const hasFailedValidation = ({
+  problems,
+  failures,
+  mustReach = [],
+  badTraces,
+  mistakes,
+}: ProjectValidation): boolean =>
+  problems.length + failures.length > 0 ||
+  mustReach.some(({ reachedBy }) => reachedBy === null) ||
+  badTraces?.missed !== undefined ||
+  mistakes?.killed === 0;
+
+/** Combines the coverage of all checks. An aborted run has none, because it would list what was merely skipped. */
+const measureCoverage = async (
+  project: Project,
+  validation: ProjectValidation,
+  { replayed, regressions = [], simulations }: ModelTests,
+  session: Session,
+): Promise<ProjectReport["coverage"]> => {
+  if (isAborted(session)) return undefined;
+  const parts = [...regressions, ...simulations.reported].map(({ coverage }) => coverage);
+  if (validation.coverage !== undefined) parts.unshift(validation.coverage);
+  else {
+    // If the spec cannot be loaded with its own cfg, the checks that need it report that.
+    const spec = await openSpec(project, session);
+    if (spec.ok) parts.unshift(emptyCoverage(spec.value));
+  }
+  for (const graph of replayed)
+    parts.push(await coverageOfReplay(graph, parts, inSubdirectory(session, graph.report.name)));
+  return isAborted(session) ? undefined : combineCoverage(parts);
+};
+
+const checkShardModels = async (
+  { name }: Project,
+  models: readonly ProjectModel[],
+  { isInShard, bail }: ProjectOptions,
+  session: Session,
+): Promise<ModelReport> => {
+  const selected = models.filter(
+    (model) => isModelChecked(model) && isInShard(unitName.model(name, model.name)),
+  );
+  const report = await bail.check(
+    name,
+    () => checkAndExplainModels(selected, session),
+    ({ errors, verdict }) => errors.length > 0 || (verdict ?? "conforms") !== "conforms",
+  );
+  return report ?? checkModels([], session);
 };
 
 /** Model-checks, and adds the action arguments to the counterexamples that the report shows. */
@@ -132,9 +183,9 @@ const trackProgress = (project: Project, { all, isInShard, progress }: ProjectOp
   };
 };
 
-/** Returns the requirements of a system whose runs were not validated, unless another shard validates them. */
-const listUnreached = (project: Project, isInShard: boolean): ProjectReport["mustReach"] =>
-  isInShard || !hasRunsToValidate(project)
+/** Returns the requirements of a system whose runs were not validated, unless that is due to sharding or `--bail`. */
+const listUnreached = (project: Project, { isInShard, bail }: ProjectOptions): ProjectReport["mustReach"] =>
+  !bail.hasStopped && (isInShard(unitName.task(project.name, "traces")) || !hasRunsToValidate(project))
     ? project.declarations.mustReach?.map((name) => ({ name, reachedBy: null }))
     : undefined;
 

@@ -17,10 +17,11 @@ import type { Project } from "../../config/project.ts";
 import { isInterrupted } from "../../session/command.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
-import { isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
+import { inSubdirectory, isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
 import type { ModelGraph } from "./replayModels.ts";
+import { simulateMutant, type SimulatedModel } from "./simulateModel.ts";
 import { withCachedVerdicts } from "./validateProject.ts";
 
 interface MutantResults extends Pick<SelfTestReport, "mutants" | "untried"> {
@@ -34,6 +35,8 @@ const SAMPLE_SIZE = 15;
 
 interface MutantInput extends RunSettings {
   readonly graphs: readonly ModelGraph[];
+  /** The simulations that the unchanged implementation has passed. */
+  readonly simulations: readonly SimulatedModel[];
   /** The spec that validated the system's traces, or null if another shard validates them. */
   readonly spec: LoadedSpec | null;
   readonly session: Session;
@@ -49,7 +52,7 @@ interface MutantProgress extends MutantInput {
    * implementation may simply not recognize the mutant's name.
    */
   readonly startupErrors: Map<string, readonly Problem[]>;
-  /** The errors in recording each mutant. They do not matter if the rest of the graph kills it. */
+  /** The errors in recording each mutant. They do not matter if a later replay or simulation kills it. */
   readonly recordingErrors: Map<string, readonly Problem[]>;
   readonly problems: Problem[];
 }
@@ -71,6 +74,7 @@ const TECHNIQUES: readonly ((project: Project, progress: MutantProgress) => Prom
     if (steps.ok)
       await killByReplay(project, progress, { negativeTests: true, walks: { steps: steps.value } });
   },
+  (project, progress) => killBySimulation(project, progress),
 ];
 
 /** A replay of this many steps usually takes less time than recording and validating traces. */
@@ -129,7 +133,7 @@ export const testMutants = async (project: Project, input: MutantInput): Promise
     problems: [
       ...progress.problems,
       ...[...progress.recordingErrors].flatMap(([name, problems]) =>
-        killed.get(name)?.caughtBy === "replay" ? [] : problems,
+        ["replay", "simulation"].includes(killed.get(name)?.caughtBy ?? "") ? [] : problems,
       ),
       ...notStarted.flatMap(([name, problems]) => attributeTo(name, problems)),
     ],
@@ -186,6 +190,27 @@ const killByReplay = async (
       });
     }
   }
+};
+
+const killBySimulation = async (project: Project, progress: MutantProgress): Promise<void> => {
+  const { simulations, session, survivors, killed, startupErrors, problems } = progress;
+  const { driver } = project;
+  for (const simulation of simulations)
+    for (const mutant of survivors()) {
+      if (driver === null || (await isInterrupted(session.signal))) return;
+      const { name } = simulation.report;
+      session.progress(`simulating ${name} against mutant ${mutant}`);
+      const mutantSession = inSubdirectory(session, path.join("simulation", name, mutant));
+      const { result, hasStarted } = await simulateMutant(driver, mutant, simulation, mutantSession);
+      const kill = (where: string) =>
+        killed.set(mutant, { caughtBy: "simulation", where: `${name}: ${where}` });
+      if (result.ok) {
+        if (result.value !== undefined) kill(`behaviour ${result.value}`);
+      } else if (!result.problems.every(({ code }) => CRASH_CODES.has(code)))
+        return void problems.push(...attributeTo(mutant, result.problems));
+      else if (hasStarted) kill("crashes after starting");
+      else startupErrors.set(mutant, result.problems);
+    }
 };
 
 const killByTraces = async (project: Project, progress: MutantProgress): Promise<void> => {

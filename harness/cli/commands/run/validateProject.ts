@@ -18,6 +18,7 @@ import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/checkText.ts";
 import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
+import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
@@ -30,6 +31,7 @@ import { addAdvice } from "../check/advice.ts";
 import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
+import { coverageOfTraces } from "./coverageParts.ts";
 import { mutateSample } from "./mutateSample.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import {
@@ -48,6 +50,7 @@ export interface ProjectValidation
     Pick<SelfTestReport, "badTraces" | "mistakes" | "witnesses"> {
   /** The loaded spec, or null if there was nothing to validate. */
   readonly spec: LoadedSpec | null;
+  readonly coverage?: CoveragePart;
   readonly recording: Recording;
   readonly problems: readonly Problem[];
   /** Returns a trace in the order in which it was validated, or null if it cannot be read again. */
@@ -57,6 +60,8 @@ export interface ProjectValidation
 interface ValidationSettings extends RunSettings {
   /** Shows the messages of the user's recorder, which are not hidden like the details of a step. */
   readonly recorderProgress: (text: string) => void;
+  /** Called if the traces fail, before the self-tests, which it can prevent by aborting the session. */
+  readonly onFailure: () => void;
 }
 
 export const NOT_VALIDATED: ProjectValidation = {
@@ -102,12 +107,8 @@ export const validateProject = async (
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
   const quickSession = withCachedVerdicts(session, spec, { coverage: true });
   const quickResult = await validateTraces(runs, spec, { ...quickSession, showProgress: true });
-  const { explained, reordered } = await explainDivergences(
-    quickResult,
-    runs,
-    spec,
-    inSubdirectory(session, "reasons"),
-  );
+  const reasonsSession = inSubdirectory(session, "reasons");
+  const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
   const withEvidence = await addEvidence(await addAdvice(marked, runs, spec, session), runs, spec, session);
   const validation = withProjectWarnings(withEvidence, project, [...warnings, ...unread]);
@@ -115,6 +116,7 @@ export const validateProject = async (
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
+  if ((verdict ?? "conforms") !== "conforms" || remarks.failures.length > 0) settings.onFailure();
   const checked = { runs, traces: validation.traces };
   const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);
   const readInOrder = async (run: string): Promise<string | Trace> =>
@@ -136,9 +138,12 @@ export const validateProject = async (
   return {
     witnesses: sample?.tally,
     check: traces.length === 0 ? null : { ...check, warnings: [...check.warnings, ...truncations] },
+    coverage: coverageOfTraces(spec, validation),
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
-    mistakes: await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes")),
+    mistakes: settings.mutation
+      ? await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes"))
+      : null,
     ...remarks,
     spec,
     problems: distinctProblems([...problems, ...report.errors, ...(sample?.problems ?? [])]),

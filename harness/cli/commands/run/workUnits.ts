@@ -1,15 +1,18 @@
+import { isDeepStrictEqual } from "node:util";
 import type { WorkItem } from "../../../shard.ts";
-import type { Project, ProjectModel } from "../../config/project.ts";
+import { isModelChecked, type Project, type ProjectModel } from "../../config/project.ts";
+import type { RunSettings } from "./projectSession.ts";
 import { listRegressionFiles } from "./replayRegressions.ts";
 import { modelName } from "../../../spec/load/loadModel.ts";
 
-/** The work for one system that is neither model checking nor a replay. */
+/** The work for one system that is not done for each model. */
 export type ProjectTask = "traces" | "mutants" | "types" | "regressions";
 
 /** Names the units of work that can be assigned to a shard. Shard results store these names. */
 export const unitName = {
   model: (project: string, model: string) => `${project}: model ${model}`,
   replay: (project: string, model: string) => `${project}: replay ${model}`,
+  simulation: (project: string, model: string) => `${project}: simulation ${model}`,
   task: (project: string, task: ProjectTask) => `${project}: ${task}`,
 };
 
@@ -17,7 +20,10 @@ export const unitName = {
  * Lists all units of work in report order, each with its estimated duration in seconds. Recording and
  * validating traces is a single unit, because another machine might record different traces.
  */
-export const listWorkUnits = (projects: readonly Project[], all: boolean): readonly WorkItem[] => {
+export const listWorkUnits = (
+  projects: readonly Project[],
+  { all, mutation }: Pick<RunSettings, "all" | "mutation">,
+): readonly WorkItem[] => {
   const units = projects.flatMap((project) => {
     const { name, mutants, types } = project;
     const models = selectModels(project, all);
@@ -26,13 +32,19 @@ export const listWorkUnits = (projects: readonly Project[], all: boolean): reado
       size,
     });
     return [
-      ...models.map((model) => ({ name: unitName.model(name, model.name), size: estimateSeconds(model) })),
+      ...models
+        .filter(isModelChecked)
+        .map((model) => ({ name: unitName.model(name, model.name), size: estimateSeconds(model) })),
       ...selectReplayModels(project, models).map((model) => ({
         name: unitName.replay(name, model.name),
         size: 30,
       })),
+      ...selectSimulatedModels(models).map((model) => ({
+        name: unitName.simulation(name, model.name),
+        size: 30,
+      })),
       ...(hasRunsToValidate(project) ? [taskUnit("traces", 30)] : []),
-      ...(Object.keys(mutants).length === 0 ? [] : [taskUnit("mutants", 30)]),
+      ...(!mutation || Object.keys(mutants).length === 0 ? [] : [taskUnit("mutants", 30)]),
       ...(listRegressionFiles(project).length === 0 ? [] : [taskUnit("regressions", 5)]),
       ...(types === null ? [] : [taskUnit("types", 5)]),
     ];
@@ -58,6 +70,7 @@ export const listSteps = (
     "model checking": models.some(({ name }) => isInShard(unitName.model(project.name, name))),
     "model-based testing":
       hasTask("regressions") ||
+      models.some(({ name }) => isInShard(unitName.simulation(project.name, name))) ||
       selectReplayModels(project, models).some(({ name }) => isInShard(unitName.replay(project.name, name))),
     "trace validation": hasTask("traces"),
     "mutation testing": hasTask("mutants"),
@@ -72,16 +85,28 @@ export const hasRunsToValidate = ({ traces, record, mustReject = [] }: Project):
 export const selectModels = ({ models }: Project, all: boolean): readonly ProjectModel[] =>
   models.filter(({ slow }) => all || !slow);
 
+export const selectSimulatedModels = (models: readonly ProjectModel[]): readonly ProjectModel[] =>
+  models.filter(({ simulate }) => simulate !== undefined);
+
 export type ReplayModel = Pick<ProjectModel, "name" | "specFile" | "cfgFile" | "quint" | "libraries">;
 
-/** Returns the models whose state graphs are replayed: those marked `replay`, or else the system's own cfg. */
+/**
+ * Returns the models whose state graphs are replayed: those marked `replay`, or else the system's own cfg. If the
+ * system is simulated, that cfg may be unbounded, so it is replayed only if it is also model-checked to its end.
+ */
 export const selectReplayModels = (
   project: Project,
   models: readonly ProjectModel[],
 ): readonly ReplayModel[] => {
   const { specFile, cfgFile, quint, libraries, driver } = project;
   if (driver === null) return [];
-  return project.models.some(({ replay }) => replay)
+  const isBounded = (model: ProjectModel): boolean =>
+    isModelChecked(model) &&
+    (model.violates ?? model.maxSteps) === undefined &&
+    model.cfgFile === cfgFile &&
+    isDeepStrictEqual({ ...model.quint }, { ...quint });
+  const mayBeUnbounded = selectSimulatedModels(project.models).length > 0 && !project.models.some(isBounded);
+  return mayBeUnbounded || project.models.some(({ replay }) => replay)
     ? models.filter(({ replay }) => replay)
     : [{ name: modelName(project), specFile, cfgFile, quint, libraries }];
 };

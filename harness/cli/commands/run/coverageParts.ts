@@ -1,0 +1,161 @@
+import { createEmptyCoverage, sumCoverage } from "../../../check/result/coverage.ts";
+import type { CoveredAction, CoveredBranch } from "../../../check/result/coverageReport.ts";
+import type { ValidationResult } from "../../../check/result/validationResult.ts";
+import { checkBranches } from "../../../replay/graph/checks/deadBranches.ts";
+import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
+import { isPureModel } from "../../../replay/model/modelModule.ts";
+import { modelPartsOf } from "../../../replay/model/numberedModel.ts";
+import type { ReplayReport } from "../../../replay/replayReport.ts";
+import { countOf, type Tally } from "../../../replay/simulation/statistics.ts";
+import {
+  branchKey,
+  combineCoverage,
+  type CoveragePart,
+  type Technique,
+} from "../../../report/projectCoverage.ts";
+import { withActionNames } from "../../../spec/actions/actionNames.ts";
+import { planCoverage } from "../../../spec/actions/coveragePlan.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { pluralize } from "../../../text.ts";
+import type { Session } from "../../session/session.ts";
+
+// Converts the coverage of each kind of check to one form. Actions have their inner names, as in trace validation.
+
+interface Evidence {
+  readonly technique: Technique;
+  readonly tookAction: (action: CoveredAction) => boolean;
+  /** Returns null if the check cannot tell. */
+  readonly tookBranch: (branch: CoveredBranch, action: CoveredAction) => boolean | null;
+}
+
+const listActions = (spec: LoadedSpec) => {
+  const inner = withActionNames(spec, "inner");
+  return createEmptyCoverage(planCoverage(inner), inner);
+};
+
+const toPart = (
+  spec: LoadedSpec,
+  evidence?: Evidence,
+  { actions, notes } = listActions(spec),
+): CoveragePart => ({
+  spec: { file: spec.specFile, cfg: spec.cfgFile },
+  notes,
+  actions: actions.map((action) => {
+    const isTaken = evidence?.tookAction(action) === true;
+    return {
+      action: action.action,
+      at: action.at,
+      takenBy: isTaken ? [evidence.technique] : [],
+      inferred: action.silent !== undefined,
+      branches: action.branches.map((branch) => {
+        const { at, calls, text } = branch;
+        return { at, calls, text, taken: isTaken && evidence.tookBranch(branch, action) };
+      }),
+    };
+  }),
+});
+
+/** Lists the actions of a spec, none of which is taken. */
+export const emptyCoverage = (spec: LoadedSpec): CoveragePart => toPart(spec);
+
+/** Counts the conforming traces. A negative trace says nothing about today's code, even where it matches. */
+export const coverageOfTraces = (
+  spec: LoadedSpec,
+  { traces, totals = [] }: ValidationResult,
+): CoveragePart => {
+  const counts = [...traces, ...totals].flatMap(({ outcome: { report, coverage } }) =>
+    report.verdict === "conforms" && report.expected === undefined ? (coverage ?? []) : [],
+  );
+  const report = sumCoverage(listActions(spec), counts);
+  const { unattributed } = report;
+  const notes =
+    unattributed > 0
+      ? [`${pluralize(unattributed, "event")} could not be attributed to a single action`]
+      : [];
+  const evidence: Evidence = {
+    technique: "traces",
+    tookAction: ({ taken, silent = 0 }) => taken > silent,
+    // The counts of branches include the silent steps.
+    tookBranch: ({ taken, possible }, { silent = 0 }) => taken > silent || (possible > 0 ? null : false),
+  };
+  return toPart(spec, evidence, { ...report, notes: [...report.notes, ...notes] });
+};
+
+/** Returns a function that lists the names under which a driver receives the steps of an action. */
+const createNameLookup = (spec: LoadedSpec): ((action: CoveredAction) => readonly string[]) => {
+  const [inner, named] = [withActionNames(spec, "inner").shape.occurrences, spec.shape.occurrences];
+  return ({ action }) =>
+    named.flatMap(({ name, leaf }, index) => (leaf && inner[index]?.name === action ? name : []));
+};
+
+/** Counts the behaviours that a driver has executed. */
+export const coverageOfBehaviours = (
+  spec: LoadedSpec,
+  { counts }: Tally,
+  technique: Technique,
+): CoveragePart => {
+  const namesOf = createNameLookup(spec);
+  const branches = createEmptyCoverage(modelPartsOf(spec).coverage, spec)
+    .actions.flatMap(({ action, branches }) => branches.map((branch) => ({ action, key: branchKey(branch) })))
+    .map((branch, index) => ({ ...branch, isTaken: countOf(counts.branches, index + 1) > 0 }));
+  const takenNames = (action: CoveredAction) =>
+    namesOf(action).filter((name) => countOf(counts.taken, name) > 0);
+  return toPart(spec, {
+    technique,
+    tookAction: (action) => takenNames(action).length > 0,
+    tookBranch: (branch, action) => {
+      const [key, names] = [branchKey(branch), takenNames(action)];
+      // Under a wrapper's name, the call sites of a branch begin with those in the wrapper.
+      const same = branches.filter(
+        (other) =>
+          names.includes(other.action) &&
+          (other.action === action.action ? other.key === key : other.key.endsWith(` ${key}`)),
+      );
+      const isKnown = names.every((name) => same.some((other) => other.action === name));
+      return same.some(({ isTaken }) => isTaken) || (isKnown ? false : null);
+    },
+  });
+};
+
+export interface ReplayedGraph {
+  readonly spec: LoadedSpec;
+  readonly graph: StateGraph;
+  readonly report: ReplayReport & { readonly name: string };
+}
+
+/**
+ * Counts the replay of a graph. Edges do not store their branches, so TLC has to explore the model again, which is
+ * skipped if the `earlier` parts leave nothing to add. The model's branches count only for an action of which the
+ * implementation took every edge.
+ */
+export const coverageOfReplay = async (
+  { spec, graph, report }: ReplayedGraph,
+  earlier: readonly CoveragePart[],
+  session: Session,
+): Promise<CoveragePart> => {
+  const namesOf = createNameLookup(spec);
+  const countsOf = (action: CoveredAction) => namesOf(action).flatMap((name) => report.actions[name] ?? []);
+  const evidence: Evidence = {
+    technique: "replay",
+    tookAction: (action) => countsOf(action).some(({ covered }) => covered > 0),
+    tookBranch: () => null,
+  };
+  const withoutBranches = toPart(spec, evidence);
+  const mayAddBranches = combineCoverage([...earlier, withoutBranches])?.actions.some(({ branches }) =>
+    branches.some(({ taken }) => taken === null),
+  );
+  if (mayAddBranches !== true || report.verdict !== "conforms" || !isPureModel(spec)) return withoutBranches;
+  const { verdict, dead, outside, notes } = await checkBranches(
+    graph,
+    withActionNames(spec, "inner"),
+    session,
+  );
+  if (verdict !== "known") return { ...withoutBranches, notes };
+  const untaken = new Set([...dead, ...outside].map((branch) => `${branch.action} ${branchKey(branch)}`));
+  return toPart(spec, {
+    ...evidence,
+    tookBranch: (branch, action) =>
+      !untaken.has(`${action.action} ${branchKey(branch)}`) &&
+      (countsOf(action).every(({ edges, covered }) => covered === edges) || null),
+  });
+};

@@ -1,0 +1,218 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { inflateRawSync } from "node:zlib";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { toolchain } from "../../../check/fixtures/validate.ts";
+import { packageFile } from "../../../files.ts";
+import type { RunReport } from "../../../report/report.ts";
+import { runProgram } from "../../../tlc/program.ts";
+
+const root = directoryForSuite();
+
+// Only a large model enables Drain and the second branch of Fill, and no model enables Burst.
+const SPEC = `---- MODULE Tank ----
+EXTENDS Integers
+CONSTANT Max
+VARIABLE level
+Init == level = 0
+Fill == level < Max /\\ IF level < 3 THEN level' = level + 1 ELSE level' = level + 2
+Drain == level > 4 /\\ level' = level - 1
+Burst == level < 0 /\\ level' = 0
+Next == Fill \\/ Drain \\/ Burst
+====
+`;
+
+const DRIVER = `
+export default ({ mutant }) => ({
+  initial: () => {
+    if (mutant === "unknown") throw new Error("no such mutant");
+    return 0;
+  },
+  perform: (level, { action }) => {
+    if (action === "Fill" || action === "Pour") return { world: level + (level < 3 ? 1 : 2) };
+    return action === "Drain" && level > 4 ? { world: level - (mutant === "leaks" ? 2 : 1) } : "refused";
+  },
+  project: (level) => ({ level }),
+  exempt: (action) => (action === "Fill" || action === "Pour" ? "the model bounds the level" : null),
+});
+`;
+
+const trace = (...steps: readonly (readonly [string, number])[]): string =>
+  [
+    { format: "tla-trace", version: 1, spec: "Tank" },
+    ...steps.map(([action, level], index) => ({ seq: index + 1, action, state: { level } })),
+  ]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join("");
+
+const FILLS = [1, 2, 3, 5].map((level) => ["Fill", level] as const);
+const TANK = { spec: "Tank.tla", cfg: "Large.cfg", driver: "driver.mjs" };
+const [SMALL, LARGE] = [{ "Small.cfg": { replay: true } }, { "Large.cfg": { simulate: 8, depth: 12 } }];
+const BUGGY = { "driver.mjs": DRIVER.replace("{ mutant }", '{ mutant = "leaks" }') };
+
+let count = 0;
+
+const project = (config: object, changes: Readonly<Record<string, string>> = {}) => {
+  const cwd = path.join(root, String(++count));
+  mkdirSync(cwd);
+  const files = {
+    "Tank.tla": SPEC,
+    "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2\n",
+    "Large.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2000000000\n",
+    "driver.mjs": DRIVER,
+    "short.ndjson": trace(["Fill", 1]),
+    "conformance.config.json": JSON.stringify(config),
+    ...changes,
+  };
+  for (const [file, text] of Object.entries(files)) writeFileSync(path.join(cwd, file), text);
+  const command = (...args: readonly string[]) =>
+    runProgram({ file: process.execPath, args: [packageFile("dist", "cli.js"), ...args], cwd });
+  const run = async (...args: readonly string[]) => {
+    const result = await command(...args, "--json", "--reporter=text=report.txt");
+    const report = JSON.parse(result.stdout) as RunReport;
+    const [target] = report.targets;
+    const taken = target?.coverage?.actions.map(
+      ({ action, takenBy, branches }) =>
+        `${action} [${takenBy.join()}] ${branches.map((branch) => String(branch.taken)).join()}`,
+    );
+    return { ...result, stdout: readFileSync(path.join(cwd, "report.txt"), "utf8"), report, target, taken };
+  };
+  return { cwd, command, run };
+};
+
+describe.skipIf(!toolchain.ok)("what run compares with the code", () => {
+  it("counts traces, graphs and simulations together, and names the rest despite an acknowledgement", async () => {
+    const acknowledge = [{ code: "VAC003", reason: "They are rare." }];
+    const config = { ...TANK, models: { ...SMALL, ...LARGE }, traces: ["short.ndjson"], acknowledge };
+    const { cwd, run } = project({ ...config, mutants: { harmless: "would survive" } });
+    const { status, stdout, target, taken } = await run("run", "--no-mutation", "--reporter=html=run.html");
+    expect(stdout).toMatch(/actions compared +2 of 3 +never compared with the code: Burst$/m);
+    expect(stdout).toMatch(/simulation +conforms +model Large: 8 behaviours, 96 of 96 steps/);
+    expect(stdout).toContain("mutation testing was skipped");
+    expect(taken).toEqual([
+      "Fill [traces,replay,simulation] true,true",
+      "Drain [simulation] true",
+      "Burst [] false",
+    ]);
+    expect(target).toMatchObject({
+      model: { models: [{ name: "Small" }] },
+      selfTest: { mistakes: null, mutants: null },
+    });
+    const [, index = ""] = /id="part0">([^<]*)/.exec(readFileSync(path.join(cwd, "run.html"), "utf8")) ?? [];
+    expect(String(inflateRawSync(Buffer.from(index, "base64")))).toContain(
+      "2 of 3 actions; never compared with the code: Burst",
+    );
+    expect(status).toBe(0);
+  });
+
+  it("stops at a failing simulation with --bail, and keeps its exit code", async () => {
+    const projects = [
+      { name: "buggy", ...TANK, models: LARGE, traces: ["missing.ndjson"], mustReach: ["Fill"] },
+      { name: "later", ...TANK, driver: undefined, models: {}, record: "node -e 0" },
+    ];
+    const { cwd, run } = project({ projects }, BUGGY);
+    const { status, stdout, report, target } = await run("run", "--bail", "--jobs=1");
+    expect(target?.simulations).toMatchObject([
+      { failuresTotal: 1, failures: [{ shortest: { length: 5 } }] },
+    ]);
+    expect(report).toMatchObject({ errors: [], targets: [{ stopped: true }, { stopped: true }] });
+    expect(stdout).toMatch(/^diverges .*--bail skipped/m);
+    expect(stdout).not.toContain("actions compared");
+    expect(existsSync(path.join(cwd, "regressions"))).toBe(false);
+    expect(status).toBe(1);
+  });
+});
+
+describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { tags: "nightly" }, () => {
+  it("aborts another system's check with --bail, without reporting it", async () => {
+    const projects = [
+      { name: "buggy", ...TANK, models: LARGE },
+      { name: "unbounded", ...TANK, driver: undefined },
+    ];
+    const { run, command } = project({ projects }, BUGGY);
+    const { status, report, target } = await run("run", "--bail", "--jobs=3", "--memory=512");
+    expect([status, report.errors, report.targets[1]?.model.models]).toEqual([1, [], []]);
+    const [, args = ""] = target?.simulations?.[0]?.failures[0]?.command?.split("tla-conformance ") ?? [];
+    expect((await command(...args.split(" "))).status).toBe(1);
+  });
+
+  it("counts the branches of a graph, but not the matched events of a negative trace", async () => {
+    const mustReject = [{ file: "wrong.ndjson", line: 7, reason: "too much" }];
+    const wrong = trace(...FILLS, ["Drain", 4], ["Fill", 9]);
+    const { run } = project({ ...TANK, models: SMALL, mustReject }, { "wrong.ndjson": wrong });
+    const { stdout, taken } = await run("run", "--verbose");
+    expect(taken).toEqual(["Fill [replay] true,false", "Drain [] false", "Burst [] false"]);
+    expect(stdout).toMatch(/branches never taken:\n +Fill: level' = level \+ 2 \(Tank.tla:6/);
+  });
+
+  it("does not count silent steps or model checking", async () => {
+    const config = { ...TANK, driver: undefined, models: { "Small.cfg": "holds" } };
+    expect((await project(config).run("run")).stdout).toMatch(/0 of 3 +never .*: Fill, Drain, Burst/);
+    const files = { "short.ndjson": trace(...FILLS, ["Fill", 6]) };
+    const { run } = project({ ...config, traces: ["short.ndjson"], silent: ["Drain"] }, files);
+    expect((await run("run", "--no-mutation")).stdout).toMatch(
+      /1 of 3 +never .*: Drain \(only silent\), Burst/,
+    );
+  });
+
+  it.each([
+    [SMALL, "Fill [replay] true,false"],
+    [LARGE, "Fill [simulation] true,true"],
+  ])("counts an action that the driver knows by its wrapper's name: %j", async (models, expected) => {
+    const spec = SPEC.replace("Next == Fill", "Pour == Fill\nNext == Pour");
+    const { run } = project({ ...TANK, models, actionNames: "outer" }, { "Tank.tla": spec });
+    expect((await run("run")).taken).toEqual([expected, expect.any(String), "Burst [] false"]);
+  });
+
+  it("counts a regression test", async () => {
+    const { cwd, command, run } = project({ ...TANK, models: SMALL }, BUGGY);
+    expect((await command("replay", "--cfg=Large", "--simulate=8")).status).toBe(1);
+    writeFileSync(path.join(cwd, "driver.mjs"), DRIVER);
+    expect((await run("run")).taken).toContain("Drain [regressions] true");
+  });
+
+  it("kills a mutant by simulation, but not one that cannot start", async () => {
+    const mutants = { leaks: "drains too much", harmless: "changes nothing", unknown: "is misspelled" };
+    const { target, report } = await project({ ...TANK, models: LARGE, mutants }).run("run");
+    expect(target?.selfTest.mutants?.map(({ caughtBy }) => caughtBy)).toEqual(["simulation", null]);
+    expect(report.errors.map(({ message }) => message)).toEqual([expect.stringContaining("mutant unknown")]);
+  });
+
+  it("gives the same results in shards", async () => {
+    const config = {
+      ...TANK,
+      models: { ...SMALL, ...LARGE },
+      traces: ["short.ndjson"],
+      mutants: { leaks: "drains too much" },
+    };
+    const { command, run } = project(config);
+    for (const shard of [1, 2, 3, 4]) expect((await command("run", `--shard=${shard}/4`)).status).toBe(0);
+    const [merged, whole] = [await run("merge", "runs/shards"), await run("run")];
+    expect(merged.target?.coverage).toEqual(whole.target?.coverage);
+    expect(merged.target).toMatchObject({
+      coverage: { actionsTaken: 2 },
+      simulations: [{ steps: 96 }],
+      selfTest: whole.target?.selfTest,
+    });
+  });
+
+  it("still replays the system's cfg if it is model-checked, and never explores a simulated one", async () => {
+    const { target } = await project({
+      ...TANK,
+      cfg: "Small.cfg",
+      models: { "Small.cfg": "holds", ...LARGE },
+    }).run("run");
+    expect(target?.replays).toMatchObject([{ name: "Small" }]);
+    expect((await project({ ...TANK, models: LARGE }).command("model")).status).toBe(64);
+  });
+
+  it.each([
+    [{ driver: undefined, models: LARGE }, "simulate needs a driver"],
+    [{ models: { "Small.cfg": { depth: 3 } } }, "depth needs simulate"],
+    [{ models: { "Small.cfg": { simulate: "60s" } } }, "simulate"],
+  ])("refuses %j", async (config, message) => {
+    const { status, stdout, stderr } = await project({ ...TANK, ...config }).command("run");
+    expect([status, stdout + stderr]).toEqual([65, expect.stringContaining(message)]);
+  });
+});

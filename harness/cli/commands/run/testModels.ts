@@ -1,0 +1,100 @@
+import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
+import type { Verdict } from "../../../verdict.ts";
+import type { Project, ProjectModel } from "../../config/project.ts";
+import type { Session } from "../../session/session.ts";
+import type { Bail } from "./bail.ts";
+import type { ReplayedGraph } from "./coverageParts.ts";
+import { inSubdirectory } from "./projectSession.ts";
+import { buildModelGraphs, dependsOnDriver, replayModel } from "./replayModels.ts";
+import { replayRegressions } from "./replayRegressions.ts";
+import { simulateModel, type SimulatedModel } from "./simulateModel.ts";
+import { selectReplayModels, selectSimulatedModels, unitName } from "./workUnits.ts";
+
+interface TestOptions {
+  readonly isInShard: (unit: string) => boolean;
+  readonly bail: Bail;
+  readonly sessionFor: (stage: string) => Session;
+}
+
+interface Outcome {
+  readonly replayed?: readonly { readonly report: { readonly verdict: Verdict } }[];
+  readonly problems: readonly Problem[];
+}
+
+const hasFailed = ({ replayed = [], problems }: Outcome): boolean =>
+  problems.length > 0 || replayed.some(({ report }) => report.verdict !== "conforms");
+
+/** Runs the model-based tests of a system: its state graphs, its saved failures and its simulations. */
+export const testModels = async (project: Project, models: readonly ProjectModel[], options: TestOptions) => {
+  const { isInShard, bail, sessionFor } = options;
+  const replays = await replayModels(project, models, options);
+  const regressions = isInShard(unitName.task(project.name, "regressions"))
+    ? await bail.check(project.name, () => replayRegressions(project, sessionFor("regressions")), hasFailed)
+    : null;
+  const simulations = await simulateModels(project, models, options);
+  const problems = [replays, regressions, simulations].flatMap((result) => result?.problems ?? []);
+  return {
+    ...replays,
+    regressions: regressions?.replayed,
+    simulations,
+    problems: distinctProblems(problems),
+  };
+};
+
+/** Replays the state graphs of this shard, and returns all graphs under the driver's names. */
+const replayModels = async (
+  project: Project,
+  models: readonly ProjectModel[],
+  { isInShard, bail, sessionFor }: TestOptions,
+) => {
+  const [{ name }, session] = [project, sessionFor("graph")];
+  const isReported = (model: { readonly name: string }) => isInShard(unitName.replay(name, model.name));
+  // Mutation testing needs every graph, including those that other shards replay.
+  const selected = selectReplayModels(project, models).filter(
+    (model) => isReported(model) || isInShard(unitName.task(name, "mutants")),
+  );
+  const built = await bail.check(name, () => buildModelGraphs(project, selected, session), hasFailed);
+  const [graphs, problems] = [[...(built?.values ?? [])], [...(built?.problems ?? [])]];
+  const replayed: ReplayedGraph[] = [];
+  for (const [index, graph] of graphs.entries()) {
+    if (!isReported(graph) && !dependsOnDriver(graph)) continue;
+    const replay = async () => {
+      const result = await replayModel(project, graph, session);
+      return isReported(graph) || result.graph === undefined
+        ? result
+        : { ...result, replayed: [], problems: [] };
+    };
+    const result = await bail.check(name, replay, hasFailed);
+    problems.push(...(result?.problems ?? []));
+    if (result?.graph === undefined) break;
+    graphs[index] = result.graph;
+    replayed.push(...(result.replayed ?? []));
+  }
+  return { graphs, replayed, problems };
+};
+
+/** Returns the simulations of this shard, and those that can tell a mutant from the unchanged implementation. */
+const simulateModels = async (
+  project: Project,
+  models: readonly ProjectModel[],
+  { isInShard, bail, sessionFor }: TestOptions,
+) => {
+  const { name, driver } = project;
+  const [reported, conforming, problems]: [SimulatedModel[], SimulatedModel[], Problem[]] = [[], [], []];
+  for (const [index, model] of selectSimulatedModels(models).entries()) {
+    const isReported = isInShard(unitName.simulation(name, model.name));
+    if (driver === null || !(isReported || isInShard(unitName.task(name, "mutants")))) continue;
+    const session = inSubdirectory(sessionFor("simulation"), `${index + 1}-${model.name}`);
+    const result = await bail.check(
+      name,
+      () => simulateModel({ ...project, driver }, model, bail.isEnabled, session),
+      (outcome) =>
+        isReported && hasFailed({ ...outcome, replayed: outcome.simulated && [outcome.simulated] }),
+    );
+    if (result?.simulated?.report.verdict === "conforms") conforming.push(result.simulated);
+    if (result === null || !isReported) continue;
+    if (result.simulated !== undefined) reported.push(result.simulated);
+    problems.push(...result.problems);
+  }
+  return { reported, conforming, problems };
+};

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createLedger, step as originalStep } from "./step.ts";
+import { createLedger, step as originalStep, timerChange } from "./step.ts";
 import { emptyLog } from "./log.ts";
 import { repairedStep } from "./repairs.ts";
 import type { LedgerEvent, LedgerMessage, LedgerState, LedgerStepFunction } from "./types.ts";
@@ -38,6 +38,14 @@ const healingEvents: readonly LedgerEvent[] = [leader("S1", 1), registration, ac
 const assign = (queue: string): LedgerEvent => ({ kind: "assign", queue, apps: [] });
 
 describe("the ledger fixes", () => {
+  test("switch: healing under the next leader restarts both timers", () => {
+    const { state } = applyEvents(repairedStep, leader("S2", 1));
+    expect(timerChange(state, repairedStep(state, leader("S3", 2)).state).armed).toEqual([
+      "WATCHDOG",
+      "REQUEST",
+    ]);
+  });
+
   test("switch: the state machine is notified of every new leader", () => {
     const { original, repaired } = runBoth(...healingEvents, leader("S2", 2));
     expect([original.state.fsm, repaired.state.fsm]).toEqual(["LDR_HEALED", "FOL_WAITING"]);

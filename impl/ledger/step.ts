@@ -240,7 +240,7 @@ interface TimerChange {
  */
 export const timerChange = (before: LedgerState, after: LedgerState): TimerChange => {
   if (!isHealing(after.fsm)) return isHealing(before.fsm) ? CANCEL_ALL : NO_CHANGE;
-  const startsHealing = !isHealing(before.fsm) || after.retries !== before.retries;
+  const startsHealing = !isHealing(before.fsm) || after.session !== before.session;
   const sendsRequest =
     isWaiting(after) && (startsHealing || before.fsm !== after.fsm || before.source !== after.source);
   return startsHealing || sendsRequest

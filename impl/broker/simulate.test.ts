@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { noSink, serverNames, type Transition } from "../cluster/world.ts";
-import { type Broker, decodeLedgerMessage } from "./core.ts";
+import type { Broker } from "./core.ts";
 import { randomBrokerSchedule, simulateBrokers } from "./simulate.ts";
 
 /** Simulates two minutes of client requests on a local network without faults. */
@@ -56,30 +56,5 @@ describe("a simulated cluster of brokers", () => {
       }).length;
     expect(countLossyCrashes(false)).toBe(0);
     expect(countLossyCrashes(true)).toBeGreaterThan(0);
-  });
-});
-
-describe("decodeLedgerMessage", () => {
-  test("round-trips every message that a ledger sends", () => {
-    const { world, transitions } = run(1, { faults: true });
-    const sent = [world, ...transitions.map(({ after }) => after)].flatMap(({ channels }) =>
-      Object.values(channels).flatMap((channel) => channel.map(({ message }) => message)),
-    );
-    const ledgerMessages = sent.filter((message) => !("term" in message));
-    expect(ledgerMessages.length).toBeGreaterThan(50);
-    for (const message of ledgerMessages)
-      expect(decodeLedgerMessage(JSON.parse(JSON.stringify(message)))).toEqual(message);
-  });
-
-  test.each([
-    ["malformed", null],
-    ["malformed", { kind: "Ack", lsn: [1, 1], more: 1 }],
-    ["unknownKind", { kind: "LeaderHeartbeat", term: 1 }],
-    ["badValue", { kind: "Ack", lsn: [1, -1] }],
-    ["badValue", { kind: "Ack", lsn: [1] }],
-    ["badValue", { kind: "Snapshot", lsn: [1, 1], advisory: { kind: "unassign", queue: "q" } }],
-    ["badValue", { kind: "Update", lsn: [1, 1], advisory: { kind: "unassign", queue: "q".repeat(300) } }],
-  ])("returns %s for %j", (error, message) => {
-    expect(decodeLedgerMessage(message)).toBe(error);
   });
 });

@@ -31,6 +31,7 @@ const electionModels = modelsIn("spec/election", {
   quick: {
     "two-servers": { ...holds(5527, 2557, 21), replay: true },
     "one-server": holds(5, 5, 5),
+    "simulate-three-servers-faults": { simulate: 30, depth: 300 },
     "quorum-one-two-leaders": violates("OneLeaderPerTerm", "RequestVote", "BecomeLeader"),
   },
   slow: {
@@ -131,13 +132,15 @@ const publishedModels = modelsIn("spec/published", {
 const ledgerModels = modelsIn("spec/ledger", {
   quick: {
     "two-servers": { ...holds(2327, 1116, 17), replay: true },
+    "two-servers-unequal-logs": { ...holds(1306, 726, 19), replay: true },
+    "simulate-three-servers-faults": { simulate: 40, depth: 300 },
     "s1-switch-ends-process": violates("NoUnexpectedCommit", "SetQuorum", "Lead", "Follow", "ApplyCommit"),
     "s12-forced-leader-loses-queue": violates("NothingLost", "AssignQueue", "SetQuorum", "Lead"),
   },
   slow: {
+    "simulate-diverged-logs": { simulate: 200 },
     "rollover-ends-leader": violates("NoUnexpectedTerm", "Rollover", "ApplyStateResponse"),
     "two-servers-two-terms": { ...holds(8353, 3335, 19), replay: true },
-    "two-servers-unequal-logs": { ...holds(1306, 726, 19), replay: true },
     "two-servers-operators": { ...holds(8791, 3264, 18), replay: true },
     "two-servers-faults": { ...holds(7047, 1843, 13), replay: true },
     "three-servers": holds(21910, 8518, 31),
@@ -170,6 +173,13 @@ const election = { spec: "spec/election/BlazingMQLeaderElection.tla", cfg: "spec
 /** Acknowledges that neither the traces (VAC002) nor the driver (VAC023) report these variables. */
 const notObservable = (about, reason) => ["VAC002", "VAC023"].map((code) => ({ code, about, reason }));
 
+const ledger = { spec: "spec/ledger/BlazingMQLedger.tla", cfg: "spec/ledger/trace.cfg" };
+
+const ledgerAuxiliaries = notObservable(
+  ["committed", "left", "older", "vote"],
+  "These are auxiliary variables of the spec, for its invariants, its fault budgets and its abstract election.",
+);
+
 export default defineConfig({
   projects: [
     {
@@ -196,8 +206,8 @@ export default defineConfig({
       name: "election/processes",
       description: "the same implementation, as real processes that communicate over TCP",
       ...election,
-      // Only Linux can cut links.
-      slow: process.platform !== "linux",
+      // By default, ledger/processes covers the real timers and sockets.
+      slow: true,
       models: {},
       record: async (request) => (await import("./dist/systems/election/processes.js")).recordRuns(request),
       merge: true,
@@ -226,6 +236,55 @@ export default defineConfig({
       ],
     },
     {
+      name: "ledger",
+      description: "our implementation of BlazingMQ's replicated cluster state, against our spec",
+      ...ledger,
+      models: ledgerModels,
+      record: async (request) => (await import("./dist/systems/ledger/recorder.js")).recordRuns(request),
+      witnesses: 1,
+      driver: `${SYSTEMS}/ledger/replayDriver.js`,
+      mutants: describe(ledgerMutants),
+      acknowledge: ledgerAuxiliaries,
+    },
+    {
+      name: "ledger/repaired",
+      description:
+        "the same implementation with our fixes to the protocol, against our spec with the same fixes",
+      ...ledger,
+      // By default, the project ledger validates traces of the repaired variant.
+      slow: true,
+      models: { "spec/ledger/simulate-repaired.cfg": { simulate: 200 } },
+      driver: `${SYSTEMS}/ledger/repairedDriver.js`,
+      acknowledge: ledgerAuxiliaries,
+    },
+    {
+      name: "ledger/processes",
+      description: "our complete nodes in a failover, as real processes that communicate over TCP",
+      ...ledger,
+      // cluster() does not support Windows.
+      slow: process.platform === "win32",
+      models: {},
+      record: async (request) => (await import("./dist/systems/ledger/processes.js")).recordRuns(request),
+      merge: true,
+      silent: ["Crash"],
+      mustReach: ["Lead", "AssignQueue", "QueueSurvivesFailover"],
+      acknowledge: [
+        {
+          code: "VAC002",
+          about: ["committed", "left", "links", "messages", "older", "vote"],
+          reason: "A process cannot observe the network or the auxiliary variables of the spec.",
+        },
+        {
+          code: "TRC005",
+          reason: "The nodes also write traces of their electors, which belong to the other spec.",
+        },
+        ...["VAC003", "VAC004", "VAC005"].map((code) => ({
+          code,
+          reason: "This is one failover with one queue. The project ledger takes every action.",
+        })),
+      ],
+    },
+    {
       name: "published",
       description: "our implementation of the election, against our restatement of Bloomberg's spec",
       spec: "spec/published/BlazingMQLeaderElection.tla",
@@ -246,37 +305,11 @@ export default defineConfig({
         },
       ],
     },
-    {
-      name: "ledger",
-      description: "our implementation of BlazingMQ's replicated cluster state, against our spec",
-      spec: "spec/ledger/BlazingMQLedger.tla",
-      cfg: "spec/ledger/trace.cfg",
-      models: ledgerModels,
-      record: async (request) => (await import("./dist/systems/ledger/recorder.js")).recordRuns(request),
-      witnesses: 1,
-      driver: `${SYSTEMS}/ledger/replayDriver.js`,
-      mutants: describe(ledgerMutants),
-      acknowledge: [
-        ...notObservable(
-          ["committed", "left", "older", "vote"],
-          "These are auxiliary variables of the spec, for its invariants, its fault budgets and its abstract election.",
-        ),
-        {
-          code: "VAC003",
-          about: [
-            "ApplyStateRequest",
-            "ApplyStateResponse",
-            "RequestTimeout",
-            "WatchdogTimeout",
-            "PowerFailure",
-          ],
-          reason: "These actions are rare, and the short runs recorded here do not reach them.",
-        },
-      ],
-    },
     // To validate the logs of real brokers, run `check --project broker DIRECTORY`.
     ...brokers.projects.map((project) => ({
       ...project,
+      // The logs are stored, so they test the converter and not the implementation.
+      slow: true,
       description: `logs that our own implementation wrote in BlazingMQ's format, against ${project.spec}`,
       traces: ["docs/example/brokers/*.log"],
       acknowledge: [

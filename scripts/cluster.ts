@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import type { CheckReport } from "../harness/check/checkReport.ts";
 import { check } from "../harness/cli/commands/check/check.ts";
 import { interruptSignal } from "../harness/cli/program/interrupt.ts";
+import { EXIT_CODES } from "../harness/verdict.ts";
 import { helpText, type NodeView, parseCommand, statusText } from "../impl/systems/ledger/prompt.ts";
 import { runProcesses } from "../impl/systems/ledger/runProcesses.ts";
 import type { Broker } from "../impl/broker/core.ts";
@@ -39,6 +40,8 @@ const execute = async (cluster: LiveCluster<Broker>, steps: readonly string[]): 
 const operate = async (cluster: LiveCluster<Broker>): Promise<void> => {
   printLine("starting three nodes and waiting for a leader ...");
   await cluster.wait(READY_WITHIN_MS, () => isReady(cluster.states()));
+  if (!isReady(cluster.states()))
+    printLine(`no leader is serving clients after ${READY_WITHIN_MS / 1000} seconds`);
   printLine(`${statusText(cluster.states())}\n\n${helpText()}`);
   const lines = createInterface({
     input: process.stdin,
@@ -61,9 +64,18 @@ const operate = async (cluster: LiveCluster<Broker>): Promise<void> => {
   lines.close();
 };
 
+/** Nodes that do nothing violate no safety property. A new leader's first commit is that of its snapshot. */
+const requireProgress = ({ actions }: CheckReport): void => {
+  const evidence = { Lead: "no leader was ever elected", ApplyCommit: "no follower ever received a commit" };
+  const [, reason] = Object.entries(evidence).find(([action]) => (actions[action]?.matched ?? 0) === 0) ?? [];
+  if (reason === undefined) return;
+  printLine(`inconclusive: ${reason}, so the traces do not show that the cluster works`);
+  process.exitCode ||= EXIT_CODES.inconclusive;
+};
+
 const directory = path.resolve("runs", `cluster-${new Date().toISOString().replace(/[-:]|\..*/gu, "")}`);
 try {
-  const processes = await runProcesses({
+  const { directory: processes, inconclusive } = await runProcesses({
     nodes: serverNames(3),
     seed: Date.now() % 100_000,
     folder: directory,
@@ -73,6 +85,7 @@ try {
     signal: interruptSignal,
     progress: () => undefined,
   });
+  if (inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
   printLine("\nvalidating the session against both specs ...");
   const context = { env: process.env, signal: interruptSignal, progress: () => undefined };
   for (const project of ["election", "ledger"]) {
@@ -81,6 +94,7 @@ try {
     const { matched = 0 } = (result.json as CheckReport).traces[0] ?? {};
     printLine(result.exitCode === 0 ? `${project}: all ${matched} events conform (${traces})` : result.text);
     process.exitCode = Math.max(Number(process.exitCode ?? 0), result.exitCode);
+    if (project === "ledger" && result.exitCode === 0) requireProgress(result.json as CheckReport);
   }
 } catch (error) {
   // Ctrl-C at the prompt only leaves the prompt. A signal from elsewhere aborts everything.

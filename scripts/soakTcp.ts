@@ -79,11 +79,11 @@ const clientLoad = (nodes: readonly NodeId[], seed: number): Steps => {
   return steps;
 };
 
-const soakBrokers: Soak = (seed, folder) => {
+const soakBrokers: Soak = async (seed, folder) => {
   const nodes = serverNames(seed % 5 === 0 ? 5 : 3);
   const requests = [(node: NodeId): string => `rollover ${node}`];
   const faults = randomSteps(nodes, { seed, ms, requests, cutsLinks: CAN_CUT_LINKS });
-  return runProcesses({
+  const { directory, inconclusive } = await runProcesses({
     nodes,
     seed,
     folder,
@@ -97,6 +97,8 @@ const soakBrokers: Soak = (seed, folder) => {
     signal,
     progress: () => undefined,
   });
+  if (inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
+  return directory;
 };
 
 const usesBrokers = values.ledger || values.repaired;

@@ -149,7 +149,7 @@ export const createBrokerCore = (ledgerStep: LedgerStepFunction): Core<Broker> =
 });
 
 /** The number of records at which the ledger rolls over to a new file. BlazingMQ's limit is 64 MiB. */
-const MAX_RECORDS_PER_FILE = 50_000;
+export const MAX_RECORDS_PER_FILE = 50_000;
 
 export const broker: Core<Broker> = createBrokerCore(stepLedger);
 

@@ -14,25 +14,17 @@ import { type Expectation, type Language, type Verb, withDisks } from "../cluste
 import { parseScenario } from "../cluster/scenario/parse.ts";
 import { executeScenario, type ScenarioRun } from "../cluster/scenario/run.ts";
 import type { RequestCommand } from "../cluster/script.ts";
-import {
-  type ClusterAction,
-  isCrashed,
-  noSink,
-  serverNames,
-  stateOf,
-  type TransitionSink,
-} from "../cluster/world.ts";
+import { type ClusterAction, isCrashed, serverNames, stateOf } from "../cluster/world.ts";
 import { waitSetting } from "../election/scenario.ts";
-import type { LedgerRequest, LedgerStepFunction, Lsn } from "../ledger/types.ts";
+import type { LedgerRequest, Lsn } from "../ledger/types.ts";
+import type { Broker, BrokerDisk, BrokerWorld } from "./core.ts";
 import {
-  broker,
-  type Broker,
-  createBrokerCore,
-  type BrokerDisk,
-  type BrokerWorld,
-  selectLedgerStep,
-} from "./core.ts";
-import { createBrokerDisk, requestCommand, quorumControl } from "./simulate.ts";
+  type BrokerRuntime,
+  createBrokerDisk,
+  createRuntime,
+  requestCommand,
+  quorumControl,
+} from "./simulate.ts";
 
 /**
  * Parses and runs a broker scenario. Uses the repaired ledger if the scenario requests it, and the reference
@@ -40,18 +32,12 @@ import { createBrokerDisk, requestCommand, quorumControl } from "./simulate.ts";
  */
 export const runBrokerScenario = (
   source: ScenarioSource,
-  {
-    sink = noSink,
-    step,
-  }: { readonly sink?: TransitionSink<Broker>; readonly step?: LedgerStepFunction } = {},
+  options: BrokerRuntime = {},
 ): Parsed<ScenarioRun<Broker>> => {
   const parsed = parseScenario(source, brokerLanguage);
   if (!parsed.ok) return parsed;
-  const runtime = {
-    core: createBrokerCore(step ?? selectLedgerStep(Object.values(parsed.value.disks))),
-    sink,
-  };
-  return executeScenario(parsed.value, { file: source.file, core: broker }, runtime);
+  const { startingCore, ...runtime } = createRuntime(parsed.value, options);
+  return executeScenario(parsed.value, { file: source.file, core: startingCore }, runtime);
 };
 
 /** The node properties that a scenario can assert and that the event log tracks. */

@@ -1,15 +1,22 @@
-import type { NodeId } from "../cluster/core.ts";
+import type { Core, NodeId } from "../cluster/core.ts";
 import { drawInteger, drawMany, type Drawn, drawOne, type Prng, createPrng } from "../cluster/prng.ts";
 import { drawForce, drawQuorum, type QuorumControl } from "../cluster/quorums.ts";
 import { drawSchedule, estimateHorizon, type RandomOptions } from "../cluster/randomSchedule.ts";
 import type { RequestCommand, ScriptEntry } from "../cluster/script.ts";
 import { startSimulation, runUntil } from "../cluster/simulation.ts";
 import type { Schedule, SimulationResult } from "../cluster/eventQueue.ts";
-import type { TransitionSink } from "../cluster/world.ts";
+import { noSink, type TransitionSink } from "../cluster/world.ts";
 import { configFor, defaultConfig } from "../elector/create.ts";
 import { emptyLog } from "../ledger/log.ts";
 import type { LedgerRequest, LedgerStepFunction } from "../ledger/types.ts";
-import { broker, type Broker, createBrokerCore, type BrokerDisk, selectLedgerStep } from "./core.ts";
+import {
+  broker,
+  type Broker,
+  createBrokerCore,
+  type BrokerDisk,
+  MAX_RECORDS_PER_FILE,
+  selectLedgerStep,
+} from "./core.ts";
 
 export interface BrokerOptions extends RandomOptions {
   /** The number of partitions. Defaults to 1. */
@@ -18,6 +25,8 @@ export interface BrokerOptions extends RandomOptions {
   readonly losesPower?: boolean;
   /** Whether the nodes run with all protocol repairs. */
   readonly repaired?: boolean;
+  /** The number of records for which the first ledger file has room. By default, it is empty. */
+  readonly room?: number;
 }
 
 export const requestCommand = (request: LedgerRequest, node?: NodeId): RequestCommand<Broker> => ({
@@ -61,11 +70,12 @@ export const createBrokerDisk = (
     partitions = 1,
     losesPower = false,
     repaired = false,
-  }: Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired">,
+    room = MAX_RECORDS_PER_FILE,
+  }: Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired" | "room">,
   initialWaitTimeoutMs = defaultConfig.initialWaitTimeoutMs,
 ): BrokerDisk => ({
   config: configFor(nodes.length, { ...defaultConfig, initialWaitTimeoutMs }),
-  log: emptyLog(partitions),
+  log: { ...emptyLog(partitions), records: MAX_RECORDS_PER_FILE - room },
   losesPower,
   ...(repaired ? { repaired: { votedIn: 0 } } : {}),
 });
@@ -103,18 +113,29 @@ const supervisorRestarts = (nodes: readonly NodeId[], horizon: number): readonly
 
 const SUPERVISOR_INTERVAL_MS = 30_000;
 
-/**
- * Runs brokers in virtual time. The nodes always start with the reference ledger, and `step` takes over
- * afterwards.
- */
+export interface BrokerRuntime {
+  readonly step?: LedgerStepFunction;
+  readonly sink?: TransitionSink<Broker>;
+  /** Wraps the cores, to observe more than the sink can. */
+  readonly monitor?: (core: Core<Broker>) => Core<Broker>;
+}
+
+/** The nodes always start with the reference ledger, and `step` takes over afterwards. */
+export const createRuntime = (
+  { disks }: Pick<Schedule<Broker>, "disks">,
+  { step = selectLedgerStep(Object.values(disks)), sink = noSink, monitor = (core) => core }: BrokerRuntime,
+) => ({ startingCore: monitor(broker), core: monitor(createBrokerCore(step)), sink });
+
+/** Runs brokers in virtual time. */
 export const simulateBrokers = (
   schedule: Schedule<Broker>,
-  {
-    step = selectLedgerStep(Object.values(schedule.disks)),
-    sink,
-  }: { readonly step?: LedgerStepFunction; readonly sink: TransitionSink<Broker> },
+  options: BrokerRuntime,
 ): SimulationResult<Broker> => {
-  const runtime = { core: createBrokerCore(step), sink };
-  const { world, now, events, steps } = runUntil(startSimulation(broker, schedule), schedule.until, runtime);
+  const { startingCore, ...runtime } = createRuntime(schedule, options);
+  const { world, now, events, steps } = runUntil(
+    startSimulation(startingCore, schedule),
+    schedule.until,
+    runtime,
+  );
   return { world, now, events, steps };
 };

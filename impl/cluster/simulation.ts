@@ -106,8 +106,12 @@ const nextDueWithinLimit = <T extends CoreTypes>(
   if (due === undefined) return undefined;
   if ("ms" in until)
     return due.at <= until.ms && sim.events < (until.maxEvents ?? Infinity) ? due : undefined;
-  return ("events" in until ? sim.events < until.events : sim.steps < until.steps) ? due : undefined;
+  if ("events" in until) return sim.events < until.events ? due : undefined;
+  return sim.steps < until.steps && sim.events < MAX_EVENTS_PER_STEP * until.steps ? due : undefined;
 };
+
+/** Ends the run of a faulty core whose periodic timers never lead to a step. */
+const MAX_EVENTS_PER_STEP = 200;
 
 const processEvent = <T extends CoreTypes>(
   sim: Simulation<T>,

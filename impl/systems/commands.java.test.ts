@@ -14,7 +14,7 @@ test("an unknown project or mutant is a usage error that lists the valid names",
   const unknown = run("model", "--project", "raft");
   expect([unknown.code, unknown.out + unknown.err]).toEqual([
     64,
-    expect.stringContaining("Projects: election, election/processes, published, ledger, "),
+    expect.stringContaining("Projects: election, election/processes, ledger, "),
   ]);
   const mutant = run("record", "--random", "--mutant", "nobody", "--out", path.join(directory, "none"));
   expect([mutant.code, mutant.out + mutant.err]).toEqual([64, expect.stringContaining("votes-twice")]);

@@ -32,3 +32,7 @@ export const writeRun = (directory: string, { file, events, purpose, seed, ...he
 /** Returns the run's events as JSON strings, for comparison. */
 export const eventTexts = ({ events }: Run): readonly string[] =>
   events.map((event) => JSON.stringify(event));
+
+/** Reports only the first of a monitor's violations in a run, because the others tend to follow from it. */
+export const firstViolation = (run: string, violations: readonly string[]): readonly string[] =>
+  violations.slice(0, 1).map((violation) => `${run}: ${violation}`);

@@ -825,6 +825,16 @@ KnownToOthers ==
 
 InitUnequal == Begins([i \in Server |-> IF i = 1 THEN NoRecord ELSE KnownToOthers], Process) /\ AllConnected
 
+\* Initial states for model-based testing: the logs differ in their LSNs, queues, primaries and leases, as they can after
+\* operators have forced several leaders.
+InitDiverged ==
+    LET logAt(lsn, queues, first, lease) ==
+            [lsn |-> lsn,
+             state |-> [queues |-> {[queue |-> queue, apps |-> {}] : queue \in queues},
+                        partitions |-> [p \in Partition |-> [primary |-> first + p, lease |-> lease]]]]
+        logs == {NoRecord, logAt(<<1, 2>>, {}, 1, 2), logAt(<<1, 4>>, Queue, 1, 1), logAt(<<2, 1>>, Queue, 2, 2)}
+    IN  \E log \in [Server -> logs] : Begins(log, Process) /\ AllConnected
+
 \* A later initial state, for behaviours that take too long to reach from Init: server 1 leads term 1, and all servers
 \* have healed. NeverEstablished is violated, which shows that this state is reachable from Init.
 IsEstablished ==
@@ -905,6 +915,15 @@ NothingLost ==
         =>
             /\ one.queue \in Names(node[i].log.state.queues)
             /\ node[i].fsm = "LDR_HEALED" => one.queue \in Names(node[i].memory.queues)
+
+\* A leader that has taken over from another primary serves a queue that was committed in an earlier term. A test must
+\* reach this state, because a cluster that does nothing satisfies every invariant.
+QueueSurvivesFailover ==
+    \E i \in Server, assignment \in committed :
+        /\ IsActive(i)
+        /\ node[i].term > assignment.term
+        /\ assignment.queue \in Names(node[i].memory.queues)
+        /\ \E p \in Partition : node[i].memory.partitions[p].primary = i /\ node[i].memory.partitions[p].lease > 1
 
 \* When nothing is uncommitted, the in-memory state that an active leader serves to clients equals the state in its log.
 MemoryFitsLog ==

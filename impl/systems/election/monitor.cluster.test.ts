@@ -7,7 +7,7 @@ import { runScenario } from "../../election/scenario.ts";
 import { step as correctStep } from "../../elector/step.ts";
 import type { StepFunction } from "../../elector/types.ts";
 import { listScenarios } from "../repository.ts";
-import { monitoredStep } from "./fixtures/monitoredRun.ts";
+import { monitoredStep } from "./monitoredStep.ts";
 
 // The runs can be slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });

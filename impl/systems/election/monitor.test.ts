@@ -3,8 +3,10 @@ import { describe, expect, test, vi } from "vitest";
 import { step as correctStep } from "../../elector/step.ts";
 import type { ElectorState, ElectorStep, Reason, StepFunction } from "../../elector/types.ts";
 import { everyMutant } from "../../mutants/mutants.ts";
+import { textOf } from "../values.ts";
 import { timingMutants } from "../../mutants/scouting.ts";
 import { drawInteger, createPrng } from "../../cluster/prng.ts";
+import { nextMessage } from "../../cluster/world.ts";
 import { electionDriver, INPUTS } from "./driver.ts";
 
 // The random walks can be slow on a busy machine.
@@ -41,7 +43,9 @@ const violationForSeed = (step: StepFunction, seed: number, steps = 150): string
     random = draw.random;
     const candidate = candidateSteps[draw.value];
     if (candidate === undefined) continue;
-    const result = driver.perform?.(world, candidate) ?? "";
+    const next = nextMessage(world.world, textOf(candidate.args["j"]), textOf(candidate.args["i"]));
+    const action = candidate.action.endsWith("Event") && next ? `Apply${next.kind}Event` : candidate.action;
+    const result = driver.perform?.(world, { ...candidate, action }) ?? "";
     if (typeof result === "string") {
       if (VIOLATION.test(result)) return result;
       continue;
@@ -67,8 +71,7 @@ const EXPECTED_VIOLATIONS: Readonly<Record<string, RegExp>> = {
     /: S\d: a Follower with a leader has no HEARTBEAT_CHECK timer running \(protocol 1\.5\)$/,
   "broadcasts-once": /: S\d: a Leader has no HEARTBEAT_BROADCAST timer running \(protocol 1\.5\)$/,
   "never-counts-out-election": /: S\d: a Candidate has no ELECTION_RESULT timer running \(protocol 1\.5\)$/,
-  "scouts-without-end":
-    /^StartScouting: S\d: a Follower has no SCOUTING_RESULT or INITIAL_WAIT or RANDOM_WAIT/,
+  "scouts-without-end": /^StartScouting: S\d: a Follower has no SCOUTING_RESULT timer running/,
   "never-tries-again":
     /: S\d: a Follower has no INITIAL_WAIT or RANDOM_WAIT timer running \(protocol 1\.5\)$/,
   "gives-up-at-first-check":

@@ -186,8 +186,11 @@ const nodeViolations = (
 
 const WAIT_TIMERS: readonly TimerKind[] = ["INITIAL_WAIT", "RANDOM_WAIT"];
 
+/** Returns whether an open round is from before the last stop(), so that it has no timer (protocol 1.10, E6). */
+export const isRoundOrphaned = ({ reason }: Pick<NodeMonitor, "reason">): boolean => reason === "STARTED";
+
 /** Returns the timers of which at least one must be running. Otherwise the elector would wait forever. */
-const requiredTimers = (elector: ElectorState): readonly TimerKind[] => {
+const requiredTimers = (elector: ElectorState, reason: Reason): readonly TimerKind[] => {
   switch (elector.role) {
     case "Dormant":
       return [];
@@ -197,25 +200,25 @@ const requiredTimers = (elector: ElectorState): readonly TimerKind[] => {
       return ["HEARTBEAT_BROADCAST"];
     case "Follower":
       if (hasLeader(elector)) return ["HEARTBEAT_CHECK"];
-      // A round that is still open after stop() has no timer. The wait after start() begins a new round.
-      return elector.scouting.term === 0 ? WAIT_TIMERS : ["SCOUTING_RESULT", ...WAIT_TIMERS];
+      return elector.scouting.term === 0 || isRoundOrphaned({ reason }) ? WAIT_TIMERS : ["SCOUTING_RESULT"];
   }
 };
 
-/**
- * Returns whether only the required timer may be running. Every step into such a state cancels all timers.
- */
-const allowsOnlyRequiredTimer = (elector: ElectorState): boolean =>
-  elector.role !== "Follower" || hasLeader(elector);
+/** The heartbeat check is not canceled when the connection to a tentative leader closes. It then has no effect. */
+const mayLinger = (timer: TimerKind, { role }: ElectorState): boolean =>
+  timer === "HEARTBEAT_CHECK" && role === "Follower";
 
-const timerViolations = (elector: ElectorState, { runningTimers }: NodeMonitor): readonly string[] => {
-  const required = requiredTimers(elector);
+export const timerViolations = (
+  elector: ElectorState,
+  { runningTimers, reason }: Pick<NodeMonitor, "runningTimers" | "reason">,
+): readonly string[] => {
+  const required = requiredTimers(elector, reason);
   const subject =
     hasLeader(elector) && elector.role === "Follower" ? "a Follower with a leader" : `a ${elector.role}`;
   const isMissing = required.length > 0 && !required.some((timer) => runningTimers.includes(timer));
-  const staleTimers = allowsOnlyRequiredTimer(elector)
-    ? runningTimers.filter((timer) => !required.includes(timer))
-    : [];
+  const staleTimers = runningTimers.filter(
+    (timer) => !required.includes(timer) && !mayLinger(timer, elector),
+  );
   return [
     ...(isMissing ? [`${subject} has no ${required.join(" or ")} timer running (protocol 1.5)`] : []),
     ...(staleTimers.length > 0

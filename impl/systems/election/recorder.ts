@@ -1,7 +1,9 @@
 import type { RecordRequest } from "tla-conformance";
+import { step as correctStep } from "../../elector/step.ts";
 import { recordBrokers } from "../ledger/record.ts";
 import { runs } from "../ledger/recorder.ts";
-import { writeRun } from "../runs.ts";
+import { firstViolation, writeRun } from "../runs.ts";
+import { monitoredStep } from "./monitoredStep.ts";
 import { electionRun, runSimulation, recordMutant, selectElectorStep, unwrapParsed } from "./record.ts";
 import { parseSimulationRequest, scenarioRequests, scheduleRequests } from "./requests.ts";
 
@@ -17,14 +19,24 @@ export const recordRuns = ({ args, mutant, folder: directory, seed, all }: Recor
   }
   const requests = hasArgs
     ? [parseSimulationRequest(args, seed)]
-    : [...scheduleRequests(all, seed), ...(all ? scenarioRequests() : [])];
+    : [...scheduleRequests(all, seed), ...scenarioRequests()];
   const failures = requests.flatMap((request) => {
     if (request.bridge !== undefined) throw new Error("--bridge requires --project published");
-    const simulation = unwrapParsed(runSimulation(request, selectElectorStep(mutant)));
+    const violations: string[] = [];
+    // The traces of a mutant must fail by themselves.
+    const step =
+      mutant === undefined
+        ? monitoredStep(correctStep, (text) => violations.push(text))
+        : selectElectorStep(mutant);
+    const simulation = unwrapParsed(runSimulation(request, step));
     writeRun(directory, electionRun(simulation));
-    return simulation.unmetExpectations;
+    return [...firstViolation(simulation.name, violations), ...simulation.unmetExpectations];
   });
-  // The "ledger" project validates the same broker runs against its own spec.
-  if (!hasArgs) for (const options of runs(all, seed)) writeRun(directory, recordBrokers(options).election);
+  // The "ledger" project validates the same broker runs against its own spec, and reports their violations.
+  for (const options of hasArgs ? [] : runs(all, seed)) {
+    const { election } = recordBrokers(options);
+    writeRun(directory, election);
+    if (election.events.length === 0) failures.push(`${election.file}: no elector took a step`);
+  }
   return { failures };
 };

@@ -88,8 +88,8 @@ interface SchedulePlan {
 }
 
 const QUICK_PLANS: readonly SchedulePlan[] = [
-  { sizes: [3], seedsPerSize: 6, steps: 80, faults: false },
-  { sizes: [3], seedsPerSize: 12, steps: 100, faults: true },
+  { sizes: [3], seedsPerSize: 2, steps: 80, faults: false },
+  { sizes: [3], seedsPerSize: 6, steps: 100, faults: true },
 ];
 
 const FULL_PLANS: readonly SchedulePlan[] = [

@@ -10,6 +10,7 @@ import {
   handleEvent,
   isUp,
   linkDown,
+  nextMessage,
   type Outcome,
   serverNames,
   start,
@@ -18,7 +19,7 @@ import {
   type World,
 } from "../../cluster/world.ts";
 import { appendRecord, truncateLog, emptyLog, toRecord } from "../../ledger/log.ts";
-import { createLedger, isRunning } from "../../ledger/step.ts";
+import { createLedger, isRunning, timerChange } from "../../ledger/step.ts";
 import type {
   LedgerAction,
   LedgerEvent,
@@ -29,30 +30,63 @@ import type {
   Log,
 } from "../../ledger/types.ts";
 import { elementsOf, entriesOf, textOf, type Value, valueAt } from "../values.ts";
+import { wireViolations } from "../wire.ts";
 import { actionArguments, messageValue, nodeValue, numbering } from "./projection.ts";
+import { ledgerTimerViolations, runningAfter } from "./timers.ts";
 
 /**
  * Creates the driver that tests the ledger against `spec/ledger`. Pass a mutant's step function to test the
  * mutant.
  */
-export const ledgerDriver = (step: LedgerStepFunction): PlainDriver<World<StandaloneLedger>> => {
+export const ledgerDriver = (step: LedgerStepFunction): PlainDriver<TimedWorld> => {
   const core = standaloneCore(step);
   return {
-    initial: (state) => initialWorld(state, core),
-    perform: (world, { action: specAction, args }) => {
+    initial: (state) => ({ ...initialWorld(state, core), timers: {} }),
+    perform: (world, { action: specAction, args, after: expected }) => {
       const outcome = INPUTS[specAction]?.(world, parseArguments(args, world), core);
       if (outcome === undefined) return `the ledger has no input for ${specAction}`;
-      const { action, world: after } = outcome;
+      const { action } = outcome;
       if (action === null) return `the ledger ignored the input for ${specAction}`;
+      const { i } = action.args;
       // Only the cluster can distinguish a power failure from a crash.
-      if (action.name === "Crash") return { world: after, action: specAction, args };
-      return { world: after, action: action.name, args: actionArguments(action, numbering(world.nodes)) };
+      if (action.name === "Crash")
+        return {
+          world: { ...outcome.world, timers: { ...world.timers, [i]: [] } },
+          action: specAction,
+          args,
+        };
+      const [fired, { tasks }, armed] = [TIMERS[specAction], outcome, world.timers[i] ?? []];
+      const running = tasks === undefined ? armed : runningAfter(armed, tasks, fired);
+      const after = { ...outcome.world, timers: { ...world.timers, [i]: running } };
+      const taken = {
+        world: after,
+        action: action.name,
+        args: actionArguments(action, numbering(world.nodes)),
+      };
+      // In a negative test, taking the step is already a failure, which a rejection would hide.
+      if (expected === null || tasks === undefined) return taken;
+      if (fired !== undefined && !armed.includes(fired)) return `${i} has not armed its ${fired} timer`;
+      const [violation] = [
+        ...ledgerTimerViolations(stateOf(world, i), stateOf(after, i), tasks, running),
+        ...wireViolations(tasks.messages),
+      ];
+      return violation === undefined ? taken : `${action.name}: ${i}: ${violation}`;
     },
     project,
     // An exhausted budget is the only guard that the implementation cannot know about.
     exempt: (action, _, state) =>
       valueAt(state["left"], BUDGETS[action] ?? "") === 0 ? `the model bounds ${action}` : null,
   };
+};
+
+interface TimedWorld extends World<StandaloneLedger> {
+  /** The running timers of each node. */
+  readonly timers: Readonly<Record<NodeId, ReturnType<typeof runningAfter>>>;
+}
+
+const TIMERS: Readonly<Record<string, LedgerTimer>> = {
+  RequestTimeout: "REQUEST",
+  WatchdogTimeout: "WATCHDOG",
 };
 
 /** The budget in the spec that bounds each action. */
@@ -129,7 +163,7 @@ type Input = (
   world: World<StandaloneLedger>,
   args: Arguments,
   core: Core<StandaloneLedger>,
-) => Outcome<StandaloneLedger> | undefined;
+) => (Outcome<StandaloneLedger> & { readonly tasks?: Tasks<StandaloneLedger> }) | undefined;
 
 /** Creates an input that triggers an action by passing an event to the acting node. */
 const eventInput =
@@ -137,8 +171,10 @@ const eventInput =
   (world, args, core) =>
     handleEvent(world, args.i, { event: toEvent(args), now: 0, core });
 
-const deliverMessage: Input = (world, { i, j }, core) =>
-  i === j ? undefined : deliver(world, { from: j, to: i, now: 0, core });
+const deliverMessage =
+  (kind: LedgerMessage["kind"]): Input =>
+  (world, { i, j }, core) =>
+    nextMessage(world, j, i)?.kind === kind ? deliver(world, { from: j, to: i, now: 0, core }) : undefined;
 
 const assign = eventInput(({ queue, apps }) => ({ kind: "assign", queue, apps }));
 
@@ -149,18 +185,19 @@ const INPUTS: Readonly<Record<string, Input>> = {
       ? undefined
       : eventInput(({ j, term }) => ({ kind: "leader", leader: j, term }))(world, args, core),
   NoLeader: eventInput(({ term }) => ({ kind: "leader", leader: null, term })),
-  ApplyLsnRequest: deliverMessage,
-  ApplyLsnResponse: deliverMessage,
-  ApplyRegistrationRequest: deliverMessage,
-  ApplyRegistrationResponse: deliverMessage,
-  ApplyStateRequest: deliverMessage,
-  ApplyStateResponse: deliverMessage,
-  ApplySnapshot: deliverMessage,
-  ApplyUpdate: deliverMessage,
-  ApplyCommit: deliverMessage,
-  ApplyAck: deliverMessage,
-  RequestTimeout: eventInput(() => ({ kind: "timer", timer: "REQUEST" })),
-  WatchdogTimeout: eventInput(() => ({ kind: "timer", timer: "WATCHDOG" })),
+  ApplyLsnRequest: deliverMessage("LsnRequest"),
+  ApplyLsnResponse: deliverMessage("LsnResponse"),
+  ApplyRegistrationRequest: deliverMessage("RegistrationRequest"),
+  ApplyRegistrationResponse: deliverMessage("RegistrationResponse"),
+  ApplyStateRequest: deliverMessage("StateRequest"),
+  ApplyStateResponse: deliverMessage("StateResponse"),
+  ApplySnapshot: deliverMessage("Snapshot"),
+  ApplyUpdate: deliverMessage("Update"),
+  ApplyCommit: deliverMessage("Commit"),
+  ApplyAck: deliverMessage("Ack"),
+  ...Object.fromEntries(
+    Object.entries(TIMERS).map(([action, timer]) => [action, eventInput(() => ({ kind: "timer", timer }))]),
+  ),
   AssignQueue: assign,
   UpdateQueue: assign,
   UnassignQueue: eventInput(({ queue }) => ({ kind: "unassign", queue })),
@@ -221,7 +258,8 @@ interface StandaloneLedger extends CoreTypes {
 const standaloneCore = (step: LedgerStepFunction): Core<StandaloneLedger> => ({
   step: (state, { event }) => {
     const { messages, ...result } = step(state, event);
-    return { ...result, output: { cancelledTimers: [], timers: [], messages } };
+    const { cancelled, armed } = timerChange(state, result.state);
+    return { ...result, output: { cancelledTimers: cancelled, timers: armed, messages } };
   },
   tasks: (output) => output,
   create: createLedger,

@@ -6,6 +6,7 @@ import { runBrokerScenario } from "../../broker/scenario.ts";
 import {
   APPS,
   type BrokerOptions,
+  type BrokerRuntime,
   QUEUES,
   randomBrokerSchedule,
   simulateBrokers,
@@ -16,14 +17,17 @@ import { step as correctStep } from "../../ledger/step.ts";
 import type { LedgerStepFunction } from "../../ledger/types.ts";
 import { ledgerMutants } from "../../mutants/ledger.ts";
 import { transitionEvent } from "../election/projection.ts";
-import type { Run } from "../runs.ts";
+import { firstViolation, type Run } from "../runs.ts";
 import { elementsOf, type Value } from "../values.ts";
+import { createNodeMonitor } from "./nodeMonitor.ts";
 import { ledgerTransitionEvents } from "./projection.ts";
 
 /** One run of complete brokers, projected onto each of the two specs. */
 export interface BrokerRuns {
   readonly ledger: Run;
   readonly election: Run;
+  /** The violations of the monitor, and the expectations of a scenario that were not met. */
+  readonly failures: readonly string[];
 }
 
 /** Returns a mutant's step function, or the correct one if no mutant is given. Throws for an unknown name. */
@@ -34,27 +38,28 @@ export const selectLedgerStep = (mutant: string | undefined): LedgerStepFunction
   return match.step;
 };
 
-/** Returns the option that substitutes a mutant. Without a mutant, the disks determine which ledger runs. */
-const mutantOption = (mutant: string | undefined): { readonly step?: LedgerStepFunction } =>
-  mutant === undefined ? {} : { step: selectLedgerStep(mutant) };
+/** Substitutes a mutant, whose traces must fail by themselves, or else monitors the ledger that the disks select. */
+const runtimeFor = (mutant: string | undefined, violations: string[]): BrokerRuntime =>
+  mutant === undefined
+    ? { monitor: createNodeMonitor((text) => violations.push(text)) }
+    : { step: selectLedgerStep(mutant) };
 
 /** Simulates a cluster of brokers in virtual time. */
 export const recordBrokers = (options: BrokerOptions, mutant?: string): BrokerRuns => {
   const transitions: Transition<Broker>[] = [];
   const sink = (transition: Transition<Broker>): void => void transitions.push(transition);
-  simulateBrokers(randomBrokerSchedule(options), { ...mutantOption(mutant), sink });
+  const violations: string[] = [];
+  simulateBrokers(randomBrokerSchedule(options), { ...runtimeFor(mutant, violations), sink });
   const { nodes, seed, faults = false, losesPower = false, repaired = false } = options;
   const nameParts = [repaired ? "repaired" : "", losesPower ? "power" : faults ? "faults" : "random"];
   const name = [...nameParts.filter((part) => part !== ""), nodes.length, seed].join("-");
-  return toBrokerRuns(transitions, { ...options, name });
+  return { ...toBrokerRuns(transitions, { ...options, name }), failures: firstViolation(name, violations) };
 };
 
-/** Simulates a broker scenario. `unmetExpectations` describes each expectation that was not met. */
-export const recordScenario = (
-  source: ScenarioSource,
-  mutant?: string,
-): Parsed<BrokerRuns & { readonly unmetExpectations: readonly string[] }> => {
-  const run = runBrokerScenario(source, mutantOption(mutant));
+/** Simulates a broker scenario. */
+export const recordScenario = (source: ScenarioSource, mutant?: string): Parsed<BrokerRuns> => {
+  const violations: string[] = [];
+  const run = runBrokerScenario(source, runtimeFor(mutant, violations));
   if (!run.ok) return run;
   const { scenario, transitions, expectations } = run.value;
   const disks = Object.values(scenario.disks);
@@ -68,7 +73,10 @@ export const recordScenario = (
   const unmetExpectations = expectations.flatMap(({ met, line, text, actual }) =>
     met ? [] : [`${source.file}:${line}: ${text}: not met, ${actual}`],
   );
-  return { ok: true, value: { ...runs, unmetExpectations } };
+  return {
+    ok: true,
+    value: { ...runs, failures: [...firstViolation(source.file, violations), ...unmetExpectations] },
+  };
 };
 
 type ClusterSettings = Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired">;
@@ -76,7 +84,7 @@ type ClusterSettings = Pick<BrokerOptions, "nodes" | "partitions" | "losesPower"
 const toBrokerRuns = (
   transitions: readonly Transition<Broker>[],
   { name, seed, ...settings }: ClusterSettings & { readonly name: string; readonly seed: number },
-): BrokerRuns => {
+): Omit<BrokerRuns, "failures"> => {
   const events = transitions.flatMap(ledgerTransitionEvents);
   const { ledger, election } = traceHeaders(settings, events);
   const shared = { purpose: `simulated brokers, ${name}`, seed };

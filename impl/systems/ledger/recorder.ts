@@ -19,14 +19,12 @@ export const recordRuns = ({ args, mutant, folder: directory, seed, all }: Recor
     recordMutant(mutant, directory);
     return {};
   }
-  const requests = hasArgs
-    ? [parseRequest(args, seed)]
-    : [...runs(all, seed), ...(all ? readScenarios() : [])];
+  const requests = hasArgs ? [parseRequest(args, seed)] : [...runs(all, seed), ...readScenarios()];
   const failures = requests.flatMap((request) => {
     const run =
       "file" in request ? unwrapParsed(recordScenario(request, mutant)) : recordBrokers(request, mutant);
     writeRun(directory, run.ledger);
-    return "unmetExpectations" in run ? run.unmetExpectations : [];
+    return run.failures;
   });
   return { failures };
 };
@@ -43,10 +41,11 @@ export const runs = (all: boolean, seed: number): readonly BrokerOptions[] => {
       seed: seed + 100 * round + index,
       steps: 120,
       faults: index % 4 !== 0,
+      ...(index % 8 === 0 && { room: 6 }),
     })),
   );
   // With the same seed, a repaired run would usually have the same election trace as the original.
-  const repairedRuns = (all ? originalRuns.slice(44, 64) : []).map((run) => ({
+  const repairedRuns = (all ? originalRuns.slice(44, 64) : originalRuns.slice(1, 4)).map((run) => ({
     ...run,
     seed: run.seed + 1000,
     repaired: true,

@@ -1,10 +1,16 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { LogEvent } from "tla-conformance";
 import { type Broker, LEDGER_TIMEOUTS_MS } from "../../broker/core.ts";
 import { createBrokerDisk } from "../../broker/simulate.ts";
 import { configFor } from "../../elector/create.ts";
-import { type CoreCluster, nodeProgram, type RunContext, runCoreCluster } from "../coreCluster.ts";
+import {
+  type CoreCluster,
+  type CoreRun,
+  nodeProgram,
+  type RunContext,
+  runCoreCluster,
+} from "../coreCluster.ts";
 import { quorumRequest, scaleTimers } from "../election/runProcesses.ts";
 import { traceHeaders } from "./record.ts";
 import type { BrokerProcessConfig } from "./tcpNode.ts";
@@ -27,9 +33,11 @@ const REQUESTS: CoreCluster<Broker>["requests"] = {
 
 /**
  * Runs brokers as processes over TCP on 127.0.0.1. Returns the directory with the broker logs (in `brokers`) and
- * the traces for each spec (in `ledger` and `election`). Rejects if the run was cut short.
+ * the traces for each spec (in `ledger` and `election`).
  */
-export const runProcesses = async (options: ProcessesOptions): Promise<string> => {
+export const runProcesses = async (
+  options: ProcessesOptions,
+): Promise<Omit<CoreRun, "traces"> & { readonly directory: string }> => {
   const { nodes, seed, speedup, repaired = false } = options;
   const disk = {
     ...createBrokerDisk({ nodes, repaired }),
@@ -41,14 +49,16 @@ export const runProcesses = async (options: ProcessesOptions): Promise<string> =
   };
   const config: BrokerProcessConfig = { disk, purpose: `broker processes over TCP, seed ${seed}` };
   const program = nodeProgram(import.meta.url, "tcpNode");
-  const { traces, inconclusive } = await runCoreCluster<Broker>(
+  const { traces, ...remarks } = await runCoreCluster<Broker>(
     { ...options, program, configOf: () => config, requests: REQUESTS },
     options,
   );
   const [directory] = traces;
-  if (directory === undefined || inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
+  if (directory === undefined) throw new Error(remarks.inconclusive.join("\n"));
+  // A node that cannot start writes no trace.
+  mkdirSync(path.join(directory, "ledger"), { recursive: true });
   updateHeaderConstants(path.join(directory, "ledger"), options);
-  return directory;
+  return { directory, ...remarks };
 };
 
 /**

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { counterGraph } from "../../replay/fixtures/counter.ts";
 import { runDriverSuite, type SuiteRunner } from "./runDriverSuite.ts";
@@ -110,6 +110,13 @@ describe("runDriverSuite", () => {
     const outcomes = await failures(await writeCounterSuite("wrong"), counter(3));
     expect(outcomes).toHaveLength(1);
     expect(outcomes.join("\n")).toContain("too high");
+  });
+
+  it("reports a divergence in the test that runs the code, if Stryker selects the tests", async () => {
+    vi.stubEnv("STRYKER_MUTATOR_WORKER", "0");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const [firstOutcome] = (await runTests(await writeCounterSuite("mutated"), counter(3))).values();
+    expect(firstOutcome).toContain("too high");
   });
 
   it("defines a single failing test if the driver is invalid", async () => {

@@ -146,12 +146,18 @@ const runTest = async (
   context: TestContext | undefined,
 ): Promise<void> => {
   const { report, rootCause } = await getOutcome();
-  if (rootCause?.test === name) fail(rootCause.lines);
+  if (rootCause !== null && (rootCause.test === name || isStrykerRun())) fail(rootCause.lines);
   if (report !== null && isVerified(report)) return;
   const note = `inconclusive: depends on "${rootCause?.test ?? ""}", which fails`;
   if (context?.skip === undefined) throw new Error(note);
   context.skip(note);
 };
+
+/**
+ * For each mutant, Stryker runs only the tests that executed the mutated code. That is the test that starts the
+ * shared replay, so it must also report the failures that belong to other tests.
+ */
+const isStrykerRun = (): boolean => process.env["STRYKER_MUTATOR_WORKER"] !== undefined;
 
 const DRIVER_TEST = "has a working driver";
 const OVERALL_TEST = "conforms overall";

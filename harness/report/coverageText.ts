@@ -55,11 +55,14 @@ export const summarizeProjectCoverage = (
   const hasFailure = [...(check?.traces ?? []), ...replays, ...simulations, ...regressions].some(
     ({ verdict }) => verdict !== "conforms",
   );
+  const { actionsTaken, actionsTotal, unattributed } = coverage;
+  const figure = `${actionsTaken} of ${actionsTotal}`;
+  if (names === "") return [figure, "every action was compared with the code"];
+  if (hasFailure) return [figure, `not taken in a passing test: ${names}`];
+  if (unattributed === 0) return [figure, `never compared with the code: ${names}`];
   return [
-    `${coverage.actionsTaken} of ${coverage.actionsTotal}`,
-    names === ""
-      ? "every action was compared with the code"
-      : `${hasFailure ? "not taken in a passing test" : "never compared with the code"}: ${names}`,
+    figure,
+    `not known to be compared with the code: ${names}; the action of ${pluralize(unattributed, "event")} is unknown`,
   ];
 };
 

@@ -15,6 +15,8 @@ export interface ProjectCoverage {
   readonly actionsTotal: number;
   readonly branchesTaken: number;
   readonly branchesTotal: number;
+  /** The number of matched events whose action is unknown. They may have taken any of the other actions. */
+  readonly unattributed: number;
   /** What could not be distinguished or counted, and why. */
   readonly notes: readonly string[];
 }
@@ -27,12 +29,12 @@ export interface ComparedAction extends Pick<CoveredAction, "action" | "at"> {
 }
 
 export interface ComparedBranch extends Pick<CoveredBranch, "at" | "calls" | "text"> {
-  /** Null if a check took the action, but cannot tell whether it took this branch. */
+  /** Null if a check may have taken the branch, but cannot tell. */
   readonly taken: boolean | null;
 }
 
 /** What one check or one shard has compared. */
-export type CoveragePart = Pick<ProjectCoverage, "spec" | "actions" | "notes">;
+export type CoveragePart = Pick<ProjectCoverage, "spec" | "actions" | "unattributed" | "notes">;
 
 /**
  * Returns the union of the parts, or undefined if there are none. Models may differ in their actions, and in how a
@@ -53,6 +55,7 @@ export const combineCoverage = (parts: readonly CoveragePart[]): ProjectCoverage
     actionsTotal: actions.length,
     branchesTaken: branches.filter(({ taken }) => taken === true).length,
     branchesTotal: branches.length,
+    unattributed: parts.reduce((sum, part) => sum + part.unattributed, 0),
     notes: [...new Set(parts.flatMap(({ notes }) => notes))].sort(),
   };
 };
@@ -60,10 +63,13 @@ export const combineCoverage = (parts: readonly CoveragePart[]): ProjectCoverage
 const combineAction = (versions: readonly [ComparedAction, ...ComparedAction[]]): ComparedAction => {
   const [first] = versions;
   const taken = versions.filter(({ takenBy }) => takenBy.length > 0);
+  const candidates = versions.filter((version) => taken.includes(version) || isUncertain(version));
   const isTaken = (branch: ComparedBranch): boolean | null => {
-    if (first.branches.length === 1) return taken.length > 0;
+    if (first.branches.length === 1 && taken.length > 0) return true;
     const key = branchKey(branch);
-    const answers = taken.map(({ branches }) => branches.find((other) => branchKey(other) === key)?.taken);
+    const answers = candidates.map(
+      ({ branches }) => branches.find((other) => branchKey(other) === key)?.taken,
+    );
     return answers.includes(true) || (answers.every((answer) => answer === false) ? false : null);
   };
   return {
@@ -73,6 +79,8 @@ const combineAction = (versions: readonly [ComparedAction, ...ComparedAction[]])
     branches: first.branches.map((branch) => ({ ...branch, taken: isTaken(branch) })),
   };
 };
+
+const isUncertain = ({ branches }: ComparedAction): boolean => branches.some(({ taken }) => taken === null);
 
 const locationKey = ({ module, line, column }: BranchLocation): string => `${module}:${line}:${column}`;
 
@@ -84,4 +92,7 @@ export const branchKey = ({ at, calls = [] }: Pick<CoveredBranch, "at" | "calls"
 export const untakenActionNames = ({ actions }: ProjectCoverage): readonly string[] =>
   actions
     .filter(({ takenBy }) => takenBy.length === 0)
-    .map(({ action, inferred }) => (inferred ? `${action} (only silent)` : action));
+    .map(
+      (entry) =>
+        entry.action + (entry.inferred ? " (only silent)" : isUncertain(entry) ? " (uncertain)" : ""),
+    );

@@ -16,7 +16,6 @@ import {
 import { withActionNames } from "../../../spec/actions/actionNames.ts";
 import { planCoverage } from "../../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { pluralize } from "../../../text.ts";
 import type { Session } from "../../session/session.ts";
 
 // Converts the coverage of each kind of check to one form. Actions have their inner names, as in trace validation.
@@ -36,9 +35,10 @@ const listActions = (spec: LoadedSpec) => {
 const toPart = (
   spec: LoadedSpec,
   evidence?: Evidence,
-  { actions, notes } = listActions(spec),
+  { actions, unattributed, notes } = listActions(spec),
 ): CoveragePart => ({
   spec: { file: spec.specFile, cfg: spec.cfgFile },
+  unattributed,
   notes,
   actions: actions.map((action) => {
     const isTaken = evidence?.tookAction(action) === true;
@@ -48,8 +48,9 @@ const toPart = (
       takenBy: isTaken ? [evidence.technique] : [],
       inferred: action.silent !== undefined,
       branches: action.branches.map((branch) => {
-        const { at, calls, text } = branch;
-        return { at, calls, text, taken: isTaken && evidence.tookBranch(branch, action) };
+        const { at, calls, text, possible } = branch;
+        const taken = isTaken && evidence.tookBranch(branch, action);
+        return { at, calls, text, taken: taken === false && possible > 0 ? null : taken };
       }),
     };
   }),
@@ -66,19 +67,13 @@ export const coverageOfTraces = (
   const counts = [...traces, ...totals].flatMap(({ outcome: { report, coverage } }) =>
     report.verdict === "conforms" && report.expected === undefined ? (coverage ?? []) : [],
   );
-  const report = sumCoverage(listActions(spec), counts);
-  const { unattributed } = report;
-  const notes =
-    unattributed > 0
-      ? [`${pluralize(unattributed, "event")} could not be attributed to a single action`]
-      : [];
   const evidence: Evidence = {
     technique: "traces",
     tookAction: ({ taken, silent = 0 }) => taken > silent,
     // The counts of branches include the silent steps.
-    tookBranch: ({ taken, possible }, { silent = 0 }) => taken > silent || (possible > 0 ? null : false),
+    tookBranch: ({ taken }, { silent = 0 }) => taken > silent,
   };
-  return toPart(spec, evidence, { ...report, notes: [...report.notes, ...notes] });
+  return toPart(spec, evidence, sumCoverage(listActions(spec), counts));
 };
 
 /** Returns a function that lists the names under which a driver receives the steps of an action. */
@@ -141,8 +136,8 @@ export const coverageOfReplay = async (
     tookBranch: () => null,
   };
   const withoutBranches = toPart(spec, evidence);
-  const mayAddBranches = combineCoverage([...earlier, withoutBranches])?.actions.some(({ branches }) =>
-    branches.some(({ taken }) => taken === null),
+  const mayAddBranches = combineCoverage([...earlier, withoutBranches])?.actions.some(
+    ({ takenBy, branches }) => takenBy.includes("replay") && branches.some(({ taken }) => taken === null),
   );
   if (mayAddBranches !== true || report.verdict !== "conforms" || !isPureModel(spec)) return withoutBranches;
   const { verdict, dead, outside, notes } = await checkBranches(

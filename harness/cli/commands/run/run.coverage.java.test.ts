@@ -165,6 +165,15 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect((await run("run")).taken).toEqual([expected, expect.any(String), "Burst [] false"]);
   });
 
+  it("marks an action that an ambiguous event may have taken", async () => {
+    const files = {
+      "Tank.tla": SPEC.replace("level < 0 /\\ level' = 0", "level' = 1"),
+      "short.ndjson": trace(["Fill | Burst", 1]),
+    };
+    const { run } = project({ ...TANK, driver: undefined, models: {}, traces: ["short.ndjson"] }, files);
+    expect((await run("run", "--no-mutation")).stdout).toMatch(/1 of 3 .*: Drain, Burst \(uncertain\)/);
+  });
+
   it("counts a regression test", async () => {
     const { cwd, command, run } = project({ ...TANK, models: SMALL }, BUGGY);
     expect((await command("replay", "--cfg=Large", "--simulate=8")).status).toBe(1);
@@ -177,6 +186,14 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     const { target, report } = await project({ ...TANK, models: LARGE, mutants }).run("run");
     expect(target?.selfTest.mutants?.map(({ caughtBy }) => caughtBy)).toEqual(["simulation", null]);
     expect(report.errors.map(({ message }) => message)).toEqual([expect.stringContaining("mutant unknown")]);
+  });
+
+  it("reports no surviving mutant if the simulation fails without one", async () => {
+    const { status, target } = await project(
+      { ...TANK, models: LARGE, mutants: { leaks: "leaks" } },
+      BUGGY,
+    ).run("run");
+    expect([status, target?.selfTest.mutants]).toEqual([1, null]);
   });
 
   it("gives the same results in shards", async () => {

@@ -66,8 +66,12 @@ export const runProject = async (
   const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
   const coverage = await measureCoverage(project, validation, tests, sessionFor("coverage"));
   begin("mutation testing");
-  const mutantInput = { ...settings, graphs: tests.graphs, simulations: tests.simulations.conforming, spec };
-  const mutate = () => testMutants(project, { ...mutantInput, session: sessionFor("mutants") });
+  const mutantInput = { ...settings, graphs: tests.graphs, simulations: tests.simulations.passed, spec };
+  // A simulation that fails without a mutant cannot test one, which would then seem to survive.
+  const mutate = async () =>
+    tests.simulations.hasFailures
+      ? NO_MUTANTS
+      : testMutants(project, { ...mutantInput, session: sessionFor("mutants") });
   const { problems: mutantProblems, ...mutationResults } =
     (await runTask("mutants", mutate, ({ problems }) => problems.length > 0)) ?? NO_MUTANTS;
   const checkTypes = () => checkGeneratedTypes(project, sessionFor("types"));

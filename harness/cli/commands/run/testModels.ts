@@ -80,7 +80,7 @@ const simulateModels = async (
   { isInShard, bail, sessionFor }: TestOptions,
 ) => {
   const { name, driver } = project;
-  const [reported, conforming, problems]: [SimulatedModel[], SimulatedModel[], Problem[]] = [[], [], []];
+  const [reported, passed, problems]: [SimulatedModel[], SimulatedModel[], Problem[]] = [[], [], []];
   for (const [index, model] of selectSimulatedModels(models).entries()) {
     const isReported = isInShard(unitName.simulation(name, model.name));
     if (driver === null || !(isReported || isInShard(unitName.task(name, "mutants")))) continue;
@@ -91,10 +91,11 @@ const simulateModels = async (
       (outcome) =>
         isReported && hasFailed({ ...outcome, replayed: outcome.simulated && [outcome.simulated] }),
     );
-    if (result?.simulated?.report.verdict === "conforms") conforming.push(result.simulated);
+    if (result?.simulated?.report.failuresTotal === 0) passed.push(result.simulated);
     if (result === null || !isReported) continue;
     if (result.simulated !== undefined) reported.push(result.simulated);
     problems.push(...result.problems);
   }
-  return { reported, conforming, problems };
+  const hasFailures = problems.length > 0 || reported.some((simulation) => !passed.includes(simulation));
+  return { reported, passed, hasFailures, problems };
 };

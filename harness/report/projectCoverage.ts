@@ -1,5 +1,10 @@
 import type { SpecFiles } from "../check/checkReport.ts";
-import type { BranchLocation, CoveredAction, CoveredBranch } from "../check/result/coverageReport.ts";
+import type {
+  BranchLocation,
+  CoverageReport,
+  CoveredAction,
+  CoveredBranch,
+} from "../check/result/coverageReport.ts";
 import { groupItems } from "../collections.ts";
 
 /** The checks that compare code with a spec, in report order. */
@@ -8,17 +13,9 @@ const TECHNIQUES = ["traces", "replay", "simulation", "regressions"] as const;
 export type Technique = (typeof TECHNIQUES)[number];
 
 /** The actions and branches that the checks of one system have compared with its code. */
-export interface ProjectCoverage {
+export interface ProjectCoverage extends Omit<CoverageReport, "actions"> {
   readonly spec: SpecFiles;
   readonly actions: readonly ComparedAction[];
-  readonly actionsTaken: number;
-  readonly actionsTotal: number;
-  readonly branchesTaken: number;
-  readonly branchesTotal: number;
-  /** The number of matched events whose action is unknown. They may have taken any of the other actions. */
-  readonly unattributed: number;
-  /** What could not be distinguished or counted, and why. */
-  readonly notes: readonly string[];
 }
 
 export interface ComparedAction extends Pick<CoveredAction, "action" | "at"> {

@@ -5,6 +5,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { commandLine, type Flags } from "../../../text.ts";
 import { createConcurrencyLimiter, type TlcSession } from "../../../tlc/job.ts";
 import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
+import { commandError, INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
 import type { DriverNaming } from "../../session/specForDriver.ts";
@@ -46,6 +47,11 @@ export const testDriverExclusively = async <R>(
   const tested = await runExclusively(() =>
     testDriver(naming, session, {
       ...test,
+      run: async (attempt) => {
+        // The run may have been stopped while this test waited for its turn.
+        if (await isInterrupted(session.signal)) throw commandError(INTERRUPTED);
+        return test.run(attempt);
+      },
       open: async (spec) => (spec === naming.spec ? opened : open(spec)),
     }),
   );

@@ -52,7 +52,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     runProject(project, settings, session),
   );
   const projectReports = results.map(({ report }) => report);
-  const errors = results.flatMap(({ problems }) => problems);
+  const errors = [...new Set(results.flatMap(({ problems }) => problems))];
   if (shard.index === 1) errors.push(...(await findOutdatedGraphs(projects)));
   // Checks that never started have no verdict, so an interruption must be reported explicitly.
   const interrupted = await isInterrupted(context.signal);

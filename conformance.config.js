@@ -25,7 +25,7 @@ const modelsIn = (directory, { quick, slow }) => {
   return Object.fromEntries([...entriesOf(quick, {}), ...entriesOf(slow, { slow: true })]);
 };
 
-// Each cfg file describes its purpose in a comment, and spec/README.md lists them all.
+// Each cfg file describes its purpose in a comment.
 
 const electionModels = modelsIn("spec/election", {
   quick: {
@@ -204,7 +204,7 @@ export default defineConfig({
     },
     {
       name: "election/processes",
-      description: "the same implementation, as real processes that communicate over TCP",
+      description: "our elector on its own, as real processes that communicate over TCP",
       ...election,
       // By default, ledger/processes covers the real timers and sockets.
       slow: true,

@@ -9,7 +9,7 @@ import { findViolations } from "./fixtures/invariants.ts";
 import type { TermPersistence, Transition } from "./core.ts";
 import { type ElectionSchedule, randomScenario, simulate } from "./simulate.ts";
 
-// Runs thousands of random fault schedules. A failing schedule is shrunk command by command, and its seed is
+// Runs random fault schedules. A failing schedule is shrunk command by command, and its seed is
 // printed.
 
 /** The number of runs for the strongest property. Each of the weaker ones gets a quarter as many. */

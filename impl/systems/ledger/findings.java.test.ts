@@ -11,7 +11,7 @@ import { elementsOf, entriesOf, type Value, valueAt } from "../values.ts";
 import { ledgerDriver } from "./driver.ts";
 
 // Shows that the violations TLC finds in the spec also occur in the implementation, by replaying every step
-// of each counterexample.
+// of each counterexample to a safety property. The slow ones need CONFORMANCE_FULL=all.
 
 const SPEC_DIR = repositoryFile("spec", "ledger");
 

@@ -8,7 +8,7 @@ interface Request {
 }
 
 /**
- * Creates the driver that tests the elector against Bloomberg's published spec, with the known deviations
+ * Creates the driver that tests the elector against our restatement of Bloomberg's spec, with the known deviations
  * declared.
  */
 export default ({ modelValues, mutant }: Request) => {

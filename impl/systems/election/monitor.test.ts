@@ -120,6 +120,13 @@ describe("the monitor for properties that the spec cannot express", () => {
       /^ApplyElectionProposalEvent: S\d: notifies its listeners although its state has not changed \(protocol 1\.2\)$/,
     ],
     [
+      "a heartbeat check that outlives its timeout",
+      mutate(({ action, output }) =>
+        action?.name === "HeartbeatTimeout" ? { output: { ...output, cancelAllTimers: false } } : null,
+      ),
+      /^HeartbeatTimeout: S\d: a Follower did not cancel its HEARTBEAT_CHECK timer/,
+    ],
+    [
       "an age that is not incremented",
       mutate(({ state }) => ({ state: { ...state, age: 1 } })),
       /: S\d: its age is 1 after \d+ state change notifications \(protocol 1\.2\)$/,

@@ -10,6 +10,8 @@ import type { ElectorState, NodeId, Reason, Role, StepFunction, TimerKind } from
 export interface NodeMonitor {
   /** The running timers. */
   readonly runningTimers: readonly TimerKind[];
+  /** Whether the heartbeat check may run without a leader, as it does after the loss of a tentative leader's node. */
+  readonly mayKeepCheck: boolean;
   /**
    * When the node last received a message that keeps its leader or tentative leader alive, in milliseconds on
    * the driver's clock.
@@ -87,6 +89,10 @@ export const updateMonitor = (
     ...monitor,
     [node]: {
       runningTimers: runningTimersAfter(previous, observation),
+      mayKeepCheck:
+        stateOf(before, node).tentativeLeaderId === null
+          ? previous.mayKeepCheck && !cancelAllTimers
+          : isPeerLoss(outcome),
       lastContact: isRefreshed ? observation.now : previous.lastContact,
       notification: stateChanged ? after : previous.notification,
       isRedundant: stateChanged && isSameNotification(previous.notification, after),
@@ -99,6 +105,7 @@ export const updateMonitor = (
 /** The monitor state of a process that has not started. */
 const NOT_STARTED = {
   runningTimers: [],
+  mayKeepCheck: false,
   lastContact: 0,
   isRedundant: false,
   age: 0,
@@ -116,7 +123,7 @@ const expectedReason = (
 ): Reason => {
   const name = outcome.action?.name;
   if (after.role !== "Follower" || after.leaderId !== null) return "NONE";
-  const isPeerLost = name === "ApplyNodeUnavailable" || name === "ApplyNodeStatusEvent";
+  const isPeerLost = isPeerLoss(outcome);
   switch (before.role) {
     case "Dormant":
       return "STARTED";
@@ -134,6 +141,9 @@ const expectedReason = (
         : previous.reason;
   }
 };
+
+const isPeerLoss = ({ action }: Observation["outcome"]): boolean =>
+  action?.name === "ApplyNodeUnavailable" || action?.name === "ApplyNodeStatusEvent";
 
 const runningTimersAfter = (
   { runningTimers }: NodeMonitor,
@@ -204,20 +214,18 @@ const requiredTimers = (elector: ElectorState, reason: Reason): readonly TimerKi
   }
 };
 
-/** The heartbeat check is not canceled when the connection to a tentative leader closes. It then has no effect. */
-const mayLinger = (timer: TimerKind, { role }: ElectorState): boolean =>
-  timer === "HEARTBEAT_CHECK" && role === "Follower";
-
 export const timerViolations = (
   elector: ElectorState,
-  { runningTimers, reason }: Pick<NodeMonitor, "runningTimers" | "reason">,
+  { runningTimers, reason, mayKeepCheck }: Pick<NodeMonitor, "runningTimers" | "reason" | "mayKeepCheck">,
 ): readonly string[] => {
   const required = requiredTimers(elector, reason);
   const subject =
     hasLeader(elector) && elector.role === "Follower" ? "a Follower with a leader" : `a ${elector.role}`;
   const isMissing = required.length > 0 && !required.some((timer) => runningTimers.includes(timer));
   const staleTimers = runningTimers.filter(
-    (timer) => !required.includes(timer) && !mayLinger(timer, elector),
+    (timer) =>
+      !required.includes(timer) &&
+      !(timer === "HEARTBEAT_CHECK" && elector.role === "Follower" && mayKeepCheck),
   );
   return [
     ...(isMissing ? [`${subject} has no ${required.join(" or ")} timer running (protocol 1.5)`] : []),

@@ -99,7 +99,7 @@ function* stepViolations(
 ): Generator<string> {
   const { event, before, after, tasks } = step;
   const runningTimers = TIMER_KINDS.filter((timer) => running.includes(timer));
-  yield* timerViolations(after.elector, { runningTimers, reason: after.elector.reason });
+  yield* timerViolations(after.elector, { runningTimers, reason: after.elector.reason, mayKeepCheck: true });
   yield* ledgerTimerViolations(before.ledger, after.ledger, tasks, running);
   yield* wireViolations(tasks.messages, core.decode);
   const electorIndex = tasks.messages.findIndex(({ message }) => "term" in message);

@@ -9,6 +9,7 @@ export interface Outcome {
 const FAILED_CHECKS: Readonly<Record<string, string>> = {
   INC062: "a required state was not reached",
   DRV003: "the code threw under a driver",
+  DRV004: "the code reported an invalid step or state",
   CFG070: "the code threw or got stuck in a recorded run",
 };
 

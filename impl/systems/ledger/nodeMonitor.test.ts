@@ -4,6 +4,7 @@ import { runBrokerScenario } from "../../broker/scenario.ts";
 import type { Core, Tasks } from "../../cluster/core.ts";
 import { TIMER_KINDS } from "../../elector/types.ts";
 import { createNodeMonitor } from "./nodeMonitor.ts";
+import { recordBrokers } from "./record.ts";
 
 const SCENARIO =
   "nodes 3\nwait S1 1000\nrun 1100\nrollover S1\nquorum S1 2\nstop S3\nrun 100\nexpect S1 term 1\n";
@@ -35,6 +36,11 @@ const ignoring =
 
 test("correct nodes violate nothing", () => {
   expect(firstViolation(() => ({}))).toBeUndefined();
+});
+
+test("a running node may roll over a full file on any event, even a redundant start", () => {
+  const options = { nodes: ["S1"], seed: 400, steps: 250, faults: true, repaired: true, room: 6 };
+  expect(recordBrokers(options).failures).toEqual([]);
 });
 
 test.each<[string, Fault]>([

@@ -129,7 +129,7 @@ function* inputViolations({
   if (event.kind === "setQuorum" && (elector.quorum !== event.quorum || ledger.quorum !== event.quorum))
     yield "does not set the quorum of both its elector and its ledger (protocol 1.8)";
   if (event.kind === "stop") yield "ignores a request to stop";
-  const isFull = event.kind !== "start" && before.ledger.log.records >= MAX_RECORDS_PER_FILE;
+  const isFull = before.ledger.fsm !== "CRASHED" && before.ledger.log.records >= MAX_RECORDS_PER_FILE;
   if (took("Rollover") !== (isFull || event.kind === "rollover"))
     yield "does not start a new ledger file exactly when the old one is full, or on request (protocol 3.7)";
 }

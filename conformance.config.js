@@ -134,11 +134,11 @@ const ledgerModels = modelsIn("spec/ledger", {
     "two-servers": { ...holds(2327, 1116, 17), replay: true },
     "two-servers-unequal-logs": { ...holds(1306, 726, 19), replay: true },
     "simulate-three-servers-faults": { simulate: 40, depth: 300 },
+    "simulate-diverged-logs": { simulate: 12, depth: 1000 },
     "s1-switch-ends-process": violates("NoUnexpectedCommit", "SetQuorum", "Lead", "Follow", "ApplyCommit"),
     "s12-forced-leader-loses-queue": violates("NothingLost", "AssignQueue", "SetQuorum", "Lead"),
   },
   slow: {
-    "simulate-diverged-logs": { simulate: 200 },
     "rollover-ends-leader": violates("NoUnexpectedTerm", "Rollover", "ApplyStateResponse"),
     "two-servers-two-terms": { ...holds(8353, 3335, 19), replay: true },
     "two-servers-operators": { ...holds(8791, 3264, 18), replay: true },

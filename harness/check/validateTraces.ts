@@ -20,8 +20,8 @@ export interface RunSession extends Omit<StreamSession, "counter"> {
 }
 
 /**
- * Validates runs with TLC. Each run gets one of three verdicts, independently of the others. The line order
- * of a single log is taken as its step order. If a log has concurrent operations, or a run has several logs,
+ * Validates runs with TLC. Each run gets one of three verdicts, independently of the others. If the lines
+ * of a log do not give the order of its steps (lineOrder.ts), or a run has several logs,
  * TLC searches for an interleaving that matches the spec.
  */
 export const validateTraces = async (

@@ -4,7 +4,7 @@ import { packageFile } from "../../harness/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { withProcessUsage, type Usage } from "./processUsage.ts";
 import type { Bench, Benchmark } from "./runner.ts";
-import { writeLog, type LogShape } from "./simulatedLog.ts";
+import { MAX_SKEW, writeLog, type LogShape } from "./simulatedLog.ts";
 
 interface Workload extends Partial<LogShape> {
   readonly title: string;
@@ -35,6 +35,7 @@ const WORKLOADS: readonly Workload[] = [
   { title: "unique numbers that the spec adds, which defeat the cache", hasUniqueAmounts: true },
   { title: "one run", liveKeys: 1 },
   { title: "every second key diverges, for three causes", hasFaults: true },
+  { title: "one run of five nodes, with skew", liveKeys: 1, hosts: 5, config: { skew: MAX_SKEW } },
 ];
 
 /** Measures the speed and the memory of checking large logs with many keys, for Node and the JVM together. */
@@ -69,7 +70,8 @@ const check = async (
   const cfg = `INIT Init\nNEXT Next\nCONSTANTS Workers <- ${workers} Nobody = Nobody\nINVARIANT Owned\n`;
   const config = { spec: packageFile("scripts", "bench", "Job.tla"), cfg: "Job.cfg", ...workload.config };
   const time = hasTimes ? ", at: Date.parse(record.time)" : "";
-  const fromLog = `(record) => ({ run: record.job, action: record.event, args: record.args${time} })`;
+  const origin = workload.hosts === undefined ? "" : ", node: record.host, at: record.ms";
+  const fromLog = `(record) => ({ run: record.job, action: record.event, args: record.args${time}${origin} })`;
   writeFileSync(path.join(directory, "Job.cfg"), hasTimes ? `${cfg}PROPERTY IsReleased\n` : cfg);
   writeFileSync(
     path.join(directory, "conformance.config.mjs"),

@@ -12,11 +12,14 @@ export interface LogShape {
   /** Whether no two amounts of work are equal. */
   readonly hasUniqueAmounts?: boolean;
   readonly hasTimes?: boolean;
+  /** If set, the lines come from this many hosts in turn, whose clocks differ by up to `MAX_SKEW`. */
+  readonly hosts?: number;
   /** Whether in every second job, a worker that has not claimed it performs one of the three later actions. */
   readonly hasFaults?: boolean;
 }
 
 const ACTIONS = ["Claim", "Start", "Work", "Release"] as const;
+export const MAX_SKEW = 4;
 const FIRST_TIME = Date.UTC(2024, 0, 1);
 
 /** Yields the lines of a log, which is correct unless it is to have faults. */
@@ -37,7 +40,10 @@ export function* logLines(shape: LogShape): Generator<string> {
     const worker = isFault ? "0" : job.worker;
     const time = shape.hasTimes ? `"time":"${new Date(FIRST_TIME + line).toISOString()}",` : "";
     const amount = action === "Work" ? `,"amount":${shape.hasUniqueAmounts ? line : 1 + (line % 3)}` : "";
-    yield `{${time}"job":"job-${job.id}","event":"${action}","args":{"w":${worker}${amount}}}\n`;
+    const host = shape.hosts && line % shape.hosts;
+    const origin =
+      host === undefined ? "" : `"host":"h${host}","ms":${FIRST_TIME + 2 * line + (host % (MAX_SKEW + 1))},`;
+    yield `{${time}${origin}"job":"job-${job.id}","event":"${action}","args":{"w":${worker}${amount}}}\n`;
   }
 }
 

@@ -459,12 +459,14 @@ const createNodeCheck = (problems: ProblemList) => {
 /** Checks that a message is sent once, before it is received. A message without a send is from another file. */
 const createMessageCheck = (problems: ProblemList) => {
   const sendLineById = new Map<string, number>();
-  const receivedBeforeSend = new Map<string, number[]>();
-  return ({ line, event: { received, sent = EMPTY, late = 0 } }: LocatedEvent): void => {
+  const receivedBeforeSend = new Map<string, Receive[]>();
+  return ({ line, event }: LocatedEvent): void => {
+    const { received, sent = EMPTY, late = 0 } = event;
     if (received !== undefined && !sendLineById.has(received)) {
-      const receiveLines = receivedBeforeSend.get(received);
-      if (receiveLines === undefined) receivedBeforeSend.set(received, [line]);
-      else receiveLines.push(line);
+      const receive = { line, node: collectedNodeOf(event) };
+      const receives = receivedBeforeSend.get(received);
+      if (receives === undefined) receivedBeforeSend.set(received, [receive]);
+      else receives.push(receive);
     }
     for (const id of sent) {
       const earlierLine = sendLineById.get(id);
@@ -475,13 +477,25 @@ const createMessageCheck = (problems: ProblemList) => {
       sendLineById.set(id, line);
       // The merge checks whether a late send can precede its receive.
       if (late !== 0) receivedBeforeSend.delete(id);
-      for (const receiveLine of receivedBeforeSend.get(id) ?? EMPTY) {
+      for (const receive of receivedBeforeSend.get(id) ?? EMPTY) {
+        // It also checks whether `skew` lets the send of another node come first.
+        const sender = collectedNodeOf(event);
+        if (sender !== undefined && receive.node !== undefined && receive.node !== sender) continue;
         const text = `received: expected an earlier send of ${excerpt(id)}, found a later send on line ${line}`;
-        problems.add("TRC053", text, receiveLine);
+        problems.add("TRC053", text, receive.line);
       }
       receivedBeforeSend.delete(id);
     }
   };
 };
+
+interface Receive {
+  readonly line: number;
+  readonly node: string | undefined;
+}
+
+/** Returns the node of an event that may come from a collected log, which has times and never has `nodeSeq`. */
+const collectedNodeOf = ({ node, nodeSeq, at }: LocatedEvent["event"]): string | undefined =>
+  at !== undefined && nodeSeq === undefined ? node : undefined;
 
 const EMPTY: readonly never[] = [];

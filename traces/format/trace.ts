@@ -20,6 +20,8 @@ export interface Trace {
    * order.
    */
   readonly order?: RunOrder;
+  /** Set if the events are in the order of their lines, which need not be that of their steps. */
+  readonly needsMerge?: true;
   /** The timeline of the run, as returned by `fromRun` in the config file. */
   readonly story?: readonly TimelineEntry[];
   /** The choices in the file that match no parameter in the spec, such as `pay.amount`. */

@@ -1,6 +1,6 @@
 import type { LocatedEvent, LocatedGap, Trace } from "../format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";
-import { isTimedApart, mayReorder } from "../ordering/lineOrder.ts";
+import { LineOrder, needsOtherLines } from "../ordering/lineOrder.ts";
 import { isInitialEvent } from "../ordering/processes.ts";
 import { unreadFeaturesOf } from "../ordering/unreadEvents.ts";
 import { failure, success, type Result } from "../problem.ts";
@@ -25,7 +25,7 @@ import { toTraceEvent, toTraceHeader } from "./toTraceEvent.ts";
 // - Sorting moves nothing if the sort keys never decrease, and entries without a key precede all that have one.
 // - No gap is inserted if each `needs` is the id of the previous record, and the record does not repeat a number.
 // - Without `step`, no records are joined. Without operations, clocks, `late`, `after` and messages, only the line order
-//   relates the events, except that `skew` lets timestamps order the events of different nodes.
+//   relates the events, unless `skew` is set. `LineOrder` then decides.
 // - A gap leaves the steps above it in place, unless the lost record may have been late.
 // - After a leading gap, only a logged state can start the validation.
 // - A later `Init` is an error or, at the start of a rotated file, the state after a restart.
@@ -57,6 +57,8 @@ export interface SplitOptions extends AssignerOptions {
   readonly lines: LineMap;
   readonly spec: string;
   readonly skew?: number | undefined;
+  /** Whether the log is still growing. */
+  readonly isLive?: boolean;
   readonly mayBeLate?: ReaderContext["mayBeLate"];
 }
 
@@ -72,6 +74,8 @@ class RunState implements SplitRun {
   /** The number of the run's own entries before the loss that all runs share. */
   entriesBeforeLoss = 0;
   firstNode: string | undefined;
+  /** Only `skew` can reorder the steps that get this far, so other runs save the memory. */
+  lineOrder: LineOrder | undefined;
   lastKey: SortKey | undefined;
   lastId: LogEvent["id"];
   highestId = -1;
@@ -179,7 +183,7 @@ export class RunSplitter {
 
   /** Passes on the step or gap of an entry, or returns why the run must be held. */
   #accept({ event = NO_EVENT, gapReason, location }: LogEntry, run: RunState): SplitReason | undefined {
-    if (mayReorder(event) || (event.step ?? event.sent ?? event.late ?? location.file) !== undefined)
+    if (needsOtherLines(event) || (event.step ?? event.sent ?? event.late ?? location.file) !== undefined)
       return reasonOfFields(event);
     const isTraceLine = gapReason !== undefined || isStep(event);
     if (!acceptOrder(event, isTraceLine, run)) return "order";
@@ -194,6 +198,7 @@ export class RunSplitter {
       mayBeLate(),
     );
     run.gap = run.name === undefined ? gap : { file: this.#options.file, ...gap };
+    if (!this.#isInLineOrder(run)) return "skew";
     this.#listener.gap(run);
     return undefined;
   }
@@ -204,13 +209,21 @@ export class RunSplitter {
     if (event === undefined) return "invalid";
     if (run.steps > 0 && isInitialEvent(event)) return "restart";
     if (event.node !== undefined) run.firstNode ??= detached(event.node);
-    if (isTimedApart(event, run.firstNode, skew)) return "skew";
-    if (run.gap !== undefined) return skipAfterGap(event, run.gap, run) ? undefined : "restart";
+    if (run.gap !== undefined) {
+      if (!skipAfterGap(event, run.gap, run)) return "restart";
+      return this.#isInLineOrder(run) ? undefined : "skew";
+    }
+    if (skew !== undefined) (run.lineOrder ??= new LineOrder(skew)).add({ event });
+    if (!this.#isInLineOrder(run)) return "skew";
     run.steps += 1;
     const located: LocatedEvent = run.name === undefined ? { line, event } : { file, line, event };
     const missingPredecessor = run.lossBefore && describeLossBefore(run.lossBefore, file);
     this.#listener.step(run, missingPredecessor === undefined ? located : { ...located, missingPredecessor });
     return undefined;
+  }
+
+  #isInLineOrder(run: RunState): boolean {
+    return run.lineOrder === undefined || run.lineOrder.kindOf(run, this.#options.isLive) === "only";
   }
 
   #acceptConstants(constants: NonNullable<LogEvent["constants"]>, run: RunState): boolean {

@@ -3,7 +3,7 @@ import { isFromRecorder } from "../histories/operations.ts";
 import type { Process } from "./processes.ts";
 import { programOrderPredecessors } from "./runOrder.ts";
 import { hasOperations } from "./times.ts";
-import type { UnreadFeature } from "./unreadEvents.ts";
+import { hasUnreadNodes, type UnreadFeature } from "./unreadEvents.ts";
 
 // A lost event may be any step, so it may explain every event that is not known to precede it. An event is *certain*
 // if it happens before all lost events. In the real run, the prefix that ends with the last certain event consists of
@@ -90,7 +90,7 @@ const limitsOfCertainty = (
 
 /** Describes the lost events if their steps may precede those of the lines above the gap. */
 const kindOfEarlyLoss = (
-  { file, hasSeparateClock }: Process,
+  { file, hasSeparateNodes }: Process,
   gap: LocatedGap,
   { traces, processes, skew }: RunLogs,
 ): string | undefined => {
@@ -99,15 +99,13 @@ const kindOfEarlyLoss = (
   // The bound of a lost line is lost with it. Even `late: 0` shows that the log's lines may be late.
   const hasLateField = ({ events }: Trace): boolean => events.some(({ event }) => event.late !== undefined);
   if (traces.some((trace) => hasLateField(trace) || isUnread("late", trace.gap))) return "a late event";
-  if (hasSeparateClock === true || isUnread("clocks", gap) || (skew !== undefined && isUnread("times", gap)))
-    return "an event of another node";
   const log = traces.find((trace) => trace.gap?.line === gap.line && trace.file === (gap.file ?? trace.file));
+  const isRecorded = log !== undefined && isFromRecorder(log);
+  if (hasSeparateNodes || (!isRecorded && hasUnreadNodes(gap, skew))) return "an event of another node";
   const lines = processes.flatMap((process) => (process.file === file ? process.events : []));
   // A log that records operations only when they return may have lost one that was invoked long before the gap.
   const logsInvocations =
-    gap.logsInvocations === true ||
-    (log !== undefined && isFromRecorder(log)) ||
-    lines.some(({ also }) => also !== undefined);
+    gap.logsInvocations === true || isRecorded || lines.some(({ also }) => also !== undefined);
   return !logsInvocations && (hasOperations(lines) || isUnread("operations", gap))
     ? "the operation"
     : undefined;

@@ -3,49 +3,34 @@ import { traceProblem } from "../format/codes.ts";
 import { groupBy } from "../groupBy.ts";
 import { excerpt } from "../format/jsonValue.ts";
 import type { Problem } from "../problem.ts";
-import { eventsBeforeWindow } from "./lateEvents.ts";
-import { hasRanks, type Process, type ProcessEvent } from "./processes.ts";
 import {
-  countEndedBefore,
-  countWhile,
-  isOperation,
-  isTimedLog,
-  monotonicRanges,
-  type TimeRange,
-} from "./times.ts";
+  orderByFileClock,
+  orderByLines,
+  orderByNodeClock,
+  orderByRank,
+  orderByWindows,
+} from "./intervalRelations.ts";
+import { isInitialEvent, type Process, type ProcessEvent } from "./processes.ts";
+import { NO_PREDECESSORS, tabulate, type NumberedEvents, type Relation } from "./relation.ts";
+import { countWhile, hasRanks, isOperation, isTimedLog } from "./times.ts";
 
 /** In a list of predecessors, an event that is in no log. */
 export const MISSING = -1;
 /** Like `MISSING`, if the event may be a silent step. */
 export const MISSING_SILENT = -2;
 
-/** An order between events, which are identified by their indexes in `HappensBefore.events`. */
-interface Relation {
-  /** Problems that make any order impossible: TRC054, TRC055, TRC061, TRC063, TRC064. */
-  readonly problems: readonly Problem[];
-  /** Of several predecessors in one process, only the last needs to be listed. */
-  readonly predecessorsOf: (index: number) => readonly number[];
-  /** Describes the predecessors of an event for a message, in the order of `predecessorsOf`. */
-  readonly describePredecessors: (index: number) => readonly string[];
-}
-
 /** The happens-before relation between events of different processes. */
-export interface HappensBefore extends Relation {
-  /** The events of the first process, then those of the second, and so on. */
-  readonly events: readonly ProcessEvent[];
-  readonly firstIndexOf: (process: Process) => number;
-}
-
-type NumberedEvents = Pick<HappensBefore, "events" | "firstIndexOf">;
+export interface HappensBefore extends Relation, NumberedEvents {}
 
 /**
- * Builds the happens-before relation from message ids, event ids, `nodeSeq`, vector clocks, timestamps and
- * ranks. A reference to an event that is in no log is a problem, unless `silent` lists the unlogged actions.
+ * Builds the happens-before relation from message ids, event ids, `nodeSeq`, vector clocks, timestamps,
+ * ranks and lines. A reference to an event that is in no log is a problem, unless `silent` lists the unlogged actions.
  * In that case it becomes a missing predecessor.
  */
 export const createHappensBefore = (
   processes: readonly Process[],
-  silent?: readonly string[],
+  silent: readonly string[] | undefined,
+  hasSkew: boolean,
 ): HappensBefore => {
   const allowsMissing = silent !== undefined;
   const numbered = numberEvents(processes);
@@ -57,9 +42,11 @@ export const createHappensBefore = (
     orderByIds(events, EVENT_ID_FIELDS, { mayBeLost, isSilent: false }),
     orderByNodeSeq(events, processes),
     orderByVectorClocks(events, allowsMissing),
-    orderByTimestamps(processes, numbered),
+    orderByNodeClock(processes, numbered),
+    orderByFileClock(processes, numbered, hasSkew),
     orderByRank(processes, numbered),
     orderByWindows(processes, numbered),
+    orderByLines(processes, numbered),
   ].filter((relation) => relation !== undefined);
   return {
     ...numbered,
@@ -86,27 +73,6 @@ const numberEvents = (processes: readonly Process[]): NumberedEvents => {
       events.push({ index: events.length, sequence, file: sequence.file, line, event });
   }
   return { events, firstIndexOf: (process) => firstIndexes.get(process) ?? 0 };
-};
-
-const NO_PREDECESSORS: readonly number[] = [];
-
-/** Creates a relation from a table of predecessors. `fill` sets the entries of the events that have any. */
-const tabulate = (
-  events: readonly ProcessEvent[],
-  fill: (table: (readonly number[])[]) => void,
-  describe = ({ line }: ProcessEvent): string => `line ${line}`,
-): Relation => {
-  const table = events.map(() => NO_PREDECESSORS);
-  fill(table);
-  const predecessorsOf = (index: number): readonly number[] => table[index] ?? NO_PREDECESSORS;
-  return {
-    problems: [],
-    predecessorsOf,
-    describePredecessors: (index) =>
-      predecessorsOf(index)
-        .flatMap((predecessor) => events[predecessor] ?? [])
-        .map(describe),
-  };
 };
 
 /** Returns whether any message is sent by one of the named actions. */
@@ -186,10 +152,8 @@ const orderByNodeSeq = (
   processes: readonly Process[],
 ): Relation | undefined => {
   // The lines of a sorted export are already ordered by their ranks.
-  const ranked = new Set(processes.filter(hasRanks));
-  const numberedEvents = events.filter(
-    ({ sequence, event }) => !ranked.has(sequence) && event.clock === undefined && !isOperation(event),
-  );
+  const ranked = new Set(processes.filter((process) => hasRanks(process.events)));
+  const numberedEvents = events.filter(({ sequence, event }) => !ranked.has(sequence) && !isOperation(event));
   const problems: Problem[] = [];
   const chains: (readonly number[])[] = [];
   for (const [node, nodeEvents] of groupBy(numberedEvents, ({ event }) => event.node)) {
@@ -199,6 +163,7 @@ const orderByNodeSeq = (
     if (
       node === undefined ||
       nodeProcesses.length === 1 ||
+      isOrderedByClocks(nodeEvents) ||
       nodeProcesses.every((sequence) => isTimedLog(sequence.events, node))
     )
       continue;
@@ -223,6 +188,10 @@ const orderByNodeSeq = (
     `event ${event.nodeSeq ?? 0} of ${excerpt(event.node)}`;
   return { ...tabulate(events, fill, describe), problems };
 };
+
+const isOrderedByClocks = (events: readonly ProcessEvent[]): boolean =>
+  events.some(({ event }) => event.clock !== undefined) &&
+  events.every(({ event }) => event.clock !== undefined || isInitialEvent(event));
 
 /** Orders each event after all logged events that its vector clock includes. Problems: TRC055, TRC064. */
 const orderByVectorClocks = (
@@ -258,134 +227,3 @@ const orderByVectorClocks = (
 
 const lastUpTo = <T extends { readonly count: number }>(sorted: readonly T[], count: number): T | undefined =>
   sorted[countWhile(sorted, (item) => item.count <= count) - 1];
-
-/**
- * Orders events that share a clock (that of a file or a node): an event that starts after another has ended
- * happens after it.
- */
-const orderByTimestamps = (processes: readonly Process[], numbered: NumberedEvents): Relation | undefined => {
-  if (processes.length < 2) return undefined;
-  const timed = processes.map((sequence) => {
-    const node = sequence.events[0]?.event.node;
-    const ranges = monotonicRanges(sequence.events.map(({ event }) => event));
-    const clockNode = isTimedLog(sequence.events, node) ? node : undefined;
-    return {
-      sequence,
-      ranges,
-      clockNode,
-      file: sequence.hasSeparateClock === true ? undefined : sourceFileOf(sequence),
-    };
-  });
-  return orderByIntervals(
-    timed,
-    numbered,
-    (left, right) =>
-      (left.clockNode !== undefined && left.clockNode === right.clockNode) ||
-      (left.file !== undefined && left.file === right.file) ||
-      // All incarnations of a program, and all parts of a rotated log, share a clock.
-      (left.sequence.file === right.sequence.file && left.sequence.hasSeparateClock !== true),
-  );
-};
-
-/**
- * Returns the log file that all events of a process come from, if there is one. `fromRun` groups events by
- * node, but events from one file share a clock.
- */
-const sourceFileOf = ({ file, events }: Process): string | undefined => {
-  const files = new Set(events.map((located) => located.file ?? file));
-  return files.size > 1 ? undefined : [...files][0];
-};
-
-/** Orders the events of one log by rank. */
-const orderByRank = (processes: readonly Process[], numbered: NumberedEvents): Relation | undefined => {
-  const ranked = processes
-    .filter((process) => process.late === undefined && hasRanks(process))
-    .map((sequence) => ({
-      sequence,
-      ranges: sequence.events.map(({ rank }) => ({ earliest: rank ?? -Infinity, latest: rank ?? Infinity })),
-    }));
-  return ranked.length < 2
-    ? undefined
-    : orderByIntervals(ranked, numbered, (left, right) => left.sequence.file === right.sequence.file);
-};
-
-/** Orders the events of each log that has late events. */
-const orderByWindows = (
-  processes: readonly Process[],
-  { events, firstIndexOf }: NumberedEvents,
-): Relation | undefined => {
-  const chains = processes.flatMap((process) =>
-    process.late ? { ...process.late, first: firstIndexOf(process) } : [],
-  );
-  if (chains.length === 0) return undefined;
-  const firstIndexes = new Map(chains.map(({ chain, first }) => [chain, first]));
-  return tabulate(events, (table) => {
-    for (const { log, chain, first } of chains)
-      for (const [position, window] of chain.entries())
-        table[first + position] = eventsBeforeWindow(window, log.chains).map(
-          (earlier) => (firstIndexes.get(earlier.chain) ?? 0) + earlier.index,
-        );
-  });
-};
-
-interface TimedProcess {
-  readonly sequence: Process;
-  readonly ranges: readonly TimeRange[];
-}
-
-/**
- * For each event, finds the last event of each comparable process that ended before it started. A history may
- * have hundreds of clients, so a predecessor is omitted if it happens before another predecessor.
- */
-const orderByIntervals = <T extends TimedProcess>(
-  processes: readonly T[],
-  { events, firstIndexOf }: NumberedEvents,
-  isComparable: (left: T, right: T) => boolean,
-): Relation => {
-  const hasSharedClock = processes.every((current) =>
-    processes.every((candidate) => candidate === current || isComparable(current, candidate)),
-  );
-  const completedProcesses = processes.filter(({ ranges }) => ranges[0]?.latest !== Infinity);
-  return tabulate(events, (table) => {
-    for (const current of processes) {
-      const peers = completedProcesses
-        .filter((process) => process !== current && isComparable(current, process))
-        .map(({ sequence, ranges }) => ({
-          first: firstIndexOf(sequence),
-          ranges,
-          counts: countEndedBefore(current.ranges, ranges),
-        }));
-      if (peers.length === 0) continue;
-      const first = firstIndexOf(current.sequence);
-      for (const position of current.ranges.keys())
-        table[first + position] = lastEndedBefore(position, peers, hasSharedClock);
-    }
-  });
-};
-
-/** Another process, with the number of its events that ended before each event of the current process started. */
-interface Peer {
-  readonly first: number;
-  readonly ranges: readonly TimeRange[];
-  readonly counts: readonly number[];
-}
-
-const lastEndedBefore = (
-  position: number,
-  peers: readonly Peer[],
-  hasSharedClock: boolean,
-): readonly number[] => {
-  let latestStart = -Infinity;
-  if (hasSharedClock)
-    for (const { ranges, counts } of peers) {
-      const count = counts[position] ?? 0;
-      const last = count === 0 ? undefined : ranges[count - 1];
-      if (last !== undefined) latestStart = Math.max(latestStart, Math.min(last.earliest, last.latest));
-    }
-  const predecessors: number[] = [];
-  for (const { first, ranges, counts } of peers) {
-    const last = (counts[position] ?? 0) - 1;
-    if (last >= 0 && (ranges[last]?.latest ?? Infinity) >= latestStart) predecessors.push(first + last);
-  }
-  return predecessors;
-};

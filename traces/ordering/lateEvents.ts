@@ -38,7 +38,7 @@ export const splitIntoChains = (events: readonly LocatedEvent[], initialCount: n
   return chains;
 };
 
-const windowsOf = (events: readonly LocatedEvent[], initialCount: number): readonly StepWindow[] => {
+export const windowsOf = (events: readonly LocatedEvent[], initialCount: number): readonly StepWindow[] => {
   const ranges = monotonicRanges(events.map(({ event }) => event));
   // Events of equal rank have no order, so a window includes all of them or none.
   const tieStarts: number[] = [];

@@ -1,98 +1,102 @@
-import type { LocatedEvent, Trace } from "../format/trace.ts";
-import type { TraceEvent } from "../format/traceTypes.ts";
-import { isLate, hasLateEvents } from "./lateEvents.ts";
-import { hasOperations, isIndeterminate, isOperation, rangeOf, usesVectorClocks } from "./times.ts";
-import { mayPrecedeEarlierLines } from "./unreadEvents.ts";
+import type { LocatedEvent, LocatedGap, Trace } from "../format/trace.ts";
 import { isFromRecorder, isReadOnlyOperation } from "../histories/operations.ts";
-
-// The rules for whether the lines of one log give the order of its steps. `isTotallyOrdered` decides that for a trace
-// in memory, and `ScannedOrder` for a file that is scanned. A log that is still being read needs the stricter rules for
-// single events, because later lines are unknown.
+import { isLate } from "./lateEvents.ts";
+import { NodeClocks, NodeTimes, OperationTimes, References } from "./lineOrderChecks.ts";
+import { hasUnreadNodes, mayPrecedeEarlierLines } from "./unreadEvents.ts";
 
 /**
- * Returns whether the events are totally ordered. Equal timestamps, vector clocks, and lost or concurrent
- * operations allow several orders.
+ * What the order of a log's lines says about the order of its steps:
+ * - `only`: `mergeTraces` would allow this order and no other, so the lines can be validated as they are.
+ * - `possible`: it would allow this order, and perhaps others. A match is a witness, but a mismatch proves nothing.
+ * - `unknown`: only the merge can tell.
  */
-export const isTotallyOrdered = ({ events, gap }: Trace): boolean =>
-  (gap === undefined || !hasOperations(events)) &&
-  !mayHaveLateSteps({ events, gap }) &&
-  events.every(({ rank }, index) => rank === undefined || rank !== events[index - 1]?.rank) &&
-  !usesVectorClocks(events.map(({ event }) => event)) &&
-  !events.some(createOverlapTest());
+export type LineOrderKind = "only" | "possible" | "unknown";
 
-/** Returns whether a logged or a lost step may have happened before the lines above it. */
-export const mayHaveLateSteps = ({ events, gap }: Pick<Trace, "events" | "gap">): boolean =>
-  hasLateEvents(events) || mayPrecedeEarlierLines(gap);
-
-/** Finds out whether the lines of a trace file can be validated as they are, without keeping its events. */
-export class ScannedOrder {
-  /** Whether the events so far rule that out, whatever follows. */
-  hasOverlap = false;
-  #hasOperations = false;
+/** Decides whether the lines of one log are in step order, for every way of reading it. It keeps no events. */
+export class LineOrder {
+  readonly #skew: number | undefined;
+  readonly #operations = new OperationTimes();
+  readonly #times: NodeTimes | undefined;
+  #clocks: NodeClocks | undefined;
+  #references: References | undefined;
+  #lastRank: number | undefined;
+  #hasEvents = false;
   #hasReadOnlyOperations = false;
-  readonly #overlaps = createOverlapTest();
+  #needsMerge = false;
 
-  add(located: LocatedEvent): void {
-    if (this.hasOverlap) return;
-    const { event } = located;
-    this.hasOverlap = this.#overlaps(located) || isLate(event);
-    this.#hasOperations ||= isOperation(event);
+  constructor(skew: number | undefined) {
+    this.#skew = skew;
+    this.#times = skew === undefined ? undefined : new NodeTimes(skew);
+  }
+
+  /** Whether the result is `unknown`, whatever the header and the later lines are. */
+  get needsMerge(): boolean {
+    return this.#needsMerge;
+  }
+
+  add({ event, rank }: Pick<LocatedEvent, "event" | "rank">): void {
+    if (this.#needsMerge) return;
+    if (event.clock !== undefined) (this.#clocks ??= new NodeClocks()).add(event);
+    if (References.occurIn(event)) (this.#references ??= new References()).add(event);
+    this.#times?.add(event);
+    this.#needsMerge =
+      this.#operations.add(event) ||
+      isLate(event) ||
+      (rank !== undefined && rank === this.#lastRank) ||
+      this.#clocks?.isReversed === true ||
+      this.#references?.isReversed === true;
+    this.#lastRank = rank;
+    this.#hasEvents = true;
     this.#hasReadOnlyOperations ||= isReadOnlyOperation(event);
   }
 
-  /** A recorder logs every invocation, so its gap hides none. Only the merge converts its read-only operations. */
-  isSequential({ header, gap }: Pick<Trace, "header" | "gap">): boolean {
-    const needsMerge = isFromRecorder({ header })
-      ? this.#hasReadOnlyOperations
-      : this.#hasOperations && gap !== undefined;
-    return !this.hasOverlap && !needsMerge && !mayPrecedeEarlierLines(gap);
+  /** Returns the result for the events so far. If the log is live, any of its nodes may still add an earlier step. */
+  kindOf(log: Pick<Trace, "header" | "gap">, isLive = false): LineOrderKind {
+    const isRecorded = isFromRecorder(log);
+    // Only the merge converts the read-only operations of a recorder.
+    if (this.#needsMerge || (isRecorded && this.#hasReadOnlyOperations)) return "unknown";
+    if (log.gap !== undefined && this.#mayHideEarlierStep(log.gap, isRecorded)) return "unknown";
+    // A recorder writes the steps of all its nodes as they happen.
+    const times = isRecorded ? undefined : this.#times;
+    if (times?.isReversed === true) return "unknown";
+    const hasTie = (isLive ? times?.hasSeveralNodes : times?.hasTie) === true || this.#operations.hasTie;
+    return hasTie || this.#clocks?.hasSeveralNodes === true ? "possible" : "only";
+  }
+
+  #mayHideEarlierStep(gap: LocatedGap, isRecorded: boolean): boolean {
+    if (mayPrecedeEarlierLines(gap)) return true;
+    // A recorder also logs every invocation, so its gap hides none.
+    if (isRecorded || !this.#hasEvents) return false;
+    return (
+      this.#operations.hasOperations ||
+      this.#times?.hasSeveralNodes === true ||
+      this.#clocks?.hasSeveralNodes === true ||
+      hasUnreadNodes(gap, this.#skew)
+    );
   }
 }
 
-/**
- * Creates a stateful predicate to call on each event in turn. It returns true if operations overlap or are
- * out of time order, so that the line order does not determine the step order.
- */
-export const createOverlapTest = (): ((located: LocatedEvent) => boolean) => {
-  let latestTime = -Infinity;
-  let latestResponseTime = -Infinity;
-  return ({ event }) => {
-    // An indeterminate operation may take effect after any later event.
-    if (!isOperation(event) && latestTime < Infinity) {
-      latestTime = Math.max(latestTime, event.at ?? latestTime);
-      return (event.at ?? Infinity) < latestResponseTime;
-    }
-    const range = rangeOf(event);
-    // Only a search can discard the state that an indeterminate operation logs.
-    const overlaps =
-      range.earliest <= latestTime ||
-      (isIndeterminate(event) && (event.before ?? event.state ?? event.where) !== undefined);
-    [latestTime, latestResponseTime] = [
-      Math.max(latestTime, range.latest),
-      Math.max(latestResponseTime, range.latest),
-    ];
-    return overlaps;
-  };
+/** Applies `LineOrder` to a log in memory. */
+export const lineOrderOf = (
+  log: Pick<Trace, "header" | "events" | "gap">,
+  skew: number | undefined,
+): LineOrderKind => {
+  const order = new LineOrder(skew);
+  for (const located of log.events) order.add(located);
+  return order.kindOf(log);
 };
 
 type OrderingFields = Partial<Record<"began" | "ended" | "clock" | "after" | "received" | "late", unknown>>;
 
-/** Returns whether merging could order an event otherwise than by its line, or could find its predecessor missing. */
-export const mayReorder = ({ began, ended, clock, after, received, late = 0 }: OrderingFields): boolean =>
-  (began ?? ended ?? clock ?? after ?? received) !== undefined || late !== 0;
-
-/** Returns whether only its timestamp orders an event relative to those of the first node in its log. */
-export const isTimedApart = (
-  { at, node }: TraceEvent,
-  firstNode: string | undefined,
-  skew: number | undefined,
-): boolean => skew !== undefined && at !== undefined && node !== firstNode;
-
-/** Creates a stateful predicate for the events of a growing trace. Its steps are sequential until it returns false. */
-export const createSequenceTest = (skew: number | undefined): ((event: TraceEvent) => boolean) => {
-  let firstNode: string | undefined;
-  return (event) => {
-    firstNode ??= event.node;
-    return !mayReorder(event) && !isTimedApart(event, firstNode, skew);
-  };
-};
+/**
+ * Returns whether an event may depend on a line that has not been read: a response, or a predecessor in another log.
+ * A run with such an event is held until `LineOrder` or the merge can see all of it.
+ */
+export const needsOtherLines = ({
+  began,
+  ended,
+  clock,
+  after,
+  received,
+  late = 0,
+}: OrderingFields): boolean => (began ?? ended ?? clock ?? after ?? received) !== undefined || late !== 0;

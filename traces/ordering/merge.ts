@@ -12,7 +12,8 @@ import {
 } from "./processes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
-import { processIndexes, programOrderPredecessors, addTimestampOrder } from "./runOrder.ts";
+import { processIndexes, programOrderPredecessors } from "./runOrder.ts";
+import { addTimestampOrder } from "./timestampOrder.ts";
 import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
 import { compare, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
@@ -25,8 +26,9 @@ import { markUncertainEvents } from "./gaps.ts";
  *
  * The result's `order` is the happens-before relation. It comes from the line order of each file
  * (`a.ndjson.1` before `a.ndjson`), `nodeSeq` within each node, vector clocks, and each receive following its
- * send. If `skew` is set, timestamps also order events (runOrder.ts), including those of different nodes in
- * one file. `late` relaxes the line order (lateEvents.ts).
+ * send. If `skew` is set, timestamps also order events (timestampOrder.ts), including those of different nodes in
+ * one file. Lines without those fields keep their order (linePlaces.ts), and `late` relaxes
+ * the line order (lateEvents.ts).
  *
  * The result's `events` are one linear extension of that relation, which does not depend on the order of
  * `traces`. Events are taken in timestamp order if every file has timestamps, or, with `skew`, if any file
@@ -57,7 +59,7 @@ export const mergeTraces = (
     ...lateLogsOf(processes).flatMap(({ file, chains }) => checkChainCount(file, chains)),
   ];
   if (lateProblems.length > 0) return failure(...lateProblems);
-  const happensBefore = createHappensBefore(processes, silent);
+  const happensBefore = createHappensBefore(processes, silent, skew !== undefined);
   if (happensBefore.problems.length > 0) return failure(...happensBefore.problems);
   const merged = mergeProcesses(processes, happensBefore, skew, setsInitialState);
   if (!merged.ok) return merged;

@@ -5,7 +5,7 @@ import { groupBy } from "../groupBy.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import {
   compare,
-  usesVectorClocks,
+  hasRanks,
   hasTimestamp,
   isIndeterminate,
   isOperation,
@@ -13,6 +13,7 @@ import {
   rangeOf,
   type TimeRange,
 } from "./times.ts";
+import { hasSeparateNodes, hasTimesWithoutNode, placesOf, type LinePlaces } from "./linePlaces.ts";
 import { withUnreadParts } from "./unreadEvents.ts";
 import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
 
@@ -24,11 +25,21 @@ export interface Process {
   readonly file: string;
   readonly events: readonly LocatedEvent[];
   readonly gap?: LocatedGap | undefined;
-  /** Whether other processes in the same file use different clocks. */
-  readonly hasSeparateClock?: boolean;
+  /** The part of its log: the operations, all steps, or the steps of one node. A part may have several processes. */
+  readonly part: number;
+  /** Whether its log has several nodes, whose steps need not be in the order of their lines. */
+  readonly hasSeparateNodes: boolean;
+  /** Set if the lines of its log order some events of different parts. */
+  readonly places: LinePlaces | undefined;
   /** Set if the process is one of the chains of a log with late events. */
   readonly late?: { readonly log: LateLog; readonly chain: Chain };
 }
+
+/** The `part` of the processes that hold operations. */
+export const OPERATIONS = -1;
+
+/** The events of all incarnations of a program. */
+type Log = Pick<Process, "file" | "events" | "gap">;
 
 export interface LateLog extends Process {
   readonly chains: readonly Chain[];
@@ -50,9 +61,13 @@ export const splitIntoProcesses = (traces: readonly Trace[], isTimed: boolean): 
   const receivedIds = new Set<string | undefined>();
   for (const { events } of traces) for (const { event } of events) receivedIds.add(event.received);
   return groupIncarnations(traces)
-    .map((incarnations) => withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations))
-    .flatMap((sequence) => splitProcess(sequence, splitOverlapping(sequence.events)))
-    .flatMap((sequence) => splitByNode(sequence, isTimed))
+    .flatMap((incarnations) =>
+      splitLog(
+        withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations),
+        // A recorder writes the steps of all its nodes as they happen.
+        isTimed && !incarnations.every(isFromRecorder),
+      ),
+    )
     .flatMap(splitLateEvents);
 };
 
@@ -72,14 +87,11 @@ const splitLateEvents = (sequence: Process): readonly Process[] => {
   }));
 };
 
-export const hasRanks = ({ events }: Pick<Process, "events">): boolean =>
-  events.some(({ rank }) => rank !== undefined);
-
 /**
  * Adds inferred timestamps to plain steps. Steps and operations go into different processes, and only
  * timestamps relate them.
  */
-const withStepTimes = (sequence: Process, incarnations: readonly Trace[]): Process => {
+const withStepTimes = (sequence: Log, incarnations: readonly Trace[]): Log => {
   if (sequence.events.every(({ event }) => hasTimestamp(event))) return sequence;
   const operations = incarnations.every(isFromRecorder)
     ? sequence.events.filter(({ event }) => isOperation(event))
@@ -90,28 +102,36 @@ const withStepTimes = (sequence: Process, incarnations: readonly Trace[]): Proce
     : { ...sequence, events: withInferredTimes(sequence.events, first - 1) };
 };
 
-/**
- * Splits a process into the given parts. Its gap goes to the part with the last event that is known to have
- * happened.
- */
-const splitProcess = (sequence: Process, parts: readonly (readonly LocatedEvent[])[]): readonly Process[] => {
-  const last = sequence.events.findLast(({ event }) => !isIndeterminate(event)) ?? sequence.events.at(-1);
-  return parts.map((events) => ({
-    ...sequence,
-    events,
-    gap: last === undefined || events.includes(last) ? sequence.gap : undefined,
-  }));
+/** Splits a log into processes. Its gap goes to the process with the last event that is known to have happened. */
+const splitLog = ({ file, events, gap }: Log, isTimed: boolean): readonly Process[] => {
+  const operations = events.filter(({ event }) => isOperation(event));
+  const steps = operations.length === 0 ? events : events.filter(({ event }) => !isOperation(event));
+  const isSeparate = hasSeparateNodes(steps, isTimed);
+  const isSplitByNode = isSeparate || (isTimed && hasTimesWithoutNode(steps));
+  const stepParts = isSplitByNode ? [...groupBy(steps, ({ event }) => event.node).values()] : [steps];
+  const places = placesOf(events, { isTimed, isSplitByNode });
+  const last = events.findLast(({ event }) => !isIndeterminate(event)) ?? events.at(-1);
+  const toProcess = (sequence: readonly LocatedEvent[], part: number): Process => ({
+    file,
+    events: sequence,
+    gap: gap && (last === undefined || sequence.includes(last)) ? gap : undefined,
+    part,
+    hasSeparateNodes: isSeparate,
+    places,
+  });
+  return [
+    ...(steps.length === 0 && operations.length > 0 ? [] : stepParts).flatMap((partSteps, part) =>
+      splitByRank(partSteps).map((sequence) => toProcess(sequence, part)),
+    ),
+    ...splitOverlapping(operations).map((sequence) => toProcess(sequence, OPERATIONS)),
+  ];
 };
 
 /**
- * Splits the events of a file into as few sequences as possible in which no event overlaps the next. Events
- * that are not operations stay together, in line order. An indeterminate operation gets its own sequence,
- * because nothing could follow it.
+ * Splits operations into as few sequences as possible in which none overlaps the next. An indeterminate operation
+ * gets its own sequence, because nothing could follow it.
  */
-const splitOverlapping = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
-  const operations = events.filter(({ event }) => isOperation(event));
-  if (operations.length === 0) return splitByRank(events);
-  const plainEvents = events.filter(({ event }) => !isOperation(event));
+const splitOverlapping = (operations: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
   const byInvocation = operations.toSorted((left, right) =>
     compare(invocationTime(left), invocationTime(right)),
   );
@@ -133,8 +153,7 @@ const splitOverlapping = (events: readonly LocatedEvent[]): readonly (readonly L
       target.node = node;
     }
   }
-  const sequences = chains.map((chain) => chain.operations);
-  return [...(plainEvents.length === 0 ? [] : [plainEvents]), ...sequences, ...indeterminate];
+  return [...chains.map((chain) => chain.operations), ...indeterminate];
 };
 
 /** Operations that do not overlap, with the response time and the node of the last. */
@@ -149,7 +168,7 @@ const invocationTime = ({ event }: LocatedEvent): number => event.began ?? -Infi
 /** Splits events so that those with equal rank are in different sequences. */
 const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
   // The windows of late events take the ranks into account.
-  if (!hasRanks({ events }) || hasLateEvents(events)) return [events];
+  if (!hasRanks(events) || hasLateEvents(events)) return [events];
   const sequences: LocatedEvent[][] = [];
   for (const located of events) {
     const available = sequences.find((chain) => chain.at(-1)?.rank !== located.rank);
@@ -157,21 +176,6 @@ const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly Locate
     else available.push(located);
   }
   return sequences;
-};
-
-/**
- * Splits a process by node, if its file mixes several nodes that are ordered by vector clocks or timestamps.
- */
-const splitByNode = (sequence: Process, isTimed: boolean): readonly Process[] => {
-  if (hasRanks(sequence) && hasLateEvents(sequence.events)) return [sequence];
-  const hasVectorClocks = usesVectorClocks(sequence.events.map(({ event }) => event));
-  const isOrdered = ({ event: { node, nodeSeq, at } }: LocatedEvent): boolean =>
-    node !== undefined && nodeSeq === undefined && at !== undefined;
-  if (!hasVectorClocks && !(isTimed && sequence.events.every(isOrdered))) return [sequence];
-  const nodes = groupBy(sequence.events, ({ event }) => event.node);
-  return nodes.size < 2
-    ? [sequence]
-    : splitProcess({ ...sequence, hasSeparateClock: true }, [...nodes.values()]);
 };
 
 /**
@@ -223,11 +227,11 @@ const timeRangeOf = (events: readonly LocatedEvent[]): TimeRange | undefined => 
   };
 };
 
-/** Concatenates all incarnations of a program into one process. */
+/** Concatenates all incarnations of a program into one log. */
 const joinIncarnations = (
   incarnations: readonly Trace[],
   receivedIds: ReadonlySet<string | undefined>,
-): Process => {
+): Log => {
   const file = incarnations.at(-1)?.file ?? "";
   const [single] = incarnations;
   if (single !== undefined && incarnations.length === 1)

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { mergeTraces } from "./merge.ts";
-import { isTotalOrder, programOrderPredecessors, addTimestampOrder } from "./runOrder.ts";
+import { isTotalOrder, programOrderPredecessors } from "./runOrder.ts";
+import { addTimestampOrder } from "./timestampOrder.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import type { Trace } from "../format/trace.ts";
 

@@ -39,6 +39,9 @@ export const withStepRange = (event: TraceEvent, range: TimeRange): RangedEvent 
 /** Returns the times between which the step of an event happened. */
 export const stepRangeOf = (event: RangedEvent): TimeRange => event[STEP_RANGE] ?? rangeOf(event);
 
+export const hasRanks = (events: readonly LocatedEvent[]): boolean =>
+  events.some(({ rank }) => rank !== undefined);
+
 export const hasTimestamp = (event: TraceEvent): boolean => event.at !== undefined || isOperation(event);
 
 export const hasAnyTimestamp = (events: readonly LocatedEvent[]): boolean =>
@@ -82,19 +85,17 @@ export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRan
 };
 
 /**
- * For each range, counts the ranges in `others` that ended before it started, allowing for a clock skew of
- * `skew`. Both lists must be sorted.
+ * For each range, counts the ranges in `others` that ended before it started. Both lists must be sorted.
  */
 export const countEndedBefore = (
   ranges: readonly TimeRange[],
   others: readonly TimeRange[],
-  skew = 0,
 ): readonly number[] => {
   // An indeterminate operation is a process of its own, so there may be many short lists that begin late.
   const start = ranges[0]?.earliest ?? -Infinity;
-  let count = countWhile(others, ({ latest }) => latest + skew < start);
+  let count = countWhile(others, ({ latest }) => latest < start);
   return ranges.map(({ earliest }) => {
-    while ((others[count]?.latest ?? Infinity) + skew < earliest) count += 1;
+    while ((others[count]?.latest ?? Infinity) < earliest) count += 1;
     return count;
   });
 };

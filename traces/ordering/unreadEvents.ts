@@ -13,10 +13,9 @@ export const unreadFeaturesOf = (
 ): readonly UnreadFeature[] => {
   const late: readonly UnreadFeature[] = event.late === undefined ? [] : ["late"];
   if (isOperation(event)) return [...late, "operations"];
-  // A log is only split by node if all its events have one.
   if (event.node === undefined || event.node === firstNode) return late;
   if (event.clock !== undefined) return [...late, "clocks"];
-  return event.at !== undefined && event.nodeSeq === undefined ? [...late, "times"] : late;
+  return event.at === undefined ? late : [...late, "times"];
 };
 
 /** Notes that the events lost at a gap may have been late, and so may precede the lines above it. */
@@ -46,3 +45,7 @@ export const withUnreadParts = (
 /** Returns whether the lines after a gap show that the order of a log's lines is not that of its steps. */
 export const mayPrecedeEarlierLines = (gap: LocatedGap | undefined): boolean =>
   gap?.unread?.some((feature) => feature === "late" || feature === "operations") === true;
+
+/** Returns whether the lines after a gap have a second node, whose events need not follow the lines above them. */
+export const hasUnreadNodes = ({ unread = [] }: LocatedGap, skew: number | undefined): boolean =>
+  unread.includes("clocks") || (skew !== undefined && unread.includes("times"));

@@ -1,6 +1,5 @@
 import { traceProblem, type ProblemList } from "../format/codes.ts";
 import { excerpt } from "../format/jsonValue.ts";
-import type { ProcessEvent } from "./processes.ts";
 import type { Problem } from "../problem.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import type { LocatedEvent } from "../format/trace.ts";
@@ -9,6 +8,8 @@ import type { LocatedEvent } from "../format/trace.ts";
  * A vector clock: for each node, the number of its events that happen before this event, or are this event.
  */
 type VectorClock = NonNullable<TraceEvent["clock"]>;
+
+type FileEvent = Pick<LocatedEvent, "line" | "event"> & { readonly file: string };
 
 /**
  * Creates a check, called for each event of a file, that vector clocks increase and that no event comes after
@@ -37,10 +38,10 @@ export const createClockCheck = (problems: ProblemList) => {
  * Checks vector clocks across files. An event's clock must dominate the clocks of the events that it
  * includes, and the clock of the sender of its message.
  */
-export const checkVectorClocks = (events: readonly ProcessEvent[], nodes: ReadonlySet<string>): Problem[] => {
+export const checkVectorClocks = (events: readonly FileEvent[], nodes: ReadonlySet<string>): Problem[] => {
   const [clockByEvent, clockByMessageId] = [new Map<string, VectorClock>(), new Map<string, VectorClock>()];
   const problems: Problem[] = [];
-  const add = (code: "TRC055" | "TRC064", { file, line }: ProcessEvent, text: string): void =>
+  const add = (code: "TRC055" | "TRC064", { file, line }: FileEvent, text: string): void =>
     void problems.push(traceProblem(code, { file, line }, text));
   const clockedEvents = events.filter(({ event }) => event.clock !== undefined);
   for (const located of clockedEvents) {

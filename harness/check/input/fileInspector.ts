@@ -1,7 +1,7 @@
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import { createRepeatCounter } from "../../../traces/format/repeatedProblems.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { ScannedOrder } from "../../../traces/ordering/lineOrder.ts";
+import { LineOrder } from "../../../traces/ordering/lineOrder.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -12,7 +12,7 @@ import { fromAuthoredEvent } from "./authoredForms.ts";
 
 /** Looks at each event of a trace file while it is scanned: checks its names, and finds out how to validate it. */
 export class FileInspector {
-  readonly order = new ScannedOrder();
+  readonly order: LineOrder;
   readonly seen = { fraction: false, authoredForms: false };
   /** The events that replace the initial state. */
   readonly start: LocatedEvent[] = [];
@@ -24,6 +24,7 @@ export class FileInspector {
   readonly #nameProblems = createRepeatCounter();
 
   constructor(file: string, spec: LoadedSpec, keepsEvents: boolean) {
+    this.order = new LineOrder(spec.declarations?.skew);
     this.#trace = { file };
     this.#spec = spec;
     this.keptEvents = keepsEvents ? [] : undefined;
@@ -41,7 +42,7 @@ export class FileInspector {
     for (const problem of checkEventNames(this.#trace, isStart ? asFirstEvent(located) : located, this.#spec))
       this.#nameProblems.add(problem);
     const keptCount = this.keptEvents?.push(located) ?? 0;
-    if (keptCount > (order.hasOverlap ? MAX_EVENTS : thresholds.keptOrderedEvents))
+    if (keptCount > (order.needsMerge ? MAX_EVENTS : thresholds.keptOrderedEvents))
       this.keptEvents = undefined;
   }
 

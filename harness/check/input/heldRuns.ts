@@ -41,7 +41,9 @@ const REASONS: Readonly<Record<HoldReason, readonly [cause: string, repair?: str
     "Return the constants with the first record of each run.",
   ],
   restart: ["it starts again, or starts from a logged state after a gap"],
-  unordered: ["its lines alone do not give the order of its steps (operations, messages, clocks or late)"],
+  unordered: [
+    "its lines alone do not give the order of its steps (operations, messages, clocks, skew or late)",
+  ],
   invalid: ["one of its events is not valid for the spec"],
   setup: [
     "the functions `constants` and `start` in the config file receive all its records",

@@ -33,7 +33,9 @@ import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { classifyFiles, converterOf } from "./fileKind.ts";
 import type { MergedRun, ReadLogs } from "./run.ts";
-import { mayHaveLateSteps } from "../../../traces/ordering/lineOrder.ts";
+import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
+import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
+import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 
 export type { MergedRun };
 
@@ -272,10 +274,15 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
   };
 };
 
-/** Adds the happens-before relation to a trace in memory that has late events and has not been merged. */
-export const withLateOrder = (trace: Trace, spec: LoadedSpec): Result<Trace> => {
-  if (trace.order !== undefined || !mayHaveLateSteps(trace)) return success(trace);
-  const merged = mergeTraces([trace], undefined, spec.declarations?.silent ?? [], mergeOptionsFor(spec));
+/**
+ * Adds the happens-before relation to a trace in memory that needs it. Any other such trace, like an interleaving that
+ * the search has found, is meant to be validated in the order of its events.
+ */
+export const withOrder = ({ needsMerge, ...trace }: Trace, spec: LoadedSpec): Result<Trace> => {
+  if (trace.order !== undefined || !(needsMerge ?? hasLateEvents(trace.events))) return success(trace);
+  const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
+  const log = lineOrderOf(trace, skew) === "possible" ? withoutUnloggedPredecessors(trace) : trace;
+  const merged = mergeTraces([log], skew, silent, mergeOptionsFor(spec));
   return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
 };
 
@@ -302,9 +309,12 @@ const mergeByRunName = (
     const events = merged.value.events.map((located) =>
       missingPredecessor === undefined ? located : { ...located, missingPredecessor },
     );
+    // The line that a negative trace names is unambiguous if the run has no other file.
+    const expect = logTraces.length === 1 ? logTraces[0]?.header.expect : undefined;
     return withRunSetup(
       {
         ...merged.value,
+        ...(expect && { header: { ...merged.value.header, expect } }),
         events,
         file,
         ...(counts && { records: counts }),

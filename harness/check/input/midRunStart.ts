@@ -1,5 +1,7 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
-import { mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
+import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
+import { isFromRecorder } from "../../../traces/histories/operations.ts";
+import { hasUnreadNodes, mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
@@ -27,11 +29,13 @@ export interface MidRunStart {
  */
 export const startAtCompleteState = (
   { afterLeadingGap: afterGap, gap, ...trace }: Trace,
-  { model, modelValues }: Pick<LoadedSpec, "model" | "modelValues">,
+  { model, modelValues, declarations }: Pick<LoadedSpec, "model" | "modelValues" | "declarations">,
 ): { readonly trace: Trace; readonly midRunStart: MidRunStart } | undefined => {
   if (afterGap === undefined || gap === undefined) return undefined;
-  // Operations and late events may have taken effect before or after the logged state.
-  if (mayPrecedeEarlierLines(gap)) return undefined;
+  const skew = declarations?.skew;
+  // Operations, late events and the steps of other nodes may have taken effect before or after the logged state.
+  if (mayPrecedeEarlierLines(gap) || (hasUnreadNodes(gap, skew) && !isFromRecorder(trace))) return undefined;
+  if (lineOrderOf({ header: trace.header, events: afterGap.events }, skew) !== "only") return undefined;
   const states = afterGap.events.map(({ event: { state = {} } }) =>
     model.variables.flatMap(({ name }): readonly ItfValue[] => {
       const value = state[name];

@@ -101,11 +101,11 @@ export class RunReader {
     const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
     if (runs.length === 0) return undefined;
     // Most checks do not need to merge logs.
-    const { readRuns, withLateOrder } = await import("./mergedRuns.ts");
+    const { readRuns, withOrder } = await import("./mergedRuns.ts");
     const origins: MergedOrigin[] = [];
     for (const run of runs) {
       if (isTrace(run)) {
-        const trace = withLateOrder(run, spec);
+        const trace = withOrder(run, spec);
         if (trace.ok) origins.push({ run, trace: trace.value });
         else this.errors.push(...trace.problems);
         continue;

@@ -2,7 +2,9 @@ import { type Problem, type Result, failure, success } from "../../../traces/pro
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { joinOperations } from "../../../traces/histories/operations.ts";
-import { createOverlapTest, isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
+import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
+import { findOverlap } from "../../../traces/ordering/lineOrderChecks.ts";
+import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/fromRun.ts";
@@ -33,6 +35,7 @@ import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { quintLabelsOf } from "./quintLabels.ts";
 import { classifyFile, type FileKind } from "./fileKind.ts";
+import { prepareSingleLog } from "./singleLog.ts";
 import type { MergedRun, ReadLogs } from "./run.ts";
 
 /** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
@@ -95,8 +98,8 @@ interface OpenOptions {
 
 /**
  * Prepares a file for validation against a spec, scanning it unless `prefetched` holds the result. Returns a
- * run to merge instead if the line order is not the step order, because the file has several runs or
- * concurrent operations. Rejects if the signal is aborted.
+ * run to merge instead if the line order is not the step order, because the file has several runs, or
+ * concurrent operations or nodes. Rejects if the signal is aborted.
  */
 export const openFileSource = async (
   file: string,
@@ -111,14 +114,14 @@ export const openFileSource = async (
   // `fromRun` reads the files of a run in its own way.
   const keepsEvents = mayKeepEvents && earlyScan === undefined && spec.declarations?.fromRun === undefined;
   const inspector = new FileInspector(file, spec, keepsEvents);
-  const { order, seen, start } = inspector;
+  const { order, start } = inspector;
   const inspectEvent = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     inspector.add(located);
   };
   // The statistics of a run to merge are collected after the merge.
   const scanned = await (earlyScan ??
-    scanSource(file, spec.declarations, inspectEvent, () => !order.hasOverlap));
+    scanSource(file, spec.declarations, inspectEvent, () => !order.needsMerge));
   if (!scanned.ok) return scanned;
   if (earlyScan !== undefined) await forEachEvent(scanned.value, inspectEvent);
   const { header, gap, events, digest } = scanned.value;
@@ -132,22 +135,55 @@ export const openFileSource = async (
     ...inspector.nameProblems(),
     ...checkStart({ file, events: start }, spec),
   ];
-  if (problems.length > 0) return failure(...problems);
-  const isSequential = order.isSequential(scanned.value);
+  return problems.length > 0 ? failure(...problems) : toScannedSource(scanned.value, inspector, spec);
+};
+
+/** Decides whether a trace file is streamed, read into memory or merged. */
+const toScannedSource = async (
+  source: TraceSource,
+  { order, seen, start, keptEvents }: FileInspector,
+  spec: LoadedSpec,
+): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
+  const { file, header, gap, events, digest } = source;
+  const kind = order.kindOf(source);
+  // A conversion may depend on all values of the run, so the events cannot be streamed.
   const needsMapping =
     spec.declarations?.values !== undefined ||
     seen.authoredForms ||
     seen.fraction ||
     hasFraction(header.constants);
-  if (events > MAX_EVENTS && (needsMapping || !isSequential))
-    return failure(heldRunProblem(file, isSequential ? "values" : "unordered"));
-  const kept = gap === undefined ? inspector.keptEvents : undefined;
-  if (!isSequential) return success(toRunToMerge(file, kept && { traces: [{ file, header, events: kept }] }));
-  // A conversion may depend on all values of the run, so the events cannot be streamed.
-  return needsMapping
-    ? toFileSource(await readTrace(file), digest, spec)
-    : success({ ...scanned.value, assumptions: startWarnings(start, spec) });
+  const streamed = { ...source, assumptions: startWarnings(start, spec) };
+  if (kind === "only" && !needsMapping) return success(streamed);
+  if (events > MAX_EVENTS)
+    return kind === "possible" && !needsMapping
+      ? success(withUntriedOrders(streamed))
+      : failure(heldRunProblem(file, kind === "only" ? "values" : "unordered"));
+  if (kind === "only") return toFileSource(await readTrace(file), digest, spec);
+  const kept =
+    gap === undefined && keptEvents !== undefined ? { file, header, events: keptEvents } : undefined;
+  if (kind === "unknown") return success(toRunToMerge(file, kept && { traces: [kept] }));
+  const trace = kept === undefined ? await readTrace(file) : success(kept);
+  return trace.ok
+    ? success(toRunToMerge(file, { traces: [withoutUnloggedPredecessors(trace.value)] }))
+    : trace;
 };
+
+/** Makes every mismatch inconclusive, for a trace that is too long to merge but may match in the order of its lines. */
+const withUntriedOrders = (source: TraceSource): TraceSource => ({
+  ...source,
+  read: () => {
+    const cursor = source.read();
+    const missingPredecessor =
+      "a later line may have happened first, and the trace is too long to try other orders";
+    return {
+      ...cursor,
+      next: async () => {
+        const located = await cursor.next();
+        return located && { ...located, missingPredecessor };
+      },
+    };
+  },
+});
 
 const toLogSource = (
   file: string,
@@ -155,11 +191,11 @@ const toLogSource = (
   spec: LoadedSpec,
 ): Result<TraceSource | MergedRun | ReadLogs> => {
   const [run, ...otherRuns] = log.traces;
-  if (run !== undefined && otherRuns.length === 0 && isTotallyOrdered(run)) {
-    const trace = withRunSetup(run, log.records?.of(run.run), spec);
-    return trace.ok ? toTraceSource(trace.value, spec) : trace;
-  }
-  return success(toRunToMerge(file, log));
+  if (run === undefined || otherRuns.length > 0) return success(toRunToMerge(file, log));
+  const single = prepareSingleLog(run, spec);
+  if (!single.isSequential) return success(toRunToMerge(file, { ...log, traces: [single.trace] }));
+  const trace = withRunSetup(run, log.records?.of(run.run), spec);
+  return trace.ok ? toTraceSource(trace.value, spec) : trace;
 };
 
 const toRunToMerge = (file: string, logs: RunTraces | undefined): MergedRun | ReadLogs => {
@@ -241,9 +277,12 @@ export const readRun = async (file: string, spec: LoadedSpec): Promise<Result<Tr
   const [trace, ...otherRuns] = logRuns === undefined ? runs.value.map(withJoinedOperations) : runs.value;
   if (trace === undefined || otherRuns.length > 0)
     return failure(traceProblem("TRC068", { file }, `this log has ${runs.value.length} runs`));
-  const line = trace.events.find(createOverlapTest())?.line;
-  if (line === undefined)
-    return withRunSetup(fromAuthoredTrace(withHeader(trace, spec), spec), records?.of(trace.run), spec);
+  const line = findOverlap(trace.events)?.line;
+  if (line === undefined) {
+    const isSequential = lineOrderOf(trace, spec.declarations?.skew) === "only";
+    const run = withHeader(isSequential ? trace : { ...trace, needsMerge: true }, spec);
+    return withRunSetup(fromAuthoredTrace(run, spec), records?.of(trace.run), spec);
+  }
   const message =
     "this event starts before an earlier operation returns, so the line order does not determine the order of the steps";
   return failure(traceProblem("TRC067", { file, line }, message));

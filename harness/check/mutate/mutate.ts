@@ -259,7 +259,7 @@ const findSurvivors = async (
   const decoded: Survivor[] = [];
   for (const mutant of mutants) {
     const trace = await decodeTrace(mutant.name, encodeMutant(mutant));
-    if (trace.ok) decoded.push({ mutant, trace: trace.value });
+    if (trace.ok) decoded.push({ mutant, trace: { ...trace.value, needsMerge: mutant.original.needsMerge } });
     else accumulator.results.push(createResult(mutant, "refused", trace.problems[0]?.code));
   }
   if (decoded.length === 0) return [];

@@ -195,6 +195,7 @@ export class ConvertedLog implements SplitLog {
       file: this.file,
       spec: model.rootModule,
       skew: declarations?.skew,
+      isLive: this.#conversion.isLive,
       lines: this.lines,
       mayBeLate: this.#reader.mayBeLate,
       facts,

@@ -15,7 +15,7 @@ import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { LineMap } from "../../../traces/logs/lineMap.ts";
-import { createSequenceTest } from "../../../traces/ordering/lineOrder.ts";
+import { LineOrder, needsOtherLines } from "../../../traces/ordering/lineOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
@@ -49,7 +49,7 @@ class Incarnation implements LogRun {
   header: TraceHeader = OMITTED_HEADER;
   isHeld = false;
   steps = 0;
-  readonly keepsOrder: ReturnType<typeof createSequenceTest>;
+  readonly lineOrder: LineOrder;
   /** Whether `seq` has skipped a number, or a line was no event. */
   isIrregular = false;
   /** The event on the line that was read last. */
@@ -58,7 +58,7 @@ class Incarnation implements LogRun {
 
   constructor(index: number, file: string, spec: LoadedSpec) {
     this.index = index;
-    this.keepsOrder = createSequenceTest(spec.declarations?.skew);
+    this.lineOrder = new LineOrder(spec.declarations?.skew);
     this.reader = createReader(createProblemList(file), spec, {
       maxEvents: Infinity,
       onHeader: (header) => (this.header = header),
@@ -208,7 +208,12 @@ export class TraceLog implements SplitLog {
     if (located !== undefined && isOperation(located.event) && isFromRecorder(run))
       this.#refusals.push(recordedOperationProblem(this.file, located.line));
     if (run.isHeld) return;
-    run.isHeld = located === undefined || run.isIrregular || !run.keepsOrder(located.event);
+    if (located !== undefined) run.lineOrder.add(located);
+    run.isHeld =
+      located === undefined ||
+      run.isIrregular ||
+      needsOtherLines(located.event) ||
+      run.lineOrder.kindOf(run, true) !== "only";
     if (located === undefined || run.isHeld) this.#listener.hold(run, "unordered");
     else this.#listener.step(run, located);
   }

@@ -2,12 +2,12 @@ import path from "node:path";
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { RunRecords } from "../../../traces/logs/runRecords.ts";
-import { isTotallyOrdered } from "../../../traces/ordering/lineOrder.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
 import { withRunSetup } from "../input/runSetup.ts";
+import { prepareSingleLog } from "../input/singleLog.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
@@ -99,10 +99,12 @@ export class WholeRuns {
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];
     const [only] = traces.ok && table.runs.length === 1 && isSingleRun() ? traces.value : [];
-    const single =
-      only && isTotallyOrdered(only) ? withRunSetup(only, records?.of(run.name), spec) : undefined;
+    const log = only && prepareSingleLog(only, spec);
+    const single = log?.isSequential ? withRunSetup(log.trace, records?.of(run.name), spec) : undefined;
     if (single?.ok === true) return [single.value];
-    const logs = traces.ok ? success({ traces: traces.value, records }) : traces;
+    const logs = traces.ok
+      ? success({ traces: log ? traces.value.with(0, log.trace) : traces.value, records })
+      : traces;
     return [{ input, logs, lossReason: this.#context.lossReason(run) }];
   }
 

@@ -1,6 +1,7 @@
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { idsOf } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -17,7 +18,7 @@ import type { CostMeter } from "../result/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { BatchSession } from "../validate/batches.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
-import { idsOf, validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
+import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
 const MAX_REORDERED_EVENTS = 5000;

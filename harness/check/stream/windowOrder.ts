@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortKeyOf, type SortKey } from "../../../traces/logs/fromLog.ts";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { compareKeys } from "../../../traces/logs/sortEntries.ts";
-import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
+import { LineOrder } from "../../../traces/ordering/lineOrder.ts";
 import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
 import { clockEntry } from "../../../traces/ordering/vectorClocks.ts";
@@ -66,7 +66,6 @@ interface Source {
   readonly node: string | undefined;
   latestStart: number;
   hasOperations: boolean;
-  hasOnlyClocks: boolean;
 }
 
 /** Returns whether an event of a file happened before some event of a source. */
@@ -75,7 +74,7 @@ const precedes = (event: TraceEvent, file: string, source: Source, skew: number)
   const isSameNode = event.node !== undefined && event.node === source.node;
   if (file === source.file) {
     if (source.hasOperations || isOperation(event)) return latest < source.latestStart;
-    return !isSameNode && event.node !== undefined && latest + skew < source.latestStart;
+    return event.node !== source.node && latest + skew < source.latestStart;
   }
   return latest + (isSameNode ? 0 : skew) < source.latestStart;
 };
@@ -86,14 +85,17 @@ export class OrderSummary {
   readonly #sources = new Map<string, Source>();
   readonly #clock = new Map<string, number>();
   readonly #invocationIds = new Set<string | undefined>();
-  #hasLate = false;
+  readonly #lineOrder: LineOrder;
+  #isInLineOrder = true;
 
-  constructor(skew = Infinity) {
-    this.#skew = skew;
+  constructor(skew?: number) {
+    this.#skew = skew ?? Infinity;
+    this.#lineOrder = new LineOrder(skew);
   }
 
-  add({ file, events }: Trace): void {
-    this.#hasLate ||= hasLateEvents(events);
+  add({ file, header, events }: Trace): void {
+    for (const located of events) this.#lineOrder.add(located);
+    this.#isInLineOrder = this.#lineOrder.kindOf({ header }, true) === "only";
     for (const { event } of events) {
       const { node, id } = event;
       const key = JSON.stringify([file, node]);
@@ -102,12 +104,10 @@ export class OrderSummary {
         node,
         latestStart: -Infinity,
         hasOperations: false,
-        hasOnlyClocks: true,
       };
       this.#sources.set(key, source);
       source.latestStart = Math.max(source.latestStart, rangeOf(event).earliest);
       source.hasOperations ||= isOperation(event);
-      source.hasOnlyClocks &&= event.clock !== undefined;
       for (const [name, count] of Object.entries(event.clock ?? {}))
         this.#clock.set(name, Math.max(count, this.#clock.get(name) ?? 0));
       if (id !== undefined && isIndeterminate(event)) this.#invocationIds.add(id);
@@ -118,12 +118,8 @@ export class OrderSummary {
   /** Returns whether the events may have happened in another order than that of their lines. */
   hasOtherOrders(): boolean {
     const all = [...this.#sources.values()];
-    const hasOwnOrder = ({ hasOnlyClocks, latestStart }: Source): boolean =>
-      hasOnlyClocks || (this.#skew < Infinity && latestStart > -Infinity);
     return (
-      this.#hasLate ||
-      all.some(({ file, hasOperations }) => hasOperations || file !== all[0]?.file) ||
-      all.filter(hasOwnOrder).length > 1
+      !this.#isInLineOrder || all.some(({ file, hasOperations }) => hasOperations || file !== all[0]?.file)
     );
   }
 

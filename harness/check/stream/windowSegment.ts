@@ -1,8 +1,9 @@
 import path from "node:path";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
+import { idsOf, keepReferences } from "../../../traces/ordering/unloggedPredecessors.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
-import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
+import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { expandTrace, type Segment } from "../input/composition.ts";
@@ -77,10 +78,6 @@ export const validateWindowSegment = async (
   return { segmentResult: segmentResult && { ...segmentResult, swapped }, problems };
 };
 
-/** Returns the ids by which other events may refer to an event. */
-export const idsOf = ({ id, sent = [] }: TraceEvent): readonly string[] =>
-  id === undefined ? sent : [id, ...sent];
-
 /** Merges the chunks of all logs into one trace, dropping references to events that are already validated. */
 const mergeChunks = (
   { chunks, eventOffset }: WindowSegment,
@@ -91,20 +88,8 @@ const mergeChunks = (
   const localIds = new Set(allEvents.flatMap(({ event }) => idsOf(event)));
   const nodes = new Set(allEvents.map(({ event }) => event.node));
   const isUnvalidated = (id: string): boolean => localIds.has(id) || !ids.has(id);
-  const dropOldReferences = (located: LocatedEvent): LocatedEvent => {
-    const { received, after, clock, ...event } = located.event;
-    return {
-      ...located,
-      event: {
-        ...event,
-        ...(received !== undefined && isUnvalidated(received) && { received }),
-        ...(after && { after: after.filter(isUnvalidated) }),
-        ...(clock && {
-          clock: Object.fromEntries(Object.entries(clock).filter(([node]) => nodes.has(node))),
-        }),
-      },
-    };
-  };
+  const dropOldReferences = (located: LocatedEvent): LocatedEvent =>
+    keepReferences(located, isUnvalidated, nodes);
   const logs = [...headers].flatMap(([file, header]) => {
     const logChunks = chunks.filter((chunk) => chunk.file === file);
     const events = logChunks.flatMap((chunk) => chunk.events).map(dropOldReferences);

@@ -40,8 +40,8 @@ export const rereadRun = async (
     const files = typeof run === "string" ? [run] : run.files;
     if (files.some((file) => fileSize(file) > maxBytes)) continue;
     const result = run === name ? await readRun(name, spec) : undefined;
-    if (result?.ok === true) return result.value;
-    // A log that contains several runs or overlapping operations is read in the same way as a set of logs.
+    if (result?.ok === true && !result.value.needsMerge) return result.value;
+    // A log that contains several runs, or allows several orders, is read in the same way as a set of logs.
     const latest = latestReads.get(runs);
     const read =
       latest?.run === run ? latest.read : readRuns([typeof run === "string" ? { files } : run], spec);

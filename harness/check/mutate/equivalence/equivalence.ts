@@ -10,7 +10,6 @@ import {
   type SemanticsTask,
   type TransitionRelation,
 } from "./semantics.ts";
-import { hasLateEvents } from "../../../../traces/ordering/lateEvents.ts";
 
 /**
  * The reason why a surviving mutant is equivalent to its original:
@@ -43,9 +42,9 @@ export const compareWithOriginals = async (
 ): Promise<{ readonly comparisons: ReadonlyMap<Mutant, Comparison>; readonly runs: number }> => {
   const comparisons = new Map<Mutant, Comparison>();
   let runs = 0;
-  // The states are computed in line order, which is only one of the orders that late events allow.
+  // The states are computed in line order, which is only one of the orders that a merge allows.
   const comparable = survivors.filter(
-    ({ mutant }) => mutant.operator === "truncate" || !hasLateEvents(mutant.original.events),
+    ({ mutant }) => mutant.operator === "truncate" || !mutant.original.needsMerge,
   );
   for (const batch of splitIntoBatches(comparable)) {
     const runDir = path.join(session.runDir, `part-${comparisons.size + 1}`);

@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
+import { mergeTraces } from "../../../traces/ordering/merge.ts";
+import { readIntegerEnv, todaysSeed } from "../differential/fixtures/seeds.ts";
+import { COMBINATIONS, generateRun, mayLackNodeSeq } from "./fixtures/generateLogs.ts";
+import { allowedOrders, permutationsOf, type Line } from "./fixtures/orderRules.ts";
+
+const toTrace = (log: readonly Line[], index: number): Trace => ({
+  file: `log${"abcd".charAt(index)}.ndjson`,
+  header: { format: "tla-trace", version: 1, spec: "Count" },
+  events: log.map(({ number, ...fields }, position) => ({
+    line: position + 2,
+    event: { seq: position + 1, action: String(number), ...fields },
+  })),
+});
+
+const ordersOf = ({ events, order }: Trace): readonly string[] => {
+  const pairs = [
+    ...(order?.processes ?? []).flatMap((indexes) =>
+      indexes.slice(1).map((later, at) => [indexes[at], later]),
+    ),
+    ...(order?.predecessors ?? []).flatMap((direct, later) => direct.map((earlier) => [earlier, later])),
+  ];
+  return permutationsOf([...events.keys()])
+    .filter((indexes) =>
+      pairs.every(([earlier = -1, later = -1]) => indexes.indexOf(earlier) < indexes.indexOf(later)),
+    )
+    .map((indexes) => indexes.map((index) => events[index]?.event.action).join(""))
+    .sort();
+};
+
+const compare = (firstSeed: number, count: number): void => {
+  const kinds = new Set<string>();
+  for (let seed = firstSeed; seed < firstSeed + count; seed += 1)
+    for (const combination of COMBINATIONS) {
+      const run = generateRun(combination, seed);
+      const [allowed, traces] = [allowedOrders(run), run.logs.map(toTrace)];
+      const label = `seed ${seed}: ${JSON.stringify(run)}`;
+      const merged = mergeTraces(traces, run.skew);
+      if (!merged.ok && merged.problems[0]?.code === "TRC063" && mayLackNodeSeq(run)) continue;
+      expect(merged.ok ? ordersOf(merged.value) : [], label).toEqual(allowed);
+      for (const trace of traces.length === 1 ? traces : []) {
+        const kind = lineOrderOf(trace, run.skew);
+        const lines = trace.events.map(({ event }) => event.action).join("");
+        kinds.add(kind);
+        if (kind !== "unknown") expect(allowed, label).toContain(lines);
+        if (kind === "only") expect(allowed, label).toHaveLength(1);
+      }
+    }
+  expect(kinds.size).toBe(3);
+};
+
+test("the merge and LineOrder allow the same orders as the rules of the manual", () => compare(1, 5));
+
+test("they do so with new seeds", { tags: ["nightly"], timeout: 600_000 }, () =>
+  compare(readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed(), 150),
+);

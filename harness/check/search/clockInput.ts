@@ -14,9 +14,10 @@ export const clockFields = (
 ): Fields => {
   const variables = spec.model.variables.map(({ name }) => name);
   const clocks = clocksOf(spec)(constants);
+  const silentVariables = clocks?.map(({ variable }) => variable) ?? variables;
   return {
-    silentVariables: clocks.map(({ variable }) => variables.indexOf(variable)),
-    clocks: clocks.map(({ variable, path, silentTrend, trendOf }) =>
+    silentVariables: silentVariables.map((variable) => variables.indexOf(variable)),
+    clocks: (clocks ?? []).map(({ variable, path, silentTrend, trendOf }) =>
       encodeFields({
         variable: variables.indexOf(variable),
         path: tuple(path.map((field) => (field === null ? 0 : stringLiteral(field)))),

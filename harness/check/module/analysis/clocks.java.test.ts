@@ -102,7 +102,7 @@ describe.skipIf(!toolchain.ok)("the analysis of clocks", () => {
     );
   });
   const clockAt = (place: string, constants = {}) =>
-    clocksOf(spec)(constants).find(
+    clocksOf(spec)(constants)?.find(
       ({ variable, path }) => [variable, ...path.map((field) => field ?? "*")].join(".") === place,
     );
 
@@ -119,8 +119,8 @@ describe.skipIf(!toolchain.ok)("the analysis of clocks", () => {
     expect(clockAt("x")?.trendOf(undefined)).toBe(TREND.unknown);
   });
 
-  test("finds none if the user has set a bound", () => {
+  test("proves nothing if the user has set a bound", () => {
     const declarations = { ...NO_DECLARATIONS, silent: ["Tick"], maxSilent: 3 };
-    expect(clocksOf({ ...spec, declarations })({})).toEqual([]);
+    expect(clocksOf({ ...spec, declarations })({})).toBeUndefined();
   });
 });

@@ -61,11 +61,16 @@ export interface Clock extends Place {
 /** Longer paths are not followed. */
 const MAX_PATH = 3;
 
-/** Returns no clocks if the user has set the bound on silent steps, because that bound counts every step. */
+/**
+ * A variable without a clock is proven to keep its value in every silent step. Returns undefined, which proves nothing,
+ * if the user has set the bound on silent steps, because that bound counts every step.
+ */
 export const clocksOf = memoizeByIdentity((spec: LoadedSpec) =>
-  memoize((constants: Premises["constants"]): readonly Clock[] => {
+  memoize((constants: Premises["constants"]): readonly Clock[] | undefined => {
     const plan = planSilentSteps(spec);
-    if (plan === undefined || plan.isExplicit || !canAnalyzeSteps(spec)) return [];
+    if (plan === undefined) return [];
+    if (plan.isExplicit) return undefined;
+    if (!canAnalyzeSteps(spec)) return spec.model.variables.map(({ name }) => unknownClock(name));
     const facts = createSpecFacts(spec);
     const premises: Premises = { inequalities: [], domains: new Map(), constants };
     const places = new Map<string, Place>();
@@ -89,6 +94,13 @@ export const clocksOf = memoizeByIdentity((spec: LoadedSpec) =>
     return clocks;
   }),
 );
+
+const unknownClock = (variable: string): Clock => ({
+  variable,
+  path: [],
+  silentTrend: TREND.unknown,
+  trendOf: () => TREND.unknown,
+});
 
 /** Identifies the value of a key. Keys that cannot be identified are symbols, which differ from all others. */
 type Key = BoundValue | string | symbol;

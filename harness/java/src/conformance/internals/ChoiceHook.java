@@ -295,7 +295,7 @@ final class ChoiceHook extends OpRcdValue {
     return choices.pick(candidates, 0);
   }
 
-  /** An element for which the condition cannot be evaluated is no candidate. TLC might never have reached it. */
+  /** If the condition cannot be evaluated, the other candidates still yield witnesses, but no refutation. */
   private boolean isCandidate(Value element, Call call) {
     try {
       FormalParamNode[] symbols = original.getBdedQuantSymbolLists()[0];
@@ -308,6 +308,7 @@ final class ChoiceHook extends OpRcdValue {
     } catch (RuntimeException error) {
       if (choices.mode == Mode.ABSTRACT) throw error;
       Failure.rethrowIfExhausted(error);
+      choices.results.lastingGap = Failure.at(original, error);
       return false;
     }
   }

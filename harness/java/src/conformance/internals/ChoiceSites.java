@@ -268,7 +268,7 @@ final class ChoiceSites {
       // An infinite set has no hash.
       Failure.rethrowIfOutOfMemory(error);
     }
-    return choices.end();
+    return choices.end() || choices.results.lastingGap != null;
   }
 
   private Value cachedValue(SemanticNode definition) {

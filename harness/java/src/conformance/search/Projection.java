@@ -88,7 +88,8 @@ final class Projection {
     batch.choices.results.isSuspended = true;
     try {
       List<Value[]> next = PartialSteps.successors(batch.model.spec, Evaluator.ACTIONS[action], from, event, logged);
-      return policy.hasOmittedChoices ? List.<Value[]>of(new Value[from.length]) : next;
+      boolean isOpen = policy.hasOmittedChoices || batch.choices.results.lastingGap != null;
+      return isOpen ? List.<Value[]>of(new Value[from.length]) : next;
     } finally {
       batch.choices.results.isSuspended = false;
       batch.choices.end();

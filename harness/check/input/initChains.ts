@@ -1,6 +1,7 @@
 import path from "node:path";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { memoize, once } from "../../collections.ts";
+import type { Answer, Stop } from "../../evaluator/answer.ts";
 import { evaluateDefinition } from "../../evaluator/evaluate.ts";
 import { withEvaluator } from "../../evaluator/evaluator.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
@@ -20,7 +21,13 @@ type ChainState = ReadonlyMap<string, TlaValue>;
 type Chains = readonly (readonly ChainState[])[];
 
 interface ChainedSpec extends LoadedSpec {
-  readonly findInitChains?: () => Promise<Chains>;
+  readonly findInitChains?: () => Promise<Answer<Chains>>;
+}
+
+/** An event of an ITF file. */
+export interface ChainedEvent extends LocatedEvent {
+  /** Why the chains are unknown. The file may then still have links, so a mismatch proves nothing. */
+  readonly unknownChains?: Stop;
 }
 
 /** Lets a spec evaluate its chains, if it has any, when the first ITF file is read. */
@@ -29,7 +36,7 @@ export const withInitChains = (spec: LoadedSpec, session: EvaluatorSession): Cha
     ? { ...spec, findInitChains: once(() => evaluateChains(spec, session)) }
     : spec;
 
-const evaluateChains = async (spec: LoadedSpec, session: EvaluatorSession): Promise<Chains> => {
+const evaluateChains = async (spec: LoadedSpec, session: EvaluatorSession): Promise<Answer<Chains>> => {
   const [first] = spec.model.variables;
   const module = {
     name: "Conf_Chains",
@@ -47,10 +54,9 @@ const evaluateChains = async (spec: LoadedSpec, session: EvaluatorSession): Prom
     { ...session, runDir: path.join(session.runDir, "chains") },
     (evaluator) => evaluateDefinition(evaluator, "Conf_Answer", anyState),
   );
-  // The search evaluates the same links for the initial states, and reports why that fails.
-  if (!answer.ok) return [];
+  if (!answer.ok) return answer;
   const chains = childValues(answer.value).map((chain) => childValues(chain).map(toChainState));
-  return chains.toSorted((left, right) => right.length - left.length);
+  return { ok: true, value: chains.toSorted((left, right) => right.length - left.length) };
 };
 
 /** The value of each variable is in a tuple. */
@@ -67,7 +73,13 @@ const toChainState = (record: TlaValue): ChainState =>
  */
 export const withoutChainLinks = async (trace: Trace, spec: ChainedSpec): Promise<Trace> => {
   const { findInitChains, modelValues } = spec;
-  const initChains = (await findInitChains?.()) ?? [];
+  if (findInitChains === undefined) return trace;
+  const answer = await findInitChains();
+  if (!answer.ok) {
+    const events = trace.events.map((located): ChainedEvent => ({ ...located, unknownChains: answer.stop }));
+    return { ...trace, events };
+  }
+  const initChains = answer.value;
   const states = trace.events
     .slice(0, initChains[0]?.length ?? 0)
     .map((located) => Object.entries(toModuleEvent(located, spec).event.state ?? {}))

@@ -52,6 +52,24 @@ export const allWithListsAsSets = (
 ): Result<readonly Trace[]> =>
   traces.ok ? success(traces.value.map((trace) => withListsAsSets(trace, spec))) : traces;
 
+/** Returns the place of an array that may only be a sequence because the spec is too large to find all of its sets. */
+export const findUntypedList = (trace: Trace, spec: LoadedSpec): string | undefined => {
+  if (spec.modules.quint !== undefined) return undefined;
+  if (!hasArray(trace.header.constants) && !trace.events.some(({ event }) => hasArray(event)))
+    return undefined;
+  const plan = planMappings(trace, spec);
+  if (!plan.ok || !plan.value.flow.isTruncated) return undefined;
+  let untyped: string | undefined;
+  replaceAtoms(trace, plan.value, {
+    replace: (atom) => atom,
+    replaceList: (list, { valueClass, place }) => {
+      if (valueClass === undefined || !hasSequences(valueClass)) untyped ??= place;
+      return list;
+    },
+  });
+  return untyped;
+};
+
 const hasArray = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null) return false;
   if (Array.isArray(value)) return true;
@@ -59,9 +77,9 @@ const hasArray = (value: unknown): boolean => {
   return false;
 };
 
+const isSetClass = (valueClass: ValueClass): boolean =>
+  valueClass.facts.item !== undefined && !hasSequences(valueClass);
+
 /** Sequences, tuples and functions have keys or positions, or are used by Len. If the class includes any, an array stays a sequence. */
-const isSetClass = ({ facts: { item, key, fields, uses } }: ValueClass): boolean =>
-  item !== undefined &&
-  key === undefined &&
-  !uses.has("length") &&
-  [...fields.keys()].every((name) => typeof name === "string");
+const hasSequences = ({ facts: { key, fields, uses } }: ValueClass): boolean =>
+  key !== undefined || uses.has("length") || [...fields.keys()].some((name) => typeof name !== "string");

@@ -1,7 +1,12 @@
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
+import { occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { partlyListedActions } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Divergence, TraceReport } from "../checkReport.ts";
+import { describeStop } from "../explain/tlcFailure.ts";
+import type { ChainedEvent } from "../input/initChains.ts";
+import { findUntypedList } from "../input/listsAsSets.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { Doubt, SegmentResult } from "../search/segmentResult.ts";
@@ -55,6 +60,51 @@ export const doubtOfLostEvents = (
 export const doubtOfImpureSpec = ({ warnings }: LoadedSpec): Doubt | undefined => {
   const reason = warnings.find(({ code }) => code === "SPC022")?.message;
   return reason === undefined ? undefined : { cause: "impure-spec", reason };
+};
+
+/** The first states of an ITF file may be links of a chain, which are neither initial states nor steps. */
+export const doubtOfInitChains = ({ summary }: Divergence, { trace }: SegmentResult): Doubt | undefined => {
+  const [stop] = trace.events.flatMap(({ unknownChains }: ChainedEvent) => unknownChains ?? []);
+  if (stop === undefined) return undefined;
+  const reason = `${summary}; however, the file may begin with states that the initializer only passes through, and TLC could not list those (${describeStop(stop).reason}). Remove the states before the initial state`;
+  return { cause: "open-initial-state", reason };
+};
+
+/** The search takes only the listed steps of an action. The actions of earlier segments are not known here. */
+export const doubtOfUnlistedSteps = (
+  { summary }: Divergence,
+  { input }: SegmentResult,
+  spec: LoadedSpec,
+): Doubt | undefined => {
+  const actions = partlyListedActions(spec);
+  if (actions.length === 0) return undefined;
+  const logged = input.events.flatMap(({ event, silentRules = [] }) =>
+    [event, ...silentRules].map(({ action }) => action),
+  );
+  const used = [...new Set([...logged, ...(spec.declarations?.silent ?? [])])].flatMap((name) =>
+    occurrencesOf(name, spec.shape),
+  );
+  const action = actions.find(
+    (name) => input.start !== undefined || used.some((other) => other.name === name),
+  );
+  if (action === undefined) return undefined;
+  const reason = `${summary}; however, not all steps of ${action} were tried, because the definitions around one of its calls cannot be inlined. Move local definitions to the top level of the spec`;
+  return { cause: "evaluation", reason };
+};
+
+/** An array from a converter may stand for a set. In a trace file, it is always a sequence. */
+export const doubtOfUntypedList = (
+  { summary }: Divergence,
+  { input }: SegmentResult,
+  { stats, start }: Pick<TraceSource, "stats" | "start">,
+  spec: LoadedSpec,
+): Doubt | undefined => {
+  // A part of a streamed run does not say where it comes from.
+  const mayBeConverted = (stats.records ?? start ?? spec.declarations?.fromLog) !== undefined;
+  const place = mayBeConverted ? findUntypedList(input, spec) : undefined;
+  if (place === undefined) return undefined;
+  const reason = `${summary}; however, the spec is too large to infer whether the array at ${place} is a set. Return a Set, or { "#tup": [...] } for a sequence`;
+  return { cause: "value-mapping", reason };
 };
 
 /** A witness or a refutation for the values that TLC saw may be due to `values` in the config file. */

@@ -11,6 +11,8 @@ const spec = {
   shape: { occurrences: [] },
   warnings: [],
   declarations: { silent: ["Lose"], compose: new Map() },
+  behaviour: { next: { kind: "apply", operator: { kind: "builtin", name: "FALSE" } } },
+  model: { constants: [] },
 } as unknown as LoadedSpec;
 
 const header = { format: "tla-trace", version: 1, spec: "S" } as const;

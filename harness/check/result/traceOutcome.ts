@@ -11,8 +11,11 @@ import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
 import {
   doubtOfGaps,
   doubtOfImpureSpec,
+  doubtOfInitChains,
   doubtOfLostEvents,
   doubtOfMapping,
+  doubtOfUnlistedSteps,
+  doubtOfUntypedList,
   withTypeHint,
   assumptionAtGap,
 } from "./doubts.ts";
@@ -252,6 +255,9 @@ const listDoubts = (
           ofSilentBound,
           doubtOfLostEvents(divergence, result, source.file),
           doubtOfImpureSpec(spec),
+          doubtOfInitChains(divergence, result),
+          doubtOfUnlistedSteps(divergence, result, spec),
+          doubtOfUntypedList(divergence, result, source, spec),
         ];
   if (doubts.some(Boolean) || result.outcome === "unknown") return toLoggedValues(source, doubts);
   // This needs an analysis of the spec, so it comes last. Its reason already has the logged values.

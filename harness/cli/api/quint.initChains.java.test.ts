@@ -14,7 +14,24 @@ const specWith = (init: string): string => `module oven {
   action step = add(10)
 }`;
 
-/** Each file is the list of its values of heat. */
+/** Each run is the list of its values of heat. Returns the verdicts, or the causes of inconclusive ones. */
+const checkRuns = (init: string, runs: readonly string[], options: { timeout?: number } = {}) =>
+  withTempDir(async (directory) => {
+    const spec = path.join(directory, "oven.qnt");
+    writeFileSync(spec, specWith(init));
+    const files = runs.map((values, index) => {
+      const file = path.join(directory, `${index}.itf.json`);
+      const states = values.split(" ").map((value) => ({
+        heat: { "#bigint": value },
+        racks: { "#set": [] },
+      }));
+      writeFileSync(file, JSON.stringify({ states }));
+      return file;
+    });
+    const { traces } = await check(files, { spec, outDir: directory, ...options });
+    return traces.map(({ verdict, cause }) => cause ?? verdict);
+  });
+
 test.runIf(toolchain.ok).each<[string, readonly string[], readonly string[]]>([
   [
     "cold.then(add(1)).then(add(1))",
@@ -32,23 +49,29 @@ test.runIf(toolchain.ok).each<[string, readonly string[], readonly string[]]>([
     ["0 10", "0 1 11", "0 2 4"],
     ["0 4 14", "0 2 1"],
   ],
-])("the states of the links of %s precede the initial state", (init, conforming, diverging) =>
-  withTempDir(async (directory) => {
-    const spec = path.join(directory, "oven.qnt");
-    writeFileSync(spec, specWith(init));
-    const files = [...conforming, ...diverging].map((values, index) => {
-      const file = path.join(directory, `${index}.itf.json`);
-      const states = values.split(" ").map((value) => ({
-        heat: { "#bigint": value },
-        racks: { "#set": [] },
-      }));
-      writeFileSync(file, JSON.stringify({ states }));
-      return file;
-    });
-    const { traces } = await check(files, { spec, outDir: directory });
-    expect(traces.map(({ verdict }) => verdict)).toEqual([
-      ...conforming.map(() => "conforms"),
-      ...diverging.map(() => "diverges"),
-    ]);
-  }),
-);
+])("the states of the links of %s precede the initial state", async (init, conforming, diverging) => {
+  expect(await checkRuns(init, [...conforming, ...diverging])).toEqual([
+    ...conforming.map(() => "conforms"),
+    ...diverging.map(() => "diverges"),
+  ]);
+});
+
+test.runIf(toolchain.ok).each<[string, string, readonly string[]]>([
+  [
+    "are too many",
+    "cold.then(9.reps(_ => { nondet n = 1.to(10).oneOf()  add(n) }))",
+    ["0 1 2 3 4 5 6 7 8 9 19", "9 19"],
+  ],
+  [
+    "depend on the order of a fold",
+    "cold.then(add(Set(1, 2).fold(0, (sum, n) => 2 * sum + n)))",
+    ["0 4 14", "4 14"],
+  ],
+  [
+    "are unknown, and a link is also an initial state",
+    "any { cold, cold.then(add(Set(1, 2).fold(0, (sum, n) => 2 * sum + n))) }",
+    ["0 4 14", "0 10"],
+  ],
+])("only a file without links is decided if the chains %s", async (_, init, runs) => {
+  expect(await checkRuns(init, runs, { timeout: 10 })).toEqual(["open-initial-state", "conforms"]);
+});

@@ -77,6 +77,8 @@ export interface UnfoldOptions {
   readonly liftsChoicesOf?: "none" | "innermost" | "all";
   /** Returns the location after which an anonymous action is named. */
   readonly locate?: (range: SourceRange) => SourceRange;
+  /** Called with each expression whose actions are not listed, because their context cannot be printed. */
+  readonly onUnprintable?: (expression: Expression) => void;
 }
 
 /** Everything that the unfolding of Next tracks about the position of an expression. */

@@ -4,10 +4,11 @@ import {
   type NextShape,
   type UnfoldOptions,
 } from "./actionContext.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 import { unfoldNext } from "./actions.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { SpecModules } from "../load/modules.ts";
-import type { SpecModel } from "../syntax/expression.ts";
+import { symbolsUsedBy, type SpecModel } from "../syntax/expression.ts";
 import { unqualifiedName } from "../syntax/scope.ts";
 import type { SpecFormula } from "./behaviour.ts";
 
@@ -47,6 +48,22 @@ export const namesOnlyIn = (spec: NamedSpec, other: NamedSpec): readonly string[
   for (const { name } of leafOccurrences(other)) names.delete(name);
   return [...names];
 };
+
+/** Returns the actions that may have more steps than their occurrences, because a part of Next could not be unfolded. */
+export const partlyListedActions = memoizeByIdentity((spec: NamedSpec): readonly string[] => {
+  const { behaviour, model, modules, shape } = spec;
+  const called = new Set<string>();
+  unfoldNext(behaviour.next, model, {
+    liftsChoicesOf: modules?.quint ? "all" : "none",
+    onUnprintable: (expression) => {
+      for (const uid of symbolsUsedBy(expression, model)) {
+        const definition = model.definitions.get(uid);
+        if (definition !== undefined) called.add(unqualifiedName(definition.name));
+      }
+    },
+  });
+  return shape.occurrences.map(({ name }) => name).filter((name) => called.has(unqualifiedName(name)));
+});
 
 /** Like `unfoldNext`, but applies the spec's naming. By default, the picks of a Quint action are its arguments. */
 export const unfoldNamed = (

@@ -47,7 +47,7 @@ import { isStandardModule, definingModule } from "../syntax/specModel.ts";
 export const unfoldNext = (
   next: Expression,
   model: SpecModel,
-  { liftsChoicesOf = "none", locate = (range) => range }: UnfoldOptions = {},
+  { liftsChoicesOf = "none", locate = (range) => range, onUnprintable = () => undefined }: UnfoldOptions = {},
 ): NextShape => {
   const context: Context = {
     scope: rootScope(model),
@@ -60,7 +60,7 @@ export const unfoldNext = (
     stateDependent: stateDependentConstants(model),
     isInNext: true,
     isEntireNext: true,
-    options: { liftsChoicesOf, locate },
+    options: { liftsChoicesOf, locate, onUnprintable },
     disjunct: next.at,
     enclosing: [],
   };
@@ -82,6 +82,11 @@ interface Unfolding {
 
 const NOT_UNFOLDED: Unfolding = { occurrences: [], isComplete: false };
 
+const giveUp = (expression: Expression, { options }: Context): Unfolding => {
+  options.onUnprintable(expression);
+  return NOT_UNFOLDED;
+};
+
 /** Marks an occurrence whose steps are counted under another occurrence. */
 const markUncounted = (occurrence: ActionOccurrence): ActionOccurrence => ({ ...occurrence, leaf: false });
 
@@ -97,12 +102,12 @@ const combineUnfoldings = (parts: readonly Unfolding[]): Unfolding => ({
 const unfold = (expression: Expression, outer: Context): Unfolding => {
   const context = { ...outer, route: [...outer.route, expression.at] };
   if (isLiteralFalse(expression)) return { occurrences: [], isComplete: true };
-  const unfolding = ifPrintable(() => unfoldByKind(expression, context), NOT_UNFOLDED);
+  const unfolding = ifPrintable(() => unfoldByKind(expression, context), null) ?? giveUp(expression, context);
   if (unfolding.isComplete || !context.isInNext) return unfolding;
   const anonymous = ifPrintable(() => anonymousAction(expression, context), null);
   return anonymous
     ? { occurrences: [anonymous, ...unfolding.occurrences.map(markUncounted)], isComplete: true }
-    : NOT_UNFOLDED;
+    : giveUp(expression, context);
 };
 
 const unfoldByKind = (expression: Expression, context: Context): Unfolding => {
@@ -187,7 +192,8 @@ export const conjunctsOf = ({ operands }: Application, { scope }: Context): read
 };
 
 const unfoldConjunct = (conjunct: Conjunct, context: Context): Unfolding =>
-  ifPrintable(() => unfold(conjunct.formula, enterConjunct(conjunct, context)), NOT_UNFOLDED);
+  ifPrintable(() => unfold(conjunct.formula, enterConjunct(conjunct, context)), null) ??
+  giveUp(conjunct.formula, context);
 
 /** Returns the context of a conjunct, which includes its neighboring conjuncts. */
 export const enterConjunct = ({ before, after }: Conjunct, context: Context): Context => {

@@ -36,7 +36,10 @@ export const describeMapping = ({ place, rule }: Mapping): string => `${JSON.str
 export interface MappingPlan extends LoggedClasses {
   /** The mappings by the root of their class. */
   readonly mappings: ReadonlyMap<ValueClass, Mapping>;
-  readonly flow: Pick<ValueFlow, "choices" | "comparisons" | "formulas" | "operations" | "symbol">;
+  readonly flow: Pick<
+    ValueFlow,
+    "choices" | "comparisons" | "formulas" | "isTruncated" | "operations" | "symbol"
+  >;
 }
 
 /** Resolves `values` for the names that a trace uses. Problems: CFG064. */

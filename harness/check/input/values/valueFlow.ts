@@ -90,6 +90,11 @@ export class ValueFlow {
     for (const formula of formulas) this.#infer(formula, ROOT);
   }
 
+  /** Whether some calls were not expanded, so that a class may lack its type. */
+  get isTruncated(): boolean {
+    return this.#calls > MAX_CALLS;
+  }
+
   /** Applies an operator to logged values, and returns the classes of its operands by name and of its result. */
   readonly applied: (definition: Definition) => {
     readonly operands: ReadonlyMap<string, ValueClass>;

@@ -36,6 +36,23 @@ Next == Add(1) \/ Double \/ ${disjunct}`;
     expect(wrongVerdicts(await checkRuns(silent, { module, declarations: { silent: ["Add"] } }))).toEqual([]);
   });
 
+  test("if an event without an action logs no exact value for a variable outside the subscript", async () => {
+    const module = String.raw`EXTENDS Integers
+CONSTANT M
+VARIABLES x, y
+Next == y' = y + 1 /\ x' = x
+Spec == x = <<"m">> /\ y = 0 /\ [][Next]_y`;
+    const runs = {
+      "open-state: a string or a model value": [log("Next", { state: { x: ["m", "m"] } })],
+      "open-state: a partial value": [log("Next", { state: { x: { "#size": 2 } } })],
+      "conforms: an exact value": [log("Next", { state: { x: ["a", "b"] } })],
+      "diverges: with an action": [log(step("Next", ["m", "m"]))],
+    };
+    expect(
+      wrongVerdicts(await checkRuns(runs, { module, cfg: "SPECIFICATION Spec\nCONSTANT M = m" })),
+    ).toEqual([]);
+  });
+
   test("if the spec is too large to infer whether an array is a set", () =>
     withTempDir(async (directory) => {
       const module = String.raw`EXTENDS Integers

@@ -1,8 +1,10 @@
+import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { partlyListedActions } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
 import type { Divergence, TraceReport } from "../checkReport.ts";
 import { describeStop } from "../explain/tlcFailure.ts";
 import type { ChainedEvent } from "../input/initChains.ts";
@@ -90,6 +92,24 @@ export const doubtOfUnlistedSteps = (
   if (action === undefined) return undefined;
   const reason = `${summary}; however, not all steps of ${action} were tried, because the definitions around one of its calls cannot be inlined. Move local definitions to the top level of the spec`;
   return { cause: "evaluation", reason };
+};
+
+/** A variable outside the subscript of Next may take any value, but the search only tries one that is logged exactly. */
+export const doubtOfUnsubscripted = (
+  { summary }: Divergence,
+  { trace, input, matched }: SegmentResult,
+  { behaviour, modelValues }: LoadedSpec,
+): Doubt | undefined => {
+  const isInexact = (value: ItfValue | undefined): boolean =>
+    value !== undefined &&
+    (!isCompleteValue(value) || interpretationsOf(fromItf(value, modelValues)).length !== 1);
+  const events = input.order === undefined ? trace.events.slice(0, matched + 1) : trace.events;
+  const variable = behaviour.unsubscripted.find((name) =>
+    events.some(({ event: { action, state } }) => action === undefined && isInexact(state?.[name])),
+  );
+  if (variable === undefined) return undefined;
+  const reason = `${summary}; however, an event without an action may change ${variable} to any value that matches what it logs. Add ${variable} to the subscript of Next`;
+  return { cause: "open-state", reason };
 };
 
 /** An array from a converter may stand for a set. In a trace file, it is always a sequence. */

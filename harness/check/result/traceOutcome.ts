@@ -15,6 +15,7 @@ import {
   doubtOfLostEvents,
   doubtOfMapping,
   doubtOfUnlistedSteps,
+  doubtOfUnsubscripted,
   doubtOfUntypedList,
   withTypeHint,
   assumptionAtGap,
@@ -257,6 +258,7 @@ const listDoubts = (
           doubtOfImpureSpec(spec),
           doubtOfInitChains(divergence, result),
           doubtOfUnlistedSteps(divergence, result, spec),
+          doubtOfUnsubscripted(divergence, result, spec),
           doubtOfUntypedList(divergence, result, source, spec),
         ];
   if (doubts.some(Boolean) || result.outcome === "unknown") return toLoggedValues(source, doubts);

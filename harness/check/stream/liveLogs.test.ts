@@ -8,10 +8,12 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { expandGlobs } from "../../cli/session/userFiles.ts";
 import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
 
@@ -161,4 +163,21 @@ test("notices that lines may be lost if the last file read is deleted between tw
   appendLines("app.log", "three");
   expect(await readNewLines()).toBe("app.log: three");
   expect(logs.lossReason()).toMatch("deleted before they were read");
+});
+
+test("lines may be lost if a log is rotated in a directory that cannot be listed", async () => {
+  appendLines("app.log", "1");
+  watchLogs("app.log");
+  await readNewLines();
+  rename("app.log", "app.log.1");
+  appendLines("app.log", "2");
+  // Permissions do not stop root from listing a directory.
+  const readdir = vi.spyOn(fs, "readdir").mockRejectedValue(new Error("permission denied"));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    readdir.mockRestore();
+    syncBuiltinESMExports();
+  });
+  expect(await readNewLines()).toBe("app.log: 2");
+  expect(logs.lossReason()).toContain("cannot be listed");
 });

@@ -1,5 +1,6 @@
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
+import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
@@ -211,11 +212,12 @@ const readLog = async (log: LiveLog, newLines: NewLines[]): Promise<boolean> => 
 
 /**
  * Lists all files in a log's directory that belong to the log, oldest first, even if the user did not pass
- * them.
+ * them. Returns undefined if the directory cannot be listed.
  */
-export const listRotatedFiles = async (file: string): Promise<readonly FileInfo[]> => {
+export const listRotatedFiles = async (file: string): Promise<readonly FileInfo[] | undefined> => {
   const directory = path.dirname(file);
-  const names: readonly string[] = await readdir(directory).catch(() => []);
+  const names = await readdir(directory).catch(() => undefined);
+  if (names === undefined) return undefined;
   // While a file is being compressed, both forms exist.
   const distinctNames = names.filter(
     (name) => uncompressedName(name) === name || !names.includes(uncompressedName(name)),
@@ -223,6 +225,9 @@ export const listRotatedFiles = async (file: string): Promise<readonly FileInfo[
   const { logs } = groupRotatedFiles(distinctNames.map((name) => path.join(directory, name)));
   return statFiles(logs.find((log) => log.includes(path.join(file))) ?? []);
 };
+
+export const unlistedRotationProblem = (file: string): Problem =>
+  traceProblem("TRC002", { file }, "the directory cannot be listed to find the rotated files of this log");
 
 /**
  * Returns the files between the last one read and a new one. There are some if the log was rotated several
@@ -232,7 +237,12 @@ const findMissedFiles = async (file: string, log: LiveLog): Promise<readonly str
   const last = log.openFiles.at(-1);
   if (last === undefined) return [];
   const missedFiles: FileInfo[] = [];
-  for (const candidate of (await listRotatedFiles(file)).toReversed()) {
+  const candidates = await listRotatedFiles(file);
+  if (candidates === undefined) {
+    log.lossReason = `${file} was rotated, and its directory cannot be listed to find the files in between`;
+    return [];
+  }
+  for (const candidate of candidates.toReversed()) {
     if (candidate.file === path.join(file)) continue;
     if (
       candidate.id === last.tail.id ||
@@ -257,7 +267,8 @@ const findCopy = async (
   file: string,
   content: ConsumedContent,
 ): Promise<(FileInfo & { readonly remainder: string }) | undefined> => {
-  for (const candidate of (await listRotatedFiles(file)).toReversed()) {
+  // The caller reports a possible loss whether or not there is a copy.
+  for (const candidate of (await listRotatedFiles(file))?.toReversed() ?? []) {
     const comparison =
       candidate.file === path.join(file) ? "notACopy" : await content.readRemainder(candidate.file);
     if (typeof comparison === "object") return { ...candidate, ...comparison };

@@ -112,7 +112,9 @@ export class WholeRuns {
     const omitted = this.omitted.get(run);
     const parts = run.parts.map((part): Result<readonly Trace[]> => {
       const { log, split } = part;
-      const traces = log.build(split, this.#context.table.recordsOf(part) ?? []);
+      const records = this.#context.table.recordsOf(part);
+      if (records === undefined) throw new Error(`the journal no longer has all records of ${log.file}`);
+      const traces = log.build(split, records);
       if (!traces.ok) return traces;
       return success(
         traces.value.map((trace) => {

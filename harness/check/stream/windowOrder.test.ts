@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
-import { OrderSummary, RecordSummary } from "./windowOrder.ts";
+import { StepNames, OrderSummary, RecordSummary } from "./windowOrder.ts";
 
 type Fields = Omit<TraceEvent, "seq">;
 
@@ -79,4 +79,12 @@ test("a record that continues or sorts before those of an earlier chunk is notic
     false,
     true,
   ]);
+});
+
+test("a forgotten step name never counts as new, but a higher number does", () => {
+  const names = new StepNames(4);
+  names.add(["8", "10", "9", "11", "12"]);
+  const isNew = (name: string): boolean => !names.has(name) && !names.mayHaveForgotten(name);
+  expect(names.has("10")).toBe(false);
+  expect(["8", "9", "10", "11", "12", "13", "100"].filter(isNew)).toEqual(["13", "100"]);
 });

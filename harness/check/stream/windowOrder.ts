@@ -1,3 +1,4 @@
+import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortKeyOf, type SortKey } from "../../../traces/logs/fromLog.ts";
@@ -11,7 +12,7 @@ import { clockEntry } from "../../../traces/ordering/vectorClocks.ts";
 // Lines arrive in another order than that of their steps. Validating new events after the earlier ones yields a
 // witness only if none of them has to come first, which is what this file detects.
 
-/** The number of `step` names, and of ids, that are kept for each log. */
+/** The number of ids that are kept for each log. An event that refers to a forgotten one is blocked. */
 const MAX_NAMES = 100_000;
 
 /** Adds a name to a set, which then forgets its oldest names. */
@@ -23,19 +24,51 @@ export const addRecent = <Name>(names: Set<Name>, added: Iterable<Name>): void =
   }
 };
 
+const isHigherName = (name: string, other: string): boolean =>
+  name.length === other.length ? name > other : name.length > other.length;
+
+/** The `step` names so far. If there are too many to keep, only a higher name than the forgotten ones is known to be new. */
+export class StepNames {
+  readonly #limit: number;
+  readonly #names = new Set<string>();
+  #highestForgotten: string | undefined;
+
+  constructor(limit = MAX_EVENTS) {
+    this.#limit = limit;
+  }
+
+  add(added: readonly string[]): void {
+    for (const name of added) this.#names.add(name);
+    if (this.#names.size <= this.#limit) return;
+    for (const name of this.#names) {
+      if (this.#names.size <= this.#limit / 2) return;
+      this.#names.delete(name);
+      if (!this.mayHaveForgotten(name)) this.#highestForgotten = name;
+    }
+  }
+
+  has(name: string): boolean {
+    return this.#names.has(name);
+  }
+
+  mayHaveForgotten(name: string): boolean {
+    return this.#highestForgotten !== undefined && !isHigherName(name, this.#highestForgotten);
+  }
+}
+
+const stepNamesOf = (events: readonly LogEvent[]): readonly string[] =>
+  events.flatMap(({ step }) => (step === undefined ? [] : String(step)));
+
 /** Summarizes the validated records of a run in one log, so that later records can be converted without them. */
 export class RecordSummary {
-  readonly #steps = new Set<LogEvent["step"]>();
+  readonly #steps = new StepNames();
   readonly #ids = new Set<string>();
   #highestKey: SortKey = [];
 
   add(events: readonly LogEvent[]): void {
     for (const key of events.map(sortKeyOf))
       if (this.#highestKey.length === 0 || compareKeys(key, this.#highestKey) > 0) this.#highestKey = key;
-    addRecent(
-      this.#steps,
-      events.flatMap(({ step }) => step ?? []),
-    );
+    this.#steps.add(stepNamesOf(events));
     addRecent(
       this.#ids,
       events.flatMap(({ id }) => (id === undefined ? [] : String(id))),
@@ -44,8 +77,11 @@ export class RecordSummary {
 
   /** Returns why `step` or `order` would combine new records with the validated ones, or sort them among those. */
   findOverlap(events: readonly LogEvent[]): string | undefined {
-    if (events.some(({ step }) => this.#steps.has(step)))
+    const steps = stepNamesOf(events);
+    if (steps.some((step) => this.#steps.has(step)))
       return "the records of one step were read at different times";
+    if (steps.some((step) => this.#steps.mayHaveForgotten(step)))
+      return "there are too many steps to tell whether a record continues an earlier one";
     const sortsEarlier = (key: SortKey): boolean => key.length > 0 && compareKeys(key, this.#highestKey) < 0;
     if (this.#highestKey.length > 0 && events.map(sortKeyOf).some(sortsEarlier))
       return "a record sorts before one that was read earlier";

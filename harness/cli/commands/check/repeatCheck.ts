@@ -1,11 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { TraceReport } from "../../../check/checkReport.ts";
 import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
-import { listRotatedFiles, statFiles } from "../../../check/stream/liveLogs.ts";
+import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/liveLogs.ts";
 import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
 import { fileSize } from "../../../files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
+import { commandError } from "../../session/command.ts";
 import type { CommandContext, CommandResult } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import type { Problem } from "../../../../traces/problem.ts";
@@ -100,11 +101,29 @@ const createLogScanner = (logs: readonly string[]) => {
    * with gzip.
    */
   const modificationTimes = new Set<number>();
+  const rotatedLogs = new Set<string>();
+  const latestFiles = new Map<string, { readonly id: string; readonly size: number }>();
+  const listSiblings = async (file: string) => {
+    const [siblings, [current], previous] = [
+      await listRotatedFiles(file),
+      await statFiles([file]),
+      latestFiles.get(file),
+    ];
+    // The check reports a log that is missing.
+    if (current === undefined) return siblings ?? [];
+    const size = fileSize(file);
+    const wasRotated = previous !== undefined && (previous.id !== current.id || size < previous.size);
+    if (siblings === undefined && (wasRotated || rotatedLogs.has(file)))
+      throw commandError(unlistedRotationProblem(file));
+    if (wasRotated) rotatedLogs.add(file);
+    latestFiles.set(file, { id: current.id, size });
+    return siblings ?? [];
+  };
   return async (): Promise<{ readonly sizes: string; readonly rotatedFiles: readonly string[] }> => {
     const logFiles = await expandGlobs(logs);
     const rotatedFiles = new Set<string>();
     for (const file of logFiles) {
-      for (const sibling of await listRotatedFiles(file)) {
+      for (const sibling of await listSiblings(file)) {
         const isRecent = sibling.modifiedMs >= startTime || modificationTimes.has(sibling.modifiedMs);
         if (isRecent && !logFiles.includes(sibling.file)) rotatedFiles.add(sibling.file);
       }

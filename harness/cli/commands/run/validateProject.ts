@@ -3,7 +3,7 @@ import path from "node:path";
 import { listClusterLogs } from "../../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { distinctProblems, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { distinctProblems, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { truncatedLineWarnings } from "../../../check/input/logFiles.ts";
 import { inputsOf } from "../../../check/input/mergedRuns.ts";
@@ -13,7 +13,7 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
-import { listRotatedFiles } from "../../../check/stream/liveLogs.ts";
+import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/liveLogs.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/checkText.ts";
@@ -212,18 +212,28 @@ const findNegativeLogs = async (
   spec: LoadedSpec,
 ) => {
   const files = new Set<string>();
+  const problems = [...missingLogProblems(mustReject)];
   for (const { file } of mustReject.filter(
     (entry) => existsSync(entry.file) && !stored.includes(entry.file),
   )) {
-    const others = mergesLogs(spec.declarations)
-      ? await findTraces([path.dirname(file)])
-      : success(
-          spec.declarations?.merge === false ? [] : (await listRotatedFiles(file)).map((part) => part.file),
-        );
+    const others = await findOtherLogs(file, spec);
+    // A part of a run could diverge only because the rest is missing.
+    if (!others.ok) problems.push(...others.problems.filter(({ code }) => code === "TRC002"));
     for (const name of [...(others.ok ? others.value : []), file])
       if (path.dirname(name) === path.dirname(file) && !stored.includes(name)) files.add(name);
   }
-  return { files, problems: missingLogProblems(mustReject) };
+  return { files, problems };
+};
+
+const findOtherLogs = async (
+  file: string,
+  { declarations }: LoadedSpec,
+): Promise<Result<readonly string[]>> => {
+  if (mergesLogs(declarations)) return findTraces([path.dirname(file)]);
+  const parts = declarations?.merge === false ? [] : await listRotatedFiles(file);
+  return parts === undefined
+    ? failure(unlistedRotationProblem(file))
+    : success(parts.map((part) => part.file));
 };
 
 /** Expands files, directories and glob patterns. A pattern that matches nothing is an error, like a missing file. */

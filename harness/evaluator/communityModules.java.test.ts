@@ -2,7 +2,14 @@
 import { cpSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createUncachedSession, toolchain, withTempDir } from "../check/fixtures/validate.ts";
+import {
+  createUncachedSession,
+  fixtureFile,
+  toolchain,
+  validateWithSpec,
+  withTempDir,
+  type Event,
+} from "../check/fixtures/validate.ts";
 import { canonicalText, int } from "../spec/values/value.ts";
 import { evaluateDefinition } from "./evaluate.ts";
 import { withEvaluator } from "./evaluator.ts";
@@ -190,6 +197,32 @@ describe.runIf(toolchain.ok && COMMUNITY_JAR !== "")("the jar of the CommunityMo
   test.for(REFUSABLE)("agrees with the definition in %s, or is refused: %s", async (comparison) => {
     expect(await compare(comparison, true)).toEqual([]);
   });
+
+  test("has a kSubset with only the subsets of one size", () =>
+    withTempDir(async (directory) => {
+      const set = (...elements: readonly number[]) => ({ "#set": elements });
+      const events: readonly (readonly [Event, string])[] = [
+        [{ action: "Init", state: { x: set(1, 12) } }, "conforms"],
+        [{ action: "Init", state: { x: set(1) } }, "diverges"],
+        [{ action: "Commit" }, "conforms"],
+        [{ action: "Commit", args: { acks: set(1, 12) } }, "conforms"],
+        [{ action: "Commit", args: { acks: set(1) } }, "diverges"],
+        [{ action: "Commit", args: { acks: 2 } }, "diverges"],
+        [{ action: "Wrap", args: { message: { acks: set(1) } } }, "conforms"],
+        [{ action: "Wrap", args: { message: { acks: set(1, 2) } } }, "diverges"],
+        [{ action: "Choose", state: { x: { "#size": 2 } } }, "conforms"],
+        [{ action: "Choose", state: { x: { "#size": 3 } } }, "diverges"],
+        [{ action: "Extend", state: { x: set(0, 1, 12) } }, "conforms"],
+        [{ action: "Extend", state: { x: set(0, 1) } }, "diverges"],
+      ];
+      const session = { ...createUncachedSession(path.join(directory, "run")), includeLikelyCauses: false };
+      const files = { specFile: fixtureFile("Quorums.tla"), cfgFile: fixtureFile("Quorums.cfg") };
+      const spec = await loadSpec({ ...files, libraries: [COMMUNITY_JAR], ...session });
+      if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
+      const traces = events.map(([event], index) => ({ name: `${index}`, events: [event] }));
+      const { reportFor } = await validateWithSpec(traces, spec.value, { directory, session });
+      expect(events.map(([event], index) => [event, reportFor(`${index}`).verdict])).toEqual(events);
+    }));
 
   test.for(NEVER_FALSE)("is right in %s, or is refused: %s", async (comparison) => {
     const values = [...(await valuesOf(comparison, COMMUNITY_JAR))].filter(

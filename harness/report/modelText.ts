@@ -45,6 +45,10 @@ const formatModelDetails = (model: ModelResult, verbose: boolean): readonly stri
       model.replay &&
       `  to see whether the implementation has this bug: ${model.replay.command}`,
     verbose && actions.length > 0 && formatTable([["action", "generated", "distinct"], ...actions]),
+    verbose &&
+      verdict !== null &&
+      model.actionsKnown === false &&
+      `${name}: the total number of steps of each action is unknown`,
   );
 };
 

@@ -48,7 +48,7 @@ export interface TlcJob extends Omit<TlcSession, "jobs" | "progress" | "progress
   readonly shortAttemptSeconds?: number | undefined;
   /** Whether a state without successors is an error. */
   readonly checkDeadlock: boolean;
-  /** Whether to count evaluations by action and expression. */
+  /** Whether to count the steps of each action. */
   readonly coverage?: boolean;
   /** Makes this run the server of TLC's distributed mode, which waits for workers (see distributed/). */
   readonly server?: ServerEndpoint;

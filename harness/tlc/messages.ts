@@ -145,6 +145,8 @@ export const CODE = {
   initialProgress: 2269,
   postconditionFalse: 2404,
   coverageAction: 2772,
+  /** Replaces `coverageEnd` once TLC has run for five minutes. */
+  coverageEndOfLongRun: 2777,
   possibleUnsatisfied: 2780,
   parsingFailed: 3002,
   serverReady: 7000,
@@ -153,12 +155,15 @@ export const CODE = {
   workerSummary: 7003,
 } as const;
 
+export const endsCoverage = ({ code }: ToolMessage): boolean =>
+  code === CODE.coverageEnd || code === CODE.coverageEndOfLongRun;
+
 /** The codes of the messages that make up a coverage report. */
 export const COVERAGE_CODES: ReadonlySet<number> = new Set([
-  ...[CODE.coverageStart, CODE.coverageAction, CODE.coverageEnd],
+  ...[CODE.coverageStart, CODE.coverageAction, CODE.coverageEnd, CODE.coverageEndOfLongRun],
   // Coverage of initial states, properties, constraints, variables and expressions, and their evaluation
   // costs.
-  ...[2221, 2773, 2774, 2775, 2776, 2777, 2778, 2779],
+  ...[2221, 2773, 2774, 2775, 2776, 2778, 2779],
 ]);
 
 /** Only the latest message with one of these codes matters. */

@@ -282,6 +282,7 @@ describe("evaluation errors", () => {
 describe("statistics of recorded outputs", () => {
   it("include counts, depth and actions of a complete search", () => {
     expect(parseStatistics(runOf(fixture("Counter.ok")))).toEqual({
+      hasCoverage: true,
       initial: 1,
       generated: 5,
       distinct: 4,

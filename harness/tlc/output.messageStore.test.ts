@@ -34,6 +34,15 @@ describe("message store", () => {
     });
   });
 
+  it("recognizes the other end that a report has after five minutes", () => {
+    const early = [message(2201), action("A", "1:1"), message(2202)];
+    const messages = retainedMessages(...early, message(2201), action("A", "2:5"), message(2777));
+    expect(parseStatistics({ messages, durationMs: 1 })).toMatchObject({
+      actions: { A: { distinct: 2, generated: 5 } },
+      hasCoverage: true,
+    });
+  });
+
   it("prefers a complete report to a newer truncated report, and a truncated report to none", () => {
     const truncatedReport = [message(2201), action("A", "9:9")];
     expect(
@@ -105,6 +114,7 @@ describe("parseStatistics", () => {
     };
     expect(parseStatistics({ messages: [], durationMs: 1 })).toEqual({
       ...noStatistics,
+      hasCoverage: false,
       actions: {},
       durationMs: 1,
     });

@@ -6,7 +6,14 @@ import { repeatProgress } from "../throttleProgress.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
-import { CODE, COVERAGE_CODES, createMessageParser, PROGRESS_CODES, type ToolMessage } from "./messages.ts";
+import {
+  CODE,
+  COVERAGE_CODES,
+  createMessageParser,
+  endsCoverage,
+  PROGRESS_CODES,
+  type ToolMessage,
+} from "./messages.ts";
 import { createPrintAssembler } from "./userPrints.ts";
 
 /** The exit status of a TLC run and its output, excluding the values that the spec printed. */
@@ -162,11 +169,11 @@ export const createMessageStore = () => {
     if (code === CODE.coverageStart) report = [];
     if (PROGRESS_CODES.has(code)) messages = messages.filter((earlier) => earlier.code !== code);
     (COVERAGE_CODES.has(code) ? report : messages).push(message);
-    if (code !== CODE.coverageEnd) return;
+    if (!endsCoverage(message)) return;
     messages = [...messages.filter((earlier) => !COVERAGE_CODES.has(earlier.code)), ...report];
     report = [];
   };
   const all = (): readonly ToolMessage[] =>
-    messages.some(({ code }) => code === CODE.coverageEnd) ? messages : [...messages, ...report];
+    messages.some(endsCoverage) ? messages : [...messages, ...report];
   return { add, all };
 };

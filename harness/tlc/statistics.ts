@@ -1,4 +1,4 @@
-import { CODE, type ToolMessage, parseHeading } from "./messages.ts";
+import { CODE, endsCoverage, type ToolMessage, parseHeading } from "./messages.ts";
 import type { TlcRun } from "./run.ts";
 
 /** TLC's statistics. A count is null if TLC did not report it, because it was killed early. */
@@ -12,6 +12,8 @@ export interface TlcStatistics {
   readonly depth: number | null;
   /** The counts for each action, summed over its disjuncts. Empty unless coverage was enabled. */
   readonly actions: Readonly<Record<string, ActionStatistics>>;
+  /** Whether `actions` comes from a complete coverage report. */
+  readonly hasCoverage: boolean;
   readonly durationMs: number;
 }
 
@@ -41,6 +43,7 @@ export const parseStatistics = (run: Pick<TlcRun, "messages" | "durationMs">): T
       parseCount(lastText(CODE.depth), /search is ([\d,]+)/) ??
       parseCount(progress, /^Progress\((-?[\d,]+)\)/),
     actions: parseActionStatistics(run.messages),
+    hasCoverage: run.messages.some(endsCoverage),
     durationMs: run.durationMs,
   };
 };

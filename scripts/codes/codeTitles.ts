@@ -35,6 +35,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG050: ["SYMMETRY or VIEW is ignored when the state graph is built (warning)", "If only the VIEW makes the model finite, add a CONSTRAINT."],
   CFG051: ["distributed TLC does not reliably check a section of the cfg", "Omit `--distributed`, or move the section to another cfg."],
   CFG052: ["TLC did not check for deadlocks (warning)", "Add `CHECK_DEADLOCK TRUE` to the cfg, or `CHECK_DEADLOCK FALSE` if the model may terminate."],
+  CFG053: ["this TLC lacks a cfg keyword that cannot change the verdict, so it is ignored (warning)", "To use the keyword, run `doctor --install-tlc`."],
   CFG060: ["the config file cannot be loaded or is invalid", "Fix the key or line that the message names."],
   CFG061: ["the config file declares an unknown action", "In `silent` and `compose`, name actions of the next-state relation."],
   CFG062: ["a composed event passes an argument to an unknown parameter", "In `compose`, use the parameter names of the action's definition."],

@@ -7,6 +7,7 @@ import { innerExpression, type Expression } from "../../spec/syntax/expression.t
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
 import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
+import { modelValuesAt } from "../module/modelValuesAt.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { patternsOf } from "../module/binders.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
@@ -53,8 +54,11 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
         const parameter = isTuple ? null : (pattern[0]?.parameter ?? null);
         const symbol = isTuple ? `<<${names}>>` : names;
         const logged = pattern.flatMap((argument) => {
-          const value = event.args?.[argument.parameter ?? ""];
-          return value !== undefined && isCompleteValue(value) ? [fromItf(value, spec.modelValues)] : [];
+          const place = { action: event.action, name: argument.parameter ?? "" };
+          const value = event.args?.[place.name];
+          return value !== undefined && isCompleteValue(value)
+            ? [fromItf(value, modelValuesAt(place, value, spec))]
+            : [];
         });
         const values = logged.length < pattern.length ? [] : isTuple ? [seq(logged)] : logged;
         return encodeFields({

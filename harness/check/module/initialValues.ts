@@ -74,9 +74,9 @@ export const encodeInitialValues = (
   const mayBeInitial = first?.event.action === undefined && variables.every((name) => state.has(name));
   if (first === undefined || (!isInitial && !(mayBeInitial && isSingleProcess({ order }))))
     return `<<${FIRST_EVENT.step}>>`;
-  const encode = (logged: ItfValue | undefined): string =>
-    encoder.argument(logged !== undefined && isCompleteValue(logged) ? logged : undefined);
-  const chosenValues = tuple(choices.map(({ variable }) => encode(state.get(variable))));
+  const encode = (name: string, logged: ItfValue | undefined): string =>
+    encoder.argument({ name }, logged !== undefined && isCompleteValue(logged) ? logged : undefined);
+  const chosenValues = tuple(choices.map(({ variable }) => encode(variable, state.get(variable))));
   if (parts.length > 0)
     return tuple([FIRST_EVENT.start, chosenValues, encodeStartParts(parts, spec, encoder)]);
   if (
@@ -86,7 +86,7 @@ export const encodeInitialValues = (
     return `<<${FIRST_EVENT.step}>>`;
   // The monitor remembers the states after the first event, so these must not depend on later events.
   const logged = isSingleProcess({ order }) ? new Map(Object.entries(first.event.state ?? {})) : state;
-  const patterns = (): string => tuple(variables.map((name) => encoder.argument(logged.get(name))));
+  const patterns = (): string => tuple(variables.map((name) => encoder.argument({ name }, logged.get(name))));
   const narrows =
     canBeNarrowed(spec) &&
     sourceEvents.every((step, index) => step === events[index] && step.indeterminate !== true) &&

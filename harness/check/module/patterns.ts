@@ -6,7 +6,14 @@ import {
 } from "../../../traces/format/itf.ts";
 import { isSet } from "../../../traces/format/jsonValue.ts";
 import { isRepresentable } from "../../spec/values/comparable.ts";
-import { entriesOf, fromItf, string, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
+import {
+  entriesOf,
+  fromItf,
+  model,
+  string,
+  type ModelValues,
+  type TlaValue,
+} from "../../spec/values/value.ts";
 import { asChange, loggedEntries, type Change } from "./requiredValue.ts";
 import { tlaBoolean, tuple } from "./tlaText.ts";
 
@@ -18,7 +25,7 @@ const KIND = {
   /** The elements of a set, of which some are partial. They are listed as in `addedAndRemoved`. */
   partialSet: 0,
   value: 1,
-  /** A text that may be either a model value or a string. */
+  /** A text that may be either a model value or a string: the string, and then the model value. */
   name: 2,
   /** The patterns of the elements of a set that TLC cannot represent. */
   set: 3,
@@ -58,7 +65,8 @@ export class PatternEncoder {
 
   readonly ofValue = (value: TlaValue): string => {
     if (this.isRepresentable(value)) return pattern("value", this.#print(value));
-    if (value.kind === "model") return pattern("name", this.#print(string(value.name)));
+    if (value.kind === "model")
+      return pattern("name", this.#print(string(value.name)), this.#print(model(value.name)));
     if (value.kind === "set") return pattern("set", tuple(value.elements.map(this.ofValue)));
     const entries = entriesOf(value).map((entry) => tuple(entry.map(this.ofValue)));
     return pattern("entries", tuple(entries), tlaBoolean(true));

@@ -1,7 +1,7 @@
 import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
-import { createNumbering, memoizeByValue } from "../../collections.ts";
+import { createNumbering, memoize, memoizeByValue } from "../../collections.ts";
 import { encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
@@ -104,7 +104,15 @@ const createArgumentEncoder = (
   spec: LoadedSpec,
 ): ((event: TraceEvent, names?: readonly string[]) => string) => {
   // Few events have the same arguments, but most of their values repeat.
-  const argumentText = memoizeByValue((logged: ItfValue | undefined) => encoder.argument(logged));
+  const encodersOf = memoize(
+    (action: string | undefined) =>
+      memoize(
+        (name: string) =>
+          memoizeByValue((logged: ItfValue | undefined) => encoder.argument({ action, name }, logged)),
+        String,
+      ),
+    String,
+  );
   const callsText = memoizeByValue((where: TraceEvent["where"]) =>
     tuple(
       predicateOperands(where, spec).map(([name, operands]) =>
@@ -112,8 +120,8 @@ const createArgumentEncoder = (
       ),
     ),
   );
-  return ({ args, where }, names = []) => {
-    const texts = names.map((name) => argumentText(args?.[name]));
+  return ({ action, args, where }, names = []) => {
+    const texts = names.map((name) => encodersOf(action)(name)(args?.[name]));
     if (predicates.length > 0) texts.push(callsText(where));
     return tuple(texts);
   };

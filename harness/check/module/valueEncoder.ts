@@ -1,10 +1,12 @@
 import { isCompleteValue, type ItfValue, type LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
-import { childValues, interpretationsOf, type TlaValue } from "../../spec/values/value.ts";
+import { childValues, interpretationsOf, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { findInfiniteChoices } from "./analysis/infiniteChoices.ts";
+import { modelValuesAt, type Place } from "./modelValuesAt.ts";
 import { containsValue, PatternEncoder } from "./patterns.ts";
 import { tlaSet, tuple } from "./tlaText.ts";
 
@@ -14,13 +16,18 @@ export class ValueEncoder {
   readonly hasInfiniteChoice: (variable: string) => boolean;
 
   readonly #patterns: PatternEncoder;
+  readonly #patternsAt: (place: Place, logged: LoggedValue) => PatternEncoder;
   /** The characters that can occur in the spec's sequences, or null if any can. */
   readonly #possibleCharacters: ReadonlySet<string> | null;
 
   constructor(spec: LoadedSpec, constants: TraceHeader["constants"] = {}) {
     const { order, modelValues } = spec;
     this.hasInfiniteChoice = findInfiniteChoices(spec);
-    this.#patterns = new PatternEncoder(modelValues, order, this.print);
+    const patternsFor = memoizeByIdentity(
+      (names: ModelValues) => new PatternEncoder(names, order, this.print),
+    );
+    this.#patterns = patternsFor(modelValues);
+    this.#patternsAt = (place, logged) => patternsFor(modelValuesAt(place, logged, spec));
     // The characters occur in the spec as names or strings, or are derived from numbers.
     const knownStrings = [...order, ...JSON.stringify(constants).split('"'), ...DIGITS];
     this.#possibleCharacters = order.includes("SubSeq") ? null : new Set(knownStrings);
@@ -34,9 +41,9 @@ export class ValueEncoder {
    * Encodes a value for Conf_Matches and Conf_Values, as an empty tuple if it is not logged. If the pattern does
    * not contain a complete value, the set of its interpretations follows.
    */
-  argument(logged: ItfValue | undefined): string {
-    const { decode, isRepresentable, ofLogged, ofValue } = this.#patterns;
+  argument(place: Place, logged: ItfValue | undefined): string {
     if (logged === undefined) return "<<>>";
+    const { decode, isRepresentable, ofLogged, ofValue } = this.#patternsAt(place, logged);
     if (!isCompleteValue(logged)) return tuple([ofLogged(logged)]);
     const value = decode(logged);
     const pattern = ofValue(value);
@@ -55,7 +62,7 @@ export class ValueEncoder {
 
   /** Returns the pattern for a variable, and whether the value in that pattern may be assigned before the action. */
   variable(name: string, logged: LoggedValue): { readonly pattern: string; readonly isAssignable: boolean } {
-    const { decode, ofLogged, ofValue } = this.#patterns;
+    const { decode, ofLogged, ofValue } = this.#patternsAt({ name }, logged);
     if (!isCompleteValue(logged)) return { pattern: ofLogged(logged), isAssignable: false };
     const value = decode(logged);
     const pattern = ofValue(value);

@@ -2,6 +2,7 @@ import path from "node:path";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isSingleProcess, type Segment } from "../input/composition.ts";
 import { mayOmitInitialStates } from "../module/initialValues.ts";
+import { withoutFurtherStrings } from "../module/modelValuesAt.ts";
 import { markOrderDependence } from "./orderDependence.ts";
 import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
@@ -25,7 +26,12 @@ export const searchAndConfirm = async (
     (doubtful) => search(doubtful, inSubdirectory(session, "initial")),
   );
   if (session.everyOrder === true) return decided;
-  const confirmed = await confirm(decided, confirmThreadOrder, (doubtful) =>
+  const retried = await confirm(
+    decided,
+    (result) => retryWithModelValues(result, spec),
+    (failed) => searchBatch(failed, withoutFurtherStrings(spec) ?? spec, inSubdirectory(session, "names")),
+  );
+  const confirmed = await confirm(retried, confirmThreadOrder, (doubtful) =>
     searchBatch(doubtful, spec, inSubdirectory(session, "threads")),
   );
   return session.triesOtherOrder === true ? markOrderDependence(confirmed, spec, session) : confirmed;
@@ -94,6 +100,18 @@ const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): C
         ? undecided(result, { cause: "open-initial-state", reason })
         : { ...second, input },
   };
+};
+
+/**
+ * TLC may fail on a choice from STRING if a logged name may also be a string. A witness in which each such name is the
+ * model value is still valid, but its end states are not all from which another segment may start.
+ */
+const retryWithModelValues = (result: SegmentResult, spec: LoadedSpec): Confirmation | undefined => {
+  const { input, outcome, doubt } = result;
+  const hasFailed = outcome === "unknown" && doubt?.cause === "evaluation" && input.hasNextSegment !== true;
+  return hasFailed && withoutFurtherStrings(spec) !== undefined
+    ? { segment: input, combine: (second) => (second.outcome === "accepted" ? second : result) }
+    : undefined;
 };
 
 /** Returns the search that shows whether a pass depends on swapping operations of one node. It changes no verdict. */

@@ -6,6 +6,7 @@ import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/value
 import { STATE_CHECK } from "../input/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
 import { predicateOperands } from "../module/loggedOperators.ts";
+import { modelValuesAt } from "../module/modelValuesAt.ts";
 
 /** Pseudo-actions for entries that do not correspond to a named action of the spec. */
 const INITIAL = "(initial)";
@@ -39,7 +40,7 @@ export const toWitnessEntries = ({ file, steps }: Witness, spec: LoadedSpec): re
     );
     const logged = Object.entries(event?.state ?? {});
     const where = predicateOperands(event?.where, spec);
-    const complete = { args: completeValues(args, spec), logged: completeValues(logged, spec) };
+    const complete = { args: completeValues(args, spec, action), logged: completeValues(logged, spec) };
     return {
       origin: describeOrigin(step, action, file),
       action,
@@ -65,10 +66,14 @@ const actionOf = (step: WitnessStep, previous: WitnessStep | undefined, { shape 
   return occurrencesOf(action, shape).length === 0 || (isOptional && isUnchanged) ? STUTTERING : action;
 };
 
-const completeValues = (logged: readonly (readonly [string, LoggedValue])[], spec: LoadedSpec): Fields =>
+const completeValues = (
+  logged: readonly (readonly [string, LoggedValue])[],
+  spec: LoadedSpec,
+  action?: string,
+): Fields =>
   logged
     .filter(([, value]) => isCompleteValue(value))
-    .map(([name, value]) => [name, fromItf(value, spec.modelValues)] as const)
+    .map(([name, value]) => [name, fromItf(value, modelValuesAt({ action, name }, value, spec))] as const)
     .filter(([, value]) => !isAmbiguous(value));
 
 /** Returns whether the value contains a name that may be either a model value or a string. */

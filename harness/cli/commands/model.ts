@@ -11,6 +11,7 @@ import { exitCode } from "../../verdict.ts";
 import { formatModelReport } from "../../report/modelText.ts";
 import { findIgnoredCfgEntries } from "../../spec/load/loadSpec.ts";
 import { LOOPBACK, validateServerAddress } from "../../tlc/distributed/distributedArguments.ts";
+import type { TlcSession } from "../../tlc/job.ts";
 import { removeBlob } from "../session/blob.ts";
 import { selectProject } from "../session/openProject.ts";
 import { pickFlags, type CommandContext, type CommonOptions } from "../session/options.ts";
@@ -43,15 +44,21 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
     checkedReport.models.map(async (statistics, index) => {
       const { libraries, quint } = models[index] ?? {};
       // An expected counterexample is only worth another TLC run if its model was asked for by name.
-      const explained =
-        statistics.verdict === "conforms" && !selectsModel(options)
-          ? statistics
-          : await addActionArguments(statistics, { libraries, quint }, session);
-      return saveCounterexample(explained, quint, session.runDir, {
+      const isExpected = statistics.verdict === "conforms" && !selectsModel(options);
+      const plain = await withoutAlias(statistics, models[index], session);
+      if (plain === undefined) return statistics;
+      const explained = isExpected ? plain : await addActionArguments(plain, { libraries, quint }, session);
+      const saved = await saveCounterexample(explained, quint, session.runDir, {
         ...pickFlags(options, "project", "config", "library"),
         ...(options.spec !== undefined && pickFlags(options, "spec", "cfg")),
         ...(project.driver === null && { "--driver": "YOUR_DRIVER" }),
       });
+      if (plain === statistics) return saved;
+      // The arguments can still be found if the alias shows variables as they are.
+      const shown = isExpected
+        ? statistics
+        : await addActionArguments(statistics, { libraries, quint }, session);
+      return { ...shown, replay: saved.replay };
     }),
   );
   const report = {
@@ -68,6 +75,27 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
     exitCode: exitCode(verdicts, report.errors),
   };
 });
+
+/**
+ * A path file needs the variables, which TLC does not print if the cfg has an ALIAS, so the search is repeated without
+ * it. Returns undefined if that search does not end in the same violation.
+ */
+const withoutAlias = async (
+  result: ModelResult,
+  source: ProjectModel | undefined,
+  session: TlcSession,
+): Promise<ModelResult | undefined> => {
+  if (
+    !result.aliased ||
+    result.violated === null ||
+    result.counterexample.length === 0 ||
+    source === undefined
+  )
+    return result;
+  const runDir = path.join(session.runDir, "without-alias");
+  const { models } = await checkModels([source], { ...session, runDir }, { ignoresAlias: true });
+  return models.find(({ violated }) => violated === result.violated);
+};
 
 /** Saves a model's counterexample, if it has one, and adds the command that runs it against the implementation. */
 const saveCounterexample = async (

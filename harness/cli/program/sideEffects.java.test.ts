@@ -19,13 +19,14 @@ const step = (fields: object = {}): object => ({ action: "Step", ...fields });
 const where = (name: string, file = "logged"): object => step({ where: { [name]: { file } } });
 const atFile = (name: string): object => ({ [name]: { "#at": [["logged", { "#set": [1] }]] } });
 
-const ROUTES = [...readFileSync(fixtureFile("Effects.tla"), "utf8").matchAll(/^(Via\w+)\(file\)/gm)].map(
-  ([, name = ""]) => name,
-);
+const routesOf = (spec: string): readonly string[] =>
+  [...readFileSync(fixtureFile(`${spec}.tla`), "utf8").matchAll(/^(Via\w+)\(file\)/gm)].map(
+    ([, name = ""]) => name,
+  );
 
 /** The last event of each trace must be refused. */
 const REFUSED: Readonly<Record<string, readonly object[]>> = {
-  ...Object.fromEntries(ROUTES.map((name) => [name, [step(), where(name)]])),
+  ...Object.fromEntries(routesOf("Effects").map((name) => [name, [step(), where(name)]])),
   later: [where("SaveUnlessEmpty", ""), step(), where("SaveUnlessEmpty")],
   state: [step({ state: atFile("Read") })],
   before: [step(), step({ before: atFile("Read") })],
@@ -167,6 +168,42 @@ describe.runIf(CAN_COMPILE)("I/O operators in Java", NIGHTLY, () => {
     expect(output).toContain("TRC072");
     expect(calls).not.toContain("logged");
     expect(status).toBe(65);
+  });
+
+  describe("with a constant as an argument", () => {
+    const check = (...files: readonly string[]) => {
+      const result = run(
+        "check",
+        ...files,
+        ...filesOf(fixtureFile("SharedEffects")),
+        "--library",
+        "a class",
+        "--json",
+      );
+      return { ...result, refusals: refusalsIn(JSON.parse(result.stdout) as CheckReport) };
+    };
+    const READERS = ["InCopy", "InFile", "InPath", "InSame"];
+    const withHeader = (name: string, constants: object): string =>
+      writeTrace(name, [
+        { format: "tla-trace", version: 1, spec: "SharedEffects", constants },
+        step({ where: { [name]: { n: 1 } } }),
+      ]);
+
+    test("are refused if an INSTANCE substitutes a logged value for it", () => {
+      const names = routesOf("SharedEffects");
+      const { refusals, calls } = check(...names.map((name) => writeTrace(name, [where(name)])));
+      expect(refusals).toEqual(names.map((name) => `TRC072 ${name}:1`).toSorted());
+      expect(calls).toBe("");
+    });
+
+    test("get the constant value that an INSTANCE substitutes", () => {
+      const { calls } = check(withHeader("InFixed", { File: "other.bin" }));
+      expect(new Set(calls.trim().split("\n"))).toEqual(new Set(['["fixed.bin"]']));
+    });
+
+    test("run if the cfg or the header sets it", () => {
+      expect(check(...READERS.map((name) => withHeader(name, { File: "known.bin" }))).status).toBe(0);
+    });
   });
 
   test("are refused in a log that is streamed", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { assignmentText, modelValuesOf, parseCfg } from "./cfg.ts";
+import { assignmentText, modelValuesOf, parseCfg, withoutSections } from "./cfg.ts";
 import { configText } from "../generate/writeModule.ts";
 import { createModelValueNames } from "../generate/moduleText.ts";
 
@@ -39,6 +39,14 @@ _RL_REWARD Good
 CHECK_DEADLOCK FALSE
 `;
 
+test("withoutSections removes only the sections, and moves no other text", () => {
+  const cfg = parse('CONSTANT A = {ALIAS, "ALIAS"} (* é ALIAS *) ALIAS \\* why\r\n Shown INVARIANT Low');
+  expect(withoutSections(cfg, ["ALIAS"])).toMatchObject({
+    text: 'CONSTANT A = {ALIAS, "ALIAS"} (* é ALIAS *)       \\* why\r\n       INVARIANT Low',
+    newerKeywords: [],
+  });
+});
+
 describe("parseCfg", () => {
   test("parses every section and skips both kinds of comment", () => {
     const { constants, names, positions, newerKeywords, ...rest } = parse(FULL_CFG);
@@ -57,6 +65,7 @@ describe("parseCfg", () => {
       view: "V",
       postconditions: ["Post", "More", "Last", "Again"],
       possible: ["Seen"],
+      periodic: ["Often"],
       checkDeadlock: false,
     });
     expect(newerKeywords.map(({ keyword, line }) => `${line} ${keyword}`)).toEqual([

@@ -36,6 +36,8 @@ export interface Cfg {
   readonly postconditions: readonly string[];
   /** The predicates under _POSSIBLE, which must be true in some state or step. */
   readonly possible: readonly string[];
+  /** The predicates under _PERIODIC, which end the search with an error if they are false. */
+  readonly periodic: readonly string[];
   /** The keywords in the file that TLC 1.7 does not support. */
   readonly newerKeywords: readonly CfgKeyword[];
   /** The position at which each name first occurs in a list. */
@@ -85,6 +87,7 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
     view: singleName("VIEW"),
     postconditions: list("POSTCONDITION"),
     possible: list("_POSSIBLE"),
+    periodic: list("_PERIODIC"),
     newerKeywords: sections
       .filter(({ kind }) => NEWER_KEYWORDS.has(kind))
       .map(({ keyword, line }) => ({ keyword, line })),
@@ -92,6 +95,32 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
     checkDeadlock: draft.checkDeadlock,
   });
 };
+
+/** Returns whether a cfg has one of the newer keywords. */
+export const hasSection = ({ newerKeywords }: Cfg, wanted: string): boolean =>
+  newerKeywords.some(({ keyword }) => keyword === wanted);
+
+/** Blanks out sections in the text, but not in the parsed lists. All other text keeps its position. */
+export const withoutSections = (cfg: Cfg, keywords: readonly string[]): Cfg => {
+  let { text } = cfg;
+  for (const { keyword, offset, tokens } of splitSections(tokenizeCfg(text))) {
+    if (!keywords.includes(keyword)) continue;
+    for (const { offset: start, text: word } of [{ offset, text: keyword }, ...tokens])
+      text = text.slice(0, start) + " ".repeat(word.length) + text.slice(start + word.length);
+  }
+  return {
+    ...cfg,
+    text,
+    newerKeywords: cfg.newerKeywords.filter(({ keyword }) => !keywords.includes(keyword)),
+  };
+};
+
+/** Returns the cfg with one of its properties in place of all. */
+export const withOnlyProperty = (cfg: Cfg, property: string): Cfg => ({
+  ...cfg,
+  text: `${withoutSections(cfg, ["PROPERTY", "PROPERTIES"]).text}\nPROPERTY ${property}\n`,
+  properties: [property],
+});
 
 /** Returns the model values of a cfg, which are the names that occur in the values of its constants. */
 export const modelValuesOf = (cfg: Cfg): ReadonlySet<string> =>
@@ -106,6 +135,7 @@ export const modelValuesOf = (cfg: Cfg): ReadonlySet<string> =>
 interface Section extends CfgKeyword {
   /** The singular form of the keyword. */
   readonly kind: string;
+  readonly offset: number;
   readonly tokens: readonly CfgToken[];
 }
 
@@ -157,8 +187,8 @@ const splitSections = (tokens: readonly CfgToken[]): readonly Section[] => {
   return starts.flatMap((start, sectionIndex) => {
     const [head, ...rest] = tokens.slice(start, starts[sectionIndex + 1]);
     if (head === undefined) return [];
-    const { text: keyword, line } = head;
-    return [{ keyword, line, kind: SINGULAR[keyword] ?? keyword, tokens: rest }];
+    const { text: keyword, line, offset } = head;
+    return [{ keyword, line, offset, kind: SINGULAR[keyword] ?? keyword, tokens: rest }];
   });
 };
 
@@ -282,6 +312,7 @@ interface CfgToken {
   readonly text: string;
   /** The 1-based line number. */
   readonly line: number;
+  readonly offset: number;
 }
 
 const TOKEN =
@@ -296,7 +327,7 @@ export const tokenizeCfg = (text: string): readonly CfgToken[] => {
     line += code.slice(end, index).split("\n").length - 1;
     end = index;
     const kind = quoted ? "string" : number ? "number" : name ? "name" : "symbol";
-    return { kind, text: token, line };
+    return { kind, text: token, line, offset: index };
   });
 };
 

@@ -1,6 +1,13 @@
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { fixtureFile, withTempDir, createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import {
+  fixtureFile,
+  NIGHTLY_WITH_TLC,
+  withTempDir,
+  createTestSession,
+  toolchain,
+} from "../../check/fixtures/validate.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
 import type { ModelReport } from "./modelReport.ts";
 
@@ -91,3 +98,24 @@ describe.skipIf(!toolchain.ok)("checkModels", () => {
     expect(report.errors).toMatchObject([{ code: "CFG002" }]);
   });
 });
+
+test("an expected violation is told apart from those of other temporal properties", NIGHTLY_WITH_TLC, () =>
+  withTempDir(async (directory) => {
+    const [specFile, cfgFile] = [path.join(directory, "Once.tla"), path.join(directory, "Once.cfg")];
+    const body = String.raw`VARIABLE x
+Spec == x = 0 /\ [][x' = 1]_x /\ WF_x(x' = 1)
+Holds == <>(x = 1)
+Fails == <>(x = 2)
+FailsToo == []<>(x = 0)`;
+    writeFileSync(specFile, `---- MODULE Once ----\n${body}\n====\n`);
+    writeFileSync(cfgFile, "PROPERTIES Holds Fails SPECIFICATION Spec PROPERTY FailsToo \\* no newline");
+    const requests = ["Holds", "Fails", "FailsToo"].map((name) => ({
+      name,
+      violates: name,
+      specFile,
+      cfgFile,
+    }));
+    const { models } = await checkModels(requests, createTestSession(path.join(directory, "run")));
+    expect(models.map(({ verdict }) => verdict)).toEqual(["diverges", "conforms", "conforms"]);
+  }),
+);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { compareWithExpectation, type ModelExpectation } from "./checkModels.ts";
+import { compareWithExpectation, type ModelExpectation } from "./expectation.ts";
 
 const STATISTICS = { generated: 10, distinct: 7, depth: 4 };
 

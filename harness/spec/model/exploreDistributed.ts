@@ -4,7 +4,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { loadSpec, type LoadedSpec, type SpecSnapshot } from "../load/loadSpec.ts";
 import { CFG_COPY, type SpecFiles } from "../load/loadModel.ts";
 import { createModuleDirectory, writeModules } from "../load/modules.ts";
-import type { Cfg } from "../load/cfg.ts";
+import { withoutSections, type Cfg } from "../load/cfg.ts";
 import { runDistributed, type DistributedRun } from "../../tlc/distributed/runDistributed.ts";
 import { parseStatistics, type TlcStatistics } from "../../tlc/statistics.ts";
 import { CODE } from "../../tlc/messages.ts";
@@ -100,6 +100,7 @@ export const unsupportedCfgSections = (cfg: Cfg): readonly Problem[] => {
     ...reject("ACTION_CONSTRAINT", cfg.actionConstraints, "Make it a conjunct of Next, or use CONSTRAINT."),
     ...reject("POSTCONDITION", cfg.postconditions, "Run without --distributed."),
     ...reject("_POSSIBLE", cfg.possible, "Run without --distributed."),
+    ...reject("_PERIODIC", cfg.periodic, "Run without --distributed."),
   ];
 };
 
@@ -108,7 +109,9 @@ const runDistributedSearch = async (
   session: TlcSession,
   address: string,
 ): Promise<DistributedRun> => {
-  const job = await prepareSearchJob(spec, session);
+  // The end of a counterexample is checked again, which needs its variables. Older versions of TLC reject both keywords.
+  const cfg = withoutSections(spec.cfg, ["ALIAS", "_RL_REWARD"]);
+  const job = await prepareSearchJob({ ...spec, cfg }, session);
   return runDistributed({ ...job, isShortRun: false }, { address, progress: session.progress });
 };
 

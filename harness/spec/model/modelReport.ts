@@ -12,9 +12,16 @@ export interface ModelResult {
   readonly distinct: number;
   readonly depth: number;
   readonly actions: Readonly<Record<string, { readonly generated: number; readonly distinct: number }>>;
+  /**
+   * False if TLC did not count the steps to the end of the search. `actions` is then empty or has only lower bounds.
+   * Absent in the results of older versions.
+   */
+  readonly actionsKnown?: boolean;
   /** The name of the violated invariant or property, "deadlock", or null. */
   readonly violated: string | null;
   readonly counterexample: readonly CounterexampleStep[];
+  /** Set if the states of the counterexample have the fields of the cfg's ALIAS instead of the variables. */
+  readonly aliased?: true | undefined;
   /**
    * The 1-based number of the state to which the counterexample loops back, or "stuttering" if it ends by
    * stuttering forever.

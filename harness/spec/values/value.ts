@@ -412,11 +412,13 @@ const fieldSegment = (name: string): string => (/^\w+$/.test(name) ? `.${name}` 
  *
  * `functionKeyNames` has the names that are not record fields in the spec. An object with such keys is a
  * function over model values, which is how loggers write one (`{"S1":1,"S2":2}` for
- * `[s \in Server |-> ...]`). `ambiguousNames` has the names that the spec also uses as strings.
+ * `[s \in Server |-> ...]`). `ambiguousNames` has the names that the spec also uses as strings, and
+ * `ambiguousKeys` those of them that may be strings even as the keys of such an object.
  */
 export type ModelValues = ReadonlySet<string> & {
   readonly functionKeyNames?: ReadonlySet<string>;
   readonly ambiguousNames?: ReadonlySet<string>;
+  readonly ambiguousKeys?: ReadonlySet<string>;
 };
 
 /**
@@ -442,10 +444,12 @@ export const fromItf = (value: ItfValue, modelValues: ModelValues): TlaValue => 
 /** Converts a plain object to a function if all its keys are model values, and to a record otherwise. */
 export const objectValue = (
   fields: readonly (readonly [string, TlaValue])[],
-  { functionKeyNames }: ModelValues,
+  { functionKeyNames, ambiguousKeys }: ModelValues,
 ): TlaValue => {
   const isFunction = fields.length > 0 && fields.every(([name]) => functionKeyNames?.has(name) === true);
-  return isFunction ? fn(fields.map(([name, field]) => [model(name), field])) : record(fields);
+  return isFunction
+    ? fn(fields.map(([name, field]) => [modelValueNamed(name, ambiguousKeys), field]))
+    : record(fields);
 };
 
 /** Converts a value to ITF. Model values become strings. */
@@ -474,12 +478,11 @@ export const toItf = (value: TlaValue): ItfValue => {
   }
 };
 
-const stringOrModelValue = (text: string, modelValues: ModelValues): TlaValue => {
-  if (!modelValues.has(text)) return string(text);
-  return modelValues.ambiguousNames?.has(text) === true
-    ? { kind: "model", name: text, mayBeString: true }
-    : model(text);
-};
+const stringOrModelValue = (text: string, modelValues: ModelValues): TlaValue =>
+  modelValues.has(text) ? modelValueNamed(text, modelValues.ambiguousNames) : string(text);
+
+const modelValueNamed = (name: string, ambiguous: ReadonlySet<string> | undefined): TlaValue =>
+  ambiguous?.has(name) === true ? { kind: "model", name, mayBeString: true } : model(name);
 
 /** Determines which model values of a cfg also occur as record fields or strings in the modules. */
 export const classifyModelValues = (names: ReadonlySet<string>, modules: readonly string[]): ModelValues => {

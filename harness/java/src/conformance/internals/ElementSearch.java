@@ -54,10 +54,10 @@ final class ElementSearch {
         : Sets.unitedSetsOf(set);
     if (parts != null) {
       for (Value part : parts) candidates.addAll(candidatesFor(part));
-    } else if (set instanceof SetEnumValue) {
-      candidates.addAll(Sets.firstElements(set, WIDTH * width));
-    } else if (set instanceof SubsetValue) {
+    } else if (Sets.isPowerSet(set)) {
       addSubsets(membersOf(((SubsetValue) set).set), candidates);
+    } else if (set instanceof SetEnumValue || set instanceof SubsetValue) {
+      candidates.addAll(Sets.firstElements(set, WIDTH * width));
     } else if (Sets.itemsOfSequences(set) != null) {
       addSequences(membersOf(Sets.itemsOfSequences(set)), candidates);
     } else if (Pick.split(set) != null) {

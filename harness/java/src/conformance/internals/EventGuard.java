@@ -96,20 +96,21 @@ public final class EventGuard extends OpRcdValue {
         leave(((StringNode) args[0]).getRep().toString());
       }
     }
-    if (!Conf_SideEffects.isInEvent || !areConstant(args, tool)) return code.eval(tool, args, c, from, to, flags, cm);
+    Context constant = Conf_SideEffects.isInEvent ? ConstantContext.of(c) : null;
+    if (constant == null || !areConstant(args, constant, tool)) return code.eval(tool, args, c, from, to, flags, cm);
     Conf_SideEffects.isInEvent = false;
     try {
-      // Without a context and a state, nothing that the event has logged can reach the call.
-      return code.eval(tool, args, Context.Empty, TLCState.Empty, TLCState.Empty, 0, cm);
+      // In this context and without a state, nothing that the event has logged can reach the call.
+      return code.eval(tool, args, constant, TLCState.Empty, TLCState.Empty, 0, cm);
     } finally {
       Conf_SideEffects.isInEvent = true;
     }
   }
 
-  private static boolean areConstant(ExprOrOpArgNode[] args, Tool tool) {
+  private static boolean areConstant(ExprOrOpArgNode[] args, Context constant, Tool tool) {
     try {
       // Printing evaluates the lazy parts.
-      for (ExprOrOpArgNode arg : args) tool.eval(arg, Context.Empty, TLCState.Empty, TLCState.Empty, 0).toString();
+      for (ExprOrOpArgNode arg : args) tool.eval(arg, constant, TLCState.Empty, TLCState.Empty, 0).toString();
       return Conf_SideEffects.refused == null;
     } catch (RuntimeException error) {
       Failure.rethrowIfExhausted(error);

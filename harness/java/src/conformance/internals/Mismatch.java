@@ -230,6 +230,12 @@ final class Mismatch {
   private int ofParts(Formula expression, Value pattern) {
     Value whole = Patterns.valueOf(pattern);
     if (whole != null && isProbedCell(expression, whole)) return EXCLUDED;
+    List<Value> interpretations = whole == null ? Patterns.interpretationsOf(pattern) : null;
+    if (interpretations != null) {
+      int result = WORST;
+      for (Value value : interpretations) result = either(result, ofParts(expression, Patterns.of(value)));
+      return result;
+    }
     if (expression.isConditional()) {
       int result = WORST;
       for (Formula[] branch : expression.branches()) result = either(result, ofValue(branch[1], pattern));

@@ -5,9 +5,12 @@ import static conformance.internals.Equality.typeOf;
 
 import conformance.internals.Equality.Type;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.FcnLambdaValue;
+import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.TupleValue;
@@ -27,6 +30,7 @@ public final class Patterns {
     APPENDED = 8,
     CHANGED = 9,
     ADDED_AND_REMOVED = 10;
+  private static final int MOST_INTERPRETATIONS = 64;
 
   public static boolean matches(Value value, Value pattern) {
     return matches(value, null, pattern);
@@ -68,6 +72,72 @@ public final class Patterns {
   public static Value valueOf(Value pattern) {
     Value[] parts = itemsOf(pattern);
     return ((IntValue) parts[0]).val == VALUE ? parts[1] : null;
+  }
+
+  /** Returns the string of a pattern for a name that may also be a model value, and otherwise null. */
+  public static Value ambiguousNameOf(Value pattern) {
+    Value[] parts = itemsOf(pattern);
+    return ((IntValue) parts[0]).val == NAME ? parts[1] : null;
+  }
+
+  /** Returns all values that a pattern with ambiguous names matches, or null if they are not known or too many. */
+  static List<Value> interpretationsOf(Value pattern) {
+    Value[] parts = itemsOf(pattern);
+    switch (((IntValue) parts[0]).val) {
+      case VALUE:
+        return List.of(parts[1]);
+      case NAME:
+        return List.of(parts[1], parts[2]);
+      case SET:
+        return setsMatching(itemsOf(parts[1]));
+      case ENTRIES:
+        return ((BoolValue) parts[2]).val ? functionsMatching(itemsOf(parts[1])) : null;
+      default:
+        return null;
+    }
+  }
+
+  /** Only for strings and model values, which TLC can compare. A name may be in a set with both of its meanings. */
+  private static List<Value> setsMatching(Value[] elements) {
+    List<List<Value>> options = new ArrayList<>();
+    for (Value element : elements) {
+      List<Value> values = interpretationsOf(element);
+      if (values == null || Cells.nameOf(values.get(0)) == null) return null;
+      options.addAll(Collections.nCopies(values.size(), values));
+    }
+    return combine(options, values -> new SetEnumValue(values, false));
+  }
+
+  private static List<Value> functionsMatching(Value[] entries) {
+    Value[] keys = new Value[entries.length];
+    List<List<Value>> options = new ArrayList<>();
+    for (int i = 0; i < keys.length; i++) {
+      keys[i] = valueOf(itemsOf(entries[i])[0]);
+      options.add(interpretationsOf(itemsOf(entries[i])[1]));
+      // TLC must be able to sort the keys.
+      boolean isScalar = keys[i] instanceof IntValue || Cells.nameOf(keys[i]) != null;
+      if (!isScalar || typeOf(keys[i]) != typeOf(keys[0]) || options.get(i) == null) return null;
+    }
+    return keys.length == 0 ? null : combine(options, images -> new FcnRcdValue(keys.clone(), images, false));
+  }
+
+  /** Builds a value from each way to choose one of each list of options. Returns null if there are too many. */
+  private static List<Value> combine(List<List<Value>> options, Function<Value[], Value> build) {
+    int count = 1;
+    for (List<Value> values : options) {
+      count *= values.size();
+      if (count > MOST_INTERPRETATIONS) return null;
+    }
+    List<Value> results = new ArrayList<>();
+    for (int number = 0; number < count; number++) {
+      Value[] parts = new Value[options.size()];
+      for (int i = 0, rest = number; i < parts.length; i++) {
+        parts[i] = options.get(i).get(rest % options.get(i).size());
+        rest /= options.get(i).size();
+      }
+      results.add(build.apply(parts));
+    }
+    return results;
   }
 
   /** Returns the pattern that matches just one value. */

@@ -55,7 +55,7 @@ final class Pick {
 
   /** Returns a pick whose combinations of cells are the elements of a set, or null if the set has no such form. */
   static Pick split(Value set) {
-    if (set instanceof SubsetValue && Sets.sizeOf(((SubsetValue) set).set) <= MOST_CELLS) {
+    if (Sets.isPowerSet(set) && Sets.sizeOf(((SubsetValue) set).set) <= MOST_CELLS) {
       Value[] elements = Cells.of(((SubsetValue) set).set).keys,
         ranges = new Value[elements.length];
       Arrays.fill(ranges, new SetEnumValue(new Value[] { BoolValue.ValFalse, BoolValue.ValTrue }, true));

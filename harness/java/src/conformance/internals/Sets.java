@@ -61,6 +61,7 @@ final class Sets {
         ((SetCapValue) set).set1 instanceof Enumerable ? ((SetCapValue) set).set1 : ((SetCapValue) set).set2
       );
     }
+    // For a subclass this is an upper bound, as it is for a filter.
     if (set instanceof SubsetValue) return power(2, sizeOf(((SubsetValue) set).set));
     if (set instanceof SetOfFcnsValue) {
       return power(sizeOf(((SetOfFcnsValue) set).range), sizeOf(((SetOfFcnsValue) set).domain));
@@ -68,6 +69,11 @@ final class Sets {
     if (set instanceof SetOfRcdsValue) return productOf(((SetOfRcdsValue) set).values);
     if (set instanceof SetOfTuplesValue) return productOf(((SetOfTuplesValue) set).sets);
     return unitedSetsOf(set) == null ? UNKNOWN_SIZE : sumOf(unitedSetsOf(set));
+  }
+
+  /** Whether a set is SUBSET S. A subclass, such as that of kSubset in TLC 1.8, has only some of the subsets. */
+  static boolean isPowerSet(Value set) {
+    return set != null && set.getClass() == SubsetValue.class;
   }
 
   /** Returns the operands of a union, or null for another set. */
@@ -144,7 +150,8 @@ final class Sets {
       return contains(((SetPredValue) set).inVal, value) && passes((SetPredValue) set, value);
     }
     if (set instanceof SubsetValue) {
-      return type == Type.SET && containsAll(((SubsetValue) set).set, Cells.of(value).keys);
+      boolean isSubset = type == Type.SET && containsAll(((SubsetValue) set).set, Cells.of(value).keys);
+      return isSubset && (isPowerSet(set) || set.member(value));
     }
     if (set instanceof SetOfFcnsValue) {
       return type == Type.FUNCTION && hasFunction((SetOfFcnsValue) set, Cells.of(value));

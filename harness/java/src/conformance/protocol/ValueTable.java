@@ -62,8 +62,11 @@ public final class ValueTable {
   }
 
   private Object limitedEntry(Value value) {
+    // A subclass of SubsetValue also prints as SUBSET S, although it is another set.
     boolean isConstructed =
-      value instanceof SubsetValue || value instanceof SetOfFcnsOrRcdsValue || value instanceof SetOfTuplesValue;
+      value.getClass() == SubsetValue.class ||
+      value instanceof SetOfFcnsOrRcdsValue ||
+      value instanceof SetOfTuplesValue;
     try {
       boolean isTooLarge = isConstructed
         ? value.size() > MAX_CONSTRUCTED

@@ -68,6 +68,8 @@ final class Renaming {
     withSequences = new HashSet<>();
   /** Whether some value has atoms that cannot be located. */
   private boolean hasOpaqueValue;
+  /** The classes and strings that are never renamed, because an argument has them as ambiguous names. */
+  private final Set<List<Object>> keptNames = new HashSet<>();
 
   Renaming(MergePlan plan, EventTable table, List<Event> events, List<State> initial) {
     this.plan = plan;
@@ -157,7 +159,7 @@ final class Renaming {
       parts = new Template[event.length];
     for (int i = 0; i < logged.length; i++) {
       if (parameters == null || i >= parameters.length) arguments[i] = fixed(UNLOGGED_ARGUMENT);
-      else if (parameters[i] == null) arguments[i] = fixed(logged[i]);
+      else if (parameters[i] == null || keepAmbiguousName(logged[i], parameters[i])) arguments[i] = fixed(logged[i]);
       else {
         Value[] argument = Patterns.itemsOf(logged[i]);
         // Without such an argument, TLC would have to enumerate a domain in which the real search only tests it.
@@ -176,6 +178,17 @@ final class Renaming {
       if (pattern != null) parts[i] = frame(fixed(variable[0]), pattern);
     }
     return frame(parts);
+  }
+
+  /** An argument that may be a model value or a string keeps its name, so that string must not be renamed elsewhere. */
+  private boolean keepAmbiguousName(Value argument, ValueClass values) {
+    Value[] parts = Patterns.itemsOf(argument);
+    Value name = parts.length > 1 ? Patterns.ambiguousNameOf(parts[0]) : null;
+    if (name == null) return false;
+    List<Object> key = List.of(values, MergePlan.atomOf(name));
+    hasOpaqueValue |= atomNumbers.containsKey(key);
+    keptNames.add(key);
+    return true;
   }
 
   private Template patternTemplate(Value pattern, ValueClass values) {
@@ -218,7 +231,7 @@ final class Renaming {
     Integer number = atomNumbers.get(key);
     if (number == null) {
       String signature = values.signatureOf(atom);
-      if (signature == null) return fixed(value);
+      if (signature == null || keptNames.contains(key)) return fixed(value);
       if (groupNumbers.putIfAbsent(List.of(values, signature), groups.size()) == null) groups.add(new ArrayList<>());
       int group = groupNumbers.get(List.of(values, signature));
       groups.get(group).add(value);

@@ -30,14 +30,21 @@ export const parseExactJson = (
       copiedTo = token.lastIndex;
     }
   }
-  hasParsedLargeNumber ||= copiedTo > 0;
+  if (copiedTo > 0) noteBigInt();
   return copiedTo === 0 ? value : replaceRounded(value, parse(quoted + text.slice(copiedTo)), readNumeral);
 };
 
-let hasParsedLargeNumber = false;
+/** As long as no input can have had a bigint, the code for bigints is skipped. */
+export const bigInts: { areParsed: boolean; onParsed: (() => unknown) | undefined } = {
+  areParsed: false,
+  onParsed: undefined,
+};
 
-/** Returns false as long as no input can have had a bigint, so that the code for bigints can be skipped. */
-export const hasParsedBigInt = (): boolean => hasParsedLargeNumber;
+/** Every parser calls this before it returns a bigint. */
+export const noteBigInt = (): void => {
+  bigInts.onParsed?.();
+  bigInts.areParsed = true;
+};
 
 type Container = Record<string, unknown>;
 

@@ -1,33 +1,70 @@
 import { Session } from "node:inspector";
 
-/** Matches V8's messages for `1n / 2` and `Math.floor(1n)`. */
-const MESSAGE = /mix BigInt|convert a BigInt/;
+// Only V8's debugger sees an error that a converter catches, as it does if one `try` covers `JSON.parse` and `ts / 1e6`.
+
+/** These errors have no code, so they are recognized by comparison with samples from the running engine. */
+const sampleErrors = (): readonly string[] =>
+  [(value: number) => value / 2, Math.floor].map((use) => {
+    try {
+      return String(use(1n as never));
+    } catch (error) {
+      return String(error);
+    }
+  });
+
+const SAMPLES = sampleErrors();
 
 export const isBigIntError = (error: unknown): error is TypeError =>
-  error instanceof TypeError && MESSAGE.test(error.message);
+  error instanceof TypeError && SAMPLES.includes(String(error));
 
-/** Each exception that is watched costs 0.2 ms, and some converters catch one for every line of text. */
-const MAX_WATCHED_EXCEPTIONS = 2000;
+const toPattern = (url: string): string => `^${url.replaceAll(/[^\w/]/g, "\\$&")}`;
 
-let count: number | undefined;
+/** A pause takes milliseconds, so the debugger ignores this script and the chunks that it is bundled with. */
+const OWN_SCRIPTS = [import.meta.url, import.meta.url.replace(/[^/]*$/, "chunk-")].map(toPattern);
+
+let session: Session | undefined;
+let isWatching = false;
+let count = 0;
+
+/** Returns undefined unless the debugger reports the sample errors. */
+const connect = (): Session | undefined => {
+  const connection = new Session();
+  try {
+    connection.connect();
+  } catch {
+    return undefined;
+  }
+  connection.on("Debugger.paused", ({ params: { data } }) => {
+    const { description = "" } = (data ?? {}) as { readonly description?: string };
+    if (SAMPLES.some((sample) => description.startsWith(sample))) count += 1;
+    connection.post("Debugger.resume");
+  });
+  connection.post("Debugger.enable");
+  connection.post("Debugger.setPauseOnExceptions", { state: "all" });
+  sampleErrors();
+  connection.post("Debugger.setBlackboxPatterns", { patterns: OWN_SCRIPTS });
+  if (count === SAMPLES.length) return connection;
+  connection.disconnect();
+  return undefined;
+};
 
 /**
- * Returns how often a bigint has been used as a number since the first call. Only V8's debugger sees an error that a
- * converter catches, as it does if one `try` covers both `JSON.parse` and `ts / 1e6`.
+ * Watches for bigints that are used as numbers until the event loop continues, and returns their count so far.
+ * Returns undefined if there is no debugger.
  */
-export const countBigIntErrors = (): number => {
-  if (count !== undefined) return count;
-  const session = new Session();
-  let exceptions = 0;
-  session.connect();
-  session.on("Debugger.paused", ({ params: { data } }) => {
-    const { description = "" } = (data ?? {}) as { readonly description?: string };
-    if (MESSAGE.test(description)) count = (count ?? 0) + 1;
-    if ((exceptions += 1) === MAX_WATCHED_EXCEPTIONS)
-      session.post("Debugger.setPauseOnExceptions", { state: "none" });
-    session.post("Debugger.resume");
-  });
-  session.post("Debugger.enable");
-  session.post("Debugger.setPauseOnExceptions", { state: "all" });
-  return (count = 0);
+export const watchBigIntErrors = (): number | undefined => {
+  if (isWatching) return count;
+  if ((session ??= connect()) === undefined) return undefined;
+  setWatching(true);
+  setImmediate(setWatching, false);
+  return count;
+};
+
+export const throwUnwatched = (error: Error): never => {
+  throw error;
+};
+
+const setWatching = (isOn: boolean): void => {
+  isWatching = isOn;
+  session?.post("Debugger.setPauseOnExceptions", { state: isOn ? "all" : "none" });
 };

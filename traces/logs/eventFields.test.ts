@@ -88,6 +88,7 @@ const round = (value: unknown): number => Number(value);
 test.each<readonly [RegExp, Converter]>([
   [/CFG073:1 .*loses precision/, ({ id }) => withValue(`id-${round(id)}`)],
   [/CFG073:1 .*arrives as a bigint/, ({ id }) => withValue(id % 16)],
+  [/CFG073:1 .*Number\(ts\)/, ({ start, end }) => ({ ...withValue(end - start), at: end / 1e6 })],
   [/TRC048:1 v is \d+, a rounded number/, ({ id }) => withValue(round(id) * 2)],
   [/TRC048:1 v.0 is null/, () => withValue([null])],
   [/TRC048:1 v is NaN/, () => withValue(NaN)],

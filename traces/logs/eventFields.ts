@@ -147,6 +147,12 @@ const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | und
   if (text === "") return undefined;
   const fields = Object.keys(event).filter((name) => !isTimeField(name) && name !== "order");
   const numerals = numeralsIn(fields.map((name) => event[name as keyof ReturnedEvent]));
+  // The rounded form of a long integer is long too, unless it has an exponent.
+  if (
+    numerals.every((numeral) => /^-?\d{1,15}$/.test(numeral)) &&
+    longNumerals(text).every((numeral) => /^-?[1-9]\d*$/.test(numeral))
+  )
+    return undefined;
   const [used, numbers] = [new Set(numerals), new Set(numerals.map(Number))];
   const suspects = longNumerals(text).filter((numeral) => {
     if (used.has(numeral) || !isRounded(numeral)) return false;
@@ -199,7 +205,9 @@ const withNumericTimes = (event: ReturnedEvent, text: string): LogEvent => {
     const numeral = typeof time === "number" ? recoverTime(time, field, event, text) : String(time);
     if (numeral !== undefined && numeral !== String(times[field])) exact[field] = numeral;
   }
-  return withExactTimes({ ...event, ...times } as LogEvent, exact);
+  const converted = { ...event, ...times } as LogEvent;
+  // Its digits are added in place, which keeps one hidden class for all events (see copyWith.ts).
+  return Object.assign(converted, withExactTimes({}, exact));
 };
 
 /** The powers of ten between seconds, milliseconds, microseconds and nanoseconds. */

@@ -1,17 +1,31 @@
-import { hasParsedBigInt, parseExactJson, stringifyExactJson } from "../format/exactJson.ts";
-import { countBigIntErrors, isBigIntError } from "./bigIntErrors.ts";
+import { bigInts, parseExactJson, stringifyExactJson } from "../format/exactJson.ts";
+import { findJsonError } from "../format/jsonValue.ts";
+import { isBigIntError, throwUnwatched, watchBigIntErrors } from "./bigIntErrors.ts";
 import { hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
 import { TIME_FIELDS } from "../ordering/exactTimes.ts";
-
-/** Returns what a function of the config file receives for a bigint in the field with this name. */
-export type Rounding = (name: string, value: bigint) => bigint | number;
+import { snapshotRecords, type Rounding } from "./snapshot.ts";
 
 export interface Call {
-  /** Returns what the function has returned, or throws what it has thrown. */
-  readonly result: () => unknown;
-  /** Whether it used a bigint as a number, and threw, caught the error and returned no event, or returned NaN as a time. */
+  readonly value?: unknown;
+  /** What the function threw, or the reason why its result is refused. */
+  readonly failure?: { readonly error: unknown } | undefined;
+  /** Whether it may have used a bigint as a number: it raised that error, caught or not, or returned NaN as a time. */
   readonly hasMixedTypes: boolean;
 }
+
+export const resultOf = ({ value, failure }: Call): unknown => {
+  if (failure !== undefined) throw failure.error;
+  return value;
+};
+
+const BIGINT_HINT =
+  ". An integer that a number cannot hold arrives as a bigint: return it as it is, compute with BigInt(x), or convert a time with Number(ts) / 1e6";
+
+export const refuse = (reason: string): Call => ({
+  // The stack has no frame of the config file.
+  failure: { error: Object.assign(new Error(reason + BIGINT_HINT), { stack: "" }) },
+  hasMixedTypes: true,
+});
 
 const { parse, stringify } = JSON;
 
@@ -24,44 +38,79 @@ const exactStringify = (value: unknown, replacer?: unknown, space?: string | num
         space,
       );
 
+/** The probes of a call parse the same text. */
+let latest: { readonly text: string; readonly value: unknown } | undefined;
+
+const parseEmbedded = (text: string, rounding: Rounding | undefined): unknown => {
+  // Many converters try to parse every line. With a debugger, each failure of V8's parser takes milliseconds.
+  if (
+    bigInts.areParsed &&
+    !(text.startsWith('{"') && text.trimEnd().endsWith("}")) &&
+    findJsonError(text) !== undefined
+  )
+    throwUnwatched(new SyntaxError(`${stringify(text.slice(0, 30))} is not valid JSON`));
+  if (rounding === undefined) return parseExactJson(text);
+  // The function does not see the bigints that are rounded.
+  const { onParsed } = bigInts;
+  bigInts.onParsed = undefined;
+  try {
+    if (latest?.text !== text) latest = { text, value: parseExactJson(text) };
+  } finally {
+    bigInts.onParsed = onParsed;
+  }
+  return snapshotRecords(latest.value, rounding);
+};
+
+/** The roundings whose copy of the function has received a bigint. Other copies need no debugger. */
+const withBigInts = new WeakSet<Rounding>();
+
 /**
  * Calls a function of the config file with records that may contain bigints. While it runs, `JSON.parse` keeps the
  * digits of JSON that is embedded in a record, and `JSON.stringify` accepts bigints.
  */
-export const callExactly = <Input>(
-  callback: (input: Input) => unknown,
-  input: Input,
-  rounding: Rounding | undefined,
+export const callExactly = (
+  callback: (input: unknown) => unknown,
+  input: unknown,
+  rounding?: Rounding,
 ): Call => {
-  let errorsBefore: number | undefined;
-  const prepare = <Value>(value: Value): Value => {
-    if (hasParsedBigInt()) errorsBefore ??= countBigIntErrors();
-    return rounding === undefined ? value : roundFields(value, rounding);
+  let watch = undefined as { readonly errorsBefore: number | undefined } | undefined;
+  const onBigInt = (): void => {
+    watch ??= { errorsBefore: watchBigIntErrors() };
+    if (rounding !== undefined) withBigInts.add(rounding);
   };
+  const round: Rounding | undefined =
+    rounding &&
+    ((name, value) => {
+      const rounded = rounding(name, value);
+      if (typeof rounded === "bigint") onBigInt();
+      return rounded;
+    });
+  // The function may have kept a bigint from any earlier record, or may parse one itself.
+  if (rounding === undefined ? bigInts.areParsed : withBigInts.has(rounding)) onBigInt();
+  bigInts.onParsed = onBigInt;
   JSON.parse = (text: unknown, reviver): unknown =>
-    typeof reviver === "function" ? parse(String(text), reviver) : prepare(parseExactJson(String(text)));
+    typeof reviver === "function" ? parse(String(text), reviver) : parseEmbedded(String(text), round);
   JSON.stringify = exactStringify;
+  let value: unknown;
+  let failure: Call["failure"];
   try {
-    const value = callback(prepare(input));
-    const hasMixedTypes =
-      errorsBefore !== undefined &&
-      ((countBigIntErrors() > errorsBefore && !hasEvent(value)) || hasInvalidTime(value));
-    return { result: () => value, hasMixedTypes };
+    value = callback(round === undefined ? input : snapshotRecords(input, round));
   } catch (error) {
-    const hasMixedTypes = isBigIntError(error);
-    if (hasMixedTypes) error.message += BIGINT_HINT;
-    const result = (): never => {
-      throw error;
-    };
-    return { result, hasMixedTypes };
-  } finally {
-    JSON.parse = parse;
-    JSON.stringify = stringify;
+    failure = { error };
   }
+  JSON.parse = parse;
+  JSON.stringify = stringify;
+  bigInts.onParsed = undefined;
+  if (isBigIntError(failure?.error)) {
+    failure.error.message += BIGINT_HINT;
+    return { failure, hasMixedTypes: true };
+  }
+  if (watch !== undefined && watch.errorsBefore === undefined)
+    return refuse("large integers need Node's inspector, which is not available");
+  if (watch !== undefined && watch.errorsBefore !== watchBigIntErrors())
+    return refuse("it used a bigint as a number, and caught the error");
+  return { value, failure, hasMixedTypes: watch !== undefined && hasInvalidTime(value) };
 };
-
-export const hasEvent = (returned: unknown): boolean =>
-  [returned].flat().some((event) => hasFields(event) && event["lost"] === undefined);
 
 /** A function that accepts a number or a text takes a bigint for a text, and returns NaN. */
 const hasInvalidTime = (returned: unknown): boolean =>
@@ -73,20 +122,3 @@ const hasInvalidTime = (returned: unknown): boolean =>
       ) &&
       returned["action"] !== undefined &&
       !hasOnlyUndefinedValues(returned);
-
-const BIGINT_HINT =
-  ". An integer that a number cannot hold arrives as a bigint: return it as it is, compute with BigInt(x), or convert a time with Number(x) / 1e6";
-
-/** Replaces the bigints in a value, in place. Getters guard duplicate keys and are not called. */
-export const roundFields = <Value>(root: Value, rounding: Rounding): Value => {
-  const containers = new Set<unknown>([root]);
-  for (const container of containers) {
-    if (!hasFields(container) && !Array.isArray(container)) continue;
-    for (const name of Object.keys(container)) {
-      const value: unknown = Object.getOwnPropertyDescriptor(container, name)?.value;
-      if (typeof value === "bigint") Reflect.set(container, name, rounding(name, value));
-      else if (typeof value === "object") containers.add(value);
-    }
-  }
-  return root;
-};

@@ -1,10 +1,12 @@
 import { writeFileSync } from "node:fs";
+import { Session } from "node:inspector";
 import path from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
-import { ExactFunctions, type Functions } from "./exactFunctions.ts";
+import type { Functions } from "./converterCopy.ts";
+import { ExactFunctions } from "./exactFunctions.ts";
 import { readRunLogs } from "./fromRun.ts";
 import type { LogPlace } from "./logEvent.ts";
 import { readLog } from "./readLog.ts";
@@ -47,6 +49,13 @@ const read = async (create: () => Converter, ops = ["A", "B", "C"]) => {
 
 const IDS = [0n, 1n, 2n].map((index) => ({ id: { "#bigint": String(ID + index) } }));
 const toMillis = (nanoseconds: number): number => nanoseconds / 1e6;
+const attempt = <Value>(compute: () => Value): Value | undefined => {
+  try {
+    return compute();
+  } catch {
+    return undefined;
+  }
+};
 const timeOf = (id: number): number => Number(BigInt(id) >> 22n);
 
 test("a converter that computes with bigints gets all digits, however it is written", async () => {
@@ -67,6 +76,18 @@ describe("a timestamp that is used as a number is rounded, and nothing else", ()
     [
       "by another function",
       (record) => ({ action: "A", args: { id: record.id }, order: toMillis(record.ts) }),
+    ],
+    [
+      "with a random id",
+      ({ op, id, ts }) => ({ action: op, args: { id }, at: ts / 1e6, id: crypto.randomUUID() }),
+    ],
+    [
+      "with a random id on a later record",
+      ({ op, id, ts }) => ({ action: op, args: { id }, at: ts / 1e6, id: op === "B" ? Math.random() : op }),
+    ],
+    [
+      "where only the time would be lost",
+      ({ op, id, ts }) => ({ action: op, args: { id }, at: attempt(() => ts / 1e6) }),
     ],
     ["as a date", ({ op, id, ts }) => ({ action: op, args: { id }, at: new Date(Math.floor(ts / 1e6)) })],
     [
@@ -165,7 +186,22 @@ describe("a timestamp that is used as a number is rounded, and nothing else", ()
 test.each<readonly [string, Converter]>([
   ["a remainder", ({ op, id }) => ({ action: op, args: { shard: id % 16 } })],
   ["a mask", ({ op, id }) => ({ action: op, args: { low: id & 255 } })],
-  ["a binary shift", ({ op, id }) => ({ action: op, args: { high: Math.floor(id / 4096) } })],
+  ["a binary shift", ({ op, id }) => ({ action: op, args: { high: Math.floor(id / 2) % 64 } })],
+  ["a comparison", ({ op, ts }) => ({ action: op, args: { isLate: ts >= TIME }, at: ts / 1e6 })],
+  ["an id", ({ op, id }) => ({ action: op, id: `e${id % 4}`, at: id / 1e6 })],
+  [
+    "the distance to an earlier record",
+    ({ op, ts }, { earlier }) => ({
+      action: op,
+      args: { n: ts - ((earlier[0] as Fields | undefined)?.ts ?? ts) },
+      at: ts / 1e6,
+    }),
+  ],
+  [
+    "a remainder whose error is caught",
+    ({ op, id }) => attempt(() => ({ action: op, args: { n: id % 16 } })),
+  ],
+  ["an optional value", ({ op, id }) => ({ action: op, args: { n: attempt(() => id % 16) } })],
   ["a sum", ({ op, id }) => ({ action: op, args: { next: id + 1 } })],
   ["a text", ({ op, id }) => ({ action: op, args: { id: id.toString(16) }, at: id / 1e6 })],
   ["a key", ({ op, id }) => ({ action: op, run: id % 4, at: id / 1e6 })],
@@ -178,6 +214,77 @@ test.each<readonly [string, Converter]>([
 ])("a field is not rounded if its last digits reach %s", async (_, converter) =>
   expect(await read(() => converter)).toContain("arrives as a bigint"),
 );
+
+test("every record is probed, however late it comes", async () => {
+  const converter: Converter = ({ op, ts }) => ({
+    action: op,
+    args: { n: op === "B" ? ts % 1000 : 0 },
+    at: ts / 1e6,
+  });
+  expect(await read(() => converter, [...Array<string>(300).fill("A"), "B"])).toContain("Number(ts) / 1e6");
+});
+
+test("a caught error is noticed after many lines of text, and for a bigint of an earlier record", async () => {
+  const file = path.join(directory, "text.log");
+  writeFileSync(file, `INFO {"ts":${TIME}}\n${"  at a.frame\n".repeat(2100)}INFO {"op":"A"}\n`);
+  const fromLog = open(() => {
+    let latest = 0;
+    const convert = ({ op, ts }: Partial<Fields>) => {
+      latest = ts ?? latest;
+      return op && { action: op, args: { n: 1 }, at: latest / 1e6 };
+    };
+    return { fromLog: (line: string) => attempt(() => convert(JSON.parse(line.slice(5)) as Fields)) };
+  }).fromLog();
+  expect(summarize(await readLog(file, { spec: "S", fromLog }))).toEqual({
+    args: [{ n: 1 }],
+    rounded: ["ts"],
+  });
+});
+
+describe("state that the copies share is refused", () => {
+  test.each(["before", "after"])("if it changes %s the division", async (when) => {
+    const seen = new Set<string>();
+    const isNew = (op: string): boolean => seen.size < seen.add(op).size;
+    const converter: Converter = ({ op, ts }) => {
+      const [wasNew, at] = [when === "before" && isNew(op), ts / 1e6];
+      return (wasNew || isNew(op)) && { action: op, at };
+    };
+    expect(await read(() => converter)).toContain("Number(ts) / 1e6");
+  });
+
+  test("if it is a global variable, even if all copies agree", async () => {
+    const converter: Converter = ({ ts }) => {
+      const action = "hasStarted" in globalThis ? "Step" : "Start";
+      vi.stubGlobal("hasStarted", true);
+      return { action, at: ts / 1e6 };
+    };
+    expect(await read(() => converter).finally(vi.unstubAllGlobals)).toContain("Number(ts) / 1e6");
+  });
+});
+
+test("fromRun gets the digits of a timestamp that fromLog has divided and passed on", async () => {
+  const functions = open(() => ({
+    fromLog: ({ ts }: Fields) => ({ nanos: ts, millis: ts / 1e6 }),
+    fromRun: (records: { nanos: bigint }[]) =>
+      records.map(({ nanos }) => ({ action: "A", args: { n: String(nanos) } })),
+  }));
+  const converters = { spec: "S", fromLog: functions.fromLog(), fromRun: functions.ofRecords("fromRun") };
+  const run = await readRunLogs([write("app.log", ["A"])], converters);
+  expect(run.ok && summarize({ ok: true, value: run.value.traces })).toMatchObject({
+    args: [{ n: String(TIME) }],
+  });
+});
+
+test("a converter that catches errors is refused without an inspector", async () => {
+  vi.resetModules();
+  const connect = vi.spyOn(Session.prototype, "connect").mockImplementation(() => {
+    throw new Error("access denied");
+  });
+  const { callExactly } = await import("./exactCallbacks.ts");
+  const call = callExactly(() => attempt(() => JSON.parse(String(TIME)) / 1e6), undefined);
+  connect.mockRestore();
+  expect(String(call.failure?.error)).toContain("inspector");
+});
 
 test("a rounded timestamp is refused as a value", async () => {
   const converter: Converter = ({ op, ts }) => ({ action: op, args: { ts }, at: ts / 1e6 });

@@ -4,11 +4,15 @@
 /** Copies events. An instance of a class becomes the value that JSON would write for it. */
 export const snapshotEvents = <Value>(returned: Value): Value => copy(returned, false, 0, undefined) as Value;
 
+/** Returns what a function of the config file receives for an integer beyond 2^53 in the field with this name. */
+export type Rounding = (name: string, value: bigint | number) => bigint | number;
+
 /**
  * Copies what `fromLog` returns for `fromRun`, which may use it in any way. Getters stay getters, and an instance of a
  * class is not copied, because its methods may need private fields.
  */
-export const snapshotRecords = <Value>(returned: Value): Value => copy(returned, true, 0, undefined) as Value;
+export const snapshotRecords = <Value>(returned: Value, rounding?: Rounding): Value =>
+  copy(returned, true, 0, undefined, rounding) as Value;
 
 /** Most events are not this deep, and need no table of copies to stop at a value that contains itself. */
 const UNTRACKED_DEPTH = 3;
@@ -18,7 +22,9 @@ const copy = (
   keepsShape: boolean,
   depth: number,
   knownCopies: Map<object, unknown> | undefined,
+  rounding?: Rounding,
 ): unknown => {
+  if (typeof value === "bigint") return rounding?.("", value) ?? value;
   if (typeof value !== "object" || value === null) return value;
   const known = knownCopies?.get(value);
   if (known !== undefined) return known;
@@ -27,28 +33,37 @@ const copy = (
   if (result === value || typeof result !== "object" || result === null) return result;
   copies?.set(value, result);
   if (result instanceof Set)
-    for (const item of value as Set<unknown>) result.add(copy(item, keepsShape, depth + 1, copies));
+    for (const item of value as Set<unknown>) result.add(copy(item, keepsShape, depth + 1, copies, rounding));
   else if (result instanceof Map)
     for (const [key, item] of value as Map<unknown, unknown>)
-      result.set(copy(key, keepsShape, depth + 1, copies), copy(item, keepsShape, depth + 1, copies));
+      result.set(
+        copy(key, keepsShape, depth + 1, copies, rounding),
+        copy(item, keepsShape, depth + 1, copies, rounding),
+      );
   else if (Array.isArray(result) && !keepsShape)
     for (let index = 0; index < result.length; index += 1)
-      result[index] = copy(result[index], keepsShape, depth + 1, copies);
+      result[index] = copy(result[index], keepsShape, depth + 1, copies, rounding);
   else if (!ArrayBuffer.isView(result)) {
     const fields = result as Record<string, unknown>;
     for (const name of Object.keys(fields)) {
       const item: unknown = keepsShape ? Object.getOwnPropertyDescriptor(fields, name)?.value : fields[name];
-      if (typeof item === "object") fields[name] = copy(item, keepsShape, depth + 1, copies);
+      if (typeof item === "object") fields[name] = copy(item, keepsShape, depth + 1, copies, rounding);
+      else if (rounding !== undefined && isLargeInteger(item)) fields[name] = rounding(name, item);
     }
   }
   return result;
 };
 
+const isLargeInteger = (value: unknown): value is bigint | number =>
+  typeof value === "bigint" || (Number.isInteger(value) && !Number.isSafeInteger(value));
+
 /** Returns a copy that shares the parts of the value, except that a Set or a Map is still empty. */
 const shallowCopy = (value: object, keepsShape: boolean): unknown => {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype || prototype === null)
-    return keepsShape ? withFieldsOf(value, Object.create(prototype) as object) : { ...value };
+    return keepsShape && (prototype === null || !hasOnlyData(value))
+      ? withFieldsOf(value, Object.create(prototype) as object)
+      : { ...value };
   // The result of a regular expression is an array with further fields.
   if (Array.isArray(value)) return keepsShape ? withFieldsOf(value, []) : [...(value as unknown[])];
   if (value instanceof Set) return new Set();
@@ -64,6 +79,12 @@ const shallowCopy = (value: object, keepsShape: boolean): unknown => {
   // An object without fields, such as a promise, is refused later.
   return Object.keys(value).length === 0 ? value : Object.assign(Object.create(prototype) as object, value);
 };
+
+const hasOnlyData = (value: object): boolean =>
+  Reflect.ownKeys(value).every((key) => {
+    const field = Object.getOwnPropertyDescriptor(value, key);
+    return field?.enumerable === true && "value" in field;
+  });
 
 /** The fields of the copy are writable even if the original is frozen. */
 const withFieldsOf = (source: object, target: object): object => {

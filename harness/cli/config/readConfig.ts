@@ -22,7 +22,8 @@ import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
-import { ExactFunctions, type Functions } from "../../../traces/logs/exactFunctions.ts";
+import type { Functions } from "../../../traces/logs/converterCopy.ts";
+import { ExactFunctions } from "../../../traces/logs/exactFunctions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 

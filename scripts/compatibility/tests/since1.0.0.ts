@@ -15,6 +15,11 @@ export const SINCE_1_0_0: Cases = {
     run: `echo '{"action":"Deposit","args":{"amount":{"#bigint":"18446744073709551617"}}}' | gzip | tla check - --json`,
     json: { traces: [{ ...PASSES, matched: 1 }] },
   },
+  "nanoseconds in a log whose converter gives each event a random id": {
+    run: "tla check right.log overdraft.log --config randomId.config.mjs --json",
+    exit: 1,
+    json: { traces: [PASSES, divergesAt(2)], errors: [] },
+  },
   ...Object.fromEntries(
     ["exact", "divided", "called", "relative"].map((converter) => [
       `large integers and nanoseconds in a log: ${converter}`,

@@ -22,6 +22,14 @@ const problemCodes = <T>(result: Result<T>): readonly string[] =>
 const TRACE = '{"format":"tla-trace","version":1,"spec":"Spec"}\n{"seq":1,"action":"Next"}\n';
 
 describe("reading a file", () => {
+  test("does not blame the file for a write of its consumer", async () => {
+    await writeFile(pathOf("a.log"), TRACE);
+    const reading = readRegularFile(pathOf("a.log"), async (chunks) => {
+      for await (const chunk of chunks) await writeFile(pathOf("missing", "copy"), chunk);
+    });
+    await expect(reading).rejects.toMatchObject({ path: pathOf("missing", "copy") });
+  });
+
   test("returns the trace with its path and does not modify the file", async () => {
     await writeFile(pathOf("t.ndjson"), TRACE);
     const result = await readTrace(pathOf("t.ndjson"));

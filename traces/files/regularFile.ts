@@ -40,6 +40,16 @@ export const readRegularFile = async <T>(
   onBytes: (chunk: Buffer) => void = () => undefined,
 ): Promise<Result<FileReadResult<T>>> => {
   let handle: number | undefined;
+  // The consumer may fail too, for example when it writes to a full disk. That is no problem of this file.
+  let isInputError = true as boolean;
+  async function* readText(descriptor: number, size: number): AsyncGenerator<Buffer> {
+    try {
+      yield* normalizeChunks(decompressChunks(readChunks(descriptor, size, onBytes)));
+    } catch (error) {
+      isInputError = true;
+      throw error;
+    }
+  }
   try {
     // Synchronous calls read a small file faster than dispatching each call to the thread pool.
     if (!statSync(path).isFile()) return failure(notRegularProblem(path));
@@ -47,15 +57,16 @@ export const readRegularFile = async <T>(
     handle = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const before = fstatSync(handle, { bigint: true });
     if (!before.isFile()) return failure(notRegularProblem(path));
-    const value = await consume(
-      normalizeChunks(decompressChunks(readChunks(handle, Number(before.size), onBytes))),
-    );
+    isInputError = false;
+    const value = await consume(readText(handle, Number(before.size)));
+    isInputError = true;
     const after = fstatSync(handle, { bigint: true });
     const isUnchanged = before.size === after.size && before.mtimeNs === after.mtimeNs;
     const message = `the file changed while it was being read (${before.size} bytes before, ${after.size} after)`;
     const changed = isUnchanged ? undefined : traceProblem("TRC004", { file: path }, message);
     return success({ value, changed, stamp: fileStamp(before) });
   } catch (error) {
+    if (!isInputError) throw error;
     return failure(systemProblem(path, error));
   } finally {
     if (handle !== undefined) closeSync(handle);

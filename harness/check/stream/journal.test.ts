@@ -58,6 +58,7 @@ test("keeps only its buffer if it cannot write to the disk", () =>
     writeFileSync(path.join(directory, "file"), "");
     const journal = new Journal(path.join(directory, "file", "journal"));
     const [last = NO_RECORD] = fill(journal, ["a", "b", "c", "d", "e", "f", "g"]);
+    expect(journal.failure?.code).toBe("TLC003");
     expect(journal.failure?.message).toContain("ENOTDIR");
     expect(journal.readChain(last)).toBeUndefined();
     expect(journal.readChain(last, last)).toEqual(["g"]);

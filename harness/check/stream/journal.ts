@@ -176,7 +176,7 @@ export class Journal {
     } catch (error) {
       if (!(error instanceof Error && "syscall" in error)) throw error;
       return {
-        code: "CFG073",
+        code: "TLC003",
         file: this.#directory,
         message: `some runs must be read again, but the temporary copy of the log's events could not be written: ${error.message}`,
         repair: "Choose a directory with about as much free space as the size of the log, with --out-dir.",

@@ -109,7 +109,7 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
       confirm,
     };
     const rawResult = withLegacyWarnings(await run({ ...context, readsStreams: true }), options);
-    if (options.outDir !== undefined) await copyResultsToOutDir(rawResult, options.outDir);
+    const copyErrors = await copyResultsToOutDir(rawResult, options);
     const result = (await isInterrupted(interruptSignal))
       ? toInterruptedResult(rawResult, options)
       : rawResult;
@@ -119,10 +119,11 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
     progress.clear();
     restoreStdout();
     const { text, writeErrors } = await runReporters(result, options);
+    copyErrors.forEach(writeError);
     if (options.json === true) writeErrors.forEach(writeError);
     await (options.json === true ? printJson(result.json, options) : print(text));
     activeOptions = null;
-    process.exit(writeErrors.length > 0 ? EXIT_CODES.tool : result.exitCode);
+    process.exit(copyErrors.length + writeErrors.length > 0 ? EXIT_CODES.tool : result.exitCode);
   } finally {
     activeOptions = null;
     progress.clear();
@@ -166,11 +167,27 @@ const failedTraces = (report: Report): ReadonlySet<string> => {
 /**
  * Copies result files from the run directory up into the `--out-dir` directory, where scripts expect them.
  */
-const copyResultsToOutDir = async ({ json: { runDir } }: CommandResult, outDir: string): Promise<void> => {
-  if (runDir === undefined) return;
-  for (const name of ["verdicts.ndjson", "coverage.json"])
-    // Most runs have only one of these files, or neither.
-    await copyFile(path.join(runDir, name), path.join(outDir, name)).catch(() => undefined);
+const copyResultsToOutDir = async (
+  { json: { runDir } }: CommandResult,
+  { outDir }: CommonOptions,
+): Promise<readonly Problem[]> => {
+  if (runDir === undefined || outDir === undefined) return [];
+  const problems: Problem[] = [];
+  for (const name of ["verdicts.ndjson", "coverage.json"]) {
+    const file = path.join(outDir, name);
+    await copyFile(path.join(runDir, name), file).catch((error: unknown) => {
+      // Most runs have only one of these files, or neither.
+      if (errorReason(error) === "ENOENT") return;
+      const message = `the results cannot be written (${errorReason(error)})`;
+      problems.push({
+        code: "TLC003",
+        file,
+        message,
+        repair: "Pass a writable directory with free space to --out-dir.",
+      });
+    });
+  }
+  return problems;
 };
 
 /**

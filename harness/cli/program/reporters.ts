@@ -1,4 +1,4 @@
-import { appendFileSync } from "node:fs";
+import { appendFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { findConfig } from "../config/project.ts";
@@ -56,7 +56,7 @@ export const writeReports = async (
   }
   const summary = process.env["GITHUB_STEP_SUMMARY"];
   if (isGithub && summary !== undefined && summary !== "")
-    appendFileSync(summary, (await getFormatter()).summary());
+    writeErrors.push(...(await writeReportFile(summary, (await getFormatter()).summary(), appendFile)));
   if (htmlFile !== null && writeErrors.every(({ file }) => file !== htmlFile))
     stdoutParts.push(escapeCiCommands(`report: ${htmlFile} (open it with npx tla-conformance show)`));
   const lines = writeErrors.flatMap((problem) => problemLines("error", problem)).map(escapeCiCommands);
@@ -89,10 +89,14 @@ const escapeForStdout = (format: Reporter["name"], text: string): string =>
  * Writes a report file. Returns a problem instead of throwing, so that the remaining reports are still
  * written.
  */
-const writeReportFile = async (file: string, text: string | Buffer): Promise<readonly Problem[]> => {
+const writeReportFile = async (
+  file: string,
+  text: string | Buffer,
+  write: (file: string, text: string | Buffer) => Promise<void> = replaceFile,
+): Promise<readonly Problem[]> => {
   try {
     await makeDirectory(path.dirname(path.resolve(file)));
-    await replaceFile(file, text);
+    await write(file, text);
     return [];
   } catch (error) {
     const message = `the report cannot be written (${errorReason(error)})`;

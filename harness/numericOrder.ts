@@ -1,3 +1,5 @@
+import { QUOTED } from "../traces/format/jsonValue.ts";
+
 // Values are stored, compared and hashed in the order of their texts, in which 10 precedes 2. These functions give
 // the order in which they are shown. This file has no imports, because the browser viewer uses it.
 
@@ -46,7 +48,7 @@ export const sortLeaves = <Leaf extends { readonly path: string }>(
 };
 
 /** Matches a string, a bracket, a separator, a run of other parts of a value, or any other character. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|<<|>>|\|->|:>|,\s*|\s*@@\s*|[\w.-]+|[^]/g;
+const TOKEN = new RegExp(String.raw`${QUOTED}|<<|>>|\|->|:>|,\s*|\s*@@\s*|[\w.-]+|[^]`, "g");
 
 /** Matches the tokens of a value, apart from brackets and separators. */
 const LITERAL = /^(?:".|[\w.\s\u0080-\uffff-]|\|->|:>)/;

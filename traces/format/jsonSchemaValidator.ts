@@ -117,7 +117,7 @@ export const withPath = ({ reversePath }: Violation, message: string): string =>
 
 const pathSegment = (key: string | number, index: number): string => {
   if (typeof key === "number") return `[${key}]`;
-  if (!/^[A-Za-z_]\w*$/u.test(key)) return `[${jsonText(key)}]`;
+  if (!/^[A-Za-z_]\w*$/.test(key)) return `[${jsonText(key)}]`;
   return index === 0 ? key : `.${key}`;
 };
 

@@ -171,10 +171,7 @@ export const endOfString = (text: string, start: number): number => {
   return end;
 };
 
-/**
- * Splits a text so that the parts at odd indexes are its quoted strings. A regular expression for a string would run
- * out of stack on a long one.
- */
+/** Splits a text so that the parts at odd indexes are its quoted strings. */
 export const splitAtStrings = (text: string): readonly string[] => {
   const parts: string[] = [];
   for (let index = 0; ;) {
@@ -185,6 +182,12 @@ export const splitAtStrings = (text: string): readonly string[] => {
     index = end + 1;
   }
 };
+
+/**
+ * The pattern of a quoted string with escapes. The usual `(?:[^"\\]|\\.)*` needs stack for each character, and
+ * overflows on a logged value of some megabytes.
+ */
+export const QUOTED: string = String.raw`"[^]*?(?<!\\)(?:\\\\)*"`;
 
 /** Returns whether an odd number of backslashes precedes the index. */
 export const isEscaped = (text: string, index: number): boolean => {

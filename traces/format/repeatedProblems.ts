@@ -2,7 +2,7 @@ import type { Problem } from "../problem.ts";
 
 /** Identifies the mistake behind a problem, without the location and the value that differ from line to line. */
 export const mistakeOf = ({ code, message }: Problem): string =>
-  `${code} ${message.replace(/(?<=, found|an event whose \w+ is|in which the number) [^]*$/u, "").replace(/\[\d+\]/gu, "[]")}`;
+  `${code} ${message.replace(/(?<=, found|an event whose \w+ is|in which the number) [^]*$/, "").replace(/\[\d+\]/gu, "[]")}`;
 
 /** The maximum number of different mistakes that are reported for a run. */
 const MAX_MISTAKES = 100;

@@ -23,7 +23,7 @@ export const convertPicks = (picks: Iterable<unknown>, spec: ItfConventions): re
 const isPair = (value: unknown): boolean => Array.isArray(value) && value.length === 2;
 
 const isUsable = (value: unknown): boolean => {
-  if (typeof value === "string") return /^[ -~]*$/u.test(value);
+  if (typeof value === "string") return /^[ -~]*$/.test(value);
   if (Array.isArray(value)) return value.every(isUsable);
   if (!isObject(value)) return true;
   const fields = Object.entries(value);
@@ -32,5 +32,5 @@ const isUsable = (value: unknown): boolean => {
     return typeof content === "string" && DECIMAL.test(content) && content.length <= MAX_DIGITS;
   if (tag === "#set" || tag === "#tup" || tag === "#map")
     return Array.isArray(content) && (tag !== "#map" || content.every(isPair)) && isUsable(content);
-  return fields.every(([name, field]) => /^\w+$/u.test(name) && isUsable(field));
+  return fields.every(([name, field]) => /^\w+$/.test(name) && isUsable(field));
 };

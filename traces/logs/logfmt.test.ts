@@ -17,6 +17,17 @@ test.each([
   ['msg="a b=1" b=2 b=3', { msg: "a b=1", b: 3 }],
   ["s.a=1 s.b.c=2 t.=3", { s: { a: 1, b: { c: 2 } }, "t.": 3 }],
   ["s.a=1 s=2 s.b.c=3", { s: 2, "s.a": 1, "s.b.c": 3 }],
+  [
+    String.raw`"a b"=1 "g.c \"d\""="x y=2" "e=f"= ""=4`,
+    { "a b": 1, g: { 'c "d"': "x y=2" }, "e=f": "", "": 4 },
+  ],
+  ['"a text" b=1 "c d"=2', { b: 1, "c d": 2 }],
+  [String.raw`go="\x00\x7f\a\b\f\v\U0001f600\\x00"`, { go: "\0\x7f\x07\b\f\v😀\\x00" }],
+  [
+    String.raw`rust="\012\'\u{1b}\u{1f600}\xc3\xa9" json="\/\ud83d\ude00"`,
+    { rust: "\x0012'\x1b😀é", json: "/😀" },
+  ],
+  [String.raw`a="\xff\xc0\x80\x0\U00110000\u{}"`, { a: String.raw`\xff\xc0\x80\x0\U00110000\u{}` }],
   ["no pairs", {}],
 ])("parses %s", (line, fields) => {
   expect(parseLogfmt(line)).toEqual(fields);
@@ -42,6 +53,17 @@ test("reads back any quoted value", () => {
     }),
   );
 });
+
+const expectLongValue = (unit: string): void => {
+  const value = unit.repeat(9_000_000);
+  const quoted = JSON.stringify(value);
+  const { a, b } = parseLogfmt(`${quoted} a=${quoted} b=1`);
+  expect([a === value, b]).toEqual([true, 1]);
+};
+
+test("reads a value of 9 MB", () => expectLongValue("a"));
+
+test.for(["€", "\\", '"'])("reads a long value of %s", { tags: "nightly", timeout: 60_000 }, expectLongValue);
 
 test("an unclosed quote does not take quadratic time", () => {
   expect(parseLogfmt(`${'\\" '.repeat(300_000)}a=1`)).toEqual({ a: 1 });

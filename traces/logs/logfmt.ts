@@ -1,11 +1,15 @@
+import { isUtf8 } from "node:buffer";
 import { parseExactJson } from "../format/exactJson.ts";
-import { isObject } from "../format/jsonValue.ts";
+import { isObject, QUOTED } from "../format/jsonValue.ts";
 
 // oxlint-disable-next-line typescript/no-explicit-any -- Like the result of JSON.parse, only the caller knows its type.
 type Fields = Record<string, any>;
 
-/** Matches a pair, or else a quoted text or a word, so that nothing inside them starts a pair. */
-const TOKEN = /([^\s="]+)=(?:"((?:[^"\\]|\\.)*)"|(\S*))|"(?:[^"\\]|\\.)*"|\S+/g;
+/**
+ * Matches a pair, or else a quoted text or a word, so that nothing inside them starts a pair.
+ * The lookahead ends a quoted key at its first closing quote.
+ */
+const TOKEN = new RegExp(String.raw`([^\s="]+|(?=(${QUOTED}))\2)=(?:(${QUOTED})|(\S*))|${QUOTED}|\S+`, "g");
 
 const WORDS: ReadonlyMap<string, boolean | null> = new Map([
   ["true", true],
@@ -22,14 +26,20 @@ const WORDS: ReadonlyMap<string, boolean | null> = new Map([
  */
 export const parseLogfmt = (line: unknown): Fields => {
   const pairs = new Map<string, unknown>();
-  for (const [, key, quoted, word = ""] of typeof line === "string" ? line.matchAll(TOKEN) : [])
-    if (key !== undefined) pairs.set(key, quoted === undefined ? parseWord(word) : unescape(quoted));
+  for (const [, key, quotedKey, quoted, word = ""] of typeof line === "string" ? line.matchAll(TOKEN) : [])
+    if (key !== undefined)
+      pairs.set(
+        quotedKey === undefined ? key : unquote(key),
+        quoted === undefined ? parseWord(word) : unquote(quoted),
+      );
   const fields: Fields = {};
   for (const [key, value] of pairs) {
     const names = key.split(".", MAX_DEPTH + 1);
     const isNested =
       names.length <= MAX_DEPTH &&
-      names.every((name, index) => name !== "" && !pairs.has(names.slice(0, index).join(".")));
+      names.every(
+        (name, index) => name !== "" && (index === 0 || !pairs.has(names.slice(0, index).join("."))),
+      );
     setAt(fields, isNested ? names : [key], value);
   }
   return fields;
@@ -42,12 +52,26 @@ const parseWord = (word: string): unknown => {
   return WORDS.has(word) ? WORDS.get(word) : word;
 };
 
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  ...{ 0: "\0", a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" },
+  ...{ '"': '"', "'": "'", "/": "/", "\\": "\\" },
+};
 
-const unescape = (text: string): string =>
-  text.replaceAll(/\\(?:u([\da-fA-F]{4})|(.))/g, (escape, code: string | undefined, character: string) =>
-    code === undefined ? (ESCAPES[character] ?? escape) : String.fromCharCode(Number.parseInt(code, 16)),
-  );
+/** Matches the escapes of Go, Rust and JSON: the bytes of one character, a code point, or a single character. */
+const ESCAPE =
+  /(\\x[c-fC-F][\da-fA-F](?:\\x[89abAB][\da-fA-F]){1,3})|\\(x[0-7][\da-fA-F]|u[\da-fA-F]{4}|U[\da-fA-F]{8}|u\{[\da-fA-F]{1,6}\})|\\./g;
+
+/** An escape that is no character stays as it is, because a replacement character would make different values equal. */
+const unquote = (quoted: string): string =>
+  quoted.slice(1, -1).replaceAll(ESCAPE, (escape, bytes?: string, code?: string) => {
+    if (bytes !== undefined) {
+      const buffer = Buffer.from(bytes.replaceAll("\\x", ""), "hex");
+      return isUtf8(buffer) ? buffer.toString() : escape;
+    }
+    if (code === undefined) return ESCAPES[escape.charAt(1)] ?? escape;
+    const point = Number.parseInt(code.slice(code.endsWith("}") ? 2 : 1), 16);
+    return point <= 0x10ffff ? String.fromCodePoint(point) : escape;
+  });
 
 /** Defines own properties, so that a key such as `__proto__` is data like any other. */
 const setAt = (target: object, [name = "", ...rest]: readonly string[], value: unknown): void => {

@@ -1,3 +1,4 @@
+import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
@@ -242,7 +243,7 @@ const readDomain = (
 /** TLC prints the empty sequence of a given state as `<< >>`, because it is a function without keys. */
 const readText = (text: string): string =>
   sortValueText(decodeText(text)).replaceAll(
-    /("(?:[^"\\]|\\.)*")|<< >>/gu,
+    new RegExp(`(${QUOTED})|<< >>`, "g"),
     (_, literal?: string) => literal ?? "<<>>",
   );
 

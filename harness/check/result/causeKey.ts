@@ -1,3 +1,4 @@
+import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { collectReachable, type SpecModel } from "../../spec/syntax/expression.ts";
 import type { Divergence, DivergenceReason, TraceReport } from "../checkReport.ts";
@@ -69,9 +70,11 @@ const isEnumerated = (value: string, { literals, isMany }: KeyOptions): boolean 
 const withoutIndexes = (path: string, { literals }: KeyOptions): string =>
   path
     .replace(/^\(.* ((?:added to|removed from) .*)\)$/s, "$1")
-    .replaceAll(/\[(?:[^[\]]|\[[^\]]*\])*\]/g, "[]")
+    .replaceAll(/\[[^[\]]*(?:\[[^\]]*\][^[\]]*)*\]/g, "[]")
     .replaceAll(/\.(\w+)/g, (field, name: string) => (literals?.has(name) === false ? "[]" : field));
 
 /** Removes strings, and words that contain a digit, such as numbers and locations. */
 const withoutIds = (text: string): string =>
-  text.replaceAll(/"(?:[^"\\]|\\.)*"|[^\s"]+/g, (word) => (/["\d]/.test(word) ? "_" : word));
+  text.replaceAll(new RegExp(String.raw`${QUOTED}|[^\s"]+`, "g"), (word) =>
+    /["\d]/.test(word) ? "_" : word,
+  );

@@ -1,3 +1,4 @@
+import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import path from "node:path";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
@@ -131,7 +132,7 @@ const reasonKey = (reason: DivergenceReason | undefined): string => {
 export const pathPattern = (path: string): string => {
   let pattern = "";
   let depth = 0;
-  for (const [token] of path.matchAll(/"(?:[^"\\]|\\.)*"|[^]/gu)) {
+  for (const [token] of path.matchAll(new RegExp(`${QUOTED}|[^]`, "g"))) {
     if (token === "]") depth -= 1;
     if (depth === 0) pattern += token;
     if (token === "[") depth += 1;

@@ -1,3 +1,4 @@
+import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { textOfModule } from "../../spec/load/modules.ts";
 import { moduleCode, withoutComments } from "../../tlc/comments.ts";
@@ -24,7 +25,7 @@ export const largeIntegerUse = (
     .map((name) => moduleCode(textOfModule(modules, name)));
   const code = [...specCode, ...witnessTexts.map(withoutComments)]
     .join("\n")
-    .replaceAll(/"(?:[^"\\\n]|\\.)*"/g, "");
+    .replaceAll(new RegExp(QUOTED, "g"), "");
   // Rounding does not affect these comparisons.
   const numerals = (code.match(/\b\d{7,}\b/g) ?? []).map(Number);
   if (numerals.some((numeral) => numeral >= 2 ** 31)) return "certainly";

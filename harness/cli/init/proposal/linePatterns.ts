@@ -68,7 +68,7 @@ export const findPatterns = (
     .map((template) => ({ kind: kindOf(template), pattern: toPattern(template, value, hasPayload) }));
 };
 
-const withoutPayload = (text: string): string => text.replace(/(?:\{"|(?<!\S)[^\s=]+=).*/s, "");
+const withoutPayload = (text: string): string => text.replace(/(?:\{"|(?<!\S)(?:"[^"]*"|[^\s=]+)=).*/s, "");
 
 const kindOf = (template: Template): string => template.map((token) => token ?? "*").join(" ");
 
@@ -114,5 +114,7 @@ const toPattern = (template: Template, value: string, hasPayload: boolean): RegE
   const source = parts.map((part, index) =>
     index === 0 ? part : `\\s${isWord(index - 1) && isWord(index) ? "+" : "*"}${part}`,
   );
-  return new RegExp(`(?<!\\S)${source.join("")}${hasPayload ? '(?=\\s*$|\\s+(?:\\{"|\\S+=))' : "\\s*$"}`);
+  return new RegExp(
+    `(?<!\\S)${source.join("")}${hasPayload ? '(?=\\s*$|\\s+(?:\\{"|\\S+=|"[^"]*"=))' : "\\s*$"}`,
+  );
 };

@@ -78,6 +78,17 @@ describe("a large number", () => {
   });
 });
 
+test("a field that equals a rounded time may be passed on, but not compared with it", async () => {
+  const text = `{"start":${ID},"end":${ID}}`;
+  const passed = await read(text, ({ start, end }: Fields) => ({ ...withValue(start), at: end / 1e6 }));
+  expect(eventsOf(passed)).toMatchObject([withValue({ "#bigint": ID })]);
+  const compared = await read(text, ({ start, end }: Fields) => ({
+    ...withValue(start === end),
+    at: end / 1e6,
+  }));
+  expect(problemOf(compared)).toContain("Number(ts) / 1e6");
+});
+
 test("a UUID is not taken for a rounded number", async () => {
   const text = `{"request":"7b9e6f3c-524e-412f-9c1e-712345678912","id":${ID}}`;
   expect(eventsOf(await read(text, () => withValue(0)))).toMatchObject([withValue(0)]);

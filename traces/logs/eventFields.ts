@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { compareDecimals, decimal, formatDecimal, parseDecimal } from "../format/decimal.ts";
+import { compareDecimals, decimal, formatDecimal, parseDecimal, type Decimal } from "../format/decimal.ts";
 import { isRounded, longNumerals, NUMERAL, roundedNumerals, toBigIntOrNumber } from "../format/exactJson.ts";
 import { isExactInteger } from "../format/itf.ts";
 import { excerpt } from "../format/jsonValue.ts";
@@ -205,13 +205,16 @@ const withNumericTimes = (event: ReturnedEvent, text: string): LogEvent => {
     const numeral = typeof time === "number" ? recoverTime(time, field, event, text) : String(time);
     if (numeral !== undefined && numeral !== String(times[field])) exact[field] = numeral;
   }
-  const converted = { ...event, ...times } as LogEvent;
-  // Its digits are added in place, which keeps one hidden class for all events (see copyWith.ts).
-  return Object.assign(converted, withExactTimes({}, exact));
+  // A spread would give each event a hidden class of its own (see copyWith.ts).
+  return Object.assign({}, event, times, withExactTimes({}, exact)) as LogEvent;
 };
 
 /** The powers of ten between seconds, milliseconds, microseconds and nanoseconds. */
-const UNIT_EXPONENTS = [0, -3, -6, -9, 3];
+const UNITS = [0, -3, -6, -9, 3].map((exponent) => ({
+  exponent,
+  divisor: 10 ** -exponent,
+  factor: Number(`1e${exponent}`),
+}));
 
 /**
  * Returns the digits of a time that is a long number of the record, possibly in another unit. Returns null if the
@@ -223,15 +226,13 @@ const recoverTime = (
   event: ReturnedEvent,
   text: string,
 ): string | null | undefined => {
-  const numerals = longNumerals(text);
-  const candidates = numerals.flatMap((numeral) => {
+  const candidates: Decimal[] = [];
+  for (const numeral of longNumerals(text)) {
     const number = Number(numeral);
-    const shift = UNIT_EXPONENTS.find(
-      (exponent) => time === number / 10 ** -exponent || time === number * Number(`1e${exponent}`),
-    );
-    const exact = shift === undefined ? undefined : parseDecimal(numeral);
-    return exact === undefined ? [] : [decimal(exact.digits, exact.exponent + (shift ?? 0))];
-  });
+    const unit = UNITS.find(({ divisor, factor }) => time === number / divisor || time === number * factor);
+    const exact = unit && parseDecimal(numeral);
+    if (unit && exact) candidates.push(decimal(exact.digits, exact.exponent + unit.exponent));
+  }
   // If several numbers are rounded to this time, the operation gets the widest interval.
   const chosen = candidates.sort(compareDecimals).at(field === "ended" ? -1 : 0);
   if (chosen === undefined)

@@ -80,8 +80,8 @@ export const callExactly = (
   };
   const round: Rounding | undefined =
     rounding &&
-    ((name, value) => {
-      const rounded = rounding(name, value);
+    ((name, value, record) => {
+      const rounded = rounding(name, value, record);
       if (typeof rounded === "bigint") onBigInt();
       return rounded;
     });

@@ -102,9 +102,9 @@ export class ExactFunctions {
     return this.#functions["fromRun"] === undefined ? "events" : "records";
   }
 
-  #deliver(call: Call): undefined {
+  #deliver(call: Call): ReturnType<FromLog> {
     this.#hasEvents ||= Boolean(call.value);
-    return resultOf(call) as undefined;
+    return resultOf(call) as ReturnType<FromLog>;
   }
 
   /** A refusal ends the log, whereas a reader may answer a thrown error by converting the record in another way. */

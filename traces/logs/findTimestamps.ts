@@ -26,9 +26,9 @@ export function* findTimestamps<Trial extends { readonly call: Call }>(
     if (withoutEvents.some((subset) => subset.names.every((name) => names.includes(name)))) continue;
     if ((trials += 1) > MAX_CANDIDATES) return undefined;
     const round = toNumbers(names);
-    const trial = yield (name, value) => {
+    const trial = yield (name, value, record) => {
       seen.add(name);
-      return round(name, value);
+      return round(name, value, record);
     };
     if (trial === undefined || trial.call.hasMixedTypes) {
       const larger = [...seen].filter((name) => !names.includes(name)).map((name) => [...names, name].sort());

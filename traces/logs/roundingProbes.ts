@@ -18,7 +18,9 @@ export const createProbes = (names: readonly string[]): readonly Rounding[] => {
   const move = (value: bigint): number =>
     Number((value - (origin ??= ((value - PERIOD / 2n) / PERIOD) * PERIOD)) % (2n * PERIOD));
   return [
-    (name, value) => (names.includes(name) ? move(BigInt(value)) : value),
+    // A field with the same value moves too, because a number is never `===` a bigint.
+    (name, value, record) =>
+      names.some((other) => other === name || partOf(record, other) === value) ? move(BigInt(value)) : value,
     ...names.map((probed): Rounding => (name, value) => {
       if (!names.includes(name)) return value;
       const nearest = Number(value);
@@ -62,6 +64,7 @@ const UNCOMPARED = ["order", "timeline", "story"];
 /** Whether two numbers are a time and its moved form, in any unit. A record may have a time under any name. */
 const isSameTime = (left: unknown, right: unknown, mayBeRounded: boolean): boolean => {
   if (typeof right !== "number" || (typeof left !== "number" && typeof left !== "bigint")) return false;
+  if (typeof left === "bigint" && Number.isSafeInteger(right)) return (left - BigInt(right)) % PERIOD === 0n;
   const [size, difference] = [Math.abs(Number(left)), Number(left) - right];
   const error = Math.abs(difference - Math.round(difference / PERIOD_SECONDS) * PERIOD_SECONDS);
   if (!mayBeRounded) return error === 0 && size > 1e9;

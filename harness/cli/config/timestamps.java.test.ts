@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execaNode } from "execa";
 import { describe, expect, test } from "vitest";
@@ -37,6 +37,19 @@ const PROJECTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "conformance.config.cjs": `const { next } = require("./counter.cjs"); module.exports = ${CONVERTER};`,
     "counter.cjs": `${COUNTER} module.exports = { next };`,
   },
+  "an import alias": {
+    ...ES_MODULE,
+    "conformance.config.mjs": `import { next } from "#counter"; export default ${CONVERTER};`,
+    "package.json": '{ "imports": { "#counter": "./counter.mjs" } }',
+  },
+  "an ES package": {
+    "conformance.config.mjs": `import { next } from "counter/index.mjs"; export default ${CONVERTER};`,
+    "node_modules/counter/index.mjs": `${COUNTER} export { next };`,
+  },
+  "a CommonJS package": {
+    "conformance.config.mjs": `import { next } from "counter"; export default ${CONVERTER};`,
+    "node_modules/counter/index.js": `${COUNTER} module.exports = { next };`,
+  },
   TypeScript: {
     "conformance.config.ts": `import { next } from "./counter"; export default ${CONVERTER};`,
     "counter.ts": `${COUNTER} export { next };`,
@@ -59,6 +72,7 @@ const logOf = (length: number): string =>
 
 const expectPass = async (files: Readonly<Record<string, string>>, log: string, args: readonly string[]) => {
   const cwd = mkdtempSync(path.join(root, "project-"));
+  mkdirSync(path.join(cwd, "node_modules", "counter"), { recursive: true });
   const all = { ...files, "Count.tla": SPEC, "Count.cfg": "INIT Init\nNEXT Next\n", "app.log": log };
   for (const [name, text] of Object.entries(all)) writeFileSync(path.join(cwd, name), text);
   const config = Object.keys(files)[0] ?? "";

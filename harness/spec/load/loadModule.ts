@@ -15,7 +15,7 @@ export interface ModuleKind {
   readonly code: string;
   /** The suggested fix, which describes what the module should look like. */
   readonly repair: string;
-  /** Set to execute the module and the files that it imports by a relative path again, even if they are loaded. */
+  /** Set to execute the module and everything that it imports again, even if they are loaded. */
   readonly isCopy?: boolean;
 }
 

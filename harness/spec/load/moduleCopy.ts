@@ -1,20 +1,26 @@
 import { createRequire } from "node:module";
 import { registerResolveHook, type ResolveHook } from "./registerResolveHook.ts";
 
-/** Gives the query of a copy to its relative imports. It refers to nothing outside, because Node may run its text. */
+/** Gives the query of a copy to the files that it imports. It refers to nothing outside, because Node may run its text. */
 const resolve: ResolveHook = (specifier, context, next) => {
-  const [query = ""] = /^\.\.?\//.test(specifier) ? (/\?copy=\d+$/.exec(context.parentURL ?? "") ?? []) : [];
-  return next(specifier + query, context);
+  const [query] = /\?copy=\d+$/.exec(context.parentURL ?? "") ?? [];
+  const resolved = next(specifier, context) as { url: string } | Promise<{ url: string }>;
+  if (query === undefined || /^tla-conformance(?:\/|$)/.test(specifier)) return resolved;
+  const addQuery = (module: { url: string }): object =>
+    module.url.startsWith("file:") ? { ...module, url: module.url + query } : module;
+  return "then" in resolved ? resolved.then(addQuery) : addQuery(resolved);
 };
+
+/** This tool and its loader have no state of a converter, and a native addon cannot be loaded twice. */
+const SHARED = /[\\/]node_modules[\\/](?:tla-conformance|jiti)[\\/]|\.node$/;
 
 let copies = 0;
 
-/** Makes the loaders forget the user's modules. Returns the query with which `import` loads a new copy of one. */
+/** Makes the loaders forget the user's modules and packages. Returns the query with which `import` loads a new copy. */
 export const prepareCopy = (): string => {
   // This is the cache of CommonJS and of jiti.
   const { cache } = createRequire(process.execPath);
-  for (const file of Object.keys(cache))
-    if (!/[\\/]node_modules[\\/]/.test(file)) Reflect.deleteProperty(cache, file);
+  for (const file of Object.keys(cache)) if (!SHARED.test(file)) Reflect.deleteProperty(cache, file);
   if ((copies += 1) === 1) registerResolveHook(resolve, String(resolve));
   return `?copy=${copies}`;
 };

@@ -6,7 +6,7 @@ export const moduleCode = (text: string): string =>
 const blankOut = (comment: string): string => comment.replace(/[^\n]/g, " ");
 
 /** Matches the start of a comment, or a whole string, because a string may contain comment delimiters. */
-const COMMENT_OR_STRING = /\\\*[^\n\r]*|\(\*|"(?:[^"\\\n]|\\.)*"/g;
+const COMMENT_OR_STRING = /\\\*[^\n\r]*|\(\*|"[^\n]*?(?<!\\)(?:\\\\)*"/g;
 
 /** Replaces the comments in a module or cfg with spaces. */
 export const withoutComments = (code: string): string => {

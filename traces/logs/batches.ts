@@ -55,7 +55,7 @@ export const mayHideParts = ({ value, results, events }: Conversion, units: read
   !events.some(namesFollowingEvents) &&
   units.every(({ part, isUnknownPart }) => (part ?? isUnknownPart) === undefined);
 
-/** In `[{ run }, { action }]`, the first element is not a part that has no event. */
+/** In `[{ run }, { action }]`, the first element is not a part that has no event, unless its action is undefined. */
 const namesFollowingEvents = (
   event: ReturnedEvent,
   index: number,
@@ -63,7 +63,12 @@ const namesFollowingEvents = (
 ): boolean => {
   const next = all[index + 1];
   return (
-    event.run !== undefined && !isMapped(event) && next !== undefined && !("run" in next) && isMapped(next)
+    event.run !== undefined &&
+    !("action" in event) &&
+    !isMapped(event) &&
+    next !== undefined &&
+    !("run" in next) &&
+    isMapped(next)
   );
 };
 

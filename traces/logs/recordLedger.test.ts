@@ -69,6 +69,11 @@ describe("a part of a batch that gives no event", () => {
     expect(await read(log, convert, ["tick"])).toBe("A B (1 tick)");
   });
 
+  test("is noticed if it also names the run of the next parts", async () => {
+    const convert = mapSpans(({ name }) => ({ action: ACTIONS[name], ...(name === "c" && { run: "x" }) }));
+    expect(await read([batch("c", "a")], convert, [])).toBe("CFG095 at 1");
+  });
+
   test("is noticed if fromLog filters the parts", async () => {
     const filtered = (record: Batch) => orNothing(record).filter(Boolean);
     expect(await read([batch("a", "tick")], filtered, ["tick"])).toBe("CFG095 at 1");

@@ -1,4 +1,5 @@
-import { labelOf, atEdge, requestedStep, type StateGraph } from "./graph/stateGraph.ts";
+import { withoutFurtherChoices } from "./furtherChoices.ts";
+import { actionText, labelOf, atEdge, requestedStep, type StateGraph } from "./graph/stateGraph.ts";
 import { leavesOfValue } from "../spec/values/value.ts";
 import type { ReplayEngine } from "./checkStep.ts";
 import { comparedPart } from "./compare.ts";
@@ -55,8 +56,9 @@ const toPathStep = <World>({ graph, driver }: ReplayEngine<World>, step: Checked
   });
   const expected = edge === null ? from.before : graph.stateOf(atEdge(graph.to, edge));
   const disabled = disabledStep === null ? null : labelOf(graph, disabledStep);
+  const label = edge === null ? disabled : requestedStep(graph, edge);
   return {
-    label: (edge === null ? disabled : requestedStep(graph, edge))?.text ?? null,
+    label: label && actionText({ ...label, args: withoutFurtherChoices(label.args) }),
     outcome: outcomeOf(step),
     why: reasons,
     excuse,

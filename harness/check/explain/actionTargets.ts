@@ -14,7 +14,8 @@ import type { Vocabulary } from "../module/vocabulary.ts";
 import { encodeTuple } from "../search/steps.ts";
 
 // Tells DisabledAction.java where the action of an event occurs in Next. A target consists of the locations that lead
-// to the occurrence, the location of its body, the positions of the logged parameters in the event, and the bindings.
+// to the occurrence, the location of its body and of those in earlier conjuncts,
+// the positions of the logged parameters in the event, and the bindings.
 
 /** A symbol, or a tuple of symbols, that a quantifier around an action binds. */
 export interface Binding {
@@ -75,6 +76,7 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
     encodeFields({
       route: occurrence.route.map(encodeLocation),
       body: encodeLocation(innerExpression(occurrence.definition.body).at),
+      earlierEnds: (occurrence.earlierEnds ?? []).map((end) => encodeLocation(innerExpression(end).at)),
       positions: occurrence.args.flatMap(({ parameter }) =>
         positionOf(parameter) === 0 ? [] : `${parameter} ${positionOf(parameter)}`,
       ),

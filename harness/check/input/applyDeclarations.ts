@@ -5,7 +5,7 @@ import {
   type Declarations,
 } from "../../spec/actions/actionContext.ts";
 import { statePredicatesOf } from "../../spec/properties/avoidance.ts";
-import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import { argumentsWith, declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
@@ -50,7 +50,7 @@ export const applyDeclarations = (
       const message = `${event} is composed of ${unknownAction}, which is not an action in the next-state relation of ${spec.model.rootModule}`;
       return [{ code: "CFG061", ...location, message, repair: suggestName(unknownAction, actions) }];
     }
-    const parameters = loggableArgumentsOf(action, spec);
+    const parameters = argumentsWith(action, Object.keys(args), spec);
     return Object.keys(args)
       .filter((name) => !parameters.includes(name))
       .map((name) => ({
@@ -132,5 +132,5 @@ const withDefaultArguments = (
 ): readonly CompositionStep[] =>
   steps.map((step) => ({
     ...step,
-    args: step.args ?? Object.fromEntries(loggableArgumentsOf(step.action, spec).map((name) => [name, name])),
+    args: step.args ?? Object.fromEntries(declaredArgumentsOf(step.action, spec).map((name) => [name, name])),
   }));

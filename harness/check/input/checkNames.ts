@@ -7,8 +7,9 @@ import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { splitActionNames, NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import { branchPicksOf } from "../../spec/actions/branchPicks.ts";
+import { memoize } from "../../collections.ts";
+import { splitActionNames, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { allPicksOf, exposedPicksOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { composedArguments } from "./composition.ts";
@@ -174,6 +175,8 @@ interface KnownNames {
   readonly composed: ReadonlySet<string>;
   /** The names that a Quint spec binds with `nondet`. */
   readonly picks: ReadonlySet<string>;
+  /** Returns the names that an action's own quantifiers bind: all of them, and those that an event may give. */
+  readonly choicesOf: (action: string) => Readonly<Record<"all" | "loggable", readonly string[]>>;
 }
 
 /**
@@ -212,7 +215,7 @@ const collectNames = (spec: LoadedSpec): NamesByPosition => {
     const parameters = actions.get(name) ?? new Set();
     actions.set(name, parameters);
     for (const { parameter } of args) parameters.add(parameter);
-    for (const pick of branchPicksOf(occurrence)) parameters.add(pick);
+    for (const pick of exposedPicksOf(occurrence)) parameters.add(pick);
   }
   for (const name of declarations.compose.keys())
     actions.set(name, new Set(composedArguments(name, declarations)));
@@ -220,6 +223,10 @@ const collectNames = (spec: LoadedSpec): NamesByPosition => {
     actions,
     composed: new Set(declarations.compose.keys()),
     picks: new Set(Object.values(spec.modules.quint?.sourceMap.types.picks ?? {}).flatMap(Object.keys)),
+    choicesOf: memoize((action: string) => {
+      const all = declarations.compose.has(action) ? [] : occurrencesOf(action, shape).flatMap(allPicksOf);
+      return { all, loggable: loggableArgumentsOf(action, spec).filter((name) => all.includes(name)) };
+    }, String),
     rootModule: model.rootModule,
     variables: new Set([
       ...model.variables.map(({ name }) => name),
@@ -245,7 +252,8 @@ const hasValidNames = ({ action, args, state, before }: TraceEvent, validNames: 
   if (action === undefined) return true;
   const parameters = argumentsOf(action, validNames);
   if (parameters === undefined) return false;
-  for (const name in args) if (!parameters.has(name)) return false;
+  for (const name in args)
+    if (!parameters.has(name) && !validNames.choicesOf(action).loggable.includes(name)) return false;
   return true;
 };
 
@@ -284,19 +292,36 @@ const checkAction = (
     return [{ ...location, code: "TRC040", message, repair: suggestName(invalidName, [...actions.keys()]) }];
   }
   return Object.keys(args)
-    .filter((name) => !parameters.has(name))
+    .filter((name) => !parameters.has(name) && !validNames.choicesOf(action).loggable.includes(name))
     .map((name) => ({
       ...location,
       code: "TRC041",
-      message: `the action ${action} has no parameter ${name}`,
-      repair: adviceForArgument(name, [...parameters], validNames),
+      ...describeUnknownArgument(action, name, parameters, validNames),
     }));
 };
 
-const adviceForArgument = (name: string, parameters: readonly string[], { picks }: KnownNames): string => {
+const describeUnknownArgument = (
+  action: string,
+  name: string,
+  parameters: ReadonlySet<string>,
+  { picks, choicesOf }: KnownNames,
+): Pick<Problem, "message" | "repair"> => {
+  const { all, loggable } = choicesOf(action);
+  const accepted = [...new Set([...parameters, ...loggable])];
+  const message = `the action ${action} has no parameter ${name}`;
   if (picks.has(name))
-    return `Omit ${name} if the action does not use it. Otherwise move nondet ${name} to the start of the action, or log the state that reveals it. The action accepts ${parameters.join(", ") || "no arguments"}.`;
-  return parameters.length > 0
-    ? suggestName(name, parameters)
-    : `The action has no parameters. If it chooses ${name} internally, make ${name} a parameter, or log the state that reveals it.`;
+    return {
+      message,
+      repair: `Omit ${name} if the action does not use it. Otherwise move nondet ${name} to the start of the action, or log the state that reveals it. The action accepts ${accepted.join(", ") || "no arguments"}.`,
+    };
+  if (all.includes(name))
+    return {
+      message: `${name} is ambiguous: one step of ${action} may choose it more than once, or in a formula that cannot be unfolded`,
+      repair: `Give each \\E of the action its own name, or log the state that reveals ${name}.`,
+    };
+  const repair =
+    accepted.length > 0
+      ? suggestName(name, accepted)
+      : `The action has no parameters, and chooses no ${name} for its step. Log the state that reveals the value.`;
+  return { message, repair };
 };

@@ -20,7 +20,7 @@ import type { RunFilter } from "../../shard.ts";
 import { isInside } from "../../files.ts";
 import { memoize } from "../../collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import { declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
 import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
@@ -267,7 +267,7 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
   const declarations = spec.declarations ?? NO_DECLARATIONS;
   return {
     parametersOf: memoize(
-      (action: string) => composedArguments(action, declarations) ?? loggableArgumentsOf(action, spec),
+      (action: string) => composedArguments(action, declarations) ?? declaredArgumentsOf(action, spec),
       String,
     ),
     setsInitialState: (event) => setsInitialState({ event }, spec),

@@ -32,8 +32,8 @@ export const markedStep = (
   const mark = createActionMarker(spec);
   const step = occurrenceText(mark(occurrence), constraints);
   const parts = leafOccurrences(spec).filter(({ path }) => path.includes(occurrence.name));
-  const { definition, args, binders, remainder } = occurrence;
-  const { parameters } = (remainder && spec.model.definitions.get(definition.uid)) ?? definition;
+  const { definition, args, binders, exposesPicks } = occurrence;
+  const { parameters } = (exposesPicks && spec.model.definitions.get(definition.uid)) ?? definition;
   if (occurrence.leaf || parameters.length > 0) return step;
   // The arguments of such an operator are its own choices, which the actions inside it bind as well.
   const partTexts = parts.flatMap((part) => {

@@ -1,6 +1,6 @@
 import { STUTTERING_MARK } from "../../evaluator/branches.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import { branchPicksOf, hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import { hasArgument, loggedPicksOf, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
@@ -48,7 +48,7 @@ const stepDefinitions = (
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
     const disjuncts = occurrencesOf(action, spec.shape).map(
-      (occurrence) => `(${stepWithArguments(spec, occurrence, parameters)})`,
+      (occurrence) => `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
     return `${head} == ${disjuncts.join(" \\/ ") || "FALSE"}`;
@@ -58,13 +58,14 @@ const stepDefinitions = (
 const stepWithArguments = (
   spec: LoadedSpec,
   action: ActionOccurrence,
-  parameters: readonly string[],
+  names: { readonly action: string; readonly logged: readonly string[] },
 ): string => {
+  const parameters = names.logged;
   const whole = labelledStep(spec, action, argumentConstraints(action, parameters));
-  const picks = branchPicksOf(action).filter((name) => parameters.includes(name));
+  const picks = loggedPicksOf(action, names, spec.shape);
   if (picks.length === 0) return whole;
-  const areUnlogged = (names: readonly string[]): string =>
-    names.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";
+  const areUnlogged = (selected: readonly string[]): string =>
+    selected.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";
   const branches = splitAtPicks(action).flatMap((branch) => {
     const absent = picks.filter((name) => !hasArgument(branch, name));
     if (absent.length === picks.length) return [];

@@ -1,5 +1,5 @@
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
-import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../input/composition.ts";
 import { startParts } from "./startStates.ts";
@@ -46,7 +46,7 @@ export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): 
     ...orderVariables(names, spec),
     actions: [...argsByAction.keys()],
     parameters: [...argsByAction].map(([action, logged]) =>
-      loggableArgumentsOf(action, spec).filter((name) => logged.has(name)),
+      argumentsWith(action, [...logged], spec).filter((name) => logged.has(name)),
     ),
     predicates: [...predicates],
     constants: new Set(Object.keys(traces[0]?.header.constants ?? {})),
@@ -71,7 +71,13 @@ export const completeVocabulary = (
   return {
     ...orderVariables(new Set(union("variables")), spec),
     actions,
-    parameters: actions.map((action) => loggableArgumentsOf(action, spec)),
+    parameters: actions.map((action) =>
+      argumentsWith(
+        action,
+        [logged, base].flatMap((known) => known?.parameters[known.actions.indexOf(action)] ?? []),
+        spec,
+      ),
+    ),
     predicates: union("predicates"),
     constants: logged.constants,
     hasStart: logged.hasStart || base?.hasStart === true,

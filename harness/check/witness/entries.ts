@@ -1,6 +1,6 @@
 import { isCompleteValue, type LoggedValue } from "../../../traces/format/itf.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
-import { loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { STATE_CHECK } from "../input/composition.ts";
@@ -34,7 +34,7 @@ export const toWitnessEntries = ({ file, steps }: Witness, spec: LoadedSpec): re
   steps.map((step, index) => {
     const action = actionOf(step, steps[index - 1], spec);
     const event = step.event?.event;
-    const parameters = loggableArgumentsOf(action, spec);
+    const parameters = argumentsWith(action, Object.keys(step.silent?.args ?? event?.args ?? {}), spec);
     const args = Object.entries(step.silent?.args ?? event?.args ?? {}).filter(([name]) =>
       parameters.includes(name),
     );

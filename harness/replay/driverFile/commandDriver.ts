@@ -12,7 +12,8 @@ import {
 } from "./driverContext.ts";
 import { loadDriver, type LoadedDriver, type DriverOptions } from "./loadDriver.ts";
 import { needsBigInt } from "./plainValue.ts";
-import { encodingFor, type DriverEncoding } from "./typedValues.ts";
+import { withoutFurtherChoices } from "../furtherChoices.ts";
+import { choicesField, encodingFor, type DriverEncoding } from "./typedValues.ts";
 import { selectOutputLines } from "./driverOutput.ts";
 import { RequestPipeline } from "./requestPipeline.ts";
 import { resolveCommand } from "./resolveCommand.ts";
@@ -71,14 +72,15 @@ const loadCommand = async (
     return failure(startupProblem(name, formatFailure(handshake.failure, null)));
   }
   const context = createDriverContext(name, spec);
-  const { canLoad, supportsBigInt, ignores, chooses } = handshake.capabilities;
+  const { canLoad, supportsBigInt, wantsChoices, ignores, chooses } = handshake.capabilities;
   const encode = supportsBigInt ? encodingFor(spec.signature) : encodingWithoutBigInt(context);
   /** The actions whose requests must include the expected next state; undefined means all actions. */
   let branchingActions: ReadonlySet<string> | undefined;
   const toRequest = (step: SpecStep): DriverRequest => {
     // Even a value that the driver only reports could be truncated.
     if (!supportsBigInt && step.after !== undefined) refuseBigInt(step.after, context);
-    return stepRequest(step, branchingActions?.has(step.action) !== false, encode);
+    const request = stepRequest(step, branchingActions?.has(step.action) !== false, encode);
+    return wantsChoices ? withChoices(request, step, encode) : request;
   };
   const { read, deviations } = createResponseReader(context);
   const system = { ...createSystem(connection, context, { read, toRequest, encode }), canLoad };
@@ -145,7 +147,7 @@ const encodingWithoutBigInt = (context: DriverContext): DriverEncoding => {
       return encode.stateJson(state);
     },
     args: (step) => {
-      refuseBigInt(Object.entries(step.args), context);
+      refuseBigInt(Object.entries(withoutFurtherChoices(step.args)), context);
       return encode.args(step);
     },
   };
@@ -286,6 +288,13 @@ const stepRequest = (
   const request: DriverRequest = { kind: "step", text: JSON.stringify(step) };
   requestCache.set(args, { action, request });
   return request;
+};
+
+const withChoices = (request: DriverRequest, step: SpecStep, encode: DriverEncoding): DriverRequest => {
+  const field = choicesField(step, encode.args);
+  return field
+    ? { ...request, text: `${request.text.slice(0, -1)},${JSON.stringify(field).slice(1)}` }
+    : request;
 };
 
 /** Serialized step requests, cached by the step's `args` object. */

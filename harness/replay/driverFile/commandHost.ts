@@ -43,6 +43,7 @@ export interface DriverCapabilities {
   readonly supportsConcurrency: boolean;
   /** Whether the driver reads and writes a `#bigint` of any size exactly. */
   readonly supportsBigInt: boolean;
+  readonly wantsChoices: boolean;
   readonly ignores: readonly string[];
   readonly chooses: readonly string[];
 }
@@ -430,6 +431,7 @@ const parseHandshake = (line: string): DriverCapabilities | string | null => {
     return {
       canLoad: fields["load"] === true,
       supportsConcurrency: fields["together"] === true,
+      wantsChoices: fields["choices"] === true,
       supportsBigInt: fields["bigint"] === true,
       ignores: toActionNames(fields["ignores"]),
       chooses: toActionNames(fields["chooses"]),

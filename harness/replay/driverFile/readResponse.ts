@@ -1,6 +1,7 @@
 import { parseStepResponse } from "./wrapDriver.ts";
 import type { Deviation, SpecState, SpecStep, SystemResponse } from "../driver.ts";
 import type { DriverContext } from "./driverContext.ts";
+import { withoutFurtherChoices } from "../furtherChoices.ts";
 import { plainArgs } from "./plainValue.ts";
 import type { PlainStep } from "./userDriver.ts";
 import { parseExactJson, toRoundedItfNumber } from "../../../traces/format/exactJson.ts";
@@ -121,7 +122,7 @@ export const FIX_DRIVER_FAILURE = {
 
 /** Formats a step for messages, with its arguments as the driver receives them. */
 export const formatRequestedStep = ({ action, args }: SpecStep): string =>
-  formatStep({ action, args: plainArgs(args) });
+  formatStep({ action, args: plainArgs(withoutFurtherChoices(args)) });
 
 /** Formats the step in a serialized request for messages. */
 export const formatSentStep = (json: string): string =>

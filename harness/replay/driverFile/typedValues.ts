@@ -4,6 +4,7 @@ import { findAmbiguity, toModuleValue, toPlainJson } from "../../quint/plainValu
 import { publicName, type Member, type SpecSignature } from "../../spec/actions/specSignature.ts";
 import { entriesOf, fromItf, toItf, type TlaValue } from "../../spec/values/value.ts";
 import type { SpecAction, SpecState, SpecStep } from "../driver.ts";
+import { choicesOf, withoutFurtherChoices } from "../furtherChoices.ts";
 import {
   deepFreeze,
   nativeArgs,
@@ -30,7 +31,8 @@ export interface NativeEncoding extends Omit<DriverEncoding, "stateJson"> {
 
 /** Returns the encoding for a spec. With the signature of a Quint spec, the form of a value follows from its type. */
 export const encodingFor = (signature: SpecSignature | undefined): DriverEncoding => {
-  if (signature === undefined) return { state: plainState, stateJson, args: ({ args }) => plainArgs(args) };
+  if (signature === undefined)
+    return { state: plainState, stateJson, args: ({ args }) => plainArgs(withoutFurtherChoices(args)) };
   const { state, args } = typedEncoding(signature, toPlainJson);
   return { state, args, stateJson: (values) => JSON.stringify(state(values)) };
 };
@@ -38,7 +40,7 @@ export const encodingFor = (signature: SpecSignature | undefined): DriverEncodin
 export const nativeEncodingFor = (signature: SpecSignature | undefined): NativeEncoding => {
   const { state, args } =
     signature === undefined
-      ? { state: nativeState, args: (step: SpecAction) => nativeArgs(step.args) }
+      ? { state: nativeState, args: (step: SpecAction) => nativeArgs(withoutFurtherChoices(step.args)) }
       : typedEncoding(signature, (value, type) => withBigInts(toPlainJson(value, type)));
   return {
     state,
@@ -46,10 +48,19 @@ export const nativeEncodingFor = (signature: SpecSignature | undefined): NativeE
     step: (step) => ({
       action: step.action,
       args: args(step),
+      ...choicesField(step, args),
       before: state(step.before),
       after: step.after === undefined ? null : state(step.after),
     }),
   };
+};
+
+export const choicesField = (
+  step: SpecAction,
+  encode: DriverEncoding["args"],
+): Pick<PlainStep, "choices"> | undefined => {
+  const choices = choicesOf(step);
+  return choices && { choices: encode({ action: step.action, args: choices }) };
 };
 
 const typedEncoding = (signature: SpecSignature, convert: typeof toPlainJson) => {

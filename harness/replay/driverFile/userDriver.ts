@@ -21,6 +21,8 @@ export type PlainStep<Spec extends SpecTypes = AnySpec> = {
   readonly [Action in ActionOf<Spec>]: {
     readonly action: Action;
     readonly args: Spec["actions"][Action];
+    /** The values that the action chooses with its own quantifiers. Absent if it has none, or is disabled. */
+    readonly choices?: PlainState;
     readonly before: Spec["variables"];
     /** The expected next state, or null if the step is disabled and the implementation must reject it. */
     readonly after: Spec["variables"] | null;

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Result } from "../../../traces/problem.ts";
 import type { Declaration } from "../../spec/syntax/expression.ts";
+import { withoutFurtherChoices } from "../furtherChoices.ts";
 import { plainArgs } from "../driverFile/plainValue.ts";
 import { encodingFor, type DriverEncoding } from "../driverFile/typedValues.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
@@ -90,7 +91,7 @@ function* graphJsonLines({ header, graph: sourceGraph }: Suite, directory: strin
   for (let state = 0; state < graph.states; state += 1) {
     const edges = [...edgesFrom(graph, state)];
     const next = edges.map((edge) => [stepId(stepNumber(graph, edge)), states[atEdge(graph.to, edge)] ?? ""]);
-    const choices = edges.map((edge) => plainArgs(internalChoiceArgs(graph, edge)));
+    const choices = edges.map((edge) => plainArgs(withoutFurtherChoices(internalChoiceArgs(graph, edge))));
     const outside = graph
       .cutLabels(state)
       .flatMap((label) => (labelOf(graph, label).chosen ? [] : [stepId(label)]));

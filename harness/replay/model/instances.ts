@@ -6,10 +6,12 @@ import {
   type ActionOccurrence,
 } from "../../spec/actions/actionContext.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
-import { splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import { hasArgument, splitAtPicks, withCommonPicks } from "../../spec/actions/branchPicks.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
+import { isImpure } from "../../spec/syntax/variablesRead.ts";
+import { furtherChoiceName } from "../furtherChoices.ts";
 import { createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 
 // An instance of a disjunct of Next has a value for each of its constant arguments. Every instance is a label,
@@ -20,7 +22,13 @@ export interface Disjunct {
   readonly call: ActionOccurrence;
   /** The same action, with its internal choices as additional arguments. */
   readonly occurrence: ActionOccurrence;
+  /** Set if it has further choices: the same action with those too, after the arguments of `occurrence`. */
+  readonly extended?: ActionOccurrence | undefined;
 }
+
+/** Returns the form of the action whose branches a simulation counts. */
+export const coveredAction = ({ call, occurrence, extended }: Disjunct): ActionOccurrence =>
+  extended ? call : occurrence;
 
 export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
   if (spec.modules.quint !== undefined) return quintDisjuncts(spec);
@@ -29,8 +37,26 @@ export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
   return leafOccurrences(spec).map((call, index) => {
     const candidate = unfolded[index];
     const hasChoices = candidate?.name === call.name && candidate.args.length > call.args.length;
-    return { call, occurrence: hasChoices ? candidate : call };
+    const occurrence = hasChoices ? candidate : call;
+    return { call, occurrence, extended: withFurtherChoices(call, occurrence, spec) };
   });
+};
+
+const withFurtherChoices = (
+  call: ActionOccurrence,
+  occurrence: ActionOccurrence,
+  spec: LoadedSpec,
+): ActionOccurrence | undefined => {
+  const picking = withCommonPicks(call, spec.model);
+  const further = picking?.args.filter(({ parameter }) => !hasArgument(occurrence, parameter)) ?? [];
+  if (picking === undefined || further.length === 0 || isImpure(spec)) return undefined;
+  if (!occurrence.binders.every(({ text }) => picking.binders.some((binder) => binder.text === text)))
+    return undefined;
+  const renamed = further.map((argument) => ({
+    ...argument,
+    parameter: furtherChoiceName(argument.parameter),
+  }));
+  return { ...picking, args: [...occurrence.args, ...renamed] };
 };
 
 /** The picks of a Quint action are arguments. Only those of an open action, or of a branch, are internal choices. */
@@ -114,7 +140,7 @@ export const labelDisjuncts = (
     const rows = listed[index];
     const constant = parametersOf(rows == null ? [] : args.filter((argument) => argument.constant));
     const chosen = parametersOf(args).filter((parameter) => !constant.includes(parameter));
-    const parameters = parametersOf(disjunct.occurrence.args);
+    const parameters = parametersOf((disjunct.extended ?? disjunct.occurrence).args);
     const labelOf = (row: readonly TlaValue[]): GraphLabel => {
       const values = Object.fromEntries(zipNames(constant, row));
       return createLabel(name, values, chosen, parameters.slice(args.length));

@@ -1,13 +1,18 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
-import { findImpureCalls, leafOccurrences, occurrenceText } from "../../spec/actions/actionContext.ts";
+import {
+  findImpureCalls,
+  leafOccurrences,
+  occurrenceText,
+  type ActionOccurrence,
+} from "../../spec/actions/actionContext.ts";
 import { stateRestriction } from "../../spec/actions/behaviour.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createModelValueNames } from "../../spec/generate/moduleText.ts";
 import { globalDefinition } from "../../spec/syntax/specModel.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import { conjunction } from "../../spec/generate/writeModule.ts";
-import { argumentTuple, instancesText } from "./instances.ts";
+import { argumentTuple, coveredAction, instancesText, type Disjunct } from "./instances.ts";
 import type { ModelParts } from "./numberedModel.ts";
 
 /** Returns a module with the constraints and, for each disjunct of Next, actions that record their arguments. */
@@ -17,7 +22,7 @@ export const createModelModule = (
 ): EvaluatorModule => {
   const { constraints, actionConstraints } = spec.cfg;
   const searchBounds = constraints.filter((name) => dependsOnSearch(name, spec));
-  const mark = createActionMarker({ shape: { occurrences: disjuncts.map(({ occurrence }) => occurrence) } });
+  const mark = createActionMarker({ shape: { occurrences: disjuncts.map(coveredAction) } });
   const { initially, afterStep, ...restriction } = stateRestriction(spec);
   const endingWith = (last: string) => ({ beforeAction: [], afterAction: [...afterStep, last] });
   // Unlike the disjuncts, these actions keep their own existential quantifiers, and so all of their conjuncts.
@@ -37,11 +42,11 @@ export const createModelModule = (
     "Conf_Unused(Conf_set) == IF \\E Conf_any \\in Conf_set : TRUE THEN {0} ELSE {}",
     `Conf_AnyAction == ${wholeActions.join(" \\/ ") || "FALSE"}`,
     ...disjuncts.flatMap((disjunct, index) => {
-      const { occurrence } = disjunct;
+      const occurrence = disjunct.extended ?? disjunct.occurrence;
       const args = argumentTuple(occurrence.args);
       return [
         `Conf_Instances${index} == ${instancesText(disjunct)}`,
-        `Conf_Disjunct${index} == ${occurrenceText(mark(occurrence), endingWith(`Conf_label' = ${args}`))}`,
+        `Conf_Disjunct${index} == ${occurrenceText(markedStep(disjunct, mark), endingWith(`Conf_label' = ${args}`))}`,
         // Once all variables are assigned, TLC evaluates a disjunction or \E as a value. For the graph to have
         // exactly TLC's edges, Conf_label must not be the last variable that is assigned.
         `Conf_Edge${index} == Conf_label' = 0 /\\ (${occurrenceText(occurrence, endingWith(`Conf_Log(${args})`))})`,
@@ -64,6 +69,15 @@ export const createModelModule = (
     seed,
   };
 };
+
+/** Returns the step of a disjunct, in which the formula of the coverage plan is marked. */
+const markedStep = (
+  { call, occurrence, extended }: Disjunct,
+  mark: ReturnType<typeof createActionMarker>,
+): ActionOccurrence =>
+  extended?.outline === undefined
+    ? mark(occurrence)
+    : { ...extended, call: mark({ ...call, call: extended.outline }).call, after: call.after };
 
 /** In a graph, a constraint such as one on the search depth applies to the step that finds a state. */
 const dependsOnSearch = (name: string, { model }: LoadedSpec): boolean => {

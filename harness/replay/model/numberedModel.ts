@@ -6,14 +6,14 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import { actionText, createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 import type { Step } from "../simulation/behaviour.ts";
-import { disjunctsOf, labelDisjuncts, type EncodedInstances } from "./instances.ts";
+import { coveredAction, disjunctsOf, labelDisjuncts, type EncodedInstances } from "./instances.ts";
 
 /** The parts of a model, numbered as the evaluator refers to them. */
 export type ModelParts = ReturnType<typeof modelPartsOf>;
 
 export const modelPartsOf = (spec: LoadedSpec) => {
   const disjuncts = disjunctsOf(spec);
-  const shape = { occurrences: disjuncts.map(({ occurrence }) => occurrence) };
+  const shape = { occurrences: disjuncts.map(coveredAction) };
   return {
     spec,
     disjuncts,

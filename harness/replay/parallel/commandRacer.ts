@@ -118,8 +118,8 @@ const raceRequests = (
   { start, prefix, concurrent }: Race,
   { toRequest, encode }: Pick<CommandCodec, "toRequest" | "encode">,
 ): readonly DriverRequest[] => {
-  const steps = concurrent.map((step) => ({ action: step.action, args: encode.args(step) }));
-  const text = JSON.stringify({ together: steps });
+  const steps = concurrent.map((step) => toRequest({ ...step, after: undefined }).text);
+  const text = `{"together":[${steps.join()}]}`;
   return [
     { kind: "start", text: encode.stateJson(start) },
     ...prefix.map(toRequest),

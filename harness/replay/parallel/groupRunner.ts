@@ -111,8 +111,8 @@ const toRace = (graph: StateGraph, group: ConcurrentPath, requested: ReadonlyMap
   const state = lastState(graph, group);
   const concurrent = group.steps.map((step) => {
     const edge = requested.get(step);
-    const { args } = edge === undefined ? labelOf(graph, step) : requestedStep(graph, edge);
-    return { ...stepInState(graph, state, step).request, args };
+    const { args, own } = edge === undefined ? labelOf(graph, step) : requestedStep(graph, edge);
+    return { ...stepInState(graph, state, step).request, args, own };
   });
   return {
     start: graph.stateOf(group.start),

@@ -305,13 +305,17 @@ export interface ActionOccurrence extends StepEnvironment {
   /** The application as TLA+ text, such as `RequestVote(Conf_b7, Conf_b8)`. */
   readonly call: string;
   readonly args: readonly ActionArgument[];
-  /** For a Quint action, the part of its body inside the picks that are arguments. */
+  /** The part of the body inside the picks that are arguments. Absent if the body cannot be unfolded. */
   readonly remainder?: ExpressionInContext;
+  /** Set for a Quint action, whose picks belong to its signature. */
+  readonly exposesPicks?: true;
   /**
    * Set if this is only one branch of the action (branchPicks.ts). The formula holds for the steps of the branch, and
    * has the structure of the whole action, which is how coverage identifies a branch.
    */
   readonly outline?: string;
+  /** For such a branch, the formulas inside the quantifiers of the conjuncts before `call`. */
+  readonly earlierEnds?: readonly Expression[];
 }
 
 /**
@@ -388,9 +392,9 @@ export const occurrenceText = (
 
 /** Returns whether the step, or the domain of another binder, refers to any of the symbols. */
 export const isUsed = (symbols: string, occurrence: ActionOccurrence): boolean => {
-  const { binders, before, call, after, args, remainder } = occurrence;
+  const { binders, before, call, after, args, exposesPicks, outline } = occurrence;
   // If its picks are arguments, `call` is the body of the action, which may ignore an argument.
-  const passed = remainder === undefined ? [] : args.map(({ text }) => text);
+  const passed = (exposesPicks ?? outline) === undefined ? [] : args.map(({ text }) => text);
   const names = symbols.match(/\w+/gu) ?? [];
   const sets = binders.flatMap(({ group, scope }) =>
     group.domain === null ? [] : [printExpression(group.domain, scope)],

@@ -277,9 +277,8 @@ const combineWithNested = (
   const { liftsChoicesOf } = context.options;
   // The choices of Next are arguments of its actions.
   const isAction = occurrence.leaf || isSingleAnonymousAction || !context.isEntireNext;
-  const lifts = liftsChoicesOf === "all" ? isAction : liftsChoicesOf === "innermost" && nested.length === 0;
-  const action =
-    lifts && bodyContext !== null ? withExistentialParameters(occurrence, bodyContext) : occurrence;
+  const lifts = liftsChoicesOf === "all" || (liftsChoicesOf === "innermost" && nested.length === 0);
+  const action = isAction && bodyContext !== null ? withChoices(occurrence, bodyContext, lifts) : occurrence;
   return {
     occurrences: isSingleAnonymousAction ? [{ ...action, leaf: true }] : [action, ...nested],
     isComplete: true,
@@ -295,15 +294,19 @@ const environmentOf = ({ binders, before, after, conditions, route }: Context): 
 });
 
 /**
- * Adds the values that an action chooses in its own definition to its arguments. `bodyContext` is the context
- * of the action's body.
+ * Adds the body in which an action makes its choices. If `lifts` is set, the first of these become arguments.
+ * `bodyContext` is the context of that body.
  */
-const withExistentialParameters = (occurrence: ActionOccurrence, bodyContext: Context): ActionOccurrence => {
+const withChoices = (
+  occurrence: ActionOccurrence,
+  bodyContext: Context,
+  lifts: boolean,
+): ActionOccurrence => {
   const whole = { body: occurrence.definition.body, context: { ...bodyContext, enclosing: [] } };
-  const quantified = enterExistentials(whole.body, whole.context);
+  const quantified = lifts ? enterExistentials(whole.body, whole.context) : null;
   const lifted = quantified && restrictTo(quantified, occurrence);
-  if (bodyContext.options.liftsChoicesOf !== "all") return lifted ?? occurrence;
-  return lifted ? { ...lifted, remainder: quantified } : { ...occurrence, remainder: whole };
+  const action = lifted ? { ...lifted, remainder: quantified } : { ...occurrence, remainder: whole };
+  return bodyContext.options.liftsChoicesOf === "all" ? { ...action, exposesPicks: true } : action;
 };
 
 /**
@@ -454,7 +457,19 @@ const anonymousAction = (expression: Expression, context: Context): ActionOccurr
     body: wrapInDefinitions(expression, context),
   };
   const call = printExpression(expression, scope);
-  return { ...environmentOf(context), name, definition, path, leaf: true, isAnonymous: true, call, args };
+  const action = {
+    ...environmentOf(context),
+    name,
+    definition,
+    path,
+    leaf: true,
+    isAnonymous: true,
+    call,
+    args,
+  };
+  return context.options.liftsChoicesOf === "all"
+    ? action
+    : { ...action, remainder: { body: expression, context } };
 };
 
 /** Wraps an expression in the enclosing LETs and INSTANCE substitutions that define its symbols. */
@@ -465,13 +480,15 @@ const wrapInDefinitions = (expression: Expression, { enclosing }: Context): Expr
  * Converts the symbols that some quantifiers bind into parameters and arguments of the action inside them.
  */
 const boundSymbols = (binders: readonly Binder[], { scope }: Context) => {
-  const symbols = binders.flatMap(({ group, constant }) => group.uids.map((uid) => ({ uid, constant })));
+  const symbols = binders.flatMap(({ group, names, constant }) =>
+    group.uids.map((uid, index) => ({ uid, constant, name: names[index] ?? "" })),
+  );
   const nameOf = (uid: string): string => scope.model.parameters.get(uid)?.name ?? uid;
   return {
     parameters: symbols.map(({ uid }) => ({ uid, name: nameOf(uid), arity: 0 })),
-    args: symbols.map(({ uid, constant }) => ({
+    args: symbols.map(({ uid, constant, name }) => ({
       parameter: nameOf(uid),
-      text: scope.texts.get(uid) ?? "",
+      text: scope.texts.get(uid) ?? name,
       constant,
     })),
   };

@@ -1,31 +1,13 @@
 import { memoizeByIdentity } from "../../collections.ts";
-import {
-  branchesInNext,
-  conditionalBranches,
-  enterBoundGroup,
-  enterBranch,
-  enterCall,
-  occurrencesOf,
-  parametersOf,
-  type ActionOccurrence,
-  type ExpressionInContext,
-  type NextShape,
-} from "./actionContext.ts";
-import { conjunctsOf, enterConjunct, enterDefinitions, restrictTo } from "./actions.ts";
-import {
-  collectReachable,
-  isConjunction,
-  isDisjunction,
-  type Application,
-  type Expression,
-  type SpecModel,
-} from "../syntax/expression.ts";
-import { printExpression, resolveCall } from "../syntax/printExpression.ts";
+import { occurrencesOf, parametersOf, type ActionOccurrence, type NextShape } from "./actionContext.ts";
+import { restrictTo } from "./actions.ts";
+import { picksIn, routesThrough } from "./pickRoutes.ts";
+import type { SpecModel } from "../syntax/expression.ts";
 import { ifPrintable } from "../syntax/scope.ts";
 
-// A Quint action may make picks in only some branches of an `any`, `if` or `match`, or in an action that it calls. They
-// are not arguments of the whole action. A driver still receives those of the branch that a step takes, and an event
-// that logs such a pick matches only the branches that make it.
+// An action may pick values with quantifiers that are not its arguments: anywhere in a TLA+ action, and in the branches
+// of a Quint action or in the actions that it calls. An event that logs such a pick matches only the branches that make
+// it. A TLA+ action is only split if an event does, whereas the picks of Quint are always part of its signature.
 
 /** Each branch evaluates the guards and picks around it again. */
 const MAX_BRANCHES = 50;
@@ -36,40 +18,109 @@ interface Split {
   readonly picks: readonly string[];
 }
 
-const splitAction = memoizeByIdentity((action: ActionOccurrence): Split => {
+const splitAction = memoizeByIdentity((action: ActionOccurrence) => split(action, MAX_BRANCHES));
+
+const split = (action: ActionOccurrence, maxBranches: number): Split => {
   const unsplit = { branches: [action], picks: [] };
-  const { remainder, before, binders } = action;
+  const { remainder, before, binders, args, exposesPicks = false } = action;
   if (remainder === undefined) return unsplit;
   // The action may have received a guard since it was unfolded.
   const context = { ...remainder.context, before, binders };
-  const parts = split({ body: remainder.body, context, enclose: (text) => text, hidden: [] });
-  if (parts.length > MAX_BRANCHES) return unsplit;
-  const branches = parts.flatMap((part, index): ActionOccurrence | [] => {
-    const branch = ifPrintable(() => restrictTo(part, action), null);
-    if (branch === null) return [];
-    const definition = { ...branch.definition, uid: `${branch.definition.uid}:${index}`, at: part.body.at };
-    return { ...branch, definition, outline: part.enclose(branch.call) };
+  const taken = args.map(({ parameter }) => parameter);
+  // Drivers receive the picks of Quint, so which of them are exposed must not change.
+  const options = { taken, entersAll: !exposesPicks, maxRoutes: exposesPicks ? Infinity : maxBranches };
+  const routes = ifPrintable(() => routesThrough({ body: remainder.body, context }, options), null);
+  if (routes === null || routes.length > maxBranches) return unsplit;
+  const branches = routes.flatMap((route, index): ActionOccurrence | [] => {
+    const branch = ifPrintable(() => restrictTo(route, action), null);
+    if (branch === null || hasSymbolBoundTwice(branch)) return [];
+    const definition = { ...branch.definition, uid: `${branch.definition.uid}:${index}`, at: route.body.at };
+    return { ...branch, definition, outline: route.outline, earlierEnds: route.earlierEnds };
   });
-  const picks = branches.flatMap(({ args }) => args.slice(action.args.length).map((arg) => arg.parameter));
-  if (picks.length === 0 || branches.length < parts.length) return unsplit;
-  const hidden = new Set(parts.flatMap((part) => part.hidden));
+  const picks = branches.flatMap((branch) => branch.args.slice(args.length).map((arg) => arg.parameter));
+  if (picks.length === 0 || branches.length < routes.length) return unsplit;
+  const hidden = new Set(routes.flatMap((route) => route.hidden));
   return { branches, picks: [...new Set(picks)].filter((name) => !hidden.has(name)) };
-});
+};
+
+/** If an operator is inlined twice, its second quantifier would be inside the first, which TLA+ does not allow. */
+const hasSymbolBoundTwice = ({ binders, before, call, after }: ActionOccurrence): boolean =>
+  binders.some(({ names, guardCount }) =>
+    [...before.slice(guardCount), call, ...after].some((text) =>
+      new RegExp(`\\\\E \\W*${names[0] ?? ""}\\b`, "u").test(text),
+    ),
+  );
 
 /** Returns the branches of an action, which together have exactly its steps, each with its picks as further arguments. */
 export const splitAtPicks = (action: ActionOccurrence): readonly ActionOccurrence[] =>
   splitAction(action).branches;
 
-/** Returns the picks in the branches of an action that an event may log. */
-export const branchPicksOf = (action: ActionOccurrence): readonly string[] => splitAction(action).picks;
+/**
+ * Returns a TLA+ action with the picks that all its steps make as its only arguments, or undefined if there are none.
+ * Its `outline` evaluates the earlier conjuncts a second time, so these must not have picks of their own.
+ */
+export const withCommonPicks = (action: ActionOccurrence, model: SpecModel): ActionOccurrence | undefined => {
+  const {
+    branches: [branch],
+    picks,
+  } = split(action, 1);
+  if (branch === undefined || picks.length === 0) return undefined;
+  if (branch.earlierEnds?.some((end) => picksIn(end, model).length > 0) === true) return undefined;
+  return { ...branch, args: branch.args.filter(({ parameter }) => picks.includes(parameter)) };
+};
 
-/** Returns the parameters of an action, followed by the picks in its branches. */
-export const loggableArgumentsOf = (
-  action: string,
-  spec: { readonly shape: NextShape },
-): readonly string[] => [
-  ...new Set([...parametersOf(action, spec), ...occurrencesOf(action, spec.shape).flatMap(branchPicksOf)]),
+/** Like `splitAtPicks`, but leaves a TLA+ action whole. */
+export const splitAtExposedPicks = (action: ActionOccurrence): readonly ActionOccurrence[] =>
+  action.exposesPicks ? splitAtPicks(action) : [action];
+
+export const exposedPicksOf = (action: ActionOccurrence): readonly string[] =>
+  action.exposesPicks ? splitAction(action).picks : [];
+
+interface ShapedSpec {
+  readonly shape: NextShape;
+}
+
+/** Returns the parameters of an action and its exposed picks. Only these receive arguments that are passed on by name. */
+export const declaredArgumentsOf = (action: string, spec: ShapedSpec): readonly string[] => [
+  ...new Set([...parametersOf(action, spec), ...occurrencesOf(action, spec.shape).flatMap(exposedPicksOf)]),
 ];
+
+/** Returns the declared arguments of an action, followed by the other picks that an event may log. */
+export const loggableArgumentsOf = (action: string, spec: ShapedSpec): readonly string[] => {
+  const occurrences = occurrencesOf(action, spec.shape);
+  // An alternative that makes a pick, but cannot match it, would accept any value.
+  const isLoggable = (name: string): boolean =>
+    occurrences.every(
+      (occurrence) => splitAction(occurrence).picks.includes(name) || !allPicksOf(occurrence).includes(name),
+    );
+  const picks = occurrences.flatMap((occurrence) => splitAction(occurrence).picks).filter(isLoggable);
+  return [...new Set([...declaredArgumentsOf(action, spec), ...picks])];
+};
+
+/** Returns all picks of an action, whether or not an event may log them. */
+export const allPicksOf = ({ remainder }: ActionOccurrence): readonly string[] =>
+  remainder === undefined ? [] : picksIn(remainder.body, remainder.context.scope.model);
+
+/** Returns the declared arguments of an action, followed by its other picks that are among the logged names. */
+export const argumentsWith = (
+  action: string,
+  logged: readonly string[],
+  spec: ShapedSpec,
+): readonly string[] => {
+  const declared = declaredArgumentsOf(action, spec);
+  if (logged.every((name) => declared.includes(name))) return declared;
+  return loggableArgumentsOf(action, spec).filter((name) => declared.includes(name) || logged.includes(name));
+};
+
+/** Returns the picks of one occurrence among the logged names. In `A | B`, a parameter of `A` is no pick of `B`. */
+export const loggedPicksOf = (
+  occurrence: ActionOccurrence,
+  { action, logged }: { readonly action: string; readonly logged: readonly string[] },
+  shape: NextShape,
+): readonly string[] => {
+  const parameters = occurrence.exposesPicks ? [] : parametersOf(action, { shape });
+  return logged.filter((name) => !parameters.includes(name) && splitAction(occurrence).picks.includes(name));
+};
 
 export const hasArgument = ({ args }: ActionOccurrence, name: string): boolean =>
   args.some(({ parameter }) => parameter === name);
@@ -81,87 +132,8 @@ export const occurrencesWith = (
   shape: NextShape,
 ): readonly ActionOccurrence[] =>
   occurrencesOf(action, shape).flatMap((occurrence) => {
-    const picks = branchPicksOf(occurrence).filter((name) => logged.includes(name));
+    const picks = loggedPicksOf(occurrence, { action: action ?? "", logged }, shape);
     return picks.length === 0
       ? occurrence
       : splitAtPicks(occurrence).filter((branch) => picks.every((name) => hasArgument(branch, name)));
   });
-
-/** A part of an action's body. */
-interface Part extends ExpressionInContext {
-  /** Puts a formula in the place of the part, in a copy of the formulas around it in which other branches are FALSE. */
-  readonly enclose: (text: string) => string;
-  /** The picks that a step through the part may make, but that do not become its arguments. */
-  readonly hidden: readonly string[];
-}
-
-const split = (part: Part): readonly Part[] => {
-  const picks = picksIn([part.body], part.context.scope.model);
-  const inner = picks.length === 0 ? null : ifPrintable(() => innerParts(part), null);
-  if (inner === null) return [{ ...part, hidden: [...part.hidden, ...picks] }];
-  return inner.flatMap(({ body, context, enclose = (text) => text, hidden = [] }) =>
-    split({
-      body,
-      context: { ...context, route: [...context.route, body.at] },
-      enclose: (text) => part.enclose(enclose(text)),
-      hidden: [...part.hidden, ...hidden],
-    }),
-  );
-};
-
-const picksIn = (actions: readonly Expression[], model: SpecModel): readonly string[] =>
-  collectReachable(actions, model, ({ level }) => level < 2)
-    .expressions.flatMap((part) =>
-      part.kind === "apply" && part.operator.name === "$BoundedExists" ? part.bound : [],
-    )
-    .flatMap(({ uids }) => uids.map((uid) => model.parameters.get(uid)?.name ?? uid));
-
-type InnerPart = ExpressionInContext & Partial<Part>;
-
-/** Returns the alternatives one level further inside, or null if they are unknown. */
-const innerParts = (part: ExpressionInContext): readonly InnerPart[] | null => {
-  const unwrapped = enterDefinitions(part.body, part.context);
-  if (unwrapped?.body.kind !== "apply") return null;
-  const { body } = unwrapped;
-  const context = { ...unwrapped.context, route: [...unwrapped.context.route, body.at] };
-  const { operator, operands, bound } = body;
-  if (operator.name === "$BoundedExists")
-    return operands.map((inner) => ({
-      body: inner,
-      context: bound.reduce(enterBoundGroup, context),
-      enclose: (text) => `\\E Conf_pick${context.binders.length} \\in {0} : (${text})`,
-    }));
-  if (isDisjunction(body))
-    return operands.map((arm) => asArm({ body: arm, context: enterBranch(context, arm) }, operands));
-  if (isConjunction(body)) return pickingConjunct(body, context);
-  const call = operator.kind === "defined" ? resolveCall(body, context.scope) : undefined;
-  if (call === undefined) {
-    const arms = conditionalBranches(body)?.map((arm) => arm.body) ?? [];
-    return branchesInNext(body, { ...context, isInNext: true })?.map((arm) => asArm(arm, arms)) ?? null;
-  }
-  const inner = enterCall(call, operands, context);
-  return inner && [{ body: call.definition.body, context: inner }];
-};
-
-const asArm = (part: ExpressionInContext, arms: readonly Expression[]): InnerPart => ({
-  ...part,
-  enclose: (text) => arms.map((arm) => (arm === part.body ? `(${text})` : "FALSE")).join(" \\/ "),
-});
-
-const pickingConjunct = (conjunction: Application, context: Part["context"]): readonly InnerPart[] | null => {
-  const { scope } = context;
-  const picking = conjunctsOf(conjunction, context).find(
-    ({ formula }) => picksIn([formula], scope.model).length > 0,
-  );
-  if (picking === undefined) return null;
-  const index = picking.before.length;
-  const texts = conjunction.operands.map((conjunct) => `(${printExpression(conjunct, scope)})`);
-  return [
-    {
-      body: picking.formula,
-      context: enterConjunct(picking, context),
-      enclose: (text) => texts.with(index, `(${text})`).join(" /\\ "),
-      hidden: picksIn(conjunction.operands.slice(index + 1), scope.model),
-    },
-  ];
-};

@@ -2,7 +2,7 @@ import { memoizeByIdentity } from "../../collections.ts";
 import { eitherType, own } from "../../quint/plainValues.ts";
 import type { QuintParameter, QuintSourceMap, QuintType } from "../../quint/translation.ts";
 import { splitActionNames, type Binder } from "./actionContext.ts";
-import { splitAtPicks } from "./branchPicks.ts";
+import { splitAtExposedPicks } from "./branchPicks.ts";
 import { DEFINITIONS_MODULE } from "../load/configDefinitions.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 
@@ -36,7 +36,7 @@ const NUMBER_SUFFIX = /_\d+$/;
 /** Returns the signature of a Quint spec, or of a module with numbered parameters. Other specs have none. */
 export const signatureOf = memoizeByIdentity(
   ({ modules, model, shape }: SignedSpec): SpecSignature | null => {
-    const occurrences = shape.occurrences.flatMap(splitAtPicks);
+    const occurrences = shape.occurrences.flatMap(splitAtExposedPicks);
     const parametersByAction = new Map<string, ReadonlySet<string>>();
     for (const { name, args } of occurrences)
       parametersByAction.set(

@@ -215,10 +215,14 @@ export const writeModules = async (directory: string, { root, byName }: SpecModu
 export const fileOfModule = ({ byName }: SpecModules, module: string): string =>
   byName.get(module)?.file ?? `${module}.tla`;
 
-/** Returns the modules that plain TLC cannot read from the user's files, because this tool has written them. */
+/** Returns the modules that plain TLC cannot read from the user's files, because this tool has written them or they are misnamed. */
 export const generatedModules = ({ root, extension, byName, notation }: SpecModules): readonly string[] =>
-  [...byName].flatMap(([name, { translation }]) =>
-    name === extension || translation || (notation && name === root) ? [name] : [],
+  [...byName].flatMap(([name, { file, translation }]) =>
+    name === extension ||
+    translation ||
+    (name === root && (notation || path.basename(file) !== `${name}.tla`))
+      ? [name]
+      : [],
   );
 
 type ModuleSources = Pick<SpecModules, "byName">;

@@ -1,3 +1,4 @@
+import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -369,10 +370,29 @@ const describeWrongStep = (corrections: EventCorrections, context: CauseContext)
   const kind = first.edit.kind === "argument" ? "argument" : "action";
   const { fields, alternativesText } = describeAlternatives(steps, context);
   const problem = kind === "argument" ? "the wrong arguments" : "the wrong action";
-  const text = hasWrongField(first.edit.at, context)
-    ? `event ${event.seq} could also be another action: ${alternativesText}`
-    : `event ${event.seq} has ${problem}: it should be ${alternativesText}`;
+  const wrongChoices = findWrongChoices(event, steps, context);
+  const text =
+    wrongChoices.length > 0
+      ? `event ${event.seq} has a wrong value of ${wrongChoices.join(" or ")}`
+      : hasWrongField(first.edit.at, context)
+        ? `event ${event.seq} could also be another action: ${alternativesText}`
+        : `event ${event.seq} has ${problem}: it should be ${alternativesText}`;
   return [createCause(first, context, kind, { kind, ...fields, text })];
+};
+
+/** Steps do not report the choices inside their actions. Returns the logged ones, if a step has all other arguments. */
+const findWrongChoices = (
+  { action, args = {} }: TraceEvent,
+  steps: readonly EnabledAction[],
+  { spec }: CauseContext,
+): readonly string[] => {
+  const [choices = []] = steps.flatMap((step) => {
+    const reported = Object.fromEntries(Object.entries(args).filter(([name]) => name in step.args));
+    return step.action === action && argumentsMatch(step.args, reported, spec)
+      ? [Object.keys(args).filter((name) => !(name in reported))]
+      : [];
+  });
+  return choices;
 };
 
 /** Returns the alternative steps both as fields of a possible cause and as text. */

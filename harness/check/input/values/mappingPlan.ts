@@ -7,7 +7,12 @@ import {
   occurrencesOf,
   type ActionOccurrence,
 } from "../../../spec/actions/actionContext.ts";
-import { splitAtPicks } from "../../../spec/actions/branchPicks.ts";
+import {
+  argumentsWith,
+  declaredArgumentsOf,
+  splitAtExposedPicks,
+  splitAtPicks,
+} from "../../../spec/actions/branchPicks.ts";
 import { restrictionExpressions } from "../../../spec/actions/behaviour.ts";
 import type { Definition } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -48,11 +53,13 @@ export const planMappings = (
   spec: LoadedSpec,
 ): Result<MappingPlan> => {
   const [names, actions, predicates] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  let hasPicks = false;
   for (const { event } of [...events, ...(afterLeadingGap?.events ?? [])])
-    for (const { action, state, where } of [event, ...(event.silent ?? [])]) {
+    for (const { action, args, state, where } of [event, ...(event.silent ?? [])]) {
       for (const name of Object.keys({ ...state, ...event.before })) names.add(name);
       for (const name in where) predicates.add(name);
       if (action?.includes("|") === true) actions.add(action);
+      for (const name in args) hasPicks ||= loggedPickTest(spec)(action ?? "")(name);
     }
   // A model value such as Nil is never mapped, and must not join the classes in which it occurs.
   const constants = Object.entries(header.constants ?? {}).flatMap(([name, value]) =>
@@ -63,20 +70,41 @@ export const planMappings = (
     names: [...names].sort(),
     actions: [...actions].sort(),
     predicates: [...predicates].sort(),
+    hasPicks,
   });
 };
+
+/** Returns whether an argument of an event is a value that a TLA+ action chooses in its own body. */
+const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
+  memoize(
+    (event: string) =>
+      memoize(
+        (name: string): boolean =>
+          (spec.declarations?.compose.get(event) ?? [{ action: event }]).some(
+            ({ action, args }) =>
+              argumentsWith(action, args ? Object.keys(args) : [name], spec).length >
+              declaredArgumentsOf(action, spec).length,
+          ),
+        String,
+      ),
+    String,
+  ),
+);
 
 /** Returns the classes of all variables and arguments, with the constants of the cfg. */
 export const classifyValues = (spec: LoadedSpec): Result<MappingPlan> => {
   const names = spec.model.variables.map(({ name }) => name);
-  const plan = createPlan({ constants: [], names, actions: [], predicates: [] }, spec);
+  const plan = createPlan({ constants: [], names, actions: [], predicates: [], hasPicks: false }, spec);
   // Only the whole spec shows whether a constant that the cfg lacks is a set.
   for (const { name, uid } of spec.model.constants)
     if (plan.ok) plan.value.flow.symbol(uid).facts.item?.facts.elementOf.add(name);
   return plan;
 };
 
-type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicates", readonly string[]>>;
+type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicates", readonly string[]>> & {
+  /** Whether the picks of TLA+ actions count as arguments. A place such as `id` then also names those. */
+  readonly hasPicks: boolean;
+};
 
 const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
   memoize((logged: LoggedNames) => createPlan(logged, spec)),
@@ -84,13 +112,13 @@ const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
 
 const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> => {
   const parameters = spec.shape.occurrences
-    .flatMap(splitAtPicks)
+    .flatMap(logged.hasPicks ? splitAtPicks : splitAtExposedPicks)
     .flatMap((step) => parameterUids(step, spec));
   const { behaviour, cfg } = spec;
   const formulas = [...behaviour.initConjuncts, behaviour.next, ...restrictionExpressions(spec)];
   const flow = new ValueFlow(spec, logged.constants, new Set(parameters.map(([, uid]) => uid)), formulas);
   for (const name of [...cfg.invariants, ...cfg.properties, ...logged.names]) flow.named(name);
-  const args = new Map(classifyArguments(logged.actions, flow, spec));
+  const args = new Map(classifyArguments(logged, flow, spec));
   for (const definition of loggableOperators(spec.model).values())
     if (logged.predicates.includes(definition.name) || isMappedPredicate(definition, spec))
       for (const [parameter, operand] of flow.applied(definition).operands) {
@@ -106,6 +134,7 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     const classes: ValueClass[] = [];
     for (const place of places.split(",").map((text) => text.trim())) {
       const resolved = resolvePlace(withIdentifier(place, args, spec), args, flow);
+      if (resolved.length === 0 && !logged.hasPicks) return createPlan({ ...logged, hasPicks: true }, spec);
       if (resolved.length === 0) return failure(unknownPlaceProblem(place, args, spec));
       classes.push(...resolved);
     }
@@ -191,7 +220,11 @@ const parameterUids = (
 type Arguments = ReadonlyMap<string, ValueClass>;
 
 /** Classifies the arguments of actions, of composed events, and of alternatives such as `A | B`. */
-const classifyArguments = (alternatives: readonly string[], flow: ValueFlow, spec: LoadedSpec): Arguments => {
+const classifyArguments = (
+  { actions: alternatives, hasPicks }: LoggedNames,
+  flow: ValueFlow,
+  spec: LoadedSpec,
+): Arguments => {
   const { compose } = spec.declarations ?? NO_DECLARATIONS;
   const classes = new Map<string, ValueClass>();
   for (const event of new Set([
@@ -201,7 +234,7 @@ const classifyArguments = (alternatives: readonly string[], flow: ValueFlow, spe
   ]))
     for (const { action, args } of compose.get(event) ?? [{ action: event }])
       for (const [parameter, uid] of occurrencesOf(action, spec.shape)
-        .flatMap(splitAtPicks)
+        .flatMap(hasPicks ? splitAtPicks : splitAtExposedPicks)
         .flatMap((step) => parameterUids(step, spec))) {
         const name = args === undefined ? parameter : args[parameter];
         if (name === undefined) continue;

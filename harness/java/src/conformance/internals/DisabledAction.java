@@ -3,6 +3,7 @@ package conformance.internals;
 import conformance.internals.FalseParts.Condition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class DisabledAction {
   /** An occurrence of the action in Next. actionTargets.ts describes the fields. */
   public static final class Target {
 
-    public Set<String> route;
+    public Set<String> route, earlierEnds;
     public String body;
     public final List<Binding> bindings = new ArrayList<>();
     public final Map<String, Integer> positions = new LinkedHashMap<>();
@@ -60,6 +61,8 @@ public final class DisabledAction {
   private final List<Condition> before = new ArrayList<>(),
     after = new ArrayList<>();
   private final List<FormalParamNode> symbols = new ArrayList<>();
+  /** For a symbol of an earlier conjunct, a formula in which it has its value. */
+  private final Map<FormalParamNode, Formula> scopes = new HashMap<>();
   private Target target;
 
   /** `root` is the cfg's SPECIFICATION or NEXT. */
@@ -89,6 +92,7 @@ public final class DisabledAction {
       afterSize = after.size(),
       symbolCount = symbols.size();
     if (formula.location().equals(target.body)) visitInstance(formula);
+    else if (target.earlierEnds.contains(formula.location())) descendLaterConjunct(formula, bound);
     else if (formula.is(Formula.EXISTS)) bind(formula, 0, 0, formula.context, bound);
     else if (formula.isConjunction()) descendConjunction(formula.operands(), bound);
     else if (formula.isDisjunction()) {
@@ -112,6 +116,26 @@ public final class DisabledAction {
       else before.add(new Condition(conjunct, true));
     }
     if (inner != null) descend(inner, bound);
+  }
+
+  /** Continues with the next conjunct that has a quantifier of the target. */
+  private void descendLaterConjunct(Formula end, int bound) {
+    List<FormalParamNode> added = new ArrayList<>(symbols);
+    added.removeAll(scopes.keySet());
+    for (FormalParamNode symbol : added) scopes.put(symbol, end);
+    before.add(new Condition(end, true));
+    List<Condition> passed = new ArrayList<>();
+    while (!after.isEmpty()) {
+      Condition next = after.remove(0);
+      passed.add(next);
+      if (isOnRoute(next.formula)) {
+        descend(next.formula, bound);
+        break;
+      }
+      before.add(next);
+    }
+    after.addAll(0, passed);
+    scopes.keySet().removeAll(added);
   }
 
   private void descendBranch(Formula conditional, int bound) {
@@ -215,7 +239,8 @@ public final class DisabledAction {
     boolean isOther = false;
     for (Map.Entry<String, Integer> parameter : target.positions.entrySet()) {
       try {
-        Value value = body.valueOf(innermost.get(parameter.getKey()));
+        FormalParamNode symbol = innermost.get(parameter.getKey());
+        Value value = scopes.getOrDefault(symbol, body).valueOf(symbol);
         args.put(parameter.getKey(), value.toString());
         isOther |= !isArgument(value, parameter.getValue());
       } catch (RuntimeException undefined) {

@@ -287,6 +287,7 @@ public final class WhyNot {
     Target target = new Target();
     target.route = new HashSet<>(in.words("route"));
     target.body = in.word("body");
+    target.earlierEnds = new HashSet<>(in.words("earlierEnds"));
     for (int count = in.number("positions"); count > 0; count--) target.positions.put(in.word(), in.number());
     for (int count = in.number("bindings"); count > 0; count--) {
       Binding binding = new Binding();

@@ -1,0 +1,34 @@
+import { memoizeByIdentity } from "../collections.ts";
+import type { SpecAction } from "./driver.ts";
+
+// Drivers rely on `args` having only the choices of an action's first quantifiers. The engine keeps the further choices
+// among the arguments too, under names that TLA+ cannot have, and a driver receives them only in `choices`.
+
+const PREFIX = "choices.";
+
+type Arguments = SpecAction["args"];
+
+export const furtherChoiceName = (name: string): string => PREFIX + name;
+
+const omitFurther = memoizeByIdentity((args: Arguments): Arguments =>
+  Object.fromEntries(Object.entries(args).filter(([name]) => !name.startsWith(PREFIX))),
+);
+
+export const withoutFurtherChoices = (args: Arguments): Arguments => {
+  for (const name in args) if (name.startsWith(PREFIX)) return omitFurther(args);
+  return args;
+};
+
+const choicesByArguments = new WeakMap<Arguments, Arguments | undefined>();
+
+/** Returns all values that a step chooses inside its action, or undefined if it has none. */
+export const choicesOf = ({ args, own }: SpecAction): Arguments | undefined => {
+  if (own === undefined) return undefined;
+  if (!choicesByArguments.has(args)) {
+    const entries = Object.entries(args)
+      .filter(([name]) => own.includes(name))
+      .map(([name, value]) => [name.replace(PREFIX, ""), value] as const);
+    choicesByArguments.set(args, entries.length === 0 ? undefined : Object.fromEntries(entries));
+  }
+  return choicesByArguments.get(args);
+};

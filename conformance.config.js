@@ -1,4 +1,5 @@
 // @ts-check
+import path from "node:path";
 import { defineConfig } from "tla-conformance";
 import { ledgerMutants } from "./dist/systems/ledger/mutants.js";
 import brokers from "./dist/known/broker/conformance.config.js";
@@ -128,6 +129,12 @@ const publishedModels = modelsIn("spec/published", {
     "two-servers-restart-unavailable": holds(73451, 20238, 28),
   },
 });
+
+// Set BLAZINGMQ_DIR to a checkout of BlazingMQ to check against Bloomberg's own file.
+const checkout = process.env["BLAZINGMQ_DIR"];
+const publishedSpec = checkout
+  ? { title: "Bloomberg's spec", file: path.resolve(checkout, "etc/tlaplus/BlazingMQElection.tla") }
+  : { title: "our restatement of Bloomberg's spec", file: "spec/published/BlazingMQLeaderElection.tla" };
 
 const ledgerModels = modelsIn("spec/ledger", {
   quick: {
@@ -286,8 +293,8 @@ export default defineConfig({
     },
     {
       name: "published",
-      description: "our implementation of the election, against our restatement of Bloomberg's spec",
-      spec: "spec/published/BlazingMQLeaderElection.tla",
+      description: `our implementation of the election, against ${publishedSpec.title}`,
+      spec: publishedSpec.file,
       cfg: "spec/published/trace.cfg",
       models: publishedModels,
       record: async (request) => (await import("./dist/systems/published/recorder.js")).recordRuns(request),

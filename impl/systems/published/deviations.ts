@@ -21,7 +21,15 @@ type DisabledStep = Parameters<NonNullable<Deviation["allows"]>>[0];
 
 const NO_ROUND: Value = { term: "Nil", responses: { "#set": [] } };
 
-const serverOf = ({ step }: Difference | DisabledStep): string => textOf(step.args["i"]);
+/** Bloomberg's handlers have no parameters, and a negative test chooses no message, so the bag shows which was taken. */
+const takenMessage = ({ step, actual }: Difference | DisabledStep): ModelMessage | undefined =>
+  sentSince(step.after ?? actual ?? step.before, step.before)[0];
+
+const serverOf = (result: Difference | DisabledStep): string =>
+  textOf(result.step.args["i"] ?? takenMessage(result)?.mdest);
+
+const senderOf = (result: Difference | DisabledStep): string =>
+  textOf(result.step.args["j"] ?? takenMessage(result)?.msource);
 
 const serverValue = (state: PlainState, variable: string, server: string): Value | undefined =>
   valueAt(state[variable], server);
@@ -93,7 +101,7 @@ const isLeaderForgotten = (difference: Difference): boolean => {
   const server = serverOf(difference);
   if (step.action !== "ApplyAvailability" || actual === null) return false;
   const leaderVariables = ["leaderId", "tentativeLeaderId"].filter(
-    (name) => serverValue(expected, name, server) === step.args["j"],
+    (name) => serverValue(expected, name, server) === senderOf(difference),
   );
   // BlazingMQ forgets the leader and keeps the scouting round. The published spec does the opposite.
   const round = serverValue(step.before, "scoutingInfo", server);
@@ -135,7 +143,7 @@ const respondsToCession = (disabledStep: DisabledStep): boolean => {
   if (step.action !== "ApplyLeadershipCessionEvent" || serverValue(step.before, "state", from) !== "Leader")
     return false;
   const message = { kind: "LeaderHeartbeat", term: termOf(step.before, from) } as const;
-  const heartbeat = modelMessage({ from, to: textOf(step.args["j"]), message });
+  const heartbeat = modelMessage({ from, to: senderOf(disabledStep), message });
   return isOnlyConsumed(step.before, actual, adjustCount(bagOf(actual), heartbeat, -1));
 };
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { PlainDriver, PlainState, PlainStep } from "tla-conformance";
 import { configFor, createElector } from "../../elector/create.ts";
 import { step as correctStep } from "../../elector/step.ts";
@@ -16,6 +17,7 @@ import { elementsOf, textOf, type Value, valueAt } from "../values.ts";
 import { DEVIATIONS } from "./deviations.ts";
 import {
   type Bag,
+  MESSAGE_BY_ACTION,
   bagOf,
   adjustCount,
   type ModelMessage,
@@ -49,7 +51,8 @@ export const publishedDriver = (
   project: projectPublished,
   load: loadPublished,
   deviations,
-  exempt: (action, args, state) => exemption(action, nodeView(parseActionArguments(args).i, state)),
+  exempt: (action, args, state) =>
+    action in EXEMPTIONS ? exemption(action, nodeView(parseActionArguments(args).i, state)) : null,
 });
 
 /**
@@ -81,78 +84,67 @@ const TIMER_BY_ACTION: Readonly<Record<string, TimerKind>> = {
   SendHeartbeat: "HEARTBEAT_BROADCAST",
 };
 
-const MESSAGE_BY_ACTION: Readonly<Record<string, MessageKind | "NodeUnavailable">> = {
-  ApplyElectionProposalEvent: "ElectionProposal",
-  ApplyElectionResponseEvent: "ElectionResponse",
-  ApplyScoutingRequestEvent: "ScoutingRequest",
-  ApplyScoutingResponseEvent: "ScoutingResponse",
-  ApplyLeaderHeartbeatEvent: "LeaderHeartbeat",
-  ApplyHeartbeatResponseEvent: "HeartbeatResponse",
-  ApplyLeadershipCessionEvent: "LeadershipCession",
-  ApplyAvailability: "NodeUnavailable",
-};
-
 const perform = (world: PublishedWorld, specStep: PlainStep, step: StepFunction): StepResult => {
   const { action, args } = specStep;
-  const { i, j } = parseActionArguments(args);
-  const timer = TIMER_BY_ACTION[action];
   const kind = MESSAGE_BY_ACTION[action];
+  if (kind !== undefined) return handleMessage(world, messagesFor(world, kind, specStep), step);
+  const { i } = parseActionArguments(args);
+  const timer = TIMER_BY_ACTION[action];
   if (timer !== undefined) {
     const { lastLeaderHeartbeat, leaderInactivityInterval } = electorAt(world, i);
     // Advance the clock past the leader inactivity interval, so that the heartbeat check times out.
     const now = lastLeaderHeartbeat + leaderInactivityInterval;
     return applyInput(world, { node: i, event: { kind: "timer", timer }, now }, step);
   }
-  if (kind !== undefined && j !== null)
-    return deliverMessage(world, { node: i, from: j, kind, specStep }, step);
   return action === "Restart"
     ? { world: restartNode(world, i) }
     : `BlazingMQ has no separate step for ${action}`;
 };
 
-const deliverMessage = (
+/**
+ * Returns the pending messages that a step may concern. The spec chooses `m`, except in a negative test. Only our
+ * restatement also has the receiver `i` and the sender `j` as parameters.
+ */
+const messagesFor = (
+  { bag }: PublishedWorld,
+  kind: ModelMessage["mtype"],
+  { args, after }: PlainStep,
+): readonly ModelMessage[] => {
+  // A stored suite may lack `m`. The next state then shows which message was taken.
+  const remaining = after === null || "m" in args ? undefined : bagOf(after);
+  return [...bag].flatMap(([key, { message, count }]) => {
+    const { m = message, i = message.mdest, j = message.msource } = args;
+    const isRequested =
+      message.mtype === kind && i === message.mdest && j === message.msource && isDeepStrictEqual(m, message);
+    return isRequested && count > (remaining?.get(key)?.count ?? 0) ? message : [];
+  });
+};
+
+/** Of several messages, which the spec must then all reject, delivers one that changes a server, if there is any. */
+const handleMessage = (
   world: PublishedWorld,
-  reception: {
-    readonly node: NodeId;
-    readonly from: NodeId;
-    readonly kind: MessageKind | "NodeUnavailable";
-    readonly specStep: PlainStep;
-  },
+  messages: readonly ModelMessage[],
   step: StepFunction,
 ): StepResult => {
-  const { node, from, kind } = reception;
-  const message = consumedMessage(world, reception);
-  if (message === undefined) return "there is no such message to deliver";
+  const results = messages.map((message) => deliverMessage(world, message, step));
+  const taken = results.filter((result) => typeof result !== "string");
+  const changesServer = ({ world: { electors } }: { readonly world: PublishedWorld }): boolean =>
+    !isDeepStrictEqual(projectPublished({ ...world, electors }), projectPublished(world));
+  return (
+    (taken.length > 1 ? taken.find(changesServer) : undefined) ??
+    taken[0] ??
+    results[0] ??
+    "there is no such message to deliver"
+  );
+};
+
+const deliverMessage = (world: PublishedWorld, message: ModelMessage, step: StepFunction): StepResult => {
+  const { mtype: kind, mdest: node, msource: from } = message;
   const event: ElectorEvent =
     kind === "NodeUnavailable"
       ? { kind: "nodeUnavailable", node: from }
       : { kind: "message", from, message: wireMessage(kind, message) };
   return applyInput({ ...world, bag: adjustCount(world.bag, message, -1) }, { node, event, now: 1 }, step);
-};
-
-/**
- * Returns the pending message that the spec's step consumed, which is the one whose count decreased. In a
- * negative test, any matching message is used.
- */
-const consumedMessage = (
-  { bag }: PublishedWorld,
-  { node, from, kind, specStep }: { node: NodeId; from: NodeId; kind: string; specStep: PlainStep },
-): ModelMessage | undefined => {
-  const pending = [...bag].filter(
-    ([
-      ,
-      {
-        message: { mtype, msource, mdest },
-        count,
-      },
-    ]) => mtype === kind && msource === from && mdest === node && count > 0,
-  );
-  if (pending.length === 0) return undefined;
-  const after = specStep.after === null ? null : bagOf(specStep.after);
-  const [consumed] = pending.filter(
-    ([key, { count }]) => after === null || (after.get(key)?.count ?? 0) < count,
-  );
-  return consumed?.[1].message;
 };
 
 const wireMessage = (kind: MessageKind, { mterm = 0 }: ModelMessage): ElectorMessage => ({

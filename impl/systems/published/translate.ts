@@ -5,7 +5,15 @@ import type { InFlight, Transition, World } from "../../election/core.ts";
 import type { ElectorMessage, ElectorState, NodeId } from "../../elector/types.ts";
 import type { Value } from "../values.ts";
 import type { Bridge } from "./differences.ts";
-import { type Bag, bagValue, adjustCount, type ModelMessage, modelMessage, NODE_VARIABLES } from "./world.ts";
+import {
+  type Bag,
+  bagValue,
+  adjustCount,
+  MESSAGE_BY_ACTION,
+  type ModelMessage,
+  modelMessage,
+  NODE_VARIABLES,
+} from "./world.ts";
 
 /** An event of the published spec, and the 0-based index of its transition in the run. */
 export interface TranslatedStep {
@@ -411,7 +419,28 @@ const applySpecStep = (
   // In the published spec, the acting node may differ from the node that took the step.
   const actor = args?.["i"];
   const state = { ...(elector && nodeState(elector)), messages: bagValue(after) };
-  return { bag: after, event: { node: typeof actor === "string" ? actor : node, action, args, state, at } };
+  return {
+    bag: after,
+    event: {
+      node: typeof actor === "string" ? actor : node,
+      action,
+      args: loggedArguments(specStep),
+      state,
+      at,
+    },
+  };
+};
+
+/** A handler is logged with the message that it chooses, because Bloomberg's own handlers have no parameters. */
+const loggedArguments = ({ action = "", args, consumed = [] }: SpecStep): LogEvent["args"] => {
+  const kind = MESSAGE_BY_ACTION[action];
+  if (kind === undefined) return args;
+  const known = { mdest: args?.["i"], msource: args?.["j"], mtype: kind };
+  const message = consumed.find(({ mdest, msource, mtype }) =>
+    isDeepStrictEqual({ mdest, msource, mtype }, known),
+  );
+  // The published spec may never have sent the message.
+  return { m: message ?? { "#at": Object.entries(known) } };
 };
 
 /** Returns whether a transition changes any of the node's variables in the published spec. */

@@ -25,6 +25,18 @@ export interface ModelMessage {
   readonly mvote?: false;
 }
 
+/** The kind of message that each handler of the published spec takes. */
+export const MESSAGE_BY_ACTION: Readonly<Record<string, ModelMessage["mtype"]>> = {
+  ApplyElectionProposalEvent: "ElectionProposal",
+  ApplyElectionResponseEvent: "ElectionResponse",
+  ApplyScoutingRequestEvent: "ScoutingRequest",
+  ApplyScoutingResponseEvent: "ScoutingResponse",
+  ApplyLeaderHeartbeatEvent: "LeaderHeartbeat",
+  ApplyHeartbeatResponseEvent: "HeartbeatResponse",
+  ApplyLeadershipCessionEvent: "LeadershipCession",
+  ApplyAvailability: "NodeUnavailable",
+};
+
 /** An elector message or an unavailability notice, with its sender and receiver. */
 export interface Envelope {
   readonly from: NodeId;

@@ -11,7 +11,7 @@ const spec = {
   shape: { occurrences: [] },
   warnings: [],
   declarations: { silent: ["Lose"], compose: new Map() },
-  behaviour: { next: { kind: "apply", operator: { kind: "builtin", name: "FALSE" } } },
+  behaviour: { next: { kind: "apply", operator: { kind: "builtin", name: "FALSE" } }, unsubscripted: [] },
   model: { constants: [] },
 } as unknown as LoadedSpec;
 

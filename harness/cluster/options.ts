@@ -65,6 +65,8 @@ export interface ClusterOptions<Port extends string = string, Spec extends SpecT
   readonly setup?: OfNode<Port, readonly Command[] | Promise<readonly Command[]>> | OfNode<Port, void>;
   /** Returns the command of a node's server, or several commands, at each start. They must stay in the foreground. */
   readonly command: OfNode<Port, Command | readonly Command[]>;
+  /** The exit codes after which a node's program is started again. Any other exit makes the run inconclusive. */
+  readonly restartOn?: readonly number[];
   /** Returns further environment variables for a node's programs. An undefined value removes a variable. */
   readonly env?: OfNode<Port, Readonly<Record<string, string | number | undefined>>>;
   /** The user who runs the servers if the tool runs as root, for servers that refuse to run as root. */
@@ -104,7 +106,7 @@ export interface ClusterOptions<Port extends string = string, Spec extends SpecT
   readonly readyTimeout?: number;
   /** The pause between the operations of a client, in milliseconds. Default: 50. */
   readonly pace?: number;
-  /** A run in which fewer operations have a response is inconclusive. Default: 10. */
+  /** A run in which fewer operations have a response is inconclusive. With 0, the clients only make load, and the run has no history. Default: 10. */
   readonly minOperations?: number;
   /** The schedules to run, by name. */
   readonly schedules?: Readonly<Record<string, ScheduleSource<Port>>>;

@@ -69,15 +69,24 @@ const STOP_INTERVAL_MS = 50;
 /** The ways in which a program obeys SIGTERM. Shells and the JVM exit with 143. */
 const STOPPED: readonly unknown[] = [0, 143, "SIGTERM"];
 
+/** Keeps a program that exits at every start from taking a whole processor. */
+const RESTART_DELAY_MS = 500;
+
+type Program = ReturnType<typeof spawnGuarded> & { readonly ended: Promise<unknown>; isRestarting?: true };
+
+/** `awaitRestart` declares the exit as expected. It resolves to false if the programs were stopped during its delay. */
+type ExitListener = (code: number | null, text: string, awaitRestart: () => Promise<boolean>) => void;
+
 /** The processes of one node or client. */
 export class Programs {
   readonly #options: ProgramOptions;
   readonly #marker: string;
-  readonly #running = new Set<ReturnType<typeof spawnGuarded> & { readonly ended: Promise<unknown> }>();
+  readonly #running = new Set<Program>();
   readonly #lastLines: string[] = [];
   #logBytes = 0;
   /** Increases when the programs are told to stop, so that their exits are expected. */
   #generation = 0;
+  #isPaused = false;
 
   constructor(options: ProgramOptions) {
     this.#options = options;
@@ -108,7 +117,7 @@ export class Programs {
   }
 
   /** Starts a program. Unless it is stopped, `onExit` receives its exit code and a description. */
-  start(command: Command, index: number, onExit: (code: number | null, text: string) => void): void {
+  start(command: Command, index: number, onExit: ExitListener): void {
     const { directory, configDir, environment, user, namespace, log, onError } = this.#options;
     const words = toWords(command).map((word, position) =>
       position === 0 && word.includes("/") ? path.resolve(configDir, word) : word,
@@ -138,14 +147,17 @@ export class Programs {
     const ended = new Promise((resolve) => {
       child.on("close", resolve).on("exit", () => setTimeout(resolve, OUTPUT_MS).unref());
     });
-    this.#running.add({ ...guarded, ended });
+    const started = { ...guarded, ended };
+    this.#running.add(started);
     child.on("exit", (code, signal) => {
       const text = `${quoteCommand(words.slice(0, 1))} exited with ${code ?? signal ?? "no status"}`;
-      if (generation === this.#generation) void ended.then(() => onExit(code, text));
+      if (generation === this.#generation)
+        void ended.then(() => onExit(code, text, () => this.#awaitRestart(started, generation)));
     });
   }
 
   signal(signal: NodeJS.Signals): readonly number[] {
+    this.#isPaused = signal === "SIGSTOP";
     const [pids = []] = listProcesses([this.processes]);
     for (const group of this.processes.groups) killGroup(group, signal);
     for (const pid of pids) tryOrNull(() => process.kill(pid, signal));
@@ -160,10 +172,10 @@ export class Programs {
     this.signal("SIGTERM");
     this.signal("SIGCONT");
     await Promise.all(
-      running.map(async ({ child, ended }) => {
-        await ended;
-        const status = child.exitCode ?? child.signalCode;
-        if (generation === this.#generation && !STOPPED.includes(status))
+      running.map(async (program) => {
+        await program.ended;
+        const status = program.child.exitCode ?? program.child.signalCode;
+        if (generation === this.#generation && !program.isRestarting && !STOPPED.includes(status))
           onCrash(
             `${this.#options.name} exited with ${status ?? "no status"} when it was stopped. Make it exit with 0 on SIGTERM${this.output}`,
           );
@@ -185,6 +197,17 @@ export class Programs {
       program.kill();
       this.#running.delete(program);
     }
+  }
+
+  /** The program counts as running during the delay, so that `heal` does not start it a second time. */
+  async #awaitRestart(program: Program, generation: number): Promise<boolean> {
+    program.isRestarting = true;
+    do await sleep(RESTART_DELAY_MS);
+    while (generation === this.#generation && this.#isPaused);
+    if (generation !== this.#generation) return false;
+    program.kill();
+    this.#running.delete(program);
+    return true;
   }
 
   #addLine(file: string, line: string): void {

@@ -81,6 +81,51 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
     expect(schedule).toMatch(/^cut follower1>leader$[^]*^await elected$/mu);
   });
 
+  /** A node that exits with the code that the step `exit` names. */
+  const exiting: Options = {
+    nodes: ["a"],
+    ports: [],
+    operation: undefined,
+    command: () => [
+      "sh",
+      "-c",
+      "echo up; until [ -s code ]; do sleep 0.02; done; c=$(cat code); rm code; echo down; exit $c",
+    ],
+    ready: /up/u,
+    events: { up: /up/u, down: /down/u },
+    steps: { exit: ({ dir }, _, [code = ""]) => writeFile(path.join(dir, "code"), code) },
+    restartOn: [11],
+  };
+
+  test("a node is restarted after the declared exit codes, and after no other", async () => {
+    const { doubts, log, summary } = await run("exit a 11; await up; exit a 6; await down; run 300", exiting);
+    expect(log).toBe("up\ndown\nup\ndown\n");
+    expect(summary).toContain("1 restart after an exit");
+    expect(doubts).toEqual([expect.stringContaining("node a stopped by itself: sh exited with 6")]);
+  });
+
+  test.for(["crash a", "stop a", "pause a"])(
+    "%s keeps a node down whose restart is pending",
+    { tags: "nightly" },
+    async (fault) => {
+      const schedule = `exit a 11; await down; run 100; ${fault}; run 800; heal; await up; run 800`;
+      expect(await run(schedule, exiting)).toMatchObject({ doubts: [], log: "up\ndown\nup\n" });
+    },
+  );
+
+  test(
+    "clients that only make load need no history, but their mistakes count",
+    { tags: "nightly" },
+    async () => {
+      const client = (): Command => ["sh", "-c", "echo down; exec sleep 60"];
+      const load = await run("await down", exiting, { minOperations: 0, client });
+      expect(load).toMatchObject({ doubts: [], trace: undefined });
+      const operation = () => Promise.reject(new TypeError("no function"));
+      const { doubts } = await run("run 1", exiting, { minOperations: 0, operation });
+      expect(doubts).toEqual([expect.stringContaining("operation threw TypeError")]);
+    },
+  );
+
   test("a missed event ends the schedule, and the history has the faults and ends with a gap", async () => {
     const { doubts, trace, data } = await run(
       "await written; isolate leader; await elected within 50; crash a",

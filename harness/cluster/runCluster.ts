@@ -20,7 +20,7 @@ import { toPrintable } from "./printable.ts";
 import { createWorkDirectory } from "./programs.ts";
 import { formatSchedule, parseSchedule, type Schedule, type Step } from "./schedule.ts";
 import { DATA_FILE, Servers, type RunContext } from "./servers.ts";
-import { ClusterError, hasHistory, type Settings } from "./settings.ts";
+import { ClusterError, hasClients, hasHistory, type Settings } from "./settings.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import { callWithin, describeError, describeErrorWithPlace, Timeline } from "./timeline.ts";
 import { claimUncaught } from "./uncaught.ts";
@@ -199,7 +199,7 @@ class Run {
     const watcher = setInterval(() => void this.#checkGuesses().catch(fail), GUESS_INTERVAL_MS);
     try {
       await this.#servers.open();
-      if (hasHistory(settings))
+      if (hasClients(settings))
         this.#clients = new Clients(this.#context, this.#servers.nodes, this.#request.spec);
       const assignments = [...(this.#clients?.nodes ?? [])].map(([name, node]) => `${name} on ${node}`);
       if (assignments.length > 0) timeline.note(`clients: ${assignments.join(", ")}`);
@@ -292,16 +292,19 @@ class Run {
   async #writeHistory(networkFacts: readonly string[]): Promise<ClusterRun> {
     const { settings, directory, timeline } = this.#context;
     const { doubts } = timeline;
-    const recorded = this.#clients && (await readHistory(this.#clients.directory));
+    const recorded =
+      this.#clients && hasHistory(settings) ? await readHistory(this.#clients.directory) : undefined;
     const facts = [formatSeconds(performance.now() - this.#started), ...networkFacts];
     if (this.#uncaughtErrors > 0) facts.push(pluralize(this.#uncaughtErrors, "uncaught connection error"));
+    if (this.#servers.restarts > 0)
+      facts.push(`${pluralize(this.#servers.restarts, "restart")} after an exit`);
+    // A mistake comes first, because it is often the cause of the other doubts.
+    doubts.unshift(...(this.#clients?.ledger.findMistakes() ?? []));
     if (recorded !== undefined && this.#clients !== undefined) {
       const { ledger } = this.#clients;
       facts.unshift(...ledger.describeCounts(recorded));
       if (recorded.longestStallMs > NOTABLE_STALL_MS)
         facts.push(`no operation had a response for ${formatSeconds(recorded.longestStallMs)}`);
-      // A mistake comes first, because it is often the cause of the other doubts.
-      doubts.unshift(...ledger.findMistakes());
       doubts.push(...ledger.findOmissions(recorded, settings.minOperations, timeline.hadFaultSince(0)));
     }
     const logs = path.join(directory, LOGS_DIRECTORY);

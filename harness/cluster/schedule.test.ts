@@ -61,7 +61,8 @@ test.for<readonly [object, string]>([
   [{ nodes: ["../a"] }, "nodes must be"],
   [{ command: undefined }, "command is missing"],
   [{ events: { up: "text" } }, "regular expressions"],
-  [{ minOperations: 0 }, "minOperations must be"],
+  [{ minOperations: -1 }, "minOperations must be"],
+  [{ restartOn: [256] }, "restartOn must be"],
   [{ client: () => ["true"] }, "cannot be combined"],
 ])("invalid options are refused: %j", ([options, message]) => {
   expect(() => settingsWith(options)).toThrow(message);

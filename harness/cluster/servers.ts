@@ -41,6 +41,8 @@ const STAGGER_MS = 100;
 /** The nodes of a run, with their processes. */
 export class Servers {
   readonly nodes: ClusterNode[] = [];
+  /** The number of times that a program was started again because of `restartOn`. */
+  restarts = 0;
   readonly #context: RunContext;
   readonly #programs = new Map<string, Programs>();
   /** The nodes that have logged the line in `ready`. */
@@ -92,8 +94,7 @@ export class Servers {
     const commands = (
       Array.isArray(result) && Array.isArray(result[0]) ? result : [result]
     ) as readonly Command[];
-    for (const [index, command] of commands.entries())
-      programs.start(command, index, (_, text) => this.#reportExit(node, text));
+    for (const [index, command] of commands.entries()) this.#startProgram(node, command, index);
     await network.call("setProcesses", node.name, programs.processes);
   }
 
@@ -233,8 +234,26 @@ export class Servers {
     return true;
   }
 
+  #startProgram(node: ClusterNode, command: Command, index: number): void {
+    const { settings, network, timeline, signal, fail } = this.#context;
+    const programs = this.programsOf(node);
+    const restart = async (isDue: boolean): Promise<void> => {
+      if (!isDue || signal.aborted) return;
+      this.restarts += 1;
+      timeline.note(`${node.name}: started again`);
+      this.#startProgram(node, command, index);
+      await network.call("setProcesses", node.name, programs.processes);
+    };
+    programs.start(command, index, (code, text, awaitRestart) => {
+      if (this.#isReady && code !== null && settings.restartOn.includes(code)) {
+        timeline.note(`${node.name}: ${text}`);
+        awaitRestart().then(restart).catch(fail);
+      } else this.#reportExit(node, text);
+    });
+  }
+
   #reportExit(node: ClusterNode, text: string): void {
-    const { timeline, fail } = this.#context;
+    const { directory, timeline, fail } = this.#context;
     const { output } = this.programsOf(node);
     if (this.#isReady) {
       timeline.note(`${node.name}: ${text}`);
@@ -243,7 +262,7 @@ export class Servers {
     }
     const repair = /in use|EADDRINUSE/iu.test(output)
       ? "A port is in use. Add every port of the server to ports, and pass node.listen to the server."
-      : "Correct command. The server must stay in the foreground.";
+      : `Correct command. The server must stay in the foreground. Its whole output is in ${path.join(directory, LOGS_DIRECTORY)}.`;
     fail(new ClusterError(`node ${node.name} stopped before it was ready: ${text}${output}`, repair));
   }
 }

@@ -13,6 +13,7 @@ export class ClusterError extends Error {
 }
 
 type Defaulted =
+  | "restartOn"
   | "events"
   | "clientEvents"
   | "roles"
@@ -75,6 +76,10 @@ const RULES: Readonly<Record<keyof ClusterOptions, Rule>> = {
   network: ['"private" or "proxies"', (value) => value === "private" || value === "proxies"],
   setup: FUNCTION,
   command: FUNCTION,
+  restartOn: [
+    "a list of exit codes from 0 to 255",
+    (value) => Array.isArray(value) && value.every(integer(0, 255)[1]),
+  ],
   env: FUNCTION,
   user: ["{ uid, gid }", (value) => isObject(value) && [value["uid"], value["gid"]].every(Number.isInteger)],
   ready: ["a function or a regular expression", (value) => isFunction(value) || value instanceof RegExp],
@@ -92,7 +97,7 @@ const RULES: Readonly<Record<keyof ClusterOptions, Rule>> = {
   finishTimeout: integer(1, MAX_MS),
   readyTimeout: integer(1, MAX_MS),
   pace: integer(0, MAX_MS),
-  minOperations: integer(1, 2_000_000),
+  minOperations: integer(0, 2_000_000),
   schedules: named("schedules", (value) => isFunction(value) || [value].flat().every(isString)),
   randomRuns: integer(0, 1000),
   faults: [
@@ -128,6 +133,7 @@ export const toSettings = (input: ClusterOptions): Settings => {
   const faults = (options.faults ?? FAULTS).filter((fault) => hasLinks || !LINK_FAULTS.includes(fault));
   const { timeout = 5000 } = options;
   return {
+    restartOn: [],
     events: {},
     clientEvents: [],
     roles: {},
@@ -147,5 +153,7 @@ export const toSettings = (input: ClusterOptions): Settings => {
   };
 };
 
-export const hasHistory = ({ operation, client, finish }: Settings): boolean =>
+export const hasClients = ({ operation, client, finish }: Settings): boolean =>
   (operation ?? client ?? finish) !== undefined;
+
+export const hasHistory = (settings: Settings): boolean => hasClients(settings) && settings.minOperations > 0;

@@ -40,3 +40,18 @@ describe("the search summary of a verdict", () => {
     expect(formatTrace(trace, { verbose: true })).toEqual(["conforms     run.ndjson: 3 of 3 events matched"]);
   });
 });
+
+test("a run whose events all match leads with the property, and has no blocked events", () => {
+  const event = { line: 4, event: 3, action: "Add", args: {}, frontier: [], frontierStates: 1, enabled: [] };
+  const trace: TraceReport = {
+    ...traceOf("diverges", {}),
+    divergence: { ...event, why: [{ kind: "law", name: "Calm" }], summary: "Add violates Calm" },
+    waiting: [{ line: 9, action: "Make", args: {}, why: [] }],
+    broken: [{ name: "Calm", line: 4 }],
+  };
+  expect(formatTrace(trace, { verbose: false })).toEqual([
+    "diverges     run.ndjson: violates Calm",
+    "  all 3 events match the spec, but a property is violated:",
+    "  run.ndjson:4: Calm",
+  ]);
+});

@@ -7,6 +7,7 @@ import type {
   TraceReport,
 } from "../check/checkReport.ts";
 import { causesOf } from "../check/result/causes.ts";
+import { hasOnlyPropertyViolations } from "../check/result/propertyViolations.ts";
 import { MANY_RUNS } from "../check/result/shownRuns.ts";
 import type { MultiSpecReport } from "./report.ts";
 import { distinctProblems } from "../../traces/problem.ts";
@@ -104,7 +105,7 @@ const formatSpecResult = (
   const { verdict, events, matched } = trace;
   const matchedPrefix = verdict === "conforms" ? "" : `${matched} of `;
   return [
-    `${verdict.padEnd(12)} ${name}: ${matchedPrefix}${pluralize(events, "event")}`,
+    `${verdict.padEnd(12)} ${name}: ${describeViolations(trace) ?? matchedPrefix + pluralize(events, "event")}`,
     ...formatRecordCounts([trace], "  "),
     ...formatTrace({ ...trace, records: undefined }, { verbose: false, explain: explainCommand }).slice(1),
   ];
@@ -199,7 +200,7 @@ export const formatTrace = (
     divergence?.merged?.isReached === false
       ? `${pluralize(events, "event")}, with a conflict`
       : `${matched} of ${pluralize(events, "event")} matched`;
-  const heading = `${verdict.padEnd(12)} ${file}: ${extent}`;
+  const heading = `${verdict.padEnd(12)} ${file}: ${describeViolations(trace) ?? extent}`;
   const pending = formatPending(trace, verbose);
   const records = formatRecordCounts([trace], "  ");
   if (verdict === "conforms" && verbose)
@@ -214,7 +215,9 @@ export const formatTrace = (
     divergence &&
       !hasOnlyPropertyViolations(trace) &&
       formatDivergence(file, divergence, { verbose, command }),
-    (verbose || !isExplainedByAnomaly(divergence)) && formatBlockedEvents(file, blockedEvents),
+    !hasOnlyPropertyViolations(trace) &&
+      (verbose || !isExplainedByAnomaly(divergence)) &&
+      formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
     formatAdvice(trace),
     trace.assumption !== undefined && `  this assumes that ${trace.assumption}`,
@@ -364,16 +367,11 @@ const relativeToRun = (run: string, file: string): string => {
   return file.startsWith(directory) ? file.slice(directory.length) : file;
 };
 
-/**
- * Returns whether every event of a run matches a step of the spec, so that the only failures are property
- * violations.
- */
-const hasOnlyPropertyViolations = ({ divergence, broken: violations = [] }: TraceReport): boolean =>
-  violations.length > 0 &&
-  (divergence === undefined ||
-    divergence.why.some(
-      (reason) => reason.kind === "law" && violations.some(({ name }) => name === reason.name),
-    ));
+/** Replaces the number of matched events in a heading, if all events match. */
+const describeViolations = (trace: TraceReport): string | undefined =>
+  hasOnlyPropertyViolations(trace)
+    ? `violates ${joinNames((trace.broken ?? []).map(({ name }) => name))}`
+    : undefined;
 
 /** Lists the properties that a run violates. */
 const formatViolations = (trace: TraceReport): readonly string[] => {

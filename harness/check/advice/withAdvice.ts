@@ -7,6 +7,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ConfigAdvice } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
 import { listCauses } from "../result/causes.ts";
+import { hasOnlyPropertyViolations } from "../result/propertyViolations.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { ValidationResult } from "../result/validationResult.ts";
 import type { ValidationSession } from "../validate/session.ts";
@@ -83,9 +84,12 @@ export const withAdvice = async (
   };
 };
 
-/** Selects runs that reports explain. A negative trace is meant to diverge. */
+/** Selects runs that reports explain. A negative trace is meant to diverge, and matching events need no advice. */
 const selectRuns = ({ traces, spec }: ValidationResult): readonly ValidatedTrace[] => {
-  const failures = traces.filter(({ outcome }) => !outcome.expected && hasMismatch(outcome.report));
+  const failures = traces.filter(
+    ({ outcome }) =>
+      !outcome.expected && hasMismatch(outcome.report) && !hasOnlyPropertyViolations(outcome.report),
+  );
   const byName = new Map(failures.map((trace) => [trace.file, trace]));
   return listCauses(traces, spec.literals)
     .flatMap(({ example }) => byName.get(example) ?? [])

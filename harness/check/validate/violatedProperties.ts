@@ -4,6 +4,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { PropertyViolation } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
+import { blamedProperties } from "../result/propertyViolations.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "./session.ts";
 import { validateSource, type DecidedTrace } from "./validateSources.ts";
@@ -39,6 +40,10 @@ export const withViolatedProperties = async (
 
 const violatedNames = (outcome: TraceOutcome | undefined): readonly string[] =>
   outcome?.report.verdict === "diverges" ? (outcome.violated ?? []) : [];
+
+/** A search in which only one property has ruled out steps is also a search with only that property. */
+const isRefutedBy = (name: string, outcome: TraceOutcome): boolean =>
+  violatedNames(outcome).every((other) => other === name) && blamedProperties(outcome.report).includes(name);
 
 const withOnlyProperties = (spec: LoadedSpec, isEnabled: (name: string) => boolean): LoadedSpec => {
   const { invariants, properties, specification } = spec.cfg;
@@ -90,19 +95,19 @@ const findViolations = async (
   // Check each property alone, because it may have rejected the run only in combination with another.
   const violations: PropertyViolation[] = [];
   for (const name of disabledProperties) {
-    const { divergence, matched = 0 } =
-      (await validateWith((property) => property === name, "conforms")).outcome?.report ?? {};
+    const outcome = isRefutedBy(name, initialOutcome)
+      ? initialOutcome
+      : (await validateWith((property) => property === name, "conforms")).outcome;
+    const { divergence, matched = 0 } = outcome?.report ?? {};
     if (divergence !== undefined && matched < longestPrefix)
-      violations.push({
-        name,
-        line: divergence.line,
-        ...(divergence.file !== undefined && { file: divergence.file }),
-      });
+      violations.push({ name, line: divergence.line, ...(divergence.file && { file: divergence.file }) });
   }
   if (violations.length === 0) return undefined;
   const laterResult =
     latestOutcome?.report.verdict === "diverges" ? await validateWith(isStillEnabled, "all") : undefined;
   const divergesLater = laterResult?.outcome?.report.verdict === "diverges";
+  // Without a witness, the report must not say that all events match.
+  if (laterResult !== undefined && !divergesLater) return undefined;
   const reportedOutcome = divergesLater
     ? { ...initialOutcome, ...laterResult.outcome, coverage: initialOutcome.coverage }
     : attributeToProperties(initialOutcome, violations);
@@ -114,17 +119,23 @@ const findViolations = async (
 
 /**
  * Attributes the divergence to the violated properties, for a run whose events the spec allows. A property
- * may have rejected an earlier step of the event, or a silent step before it.
+ * may have rejected an earlier step of the event, or a silent step before it. No event needs a correction.
  */
 const attributeToProperties = (
   outcome: TraceOutcome,
   violations: readonly PropertyViolation[],
 ): TraceOutcome => {
   const { report } = outcome;
-  const isAttributed = report.divergence?.why.some(
-    (reason) => reason.kind === "law" && violations.some(({ name }) => name === reason.name),
-  );
-  if (report.divergence === undefined || isAttributed === true) return outcome;
-  const propertyReasons = violations.map(({ name }) => ({ kind: "law", name }) as const);
-  return { ...outcome, report: { ...report, divergence: { ...report.divergence, why: propertyReasons } } };
+  if (report.divergence === undefined) return outcome;
+  const names = violations.map(({ name }) => name);
+  const isAttributed = blamedProperties(report).some((name) => names.includes(name));
+  const divergence = {
+    ...report.divergence,
+    ...(report.divergence.looksLike && { looksLike: [] }),
+    ...(!isAttributed && {
+      why: names.map((name) => ({ kind: "law", name }) as const),
+      summary: `the run violates ${names.join(", ")}`,
+    }),
+  };
+  return { ...outcome, untried: undefined, report: { ...report, divergence } };
 };

@@ -151,6 +151,8 @@ export interface TraceReport {
    * the diverging event.
    */
   readonly broken?: readonly PropertyViolation[];
+  /** The `findings` of the config file for the properties that the run violates. Absent if there are none. */
+  readonly findings?: readonly { readonly property: string; readonly mayIndicate: readonly string[] }[];
   /** The liveness properties that are pending at the end of a run that does not diverge. Absent if there are none. */
   readonly pending?: {
     readonly obligations: readonly PendingObligation[];

@@ -23,7 +23,7 @@ import {
 import { strictWarnings } from "../verdict.ts";
 import { toDisplayPath } from "./cases/displayPath.ts";
 import { pluralize, joinNames, formatSeconds, quoteCommand } from "../text.ts";
-import { warningLines } from "../warnings.ts";
+import { isAcceptedViolation, warningLines } from "../warnings.ts";
 import {
   flattenLines,
   joinLines,
@@ -92,7 +92,7 @@ export const formatMultiSpecReport = displaying(
       }),
       checks.flatMap(({ name, traces }) => formatWitnesses(traces, verbose, `${name}: `)),
       formatErrors(distinctProblems(errors)),
-      verbose && warningLines(warnings, verbose),
+      warningLines(verbose ? warnings : warnings.filter(isAcceptedViolation), verbose),
       `${pluralize(runs.length, "run")}, ${formatSeconds(durationMs)}`,
     );
   },
@@ -219,6 +219,9 @@ export const formatTrace = (
       (verbose || !isExplainedByAnomaly(divergence)) &&
       formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
+    trace.findings?.map(
+      ({ property, mayIndicate }) => `  ${property} may indicate: ${mayIndicate.join(", ")}`,
+    ),
     formatAdvice(trace),
     trace.assumption !== undefined && `  this assumes that ${trace.assumption}`,
     trace.abridged && `  to explain this run in full, ${CHECK_ALONE}`,

@@ -5,7 +5,7 @@ import type { Tally } from "../check/mutate/mutate.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import { formatSeconds, formatTable, pluralize } from "../text.ts";
 import { flattenLines, formatErrors } from "./lines.ts";
-import { isAcknowledged, warningLine } from "../warnings.ts";
+import { isAcknowledged, isOnlyCounted, warningLine } from "../warnings.ts";
 import { describeRequirement, formatCheckReport } from "./checkText.ts";
 import { formatProjectCoverage, summarizeProjectCoverage } from "./coverageText.ts";
 import { formatDriftSummary } from "./driftText.ts";
@@ -82,7 +82,7 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
 
 /** Unlike `warningLines`, does not list the codes of acknowledged warnings, which say nothing without the manual. */
 const summarizeWarnings = (warnings: readonly Problem[], verbose: boolean): readonly string[] => {
-  const shown = warnings.filter((warning) => verbose || !isAcknowledged(warning));
+  const shown = warnings.filter((warning) => verbose || !isOnlyCounted(warning));
   const hiddenCount = warnings.length - shown.length;
   return flattenLines(
     shown.map(warningLine),

@@ -62,6 +62,8 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG099: ["the converter returns `late`, but `lateEvents` is not set (warning)", "Add `lateEvents: true` to the config file."],
   CFG100: ["a step names no run, and only an ordinary step has named the run above (warning)", "Return the key of every step as `run`, or start each run with `[{ run: key }, event]`."],
   CFG101: ["`maySkip` cannot see the parts of a record for which `fromLog` returns a list (warning)", "Make sure that `fromLog` drops no part silently, and acknowledge the warning."],
+  CFG110: ["a run violates a property whose violations the config file accepts (warning)", "Fix the known weakness, and remove the property from `acknowledge`."],
+  CFG111: ["an acknowledgement of CFG110 names no property, or one that is not checked", "List invariants or properties of the cfg in `about`."],
   COV001: ["the coverage file cannot be read", "Check the path and its permissions."],
   COV002: ["the coverage file is larger than 64 MiB", "Pass a coverage.json that tla-conformance wrote."],
   COV003: ["the coverage file is malformed", "Write the file again."],

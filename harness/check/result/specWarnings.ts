@@ -15,6 +15,7 @@ import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { truncateText, joinNames } from "../../text.ts";
 import { groupItems } from "../../collections.ts";
 import { authored } from "../../spec/load/authoredSource.ts";
+import { withAllProperties } from "./acceptedProperties.ts";
 
 /**
  * Returns warnings about the parts of the cfg that trace validation ignores or cannot check, and about
@@ -23,9 +24,9 @@ import { authored } from "../../spec/load/authoredSource.ts";
 export const collectSpecWarnings = (spec: LoadedSpec): readonly Problem[] => [
   ...spec.warnings,
   ...warnUncheckedSections(spec),
-  ...warnNoInvariants(spec),
+  ...warnNoInvariants(withAllProperties(spec)),
   ...warnOmittedVariables(spec),
-  ...warnUnlistedInvariants(spec),
+  ...warnUnlistedInvariants(withAllProperties(spec)),
 ];
 
 const warnNoInvariants = (spec: LoadedSpec): readonly Problem[] => {

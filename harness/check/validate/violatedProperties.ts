@@ -4,6 +4,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { PropertyViolation } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
+import { withOnlyProperties } from "../result/acceptedProperties.ts";
 import { blamedProperties } from "../result/propertyViolations.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "./session.ts";
@@ -44,17 +45,6 @@ const violatedNames = (outcome: TraceOutcome | undefined): readonly string[] =>
 /** A search in which only one property has ruled out steps is also a search with only that property. */
 const isRefutedBy = (name: string, outcome: TraceOutcome): boolean =>
   violatedNames(outcome).every((other) => other === name) && blamedProperties(outcome.report).includes(name);
-
-const withOnlyProperties = (spec: LoadedSpec, isEnabled: (name: string) => boolean): LoadedSpec => {
-  const { invariants, properties, specification } = spec.cfg;
-  const cfg = {
-    ...spec.cfg,
-    invariants: invariants.filter(isEnabled),
-    properties: properties.filter(isEnabled),
-    specification: specification !== null && isEnabled(specification) ? specification : null,
-  };
-  return { ...spec, cfg };
-};
 
 const findViolations = async (
   run: Trace,

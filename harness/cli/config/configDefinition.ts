@@ -124,7 +124,7 @@ const AcknowledgedWarning = Schema.Struct({
   ),
   about: optional(
     Names.check(Schema.isMinLength(1)),
-    "The variables, actions or arguments that the warning may name. If it names any other, it is reported as usual. Default: any.",
+    "The variables, actions, arguments or properties that the warning may name. If it names any other, it is reported as usual. Default: any.",
   ),
   reason: required(
     Schema.String.check(Schema.isPattern(/\S/u)).annotate({
@@ -244,6 +244,10 @@ const TRACE_KEYS = {
       }).annotate({ "x-expected": '{ "steps": 10 } or { "ms": 500 }' }),
     ),
     "Maps the name of a liveness property to the number of `steps` or `ms` for which it may be pending (docs/obligations.md).",
+  ),
+  findings: optional(
+    Schema.Record(Schema.String, Names.check(Schema.isMinLength(1))),
+    "Maps the name of a property to the known bugs that its violation may indicate. Reports name them (docs/reference/config.md#known-weaknesses).",
   ),
 };
 

@@ -60,8 +60,8 @@ export interface AcknowledgedWarning {
   /** The code of the warning, such as VAC002. */
   readonly code: string;
   /**
-   * The variables, actions or arguments that the warning may name. If it names any other, it is reported as usual.
-   * Default: any.
+   * The variables, actions, arguments or properties that the warning may name. If it names any other, it is
+   * reported as usual. Default: any.
    */
   readonly about?: readonly string[];
   /** Why the warning is acceptable. */
@@ -180,6 +180,11 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
       }
     >
   >;
+  /**
+   * Maps the name of a property to the known bugs that its violation may indicate. Reports name them
+   * (docs/reference/config.md#known-weaknesses).
+   */
+  readonly findings?: Readonly<Record<string, readonly string[]>>;
   /**
    * Converts the records of an existing log to events: a function, or a program in any language
    * (docs/existing-logs.md). Applies to files in `traces` or on the command line that are not in the trace format.

@@ -38,6 +38,8 @@ export interface Project {
   readonly slow: boolean;
   /** The warnings that are expected for this system. */
   readonly acknowledge: readonly Acknowledgement[];
+  /** The known bugs that a violation of each property may indicate. */
+  readonly findings?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly declarations: Declarations;
   readonly declaredIn: DeclarationSource;
 }

@@ -31,7 +31,7 @@ import { modelName } from "../../spec/load/loadModel.ts";
 export interface ConfigFile {
   readonly projects: readonly Project[];
   /** Settings that also apply to a spec given on the command line. */
-  readonly shared: Pick<Project, "quint" | "libraries" | "acknowledge" | "declarations">;
+  readonly shared: Pick<Project, "quint" | "libraries" | "acknowledge" | "findings" | "declarations">;
   /** The reporters to use unless the command line specifies others. */
   readonly reporters: readonly Reporter[];
 }
@@ -221,6 +221,7 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
     ...(quint && { quint }),
     libraries: libraries.map((name) => path.resolve(path.dirname(file), name)),
     acknowledge,
+    ...(system.findings && { findings: system.findings }),
     declarations: {
       silent,
       maxSilent,

@@ -5,6 +5,7 @@ import { allOf, failure, success, type Result } from "../../../traces/problem.ts
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
+import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
@@ -112,7 +113,9 @@ export const openSpecForTraces = async (
 ): Promise<Result<LoadedSpec>> => {
   const spec = await openSpec({ ...project, needsAllDefinitions: true }, session);
   if (!spec.ok) return spec;
-  return applyDeclarations(withInitChains(spec.value, session), project.declarations, project.declaredIn);
+  const { declarations, declaredIn, acknowledge } = project;
+  const declared = applyDeclarations(withInitChains(spec.value, session), declarations, declaredIn);
+  return declared.ok ? withoutAcceptedProperties(declared.value, acknowledge, declaredIn.file) : declared;
 };
 
 /** Returns the system that `--spec` or `--project` selects, or else the first system in the config file. */
@@ -194,6 +197,7 @@ const projectFromCommandLine = async (
     quint,
     libraries = [],
     acknowledge = [],
+    findings,
     declarations = { ...NO_DECLARATIONS, findFromLog: nearestFromLog(spec) },
   } = config === undefined ? {} : orFail(await readConfig(config)).shared;
   const source = { specFile: spec, cfgFile: cfg, libraries, ...(isQuintFile(spec) && { quint }) };
@@ -218,6 +222,7 @@ const projectFromCommandLine = async (
     witnesses: 0,
     slow: false,
     acknowledge,
+    findings,
     declarations,
     declaredIn: { file: config, silentOnCommandLine: false },
   };

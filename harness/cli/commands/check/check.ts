@@ -49,7 +49,7 @@ import {
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addAdvice } from "./advice.ts";
-import { addEvidence, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { addEvidence, addKnownWeaknesses, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
@@ -144,8 +144,9 @@ export const checkOpened = async (
   // `--every-order` allows no silent actions.
   const advised = everyOrder === true ? marked : await addAdvice(marked, runs, spec, session);
   const explained = options.isExplaining === true ? advised : await addEvidence(advised, runs, spec, session);
+  const annotated = await addKnownWeaknesses(explained, runs, { project, spec }, { ...session, everyOrder });
   const unreadWarnings = await warnUnreadFiles(paths, files, project);
-  const validation = withProjectWarnings(explained, project, [...input.warnings, ...unreadWarnings]);
+  const validation = withProjectWarnings(annotated, project, [...input.warnings, ...unreadWarnings]);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)

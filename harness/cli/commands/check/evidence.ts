@@ -1,12 +1,15 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import { authoredName, type RelaxedSpec } from "../../../check/result/acceptedProperties.ts";
+import { withFindings } from "../../../check/result/propertyViolations.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
+import type { RunSession } from "../../../check/validateTraces.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
 
-// Applies `mustReject`, `mustReach` and `acknowledge` for `check` and `run`. The code is imported lazily, because
-// a fully cached check without these keys does not need it.
+// Applies `mustReject`, `mustReach`, `findings` and `acknowledge` for `check` and `run`. The code is imported
+// lazily, because a fully cached check without these keys does not need it.
 
 type Runs = readonly (string | MergedRun)[];
 
@@ -33,6 +36,30 @@ export const addEvidence = async (
     verdictsFor: (restricted) =>
       session.cache?.verdicts(restricted, { coverage: false, reasons: "conforms" }),
   });
+};
+
+export const addFindings = (
+  result: ValidationResult,
+  { findings }: Project,
+  spec: LoadedSpec,
+): ValidationResult => {
+  if (findings === undefined) return result;
+  const byProperty = new Map(Object.entries(findings));
+  const findingsOf = (property: string) => byProperty.get(authoredName(property, spec));
+  return { ...result, traces: result.traces.map((trace) => withFindings(trace, findingsOf)) };
+};
+
+/** Adds the findings for the violations that fail, and warnings for those that are accepted. */
+export const addKnownWeaknesses = async (
+  result: ValidationResult,
+  runs: Runs,
+  { project, spec }: { readonly project: Project; readonly spec: RelaxedSpec },
+  session: RunSession,
+): Promise<ValidationResult> => {
+  const named = addFindings(result, project, spec);
+  if (spec.fullCfg === undefined) return named;
+  const { withAcceptedViolations } = await import("../../../check/findAcceptedViolations.ts");
+  return withAcceptedViolations(named, runs, spec, session);
 };
 
 /** Adds the warnings about the input, and the acknowledgements that the report applies to all its warnings. */

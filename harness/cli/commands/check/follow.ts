@@ -22,7 +22,7 @@ import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { addFindings, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 
 interface FollowOptions extends Pick<CommonOptions, "shard"> {
   readonly merge?: boolean | undefined;
@@ -55,7 +55,9 @@ export const followLogs = async (
   const { reordered: _, ...result } = await withoutInterrupts(() =>
     validateStream({ source }, spec, { ...session, keepGoing, ownsRun }),
   );
-  const marked = await markNegativeRuns(result, project, [{ files: source.logs }]);
+  const marked = await markNegativeRuns(addFindings(result, project, spec), project, [
+    { files: source.logs },
+  ]);
   return withProjectWarnings(withLoggedEvidence(marked, spec), project, warnings);
 };
 

@@ -28,7 +28,7 @@ import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addAdvice } from "../check/advice.ts";
-import { addEvidence, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
+import { addEvidence, addKnownWeaknesses, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
@@ -111,7 +111,8 @@ export const validateProject = async (
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
   const withEvidence = await addEvidence(await addAdvice(marked, runs, spec, session), runs, spec, session);
-  const validation = withProjectWarnings(withEvidence, project, [...warnings, ...unread]);
+  const annotated = await addKnownWeaknesses(withEvidence, runs, { project, spec }, session);
+  const validation = withProjectWarnings(annotated, project, [...warnings, ...unread]);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);

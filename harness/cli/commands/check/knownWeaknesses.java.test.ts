@@ -1,0 +1,78 @@
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import type { CheckReport } from "../../../check/checkReport.ts";
+import { toolchain } from "../../../check/fixtures/validate.ts";
+import { packageFile } from "../../../files.ts";
+
+const directory = directoryForSuite();
+
+const traceOf = (...actions: readonly string[]): string =>
+  actions.map((action, index) => `${JSON.stringify({ seq: index + 1, action })}\n`).join("");
+
+const FILES = {
+  "Counter.tla": `---- MODULE Counter ----
+EXTENDS Naturals
+VARIABLE n
+Init == n = 0
+Up == n' = n + 1
+Drop == n = 1 /\\ n' = 0
+Next == Up \\/ Drop
+LowInv == n < 2
+HighInv == n < 3
+====`,
+  "Counter.cfg": "INIT Init NEXT Next INVARIANTS LowInv HighInv",
+  "good.ndjson": traceOf("Up", "Drop"),
+  "known.ndjson": traceOf("Up", "Up"),
+  "mismatch.ndjson": traceOf("Up", "Up", "Drop"),
+  "other.ndjson": traceOf("Up", "Up", "Up"),
+};
+
+const SYSTEM = { spec: "Counter.tla", cfg: "Counter.cfg", models: {}, findings: { HighInv: ["overflow"] } };
+
+const accepting = (about?: readonly string[]) => ({
+  ...SYSTEM,
+  acknowledge: [{ code: "CFG110", about, reason: "Known." }],
+});
+
+const execute = (config: object, command: string) => {
+  for (const [name, text] of Object.entries({ ...FILES, "conformance.config.json": JSON.stringify(config) }))
+    writeFileSync(path.join(directory, name), text);
+  const args = [packageFile("dist", "cli.js"), ...command.split(" ")];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: directory, encoding: "utf8" });
+  return { stdout, text: `exit ${status}\n${stdout}` };
+};
+
+describe.skipIf(!toolchain.ok)("an accepted violation", { timeout: 300_000 }, () => {
+  test("hides neither a later mismatch nor another property", () => {
+    const { stdout } = execute(accepting(["LowInv"]), "check *.ndjson --json");
+    const { traces, warnings } = JSON.parse(stdout) as CheckReport;
+    expect(traces).toMatchObject([
+      { verdict: "conforms" },
+      { verdict: "conforms" },
+      { verdict: "diverges", divergence: { action: "Drop" } },
+      { verdict: "diverges", findings: [{ property: "HighInv", mayIndicate: ["overflow"] }] },
+    ]);
+    expect(warnings.filter(({ code }) => code.startsWith("CFG"))).toMatchObject([
+      { message: "LowInv is violated in 1 run: known.ndjson:2", acknowledged: "Known." },
+    ]);
+  });
+
+  test("is printed by run and merge, and fails again without its entry", { tags: "nightly" }, () => {
+    const config = { ...accepting(["LowInv", "HighInv"]), traces: ["good.ndjson", "other.ndjson"] };
+    const printed = /^exit 0.*LowInv is violated in 1 run: other.ndjson:2.*HighInv is violated/su;
+    expect(execute(config, "run").text).toMatch(printed);
+    for (const shard of ["1/2", "2/2"]) execute(config, `check --shard ${shard} --out-dir parts`);
+    expect(execute(config, "merge parts/shards").text).toMatch(printed);
+    expect(execute(accepting(["LowInv"]), "check other.ndjson").text).toMatch(
+      /^exit 1.*HighInv may indicate: overflow/su,
+    );
+  });
+
+  test("must name a property of the cfg", { tags: "nightly" }, () => {
+    for (const about of [undefined, ["Next"]])
+      expect(execute(accepting(about), "check good.ndjson --json").text).toMatch(/^exit 65.*CFG111/su);
+  });
+});

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { LOGS_DIRECTORY, SCHEDULE_FILE } from "../../traces/files/clusterRun.ts";
+import { LOGS_DIRECTORY, SCHEDULE_FILE, TIMELINE_FILE } from "../../traces/files/clusterRun.ts";
 import { encodeTrace } from "../../traces/format/encode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../traces/format/itf.ts";
 import type { Result } from "../../traces/problem.ts";
@@ -285,7 +285,7 @@ class Run {
       ...timeline.entries.map(({ at, text }) => `${new Date(at).toISOString()} ${text}\n`),
       ...this.#evidence.links.map((link) => `link ${linkName(link)}: ${describeTraffic(link)}\n`),
     ];
-    writeFileSync(path.join(directory, "timeline.txt"), lines.join(""));
+    writeFileSync(path.join(directory, TIMELINE_FILE), lines.join(""));
   }
 
   /** A doubt becomes a gap at the end of the history, so that a later `check` of the file cannot pass either. */

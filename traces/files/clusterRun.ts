@@ -4,7 +4,11 @@ import path from "node:path";
 // The layout of the directory that `cluster()` writes for each run.
 
 export const SCHEDULE_FILE = "schedule.scenario";
+export const TIMELINE_FILE = "timeline.txt";
 export const LOGS_DIRECTORY = "logs";
+
+export const isClusterTimeline = (file: string): boolean =>
+  path.basename(file) === TIMELINE_FILE && existsSync(path.join(file, "..", SCHEDULE_FILE));
 
 /** Returns the directory with all logs of a cluster's run, if the given directory is that one or below it. */
 export const findClusterLogs = (directory: string): string | undefined => {

@@ -6,6 +6,7 @@ import { uncompressedName } from "./compression.ts";
 import { withoutJepsenTests } from "./jepsenStore.ts";
 import { readTextPrefix } from "./regularFile.ts";
 import { parseLogParts } from "./rotatedLogs.ts";
+import { isClusterTimeline } from "./clusterRun.ts";
 import { listFiles } from "./traceFile.ts";
 
 /** Matches the names that say that a file is a log. */
@@ -38,6 +39,7 @@ export const unreadFileWarnings = async (
     for (const { file, log } of parseLogParts(await withoutJepsenTests(listed))) {
       const name = path.relative(directory, file);
       if (read.has(file) || /(?:^|[\\/])\./u.test(name) || isCovered(file, log)) continue;
+      if (isClusterTimeline(file)) continue;
       const kind = await classify(file, readsLogs);
       if (kind !== undefined) (kind === "likely" ? likely : possible).push(name);
     }

@@ -103,3 +103,16 @@ it("replaces {python} in a command, but not a variable of the shell", async () =
   const command = `python=a; {python} -c "open('$CONFORMANCE_FOLDER/\${python}.ndjson', 'w')"`;
   expect(await recordOutcome(command, new AbortController().signal)).toBe("recorded");
 });
+
+it.each([
+  ["one/logs/a.log", "a.log schedule.scenario timeline.txt"],
+  ["one/history.ndjson two/history.ndjson", "one/schedule.scenario one/timeline.txt two/timeline.txt"],
+])("copies the schedules and timelines of %s to --out", async (files, expected) => {
+  const out = path.join(tempDir, String(Math.random()));
+  const config = `${out}.config.json`;
+  const command = `cd "$CONFORMANCE_FOLDER"; for r in one two; do mkdir -p $r/logs; touch $r/schedule.scenario $r/timeline.txt; done; touch ${files}`;
+  writeFileSync(config, JSON.stringify({ spec: "Lock.tla", cfg: "Lock.cfg", record: command }));
+  const context = { env: {}, signal: new AbortController().signal, progress: () => undefined };
+  await record([], { config, out, outDir: path.join(tempDir, "runs") }, context);
+  expect(readdirSync(out, { recursive: true })).toEqual(expect.arrayContaining(expected.split(" ")));
+});

@@ -1,10 +1,11 @@
+import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { glob } from "tinyglobby";
 import { findPython } from "../../../languages/python/interpreter.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isObject } from "../../../traces/format/jsonValue.ts";
-import { listClusterLogs, SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
+import { findClusterLogs, SCHEDULE_FILE, TIMELINE_FILE } from "../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { problemLines, errorToString, quoteCommand } from "../../text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
@@ -97,19 +98,18 @@ const copyTraces = async (
     throw usageError("USE022", `the recorder wrote ${files.length} traces`, "Pass a directory to --out.");
   const outputs: (RecordedCounts & { readonly file: string })[] = [];
   const problems: Problem[] = [];
-  const clusterLogs = listClusterLogs(files);
+  const runs = listClusterRuns(files);
   // In one directory, the logs of several runs of a cluster would become one run.
-  const isFlat =
-    clusterLogs.length <= 1 && new Set(files.map((file) => path.basename(file))).size === files.length;
-  // The schedule marks the logs next to it as one run.
-  for (const logs of isFlat || out === undefined ? [] : clusterLogs) {
-    const schedule = path.join(logs, "..", SCHEDULE_FILE);
-    const target = path.join(out ?? "", path.relative(directory, schedule));
-    failOn(await writeText(target, await readFile(schedule, "utf8"), force));
-  }
+  const isFlat = runs.length <= 1 && new Set(files.map((file) => path.basename(file))).size === files.length;
+  const nameOf = (source: string): string =>
+    isFlat ? path.basename(source) : path.relative(directory, source);
+  // The schedule also marks the logs next to it as one run.
+  const runFiles = runs.flatMap((run) => [SCHEDULE_FILE, TIMELINE_FILE].map((name) => path.join(run, name)));
+  if (out !== undefined && !isSingleFile)
+    for (const source of runFiles.filter((file) => existsSync(file)))
+      failOn(await writeText(path.join(out, nameOf(source)), await readFile(source, "utf8"), force));
   for (const source of files) {
-    const name = isFlat ? path.basename(source) : path.relative(directory, source);
-    const file = out === undefined ? source : isSingleFile ? out : path.join(out, name);
+    const file = out === undefined ? source : isSingleFile ? out : path.join(out, nameOf(source));
     const texts: string[] = [];
     for (const incarnation of [source, ...(await findEarlierIncarnations(source))]) {
       const text = await readFile(incarnation, "utf8");
@@ -123,6 +123,12 @@ const copyTraces = async (
   failOn(...problems);
   return outputs;
 };
+
+/** Returns the directories of the cluster runs to which some logs or histories belong. */
+const listClusterRuns = (files: readonly string[]): readonly string[] =>
+  [...new Set(files.map((file) => path.dirname(findClusterLogs(file) ?? file)))].filter((run) =>
+    existsSync(path.join(run, SCHEDULE_FILE)),
+  );
 
 type Recorder = Pick<Project, "record" | "file"> &
   Partial<Pick<Project, "name" | "declarations" | "specFile" | "regressions" | "acknowledge">>;

@@ -314,6 +314,7 @@ const createNameLookup = (names: readonly string[]): ((name?: string) => number)
  * Returns whether a stored warning should be kept. Released versions also stored the warnings that
  * `buildCheckReport` recomputes, but based on the traces of only one shard.
  */
-const shouldKeepWarning = ({ code }: Problem): boolean => !/^(?:CFG(?!087|110)|SPC|VAC|INC070)/.test(code);
+const shouldKeepWarning = ({ code }: Problem): boolean =>
+  !/^(?:CFG(?!087|110|112)|SPC|VAC|INC070)/.test(code);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);

@@ -113,7 +113,18 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     resolveInput: (project) => findInput(paths, project, options, context.previouslyFailed),
     prefetch: ({ prefetcher, runPrefetcher }) => prefetcher ?? runPrefetcher,
   });
-  return checkOpened(opened, paths, options, blobRequest);
+  const warnings = [...opened.input.warnings, ...(await warnUncheckedGroup(opened.project, options))];
+  return checkOpened({ ...opened, input: { ...opened.input, warnings } }, paths, options, blobRequest);
+};
+
+/** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
+const warnUncheckedGroup = async ({ name }: Project, options: CheckOptions): Promise<readonly Problem[]> => {
+  const [group = name] = name.split("/");
+  if (options.project !== undefined || group === name) return [];
+  const others = (await resolveGroup({ ...options, project: group })).filter((other) => other !== name);
+  if (others.length === 0) return [];
+  const message = `only ${name} was checked, and not ${others.join(", ")}`;
+  return [{ code: "CFG112", message, repair: `Pass --project ${group}.`, advisory: true }];
 };
 
 /** Any option that names a coverage output file implies `--coverage`. */

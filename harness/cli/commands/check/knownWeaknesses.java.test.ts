@@ -76,3 +76,13 @@ describe.skipIf(!toolchain.ok)("an accepted violation", { timeout: 300_000 }, ()
       expect(execute(accepting(about), "check good.ndjson --json").text).toMatch(/^exit 65.*CFG111/su);
   });
 });
+
+test.skipIf(!toolchain.ok)(
+  "a pass names the systems of its group that were not checked",
+  { tags: "nightly" },
+  () => {
+    const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
+    expect(execute({ projects }, "check good.ndjson").text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
+    expect(execute({ projects }, "check good.ndjson --project counter/a").text).not.toContain("CFG112");
+  },
+);

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,27 +9,17 @@ import { nodeProgram } from "../coreCluster.ts";
 import { hasNamespaces, hasTlc } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 
-const EXAMPLE = repositoryFile("docs", "example", "broker-cluster", "conformance.config.mjs");
+const EXAMPLE = repositoryFile("docs", "example", "broker-cluster");
 
-/** The parts of a broker's configuration that the example reads or changes, with values that cannot work here. */
-const ETC = {
-  "bmqbrkrcfg.json": {
-    taskConfig: { logController: { consoleSeverityThreshold: "ERROR" } },
-    appConfig: {
-      hostName: "other",
-      stats: { printer: {} },
-      networkInterfaces: { tcpInterface: { port: 1 } },
-    },
-  },
-  "clusters.json": {
-    myClusters: [
-      {
-        nodes: [1, 2, 3].map((id) => ({ id, name: `node${id}`, dataCenter: "dc", transport: { tcp: {} } })),
-        partitionConfig: { location: "/nonexistent" },
-      },
-    ],
-  },
-};
+/** Replaces the Python package, because the stand-in serves no clients. */
+const CLIENT_STUB = `import socket
+Error = OSError
+class Session:
+    def __init__(self, on_event, broker, **options):
+        socket.create_connection(("127.0.0.1", int(broker.split(":")[-1]))).close()
+    def open_queue(self, uri, **options): pass
+    def post(self, uri, message): pass
+`;
 
 interface Target {
   readonly name: string;
@@ -52,12 +42,10 @@ test.skipIf(!hasTlc || !hasNamespaces)(
   async () => {
     const cwd = mkdtempSync(path.join(os.tmpdir(), "brokers-"));
     onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-    mkdirSync(path.join(cwd, "etc"));
-    for (const [name, content] of Object.entries(ETC))
-      writeFileSync(path.join(cwd, "etc", name), JSON.stringify(content));
+    cpSync(EXAMPLE, cwd, { recursive: true });
+    writeFileSync(path.join(cwd, "blazingmq.py"), CLIENT_STUB);
     const program = nodeProgram(import.meta.url, "fixtures/standInBroker").map((word) => `'${word}'`);
     writeFileSync(path.join(cwd, "bmqbrkr"), `#!/bin/sh\nexec ${program.join(" ")} "$@"\n`, { mode: 0o755 });
-    writeFileSync(path.join(cwd, "conformance.config.mjs"), readFileSync(EXAMPLE));
     const { stdout } = await execa(process.execPath, [repositoryFile("dist", "cli.js"), "run", "--json"], {
       cwd,
       env: { BMQBRKR: "./bmqbrkr", TSX_TSCONFIG_PATH: repositoryFile("tsconfig.json") },
@@ -68,14 +56,8 @@ test.skipIf(!hasTlc || !hasNamespaces)(
     const [election, state] = targets;
     const verdictsOf = ({ check }: Target) => check.traces.map(({ file, verdict }) => [file, verdict]).sort();
     expect(verdictsOf(election).map(([, verdict]) => verdict)).toEqual(["conforms", "conforms"]);
-    // The partition may reproduce a known weakness: a deposed leader's state machine stays in a leader state.
-    const [crash, partition] = verdictsOf(election);
-    expect(verdictsOf(state)).toEqual([crash, [partition?.[0], expect.stringMatching(/conforms|diverges/u)]]);
-    expect(
-      state.check.traces.flatMap(({ divergence }) => (divergence ? JSON.stringify(divergence) : [])),
-    ).toSatisfy((divergences: readonly string[]) =>
-      divergences.every((text) => text.includes("StateFitsLeader")),
-    );
+    // The partition may reproduce a known weakness, which the example accepts.
+    expect(verdictsOf(state)).toEqual(verdictsOf(election));
     expect(state.recording.clusterRuns.flatMap(({ faults }) => faults)).toMatchObject([
       { step: "crash leader", hadEffect: true },
       { step: "isolate leader", hadEffect: true },

@@ -57,10 +57,13 @@ describe.skipIf(!hasJava)("the traces of the differences between the specs", () 
         continue;
       }
       const args = Object.entries(rejection.args ?? {}).map(([name, value]) => `${name} = ${value}`);
-      const step =
-        rejection.action === undefined ? "a step to this state" : `${rejection.action}(${args.join(", ")})`;
-      const { line, explanationTexts } = rejection;
-      expect(report).toContain(`${file}:${line}: event ${line - 1}, ${step} is not allowed by the spec`);
+      const { action, message, line, explanationTexts } = rejection;
+      const shownArgs =
+        message === undefined ? args.join(", ") : `m\\b.*${message.mdest}.*${message.msource}.*`;
+      const step = action === undefined ? "a step to this state" : `${action}\\(${shownArgs}\\)`;
+      expect(report).toMatch(
+        new RegExp(`${file}:${line}: event ${line - 1}, ${step} is not allowed by the spec`, "u"),
+      );
       for (const reason of explanationTexts) expect(report).toContain(reason);
       expect(report).toContain("as expected by the trace header");
     }

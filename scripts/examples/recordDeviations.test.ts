@@ -50,7 +50,12 @@ describe("the traces in traces/deviations", () => {
       const last = events.at(-1);
       expect(last?.line).toBe(rejection.line);
       expect(last?.event.action).toBe(rejection.action);
-      expect(last?.event.args).toEqual(rejection.args);
+      const { m, ...args } = last?.event.args ?? {};
+      expect(args).toEqual(rejection.args ?? {});
+      const message = (m ?? {}) as { "#at"?: [string, string][] };
+      expect(message["#at"] ? Object.fromEntries(message["#at"]) : message).toMatchObject(
+        rejection.message ?? {},
+      );
     }
   });
 

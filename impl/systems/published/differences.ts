@@ -49,6 +49,8 @@ export interface Rejection {
   /** Absent if the published spec has no such action. */
   readonly action?: string;
   readonly args?: Readonly<Record<string, string>>;
+  /** A handler of the published spec has its message as the only argument. */
+  readonly message?: { readonly mdest: string; readonly msource: string };
   /** The strings that the explanation must contain. */
   readonly explanationTexts: readonly string[];
 }
@@ -114,7 +116,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 4,
       action: "ApplyScoutingResponseEvent",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: ["state[S1]: the spec expects Follower, the trace has Candidate"],
     },
     description:
@@ -146,7 +148,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 11,
       action: "ApplyElectionProposalEvent",
-      args: { i: "S3", j: "S1" },
+      message: { mdest: "S3", msource: "S1" },
       explanationTexts: ["ElectionProposal"],
     },
     description:
@@ -161,7 +163,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 7,
       action: "ApplyElectionResponseEvent",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: ["state[S1]: the spec expects Candidate, the trace has Leader"],
     },
     description:
@@ -191,7 +193,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 22,
       action: "ApplyLeaderHeartbeatEvent",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: ["leaderId[i] = Nil, where leaderId[i] = S2"],
     },
     description:
@@ -221,7 +223,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 7,
       action: "ApplyScoutingRequestEvent",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: ["m.mterm > currentTerm[i]"],
     },
     description:
@@ -236,7 +238,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 7,
       action: "ApplyScoutingResponseEvent",
-      args: { i: "S1", j: "S3" },
+      message: { mdest: "S1", msource: "S3" },
       explanationTexts: ["state[i] = Follower, where state[i] = Candidate"],
     },
     description:
@@ -251,7 +253,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 21,
       action: "ApplyLeaderHeartbeatEvent",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: [
         "messages: the trace has extra [mdest |-> S3, msource |-> S1, mterm |-> 2, mtype |-> LeadershipCession] :> 1",
       ],
@@ -268,7 +270,7 @@ const ELECTION_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 22,
       action: "ApplyLeadershipCessionEvent",
-      args: { i: "S2", j: "S1" },
+      message: { mdest: "S2", msource: "S1" },
       explanationTexts: ["state[i] = Follower, where state[i] = Leader"],
     },
     description:
@@ -312,7 +314,7 @@ const FAULT_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 11,
       action: "ApplyAvailability",
-      args: { i: "S2", j: "S1" },
+      message: { mdest: "S2", msource: "S1" },
       explanationTexts: ["NodeUnavailable"],
     },
     description:
@@ -327,7 +329,7 @@ const FAULT_ROWS: readonly DifferenceRow[] = [
       by: "published",
       line: 12,
       action: "ApplyAvailability",
-      args: { i: "S1", j: "S2" },
+      message: { mdest: "S1", msource: "S2" },
       explanationTexts: ["this condition is false: messages' = messages @@"],
     },
     description:

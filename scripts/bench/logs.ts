@@ -8,6 +8,7 @@ import { MAX_SKEW, writeLog, type LogShape } from "./simulatedLog.ts";
 
 interface Workload extends Partial<LogShape> {
   readonly title: string;
+  readonly maxEvents?: number;
   readonly workers?: "Numbers" | "Strings";
   /** Further keys of the config file. */
   readonly config?: object;
@@ -35,19 +36,26 @@ const WORKLOADS: readonly Workload[] = [
   { title: "unique numbers that the spec adds, which defeat the cache", hasUniqueAmounts: true },
   { title: "one run", liveKeys: 1 },
   { title: "every second key diverges, for three causes", hasFaults: true },
-  { title: "one run of five nodes, with skew", liveKeys: 1, hosts: 5, config: { skew: MAX_SKEW } },
+  {
+    title: "one run of five nodes, with skew, of at most 1,000,000 events",
+    maxEvents: 1_000_000,
+    liveKeys: 1,
+    hosts: 5,
+    config: { skew: MAX_SKEW },
+  },
 ];
 
 /** Measures the speed and the memory of checking large logs with many keys, for Node and the JVM together. */
 export const logsBenchmark: Benchmark<"events" | "keys" | "only"> = {
   /** `only` selects one workload by its number. */
   sizes: { events: 2_000_000, keys: 100_000, only: 0 },
-  run: async (bench, { events, keys, only }) => {
+  run: async (bench, { events: requested, keys, only }) => {
     // This run is not measured, because the first command on a machine also builds the JVM's class archive.
     await check(bench, { title: "", events: 100, liveKeys: 10 });
-    bench.print(`${events.toLocaleString("en-US")} events, ${keys.toLocaleString("en-US")} keys`);
+    bench.print(`${requested.toLocaleString("en-US")} events, ${keys.toLocaleString("en-US")} keys`);
     for (const [index, workload] of WORKLOADS.entries()) {
       if (only !== 0 && only !== index + 1) continue;
+      const events = Math.min(requested, workload.maxEvents ?? Infinity);
       const { output, usage } = await check(bench, { events, liveKeys: keys, ...workload });
       const speed = usage && Math.round(events / usage.cpuSeconds).toLocaleString("en-US");
       const figures = usage

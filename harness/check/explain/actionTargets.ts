@@ -14,8 +14,8 @@ import type { Vocabulary } from "../module/vocabulary.ts";
 import { encodeTuple } from "../search/steps.ts";
 
 // Tells DisabledAction.java where the action of an event occurs in Next. A target consists of the locations that lead
-// to the occurrence, the location of its body and of those in earlier conjuncts,
-// the positions of the logged parameters in the event, and the bindings.
+// to the occurrence, the location of its body and of those in earlier conjuncts, the positions of the logged
+// parameters in the event, and the bindings.
 
 /** A symbol, or a tuple of symbols, that a quantifier around an action binds. */
 export interface Binding {

@@ -53,7 +53,8 @@ test.each([
     ({ name, args }) => `${name}(${args.map((argument) => argument.parameter).join()})`,
   );
   expect(signatures.join(" ")).toBe(expected);
-  expect(withActionNames(outer, "inner").shape).toEqual(spec.shape);
+  // Each occurrence has its own functions, which JSON omits.
+  expect(JSON.stringify(withActionNames(outer, "inner").shape)).toBe(JSON.stringify(spec.shape));
 });
 
 test.each([

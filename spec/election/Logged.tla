@@ -95,6 +95,23 @@ HearsOldLeader(i, j, term) ==
           /\ UNCHANGED messages
     /\ UNCHANGED <<nodeVars, linkVars, settingVars, spent>>
 
+\* The next message from j to i can be one that j sent as the leader of `term`: i has read j's campaign for that term,
+\* but has not read that j stepped down. If j has closed the connection, it may never have said so.
+MayPrecedeCession(i, j, term) ==
+    LET unread == {messages[<<j, i>>][x] : x \in DOMAIN messages[<<j, i>>]}
+    IN  /\ \A m \in unread : m.mtype \in {ScoutingRequest, ElectionProposal} => m.mterm /= term
+        /\ \/ state[j] = Leader /\ currentTerm[j] = term
+           \/ \E m \in unread : m.mtype \in {LeadershipCession, NodeStatus}
+           \/ ~links[<<i, j>>]
+
+\* A periodic heartbeat of j is the next message for i. It may have waited in a socket while i was paused (1.6).
+HeartbeatArrives(i, j, term) ==
+    /\ j \in connected[i]
+    /\ <<j, term>> \in Led
+    /\ MayPrecedeCession(i, j, term)
+    /\ messages' = [messages EXCEPT ![<<j, i>>] = <<Message(LeaderHeartbeat, term)>> \o @]
+    /\ UNCHANGED <<nodeVars, linkVars, settingVars, spent>>
+
 \* The log line contains the term of the received message.
 HearsLeader(i, j, term) ==
     /\ Arriving(i, j, LeaderHeartbeat)
@@ -106,11 +123,28 @@ HearsCession(i, j, term) ==
     /\ Heard(i, j).mterm = term
     /\ ApplyLeadershipCessionEvent(i, j)
 
+----------------------------------------------------------------------------
+\* A broker's assertions, in any of its components. They are checked here because every cluster's election is validated.
+
+\* Replaces NothingSpent, so that failed assertions are counted like faults.
+NothingSpentOrFailed ==
+    [scouting |-> 0, heartbeats |-> 0, timeouts |-> 0, failures |-> 0,
+     crashes |-> 0, stops |-> 0, quorums |-> 0, failedAssertions |-> 0]
+
+FailsAssertion(i) ==
+    /\ spent' = IF "failedAssertions" \in DOMAIN spent THEN [spent EXCEPT !.failedAssertions = @ + 1] ELSE spent
+    /\ UNCHANGED <<messages, nodeVars, linkVars, settingVars>>
+
+NoFailedAssertion == spent.failedAssertions = 0
+
+----------------------------------------------------------------------------
 LoggedNext ==
     \/ Next
     \/ \E i, j \in Server : HearsAnswer(i, j)
     \/ \E i, j \in Server : Overhears(i, j)
     \/ \E i \in Server : ForgetsVote(i)
+    \/ \E i \in Server : FailsAssertion(i)
+    \/ \E i, j \in Server, term \in Terms : HeartbeatArrives(i, j, term)
     \/ \E i, j \in Server, term \in Terms : HearsOldLeader(i, j, term)
     \/ \E i, j \in Server, term \in Terms : HearsLeader(i, j, term)
     \/ \E i, j \in Server, term \in Terms : HearsCession(i, j, term)

@@ -17,10 +17,10 @@
 (*                                                                         *)
 (* Convention: i is the acting server and j is its peer.                   *)
 (***************************************************************************)
-EXTENDS Naturals, FiniteSets, Sequences
+EXTENDS Integers, FiniteSets, Sequences, TLC
 
 CONSTANTS
-    Server,                             \* numbered from 1; a tie between logs goes to the lowest number
+    Server,                             \* natural numbers; a tie between logs goes to the lowest number
     Queue,
     App,                                \* the applications that can consume from a queue
     Partition
@@ -55,7 +55,8 @@ VARIABLES
 
 vars == <<node, messages, connected, links, vote, older, committed, left>>
 
-Nobody == 0
+\* Traces of servers that are numbered from 1 use 0 for no server, but 0 is also a valid id of a broker.
+Nobody == IF 0 \in Server THEN -1 ELSE 0
 
 Channels == {pair \in Server \X Server : pair[1] /= pair[2]}
 
@@ -119,6 +120,15 @@ HasProcess(n) == n.fsm \notin Ends \cup {"CRASHED"}
 
 \* The record of a server that has stopped, crashed or terminated: only the log survives.
 Rest(log, why) == [Process(log) EXCEPT !.fsm = why]
+
+\* 3.6: the servers that a broker knows to be available, and the partitions of which it is only a passive primary. Both
+\* depend on partition healing, which is not modeled, so they are inputs from a broker's log. A server's record has this
+\* field only after the first such input.
+HasStatuses(n) == "statuses" \in DOMAIN n
+
+Statuses(n) == IF HasStatuses(n) THEN n.statuses ELSE [available |-> {}, passive |-> {}]
+
+WithoutStatusOf(n, j) == IF HasStatuses(n) THEN [n EXCEPT !.statuses.available = @ \ {j}] ELSE n
 
 Idle(i) ==
     [n |-> node[i], older |-> older[i], peers |-> connected[i], out |-> << >>, raised |-> << >>, done |-> {}]
@@ -189,11 +199,13 @@ Issue(w, a) ==
 \* Whether j can remain a primary. This checks only the connection; BlazingMQ's condition is stricter (HasHealed).
 IsAvailable(i, w, j) == j \in w.peers \cup {i}
 
-\* A process that has just started cannot remain a primary, even if it is the leader. Its in-memory state is
-\* empty until it has healed.
+\* The last status that i has heard from j, or its own status, must be "available". In a log without statuses, a server
+\* is available once it has a state in memory.
 HasHealed(i, w, j) ==
     /\ j \in w.peers \cup {i}
-    /\ (IF j = i THEN w.n ELSE node[j]).memory /= NoState
+    /\ IF HasStatuses(w.n)
+       THEN j \in w.n.statuses.available
+       ELSE (IF j = i THEN w.n ELSE node[j]).memory /= NoState
 
 \* 3.6, step 3: a partition keeps its primary if that server is available. Otherwise the leader becomes its primary.
 Assigned(i, w, partitions) ==
@@ -558,9 +570,11 @@ AreValid(known, partitions) ==
         THEN partitions[p].lease >= known[p].lease
         ELSE partitions[p].lease > known[p].lease
 
-\* F4: i would have to give up a partition of which it is the primary. BlazingMQ does not support this.
+Serves(i, p) == HasStatuses(node[i]) => i \in node[i].statuses.available /\ p \notin node[i].statuses.passive
+
+\* F4: i would have to give up a partition of which it is the active primary. BlazingMQ does not support this.
 IsDeposed(i, known, partitions) ==
-    \E p \in Partition : known[p].primary = i /\ partitions[p].primary /= i
+    \E p \in Partition : known[p].primary = i /\ partitions[p].primary /= i /\ Serves(i, p)
 
 PartitionsIn(a, known) ==
     CASE a.kind = "snapshot" -> a.state.partitions
@@ -705,7 +719,7 @@ ApplyNodeUnavailable(i, j) ==
     /\ IF Broken(i, j) THEN UNCHANGED left ELSE Spend("failures")
     /\ connected' = [connected EXCEPT ![i] = @ \ {j}]
     /\ links' = [links EXCEPT ![<<j, i>>] = FALSE]
-    /\ LET lost == LosesPrimary(i, j, [Idle(i) EXCEPT !.peers = @ \ {j}])
+    /\ LET lost == LosesPrimary(i, j, [Idle(i) EXCEPT !.peers = @ \ {j}, !.n = WithoutStatusOf(@, j)])
        IN  Does(i, IF ~AnyElection /\ WouldLoseLeader(i, j, lost.peers)
                    THEN Told(lost, Nobody, node[i].term)
                    ELSE lost, [messages EXCEPT ![<<j, i>>] = << >>])
@@ -891,12 +905,44 @@ Next ==
     \/ \E i \in Server : Stop(i)
     \/ \E i \in Server : Start(i)
 
-\* The next-state relation for brokers' logs.
+Spec == Init /\ [][Next]_vars
+
+----------------------------------------------------------------------------
+\* Steps in brokers' logs
+
+\* F1: a step of ApplySnapshot, ApplyUpdate, ApplyCommit or ApplyAck whose log line names only the sender.
+DropsRecord(i, j) ==
+    /\ \E kind \in {"Snapshot", "Update", "Commit", "Ack"} : Arriving(i, j, kind)
+    /\ node[i].leader \notin {i, j}
+    /\ Handles(i, j, Idle(i))
+
+\* F7: i writes an advisory that it read from a connection which has since closed. Such a snapshot does not count for F3.
+FailsToAcknowledge(i, j) ==
+    /\ \E kind \in {"Snapshot", "Update"} : Arriving(i, j, kind)
+    /\ IsNews(i, j)
+    /\ Heard(i, j).kind = "Update" => node[i].snapshotTerm = Heard(i, j).lsn[1]
+    /\ Accept(i, j).out /= << >>
+    /\ Handles(i, j, [Accept(i, j) EXCEPT
+           !.out = << >>, !.n.snapshotTerm = node[i].snapshotTerm, !.n.gated = node[i].gated])
+
+SetStatuses(i, statuses) ==
+    /\ node' = [node EXCEPT ![i] = [statuses |-> statuses] @@ @]
+    /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
+
+\* i hears the status of j or, if j is i, changes its own status.
+LearnsNodeStatus(i, j, isAvailable) ==
+    SetStatuses(i, [Statuses(node[i]) EXCEPT !.available = IF isAvailable THEN @ \cup {j} ELSE @ \ {j}])
+
+ChangesPrimaryStatus(i, p, isActive) ==
+    SetStatuses(i, [Statuses(node[i]) EXCEPT !.passive = IF isActive THEN @ \ {p} ELSE @ \cup {p}])
+
 LoggedNext ==
     \/ Next
     \/ \E i, j \in Server : HearsOfStop(i, j)
-
-Spec == Init /\ [][Next]_vars
+    \/ \E i, j \in Server : DropsRecord(i, j)
+    \/ \E i, j \in Server : FailsToAcknowledge(i, j)
+    \/ \E i, j \in Server, isAvailable \in BOOLEAN : LearnsNodeStatus(i, j, isAvailable)
+    \/ \E i \in Server, p \in Partition, isActive \in BOOLEAN : ChangesPrimaryStatus(i, p, isActive)
 
 ----------------------------------------------------------------------------
 \* Properties

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { BrokerLine } from "./logLine.ts";
-import type { LogEntry } from "./logEntry.ts";
+import { isFailedAssertion, type LogEntry } from "./logEntry.ts";
 
 /** A log line that has a timestamp and belongs to a known process. */
 export interface TimedLine extends BrokerLine {
@@ -37,8 +37,9 @@ export interface Cluster {
   readonly nodes: ReadonlyMap<number, string>;
   /** The brokers whose logs are present and complete. */
   readonly brokers: readonly Broker[];
-  /** The names of the brokers whose logs start late or end early. These logs are treated as missing. */
-  readonly truncated: readonly string[];
+  /** The brokers whose logs start late or end early. These logs are treated as missing. */
+  readonly truncated: readonly Broker[];
+  readonly unknownWarnings: readonly BrokerLine[];
 }
 
 /** The lines that one process wrote to one file. */
@@ -58,7 +59,7 @@ export const unloggedNodeIds = ({ nodes, brokers }: Cluster): ReadonlySet<number
  * determined.
  */
 export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
-  const sections = splitIntoSections(lines);
+  const sections = splitIntoSections(lines.filter(({ entry }) => entry.kind !== "unknownWarning"));
   const clusterEntries = lines.flatMap(({ entry }) => (entry.kind === "clusterCreated" ? [entry] : []));
   const nodes = new Map(clusterEntries.flatMap((entry) => [...entry.nodes]));
   if (nodes.size === 0)
@@ -78,12 +79,13 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
   const completeBrokers = allBrokers.filter(
     (broker) => !startsLate(broker) && !endsEarly(broker, allBrokers),
   );
-  const truncated = allBrokers.filter((broker) => !completeBrokers.includes(broker)).map(({ name }) => name);
+  const truncated = allBrokers.filter((broker) => !completeBrokers.includes(broker));
   if (completeBrokers.length === 0)
     throw new Error(
-      `the logs of ${truncated.join(", ")} start after their broker last started, or end before the other logs: add the earlier or later log files`,
+      `the logs of ${truncated.map(({ name }) => name).join(", ")} start after their broker last started, or end before the other logs: add the earlier or later log files`,
     );
-  return { nodes, brokers: completeBrokers, truncated };
+  const unknownWarnings = lines.filter(({ entry }) => entry.kind === "unknownWarning");
+  return { nodes, brokers: completeBrokers, truncated, unknownWarnings };
 };
 
 /** Returns whether a log lacks the first lines of a process, which identify its cluster. */
@@ -317,7 +319,7 @@ const inferTermination = (
   const alarm = lines.findLast(({ entry }) => entry.kind === "alarm");
   if (exitLine?.entry.kind === "fatalExit") {
     const reason =
-      alarm?.entry.kind === "alarm" && !exitLine.entry.text.startsWith("assertion")
+      alarm?.entry.kind === "alarm" && !isFailedAssertion(exitLine.entry)
         ? alarm.entry.text
         : exitLine.entry.text;
     return { kind: "selfTerminated", line: exitLine, at: exitLine.at, reason };

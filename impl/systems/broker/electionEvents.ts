@@ -1,6 +1,6 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import { unloggedNodeIds, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
-import type { Role, LogEntry } from "./logEntry.ts";
+import { isFailedAssertion, type Role, type LogEntry } from "./logEntry.ts";
 import {
   at,
   terminationSteps,
@@ -22,6 +22,8 @@ interface PartialStep {
   event: LogEvent;
   /** Recognizes the state change that this step causes, which may be logged several lines later. */
   causesChange?: ((change: StateChange) => boolean) | undefined;
+  /** The state change that the broker logged for this step. */
+  change?: StateChange;
   sends?: string[] | undefined;
   receives?: Step["receives"];
 }
@@ -59,7 +61,8 @@ export const electionEvents = (cluster: Cluster): readonly RunEvent[] => {
       ...[...unlogged].flatMap((id) => [...terms].map((term) => [id, term])),
     ]),
   };
-  return toRunEvents(cluster, constants, (id, incarnation) => {
+  return toRunEvents([...brokers, ...cluster.truncated], constants, (id, incarnation) => {
+    if (unlogged.has(serverName(id))) return assertionSteps(serverName(id), monotonicLines(incarnation));
     const steps = toSteps(
       serverName(id),
       backdateConnections(dropRedundantQuorums(incarnation, configuredQuorum), ids),
@@ -102,7 +105,7 @@ const toSteps = (i: string, incarnation: Incarnation, size: ClusterSize): readon
     const last = steps.at(-1);
     if (entry.kind === "state") {
       const cause = steps.find(({ causesChange }) => causesChange?.(entry));
-      if (cause === undefined) steps.push({ ...stateChangeStep(i, entry), source: line });
+      if (cause === undefined) steps.push({ ...stateChangeStep(i, entry), change: entry, source: line });
       else {
         addSourceLine(cause, line);
         const contradiction = mergeStateChange(i, cause, entry);
@@ -116,10 +119,41 @@ const toSteps = (i: string, incarnation: Incarnation, size: ClusterSize): readon
     }
   }
   return [
-    ...steps.map((step) => ({ ...step, sends: step.sends ?? [] })),
+    ...assertUnchangedRoles(i, steps, lines.at(-1)).map((step) => ({ ...step, sends: step.sends ?? [] })),
+    ...assertionSteps(i, lines),
     ...terminationSteps({ action: "Crash", args: { i } }, incarnation, lines.at(-1)),
   ];
 };
+
+/**
+ * A broker logs every change of its role or leader, so any other step must leave both as they were. The step of the
+ * last line is exempt, because the process may have been killed before it could log the change.
+ */
+const assertUnchangedRoles = (
+  i: string,
+  steps: readonly LocatedStep[],
+  lastLine: TimedLine | undefined,
+): readonly LocatedStep[] => {
+  let current: StateChange | undefined;
+  return steps.map((step) => {
+    const { event, change, causesChange, source } = step;
+    // If an expected state line is missing, the state is unknown until the next one.
+    if (change !== undefined || causesChange !== undefined) current = change;
+    if (current === undefined || event.action === undefined || source === lastLine) return step;
+    const { state, leaderId } = stateAfter(i, current);
+    return { ...step, event: { ...event, state: { state, leaderId, ...event.state } } };
+  });
+};
+
+/** Returns a step for each failed assertion. They come last, because other threads run until the process exits. */
+const assertionSteps = (i: string, lines: readonly TimedLine[]): readonly Step[] =>
+  lines
+    .filter(({ entry }) => isFailedAssertion(entry))
+    .map((line) => ({
+      ...createStep(i, "FailsAssertion"),
+      sends: [],
+      source: { ...line, at: lines.at(-1)?.at ?? line.at },
+    }));
 
 const serverName = (id: number | null): string => (id === null ? "Nil" : `S${id}`);
 
@@ -150,6 +184,7 @@ const stateBefore = (i: string, { before: { role, leader } }: StateChange) => ({
 const mergeStateChange = (i: string, step: PartialStep, change: StateChange): LogEvent | undefined => {
   const { event } = step;
   step.causesChange = undefined;
+  step.change = change;
   const [state, priorState] = [
     mergePartialStates(event.state, stateAfter(i, change)),
     mergePartialStates(event.before, stateBefore(i, change)),

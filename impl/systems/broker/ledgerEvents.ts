@@ -1,5 +1,6 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import type { Cluster, Incarnation, TimedLine } from "./cluster.ts";
+import { markLateConnections } from "./lateConnections.ts";
 import type { Advisory, Lsn, LogEntry } from "./logEntry.ts";
 import {
   at,
@@ -13,6 +14,8 @@ import {
   dropRedundantQuorums,
   type Step,
 } from "./steps.ts";
+import { insertStatusSteps } from "./statusSteps.ts";
+import { DEPOSED_ALARM, markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 /** A replication step to which later log lines may add information. */
 interface PartialStep {
@@ -44,24 +47,36 @@ export const ledgerEvents = (cluster: Cluster): readonly RunEvent[] => {
     QuorumChoices: loggedQuorums(lines),
     Partition: new Set(advisories.flatMap(({ partitions }) => partitions.map(({ id }) => id))),
   };
-  return toRunEvents(cluster, constants, toSteps);
+  const primaries = new Set(advisories.flatMap(({ partitions }) => partitions.map(({ primary }) => primary)));
+  const nobody = cluster.nodes.has(0) ? -1 : 0;
+  return toRunEvents(cluster.brokers, constants, (i, incarnation, next) => {
+    const ownLines = monotonicLines(markUnwrittenRecords(dropRedundantQuorums(incarnation, 0)));
+    const steps = insertStatusSteps(
+      i,
+      toSteps(i, ownLines, nobody),
+      { ...incarnation, lines: ownLines },
+      primaries,
+    );
+    return [...markLateConnections(i, steps, ownLines, cluster), ...finalSteps(i, incarnation, next)];
+  });
 };
 
-const toSteps = (i: number, incarnation: Incarnation, next: Incarnation | undefined): readonly Step[] => {
+const toSteps = (i: number, lines: readonly TimedLine[], nobody: number): readonly Step[] => {
   const steps: LocatedStep[] = [];
-  const lines = monotonicLines(dropRedundantQuorums(incarnation, 0));
   let message: Message | undefined;
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
   for (const line of lines) {
     const { entry } = line;
+    if (entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
     if (entry.kind === "message") message = entry;
     if (entry.kind === "latestLsn") log = entry.lsn;
     if (entry.kind === "rollover") {
       rolloverLine = line;
       continue;
     }
-    const step = toStep(i, entry, { message, log, last: steps.at(-1) });
+    const context = { message, log, last: steps.at(-1), nobody };
+    const step = toStep(i, entry, context);
     // The rollover precedes the step that writes to the new file: either the previous step or the one this
     // line starts.
     if (rolloverLine !== undefined && steps.length > 0) {
@@ -71,14 +86,13 @@ const toSteps = (i: number, incarnation: Incarnation, next: Incarnation | undefi
     rolloverLine = undefined;
     if (step !== undefined) steps.push(...lsnMismatchSteps(i, entry, line), { ...step, source: line });
     else {
-      const last = steps.at(-1);
-      if (EFFECT_KINDS.has(entry.kind)) addSourceLine(last, line);
-      const conflict = mergeEffect(i, last, entry);
+      if (EFFECT_KINDS.has(entry.kind)) addSourceLine(context.last, line);
+      const conflict = mergeEffect(i, entry, context);
       if (conflict !== undefined) steps.splice(-1, 0, { event: conflict, sends: [], source: line });
     }
     if (entry.kind === "fsm") message = undefined;
   }
-  return [...steps, ...finalSteps(i, incarnation, next)];
+  return steps;
 };
 
 /**
@@ -140,16 +154,16 @@ const finalSteps = (i: number, incarnation: Incarnation, next: Incarnation | und
 const EXIT_REASONS: readonly (readonly [pattern: RegExp, fsm: string])[] = [
   [/unexpected event: CSL_CMT_SUCCESS/, "UNEXPECTED_COMMIT"],
   [/Failed to send follower cluster state request/, "SOURCE_GONE"],
-  [/downgrade from primary to replica/, "DEPOSED"],
+  [DEPOSED_ALARM, "DEPOSED"],
 ];
 
 const isLsnBefore = ([term, sequence]: Lsn, [otherTerm, otherSequence]: Lsn): boolean =>
   term < otherTerm || (term === otherTerm && sequence < otherSequence);
 
 /** Returns the last LSN that an incarnation wrote to its ledger, according to its log. */
-const lastLsn = ({ lines }: Incarnation): Lsn | undefined =>
-  lines
-    .flatMap(({ entry }) =>
+const lastLsn = (incarnation: Incarnation): Lsn | undefined =>
+  markUnwrittenRecords(incarnation)
+    .lines.flatMap(({ entry }) =>
       entry.kind === "advisoryBroadcast" ||
       (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
         ? [entry.kind === "advisoryBroadcast" ? entry.advisory.lsn : entry.lsn]
@@ -187,13 +201,16 @@ const lsnKey = (lsn: Lsn): string => lsn.join(".");
 const tuple = (lsn: Lsn) => ({ "#tup": [...lsn] });
 
 /** Returns the partial state of a ledger whose last record is the given one. */
-const logAfter = ({ lsn, partitions }: Pick<Advisory, "lsn" | "partitions">) => ({
+const logAfter = ({ lsn, partitions }: Pick<Advisory, "lsn" | "partitions">, nobody: number) => ({
   log: partial({
     lsn: tuple(lsn),
     ...(partitions.length > 0 && {
       state: partial({
         partitions: {
-          "#at": partitions.map(({ id, primary, lease }) => [id, { primary: Math.max(primary, 0), lease }]),
+          "#at": partitions.map(({ id, primary, lease }) => [
+            id,
+            { primary: primary < 0 ? nobody : primary, lease },
+          ]),
         },
       }),
     }),
@@ -206,6 +223,7 @@ const nodeState = (i: number, fields: Readonly<Record<string, unknown>>) => ({
 
 const EFFECT_KINDS: ReadonlySet<string> = new Set([
   "recordNotApplied",
+  "ackNotSent",
   "fsm",
   "advisoryBroadcast",
 ] satisfies LogEntry["kind"][]);
@@ -214,14 +232,17 @@ const EFFECT_KINDS: ReadonlySet<string> = new Set([
  * Merges a later log entry into the previous step. Returns a separate event if the entry contradicts that
  * step.
  */
-const mergeEffect = (i: number, last: PartialStep | undefined, entry: LogEntry): LogEvent | undefined => {
+const mergeEffect = (i: number, entry: LogEntry, { last, nobody }: LineContext): LogEvent | undefined => {
   if (last === undefined) return undefined;
-  if (entry.kind === "recordNotApplied" && last.receives !== undefined) delete last.event.state;
+  if (entry.kind === "ackNotSent" && last.source.entry.kind === "record") {
+    last.event.action = "FailsToAcknowledge";
+    last.sends = [];
+  }
   if (entry.kind === "fsm") addNodeState(i, last, { fsm: entry.to });
   if (entry.kind !== "advisoryBroadcast") return undefined;
   const { type, lsn, committed } = entry.advisory;
   last.sends.push(`${type === "leaderAdvisoryCommit" ? "commit" : "advisory"} ${lsnKey(lsn)}`);
-  addNodeState(i, last, logAfter(entry.advisory));
+  addNodeState(i, last, logAfter(entry.advisory, nobody));
   if (committed === undefined || last.event.action !== "ApplyAck") return undefined;
   // The committed LSN must be the acknowledged one. Otherwise this line contradicts the previous line.
   const acked = nextMessage(i, last.event.args?.["j"], { lsn: committed });
@@ -244,7 +265,9 @@ const addNodeState = (i: number, { event }: PartialStep, fields: Readonly<Record
 interface LineContext {
   readonly message: Message | undefined;
   readonly log: Lsn | undefined;
-  readonly last: PartialStep | undefined;
+  readonly last: LocatedStep | undefined;
+  /** The value of `Nobody` in the spec. */
+  readonly nobody: number;
 }
 
 const createStep = (i: number, action: string, args: Fields = {}, fields: Fields = {}): PartialStep => ({
@@ -272,12 +295,12 @@ const STEP_BY_ENTRY_KIND: {
   connection: (i, { isUp, node }) =>
     createStep(i, isUp ? "ApplyNodeAvailable" : "ApplyNodeUnavailable", { j: node }),
   quorum: (i, { quorum }) => createStep(i, "SetQuorum", { quorum }),
-  state: (i, { role, code, leader, term }, { log }) => {
+  state: (i, { role, code, leader, term }, { log, nobody }) => {
     // The state machine has already stopped.
     if (role === "DORMANT") return undefined;
     if (code === "STARTED")
       return createStep(i, "Start", {}, { term, ...(log && { log: partial({ lsn: tuple(log) }) }) });
-    if (leader === null) return createStep(i, "NoLeader", { term }, { leader: 0, term });
+    if (leader === null) return createStep(i, "NoLeader", { term }, { leader: nobody, term });
     return leader === i
       ? { ...createStep(i, "Lead", { term }, { leader, term }), sends: [`lead ${i}`] }
       : {
@@ -285,22 +308,23 @@ const STEP_BY_ENTRY_KIND: {
           sends: [`register ${i} ${leader}`],
         };
   },
-  advisoryBroadcast: (i, { advisory }, { last }) => {
+  advisoryBroadcast: (i, { advisory }, { last, nobody }) => {
     const { type, queues, lsn } = advisory;
     const sends = [`advisory ${lsnKey(lsn)}`];
     // After ApplyNodeUnavailable, the leader is instead assigning new primaries because it has lost the old
     // one.
     // tla: HearsOfStop
     if (type === "partitionPrimaryAdvisory" && last?.event.action !== "ApplyNodeUnavailable")
-      return { ...createStep(i, "HearsOfStop", {}, logAfter(advisory)), sends };
+      return { ...createStep(i, "HearsOfStop", {}, logAfter(advisory, nobody)), sends };
     const action = ACTION_BY_ADVISORY[type];
     return action === undefined
       ? undefined
-      : { ...createStep(i, action, { queue: queues[0]?.uri }, logAfter(advisory)), sends };
+      : { ...createStep(i, action, { queue: queues[0]?.uri }, logAfter(advisory, nobody)), sends };
   },
-  record: (i, { type, from, lsn, advisory, isIgnored }) => {
+  recordDropped: (i, { from }) => createStep(i, "DropsRecord", { j: from }),
+  record: (i, { type, from, lsn, advisory, isIgnored }, { nobody }) => {
     const isAck = type === "ACK";
-    const fields = isAck || isIgnored || advisory === null ? {} : logAfter(advisory);
+    const fields = isAck || isIgnored || advisory === null ? {} : logAfter(advisory, nobody);
     const kind = isAck ? `ack ${from}` : type === "COMMIT" ? "commit" : "advisory";
     const committed = isAck ? undefined : advisory?.committed;
     return {

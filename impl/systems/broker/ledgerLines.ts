@@ -73,6 +73,7 @@ const messageLines = (step: LedgerStep, j: NodeId, message: LedgerMessage): read
   const { before, cluster } = step;
   const { fsm } = before;
   const peer = peerText(before, j);
+  const dropsRecords = before.leader !== before.self && before.leader !== j;
   const receivedLine = (sourceLine: number, description: string): string =>
     managerLine(sourceLine, `Cluster (${cluster}): Received ${description}`);
   switch (message.kind) {
@@ -110,11 +111,11 @@ const messageLines = (step: LedgerStep, j: NodeId, message: LedgerMessage): read
     case "StateResponse":
       return message.session === before.session ? responseLines(step, peer, message) : [];
     case "Ack":
-      return ackLines(step, peer, message.lsn);
+      return dropsRecords ? [droppedLine(step, peer)] : ackLines(step, peer, message.lsn);
     case "Snapshot":
     case "Update":
     case "Commit":
-      return recordLines(step, j, message);
+      return dropsRecords ? [droppedLine(step, peer)] : recordLines(step, j, message);
   }
 };
 
@@ -230,6 +231,13 @@ const findNewAdvisory = ({ before, after }: LedgerStep, lsn: Lsn): Advisory | un
 
 const ledgerPrefix = ({ cluster }: LedgerStep): string => `IncoreClusterStateLedger (cluster: ${cluster}):`;
 
+const droppedLine = (step: LedgerStep, peer: string): string =>
+  ledgerLine(
+    943,
+    `${ledgerPrefix(step)} Ignoring cluster state record event from '${peer}'. Reason: Source node is not the leader.`,
+    "ERROR",
+  );
+
 /** Returns the lines for an acknowledgement, which counts only while its record is uncommitted. */
 const ackLines = (step: LedgerStep, peer: string, lsn: Lsn): readonly string[] => {
   const { before } = step;
@@ -250,7 +258,7 @@ const ackLines = (step: LedgerStep, peer: string, lsn: Lsn): readonly string[] =
   ];
 };
 
-/** Returns the lines for a received record, whether or not its sender is this node's leader. */
+/** Returns the lines for a record that a leader receives, or that a follower receives from its leader. */
 const recordLines = (step: LedgerStep, j: NodeId, record: LedgerRecord): readonly string[] => {
   const { before, after } = step;
   const prefix = ledgerPrefix(step);
@@ -261,7 +269,7 @@ const recordLines = (step: LedgerStep, j: NodeId, record: LedgerRecord): readonl
     return [
       ledgerLine(
         1022,
-        `${prefix} Ignoring cluster state record event with LSN = ${lsn} from '${peer}'. Reason: the sender is not the leader of this node, we received record of type: ${type}`,
+        `${prefix} Ignoring cluster state record event with LSN = ${lsn} from '${peer}'. Reason: Leader should only receive Acks, but we received record of type: ${type}`,
         "ERROR",
       ),
     ];

@@ -89,6 +89,16 @@ export type LogEntry =
   | { readonly kind: "stopped" }
   | { readonly kind: "alarm"; readonly text: string }
   | { readonly kind: "fatalExit"; readonly text: string }
+  /** A warning or an error of the elector or the ledger that no pattern matches. */
+  | { readonly kind: "unknownWarning"; readonly text: string; readonly sourceLocation: string }
+  /** The status that a peer has announced or, if `node` is null, the broker's own status. */
+  | { readonly kind: "nodeStatus"; readonly node: Node; readonly isAvailable: boolean }
+  | {
+      readonly kind: "primaryStatus";
+      readonly primary: number;
+      readonly partition: number;
+      readonly isActive: boolean;
+    }
   /** A transition of the cluster state machine. */
   | { readonly kind: "fsm"; readonly event: string; readonly from: string; readonly to: string }
   /** The message that the state machine handles next, or the failure of its own request to get a response. */
@@ -104,9 +114,13 @@ export type LogEntry =
       readonly advisory: Advisory | null;
       readonly isIgnored: boolean;
     }
+  /** A record or an acknowledgement of unknown type and LSN, whose sender is not this node's leader. */
+  | { readonly kind: "recordDropped"; readonly from: number }
+  /** The record in the previous line was written, but the connection to the leader has closed. */
+  | { readonly kind: "ackNotSent" }
   /** The ledger starts a new file while writing a record. */
   | { readonly kind: "rollover" }
-  /** The record in the previous line was rejected or had no effect. */
+  /** The record in the previous line was rejected, had no effect or could not be acknowledged. */
   | { readonly kind: "recordNotApplied" }
   | { readonly kind: "advisoryCommitted"; readonly advisory: Advisory };
 
@@ -135,6 +149,13 @@ const LSN = String.raw`\[ electorTerm = (?<term>\d+) sequenceNumber = (?<sequenc
 const parseNode = (text = "-1"): Node => (text.startsWith("-") ? null : Number(text));
 const parseLsn = ({ term, sequence }: Groups): Lsn => [Number(term), Number(sequence)];
 const parseNumber = (text = ""): number => Number(text);
+
+const parsePrimaryStatus = ({ primary, partition, status }: Groups): LogEntry => ({
+  kind: "primaryStatus",
+  primary: parseNumber(primary),
+  partition: parseNumber(partition),
+  isActive: status === "E_ACTIVE",
+});
 
 /** The patterns and their parsers. The first matching pattern applies. */
 const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, text: string) => LogEntry])[] = [
@@ -322,6 +343,24 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
       isIgnored: true,
     }),
   ],
+  [
+    /Ignoring cluster state record event from '\[.*?, (?<from>\d+)\]'.* not the leader/,
+    ({ from }) => ({ kind: "recordDropped", from: parseNumber(from) }),
+  ],
+  [/^#CLUSTER_SEND_FAILURE Failed to send ack/, () => ({ kind: "ackNotSent" })],
+  [
+    /(?:received node status advisory from \[.*?, (?<by>\d+)\].*new status|onSelfNodeStatus: self node status): (?<status>\w+)/,
+    ({ by, status }) => ({ kind: "nodeStatus", node: parseNode(by), isAvailable: status === "E_AVAILABLE" }),
+  ],
+  // A broker reads its ledger into a temporary state, whose name ends in _TEMP.
+  [
+    /(?<!_TEMP)\]: Setting primary of Partition \[(?<partition>\d+)\] to \[\[.*?, (?<primary>\d+)\]\].* primaryStatus: \[(?<status>\w+)\]/,
+    parsePrimaryStatus,
+  ],
+  [
+    /(?<!_TEMP)\]: Setting status of primary \[\[.*?, (?<primary>\d+)\]\] of Partition \[(?<partition>\d+)\] to \[(?<status>\w+)\]/,
+    parsePrimaryStatus,
+  ],
   [/: Rolling over from log with logId \[(?!0+\])/, () => ({ kind: "rollover" })],
   [/(?:Failed to apply|Ignoring) (?:'Leader|record from )/, () => ({ kind: "recordNotApplied" })],
   [
@@ -360,9 +399,12 @@ export const parseLogEntry = (text: string): LogEntry | undefined => {
   return undefined;
 };
 
+export const isFailedAssertion = (entry: LogEntry): boolean =>
+  entry.kind === "fatalExit" && entry.text.startsWith("assertion failed");
+
 /** A fast prefilter for all patterns, since nearly all log lines are irrelevant. */
 const PREFILTER =
-  /Elector|ELECTOR|^Connected|: Received |^Unable to send|Failed to apply|: Ignoring |Rolling over|Cluster FSM|node state change|quorum|cluster message|cluster state re|Broadcasted|Committed adv|Latest LSN|Creating new cluster|^#|Assertion|^ALARM|^ST|^Shutting/;
+  /Elector|ELECTOR|^Connected|: Received |^Unable to send|Failed to apply|: Ignoring |Rolling over|Cluster FSM|node state change|node status|: Setting |quorum|cluster message|cluster state re|Broadcasted|Committed adv|Latest LSN|Creating new cluster|^#|Assertion|^ALARM|^ST|^Shutting/;
 
 const parseNodes = (text: string): ReadonlyMap<number, string> =>
   new Map(

@@ -1,4 +1,5 @@
 import { parseLogEntry, type LogEntry } from "./logEntry.ts";
+import { parseUnknownWarning } from "./unknownWarnings.ts";
 
 /** A relevant line of a broker's log, parsed. */
 export interface BrokerLine {
@@ -16,14 +17,14 @@ export interface BrokerLine {
  * Matches the log format `%O %p (%t) %s %c %F:%l %m` and the upstream format `%d (%t) %s %F:%l %m`: time,
  * optional process id, thread, severity, optional category, source location and message.
  */
-const LINE_PATTERN = /^(\S+) +(?:(\d+) +)?\(\d+\) +[A-Z]+ +(?:\S+ +)??\S+:\d+ (.*)$/;
+const LINE_PATTERN = /^(\S+) +(?:(\d+) +)?\(\d+\) +([A-Z]+) +(?:\S+ +)??(\S+:\d+) (.*)$/;
 
 /** Parses one log record for `fromLog`. Returns undefined for irrelevant records. */
 export const parseLogLine = (record: unknown): Omit<BrokerLine, "file" | "line"> | undefined => {
   if (typeof record !== "string") return undefined;
-  const [, time = "", pid, text] = LINE_PATTERN.exec(record) ?? [];
+  const [, time = "", pid, severity = "", sourceLocation = "", text] = LINE_PATTERN.exec(record) ?? [];
   if (text === undefined) return parseUnprefixedLine(record);
-  const entry = parseLogEntry(text);
+  const entry = parseLogEntry(text) ?? parseUnknownWarning(text, severity, sourceLocation);
   const at = entry && parseTimestamp(time);
   return entry && at !== undefined ? { at, pid: pid === undefined ? null : Number(pid), entry } : undefined;
 };

@@ -8,7 +8,7 @@ import { runConformance, hasTlc } from "../fixtures/conformance.ts";
 // The logs of real brokers are not in the repository. The tests are skipped unless this names their directory.
 const LOGS = process.env["BROKER_LOGS"] ?? "";
 
-/** The properties that each run violates, in the order of the violating log lines. */
+/** The properties that each run violates, the election's first. */
 const RUNS: Readonly<Record<string, readonly string[]>> = {
   "a-clean-start": [],
   "b-leader-sigkill": [],
@@ -25,10 +25,16 @@ const RUNS: Readonly<Record<string, readonly string[]>> = {
   "m-forgotten-vote": ["OneLeaderPerTerm"],
   "power-failure-1": ["NothingLost"],
   "s1-switch-ends-process-1": ["StateFitsLeader", "NoUnexpectedCommit"],
-  "s11-removed-1": ["HealedKnowsNoMore"],
+  "s11-removed-1": ["NoFailedAssertion", "HealedKnowsNoMore"],
   "s12-forced-A": ["NothingLost"],
-  "s12-forced-B": ["NothingLost", "HealedKnowsNoMore", "NobodyDeposed", "StateFitsLeader"],
-  "s2-gap-4-tie": ["NothingLost", "HealedKnowsNoMore"],
+  "s12-forced-B": [
+    "NoFailedAssertion",
+    "NothingLost",
+    "HealedKnowsNoMore",
+    "NobodyDeposed",
+    "StateFitsLeader",
+  ],
+  "s2-gap-4-tie": ["NoFailedAssertion", "NothingLost", "HealedKnowsNoMore"],
   "s2-gap-control": [],
   "s2-natural-1": ["NothingLost"],
   "s4-old-entry-1": ["NoUnexpectedCommit"],

@@ -39,7 +39,10 @@ const electionConfig = {
     // A node does not log that the candidate it voted for failed to become leader.
     Scouts: [...optionalSteps({ ForgetsVote: 1 }), "StartScouting"],
     StandsAlone: [...optionalSteps({ ForgetsVote: 1 }), "RequestVote"],
-    HearsLeaderAgain: [{ action: "SendHeartbeat", args: { i: "j" }, times: [0, 1] as const }, "HearsLeader"],
+    HearsLeaderAgain: [
+      { action: "HeartbeatArrives", args: { i: "i", j: "j", term: "term" }, times: [0, 1] as const },
+      "HearsLeader",
+    ],
     // tla: Writes
     MayAnswer: [{ action: "Answers", args: { i: "i", j: "j" }, times: [0, 1] as const }],
   },
@@ -50,8 +53,14 @@ const clusterStateConfig = {
   ...commonConfig,
   fromRun: ((lines) => {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
-    return canValidateState(cluster) ? ledgerEvents(cluster) : { events: [], timeline: [] };
+    if (!canValidateState(cluster)) return { events: [], timeline: [] };
+    // The timeline belongs to the election's report, but skipped warnings also qualify this verdict.
+    return {
+      events: ledgerEvents(cluster),
+      ...(cluster.unknownWarnings.length > 0 && { timeline: buildTimeline(cluster) }),
+    };
   }) satisfies SystemConfig["fromRun"],
+  lateEvents: true,
   silent: ["ApplyRegistrationResponse", "ApplyLsnResponse"],
   compose: {
     // The last log lines of a broker that terminates itself may be missing.
@@ -76,6 +85,22 @@ const notLogged = (variables: readonly string[]) => [
     code: "VAC011",
     about: ["ApplyScoutingResponseEvent.j"],
     reason: "The events derived from the log do not name the sender of a scouting response.",
+  },
+  {
+    code: "VAC005",
+    about: [
+      "ChangesPrimaryStatus.i",
+      "ChangesPrimaryStatus.p",
+      "ChangesPrimaryStatus.isActive",
+      "LearnsNodeStatus.i",
+      "LearnsNodeStatus.j",
+      "LearnsNodeStatus.isAvailable",
+      "DropsRecord.i",
+      "DropsRecord.j",
+      "FailsToAcknowledge.i",
+      "FailsToAcknowledge.j",
+    ],
+    reason: "A run often has a single leader, partition or faulty connection.",
   },
 ];
 

@@ -77,6 +77,7 @@ const KINDS = [
     "message",
     "advisoryBroadcast",
     "record",
+    "recordDropped",
     "recordNotApplied",
     "advisoryCommitted",
     "alarm",

@@ -1,6 +1,6 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import { alignClocks, type ClockedStep } from "./clocks.ts";
-import type { Cluster, Incarnation, TimedLine } from "./cluster.ts";
+import type { Broker, Incarnation, TimedLine } from "./cluster.ts";
 
 /** A step of a broker, reconstructed from one or more log lines. */
 export interface Step {
@@ -27,7 +27,7 @@ export const addSourceLine = (
  * messages.
  */
 export const toRunEvents = (
-  { brokers }: Cluster,
+  brokers: readonly Broker[],
   constants: Readonly<Record<string, unknown>>,
   toSteps: (id: number, incarnation: Incarnation, next: Incarnation | undefined) => readonly Step[],
 ): readonly RunEvent[] => {

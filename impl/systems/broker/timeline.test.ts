@@ -104,8 +104,10 @@ describe("the timeline of a cluster", () => {
     const scoutingLine =
       "Elector received SCOUTING_REQUEST from node [3] with term [2]. Self term [1]. Supporting the scouting node.";
     const receiver = log("node1.log", 11, [...leaderLines(1, 1), [9, scoutingLine]]);
-    expect(buildCluster([...complete, ...started, ...late, ...early]).truncated).toEqual(["node2"]);
-    expect(buildCluster([...receiver, ...early]).truncated).toEqual(["node3"]);
+    expect(buildCluster([...complete, ...started, ...late, ...early]).truncated).toMatchObject([
+      { name: "node2" },
+    ]);
+    expect(buildCluster([...receiver, ...early]).truncated).toMatchObject([{ name: "node3" }]);
     expect(timelineOf(receiver, early)[0]?.text).toContain("the log of node3 begins late or ends early");
     expect(() => buildCluster([...started, ...late])).toThrow(/start after their broker last started/);
   });
@@ -123,7 +125,7 @@ describe("the timeline of a cluster", () => {
       [30, stateChangeLine("DORMANT -1 0", "LEADER 2 2")],
     ]);
     expect(timelineOf(killed, next).map(({ text }) => text)).toEqual([
-      "3 brokers, 2026-01-01 00:00:00.0 to 00:00:30.0 UTC; only elections are checked, because the cluster runs in legacy mode and the log of node3 is missing",
+      "3 brokers, 2026-01-01 00:00:00.0 to 00:00:30.0 UTC; only elections are checked, because the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json) and the log of node3 is missing",
       "node1 died at 00:00:15.0 without logging a shutdown: it was killed, or its machine failed",
       "00:00:01.0 no leader for the first 4.0 s: the brokers waited 4.0 s before starting an election",
       "00:00:05.0 node1 became leader of term 1 with votes from node2; it led for 10 s, until its process died",

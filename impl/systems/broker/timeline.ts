@@ -8,6 +8,7 @@ import {
   type TimedLine,
 } from "./cluster.ts";
 import type { LogEntry } from "./logEntry.ts";
+import { describeUnknownWarnings } from "./unknownWarnings.ts";
 
 /** A period during which a broker was leader, on its own clock. */
 interface LeaderPeriod {
@@ -35,6 +36,7 @@ export const buildTimeline = (cluster: Cluster): readonly TimelineEntry[] => {
       ...findStuckPeriods(broker, cluster),
       ...findUnexpectedExits(broker),
     ]),
+    ...describeUnknownWarnings(cluster.unknownWarnings),
   ];
   return [
     describeCluster(cluster),
@@ -65,13 +67,16 @@ const formatList = (names: readonly string[]): string =>
   names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;
 
 const describeCluster = (cluster: Cluster): TimelineEntry => {
-  const { nodes, brokers, truncated } = cluster;
+  const { nodes, brokers } = cluster;
+  const truncated = cluster.truncated.map(({ name }) => name);
   const times = brokers.flatMap(linesOf).map(({ at }) => at);
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const unlogged = [...unloggedNodeIds(cluster)].flatMap((id) => nodes.get(id) ?? []);
   const missing = unlogged.filter((name) => !truncated.includes(name));
   const reasons = [
-    ...(isLegacy(cluster) ? ["the cluster runs in legacy mode"] : []),
+    ...(isLegacy(cluster)
+      ? ["the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)"]
+      : []),
     ...(missing.length === 0 ? [] : [`the log of ${formatList(missing)} is missing`]),
     ...(truncated.length === 0 ? [] : [`the log of ${formatList(truncated)} begins late or ends early`]),
   ];

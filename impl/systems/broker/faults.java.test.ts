@@ -1,0 +1,208 @@
+// @module-tag nightly
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import type { CheckReport } from "tla-conformance";
+import { expect, onTestFinished, test } from "vitest";
+import { hasTlc, runConformance } from "../fixtures/conformance.ts";
+import {
+  ack,
+  applies,
+  broadcasts,
+  connection,
+  dropped,
+  election,
+  follows,
+  HEALED,
+  heardStatus,
+  notApplied,
+  on,
+  registration,
+  renderScript,
+  type Script,
+  snapshot,
+  stateChange,
+  update,
+} from "./fixtures/scriptedLogs.ts";
+
+/** What happens after `HEALED`, and the verdict or the violated property. A wrong log follows its correct variant. */
+type Cases = Readonly<Record<string, readonly [result: string, ...parts: Script[]]>>;
+
+const TIMES_OUT = on(1, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"));
+const STEPS_DOWN = on(
+  0,
+  "Elector:LEADER lost quorum due to node [1]",
+  stateChange(["LEADER", 0, 1], ["FOLLOWER", -1, 1], "QUORUM_NOT_ACHIEVED"),
+);
+const DISCONNECTS = on(0, connection(1, "unavailable"));
+const LOSES_VOTE = on(0, "Elector:LEADER received NODE_UNAVAILABLE from node [1]. Updated quorum: 1");
+const THIRD_JOINS = [...on(0, connection(2)), ...on(2, connection(0))];
+const THIRD_FOLLOWS = on(2, follows(0, 1, 0));
+const THIRD_LOSES_LEADER = on(2, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"));
+const CEDES = [...THIRD_JOINS, ...THIRD_FOLLOWS, ...DISCONNECTS, ...STEPS_DOWN, ...THIRD_LOSES_LEADER];
+const SCOUTS = [
+  ...on(0, "Elector:FOLLOWER sending pre-election scouting request with term [2]"),
+  ...on(2, "Elector received SCOUTING_REQUEST from node [0] with term [2]. Self term [1]. Supporting"),
+];
+
+const ELECTION: Cases = {
+  "reads a heartbeat that the leader sent before it disconnected": [
+    "conforms",
+    DISCONNECTS,
+    LOSES_VOTE,
+    STEPS_DOWN,
+    TIMES_OUT,
+    on(1, follows(0, 1)),
+  ],
+  "leads without a quorum": ["diverges", DISCONNECTS, LOSES_VOTE, TIMES_OUT, on(1, follows(0, 1))],
+  "is killed before it can step down": ["conforms", DISCONNECTS],
+  "reads a heartbeat before the cession": ["conforms", CEDES, on(2, follows(0, 1))],
+  "reads the cession": ["conforms", CEDES, SCOUTS],
+  "reads a heartbeat after the cession": ["diverges", CEDES, SCOUTS, on(2, follows(0, 1))],
+  "fails an assertion": ["NoFailedAssertion", on(1, "Assertion failed: a == b, stack trace:")],
+};
+
+const ASSIGNS = on(0, broadcasts(update([1, 3])));
+const IDLES = on(0, "idle", "idle", "idle");
+const OPENS_CHANNEL = on(0, "Connected node2 - localhost:1");
+
+/** Broker 1 becomes leader after it has logged `lines`, and names a primary. */
+const failover = (primary: number, ...lines: readonly string[]): Script => [
+  ...on(1, ...lines),
+  ...STEPS_DOWN,
+  ...TIMES_OUT,
+  ...election(1, 0, 2),
+  ...on(1, broadcasts(snapshot([2, 1], primary, primary + 1))),
+];
+const [STARTING, AVAILABLE] = [heardStatus(0, "E_STARTING"), heardStatus(0, "E_AVAILABLE")];
+const RECONNECTS = [
+  ...on(1, connection(0, "unavailable")),
+  ...DISCONNECTS,
+  ...on(0, connection(1)),
+  ...on(1, connection(0)),
+];
+const IS_REPLACED = [...failover(1, STARTING), ...on(0, applies(1, snapshot([2, 1], 1, 2)))];
+const primaryWith = (nodeStatus: string, primaryStatus: string): Script =>
+  on(
+    0,
+    `Cluster (c) onSelfNodeStatus: self node status: ${nodeStatus}`,
+    `Cluster [c]: Setting status of primary [[node0, 0]] of Partition [0] to [${primaryStatus}]`,
+  );
+const EXITS = on(0, "ALARM [CLUSTER] This downgrade from primary to replica is currently not supported");
+
+const CANNOT_ACKNOWLEDGE = [
+  ...IDLES,
+  ...THIRD_JOINS,
+  ...THIRD_FOLLOWS,
+  ...on(0, ...registration(2, "LDR_HEALED"), broadcasts(snapshot([1, 3], 0, 1)), broadcasts(update([1, 4]))),
+  ...on(2, applies(0, snapshot([1, 3], 0, 1)), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)),
+];
+
+const STATE: Cases = {
+  "drops a record while it has no leader": [
+    "conforms",
+    TIMES_OUT,
+    ASSIGNS,
+    on(0, broadcasts(update([1, 4]))),
+    on(1, dropped(0), follows(0, 1), applies(0, update([1, 4]))),
+  ],
+  "drops a record of its leader": ["diverges", ASSIGNS, on(1, dropped(0))],
+  "drops a record that was never sent": ["diverges", TIMES_OUT, on(1, dropped(0))],
+  "receives a record from just before the connection": [
+    "conforms",
+    IDLES,
+    ASSIGNS,
+    OPENS_CHANNEL,
+    IDLES,
+    THIRD_JOINS,
+    on(2, dropped(0)),
+  ],
+  "receives that record twice": [
+    "diverges",
+    IDLES,
+    ASSIGNS,
+    OPENS_CHANNEL,
+    IDLES,
+    THIRD_JOINS,
+    on(2, dropped(0), dropped(0)),
+  ],
+  "receives a record from long before the connection": [
+    "diverges",
+    ASSIGNS,
+    IDLES,
+    OPENS_CHANNEL,
+    THIRD_JOINS,
+    on(2, dropped(0)),
+  ],
+  "keeps an available primary": ["conforms", failover(0, AVAILABLE)],
+  "replaces an available primary": ["diverges", failover(1, AVAILABLE)],
+  "keeps a starting primary": ["diverges", failover(0, STARTING)],
+  "forgets a status with its connection": ["conforms", on(1, AVAILABLE), RECONNECTS, failover(1)],
+  "survives its replacement while starting": ["conforms", primaryWith("E_STARTING", "E_ACTIVE"), IS_REPLACED],
+  "survives its replacement while passive": [
+    "conforms",
+    primaryWith("E_AVAILABLE", "E_PASSIVE"),
+    IS_REPLACED,
+  ],
+  "survives its replacement while active": ["diverges", primaryWith("E_AVAILABLE", "E_ACTIVE"), IS_REPLACED],
+  "exits at its replacement while active": [
+    "NobodyDeposed",
+    primaryWith("E_AVAILABLE", "E_ACTIVE"),
+    IS_REPLACED,
+    EXITS,
+  ],
+  "exits at its replacement while starting": [
+    "diverges",
+    primaryWith("E_STARTING", "E_ACTIVE"),
+    IS_REPLACED,
+    EXITS,
+  ],
+  "ignores an update after an unacknowledged snapshot": [
+    "conforms",
+    CANNOT_ACKNOWLEDGE,
+    on(
+      2,
+      "Ledger: Ignoring e_UPDATE record with LSN = [ electorTerm = 1 sequenceNumber = 4 ] from '[node0, 0]'",
+    ),
+  ],
+  "accepts an update after an unacknowledged snapshot": [
+    "diverges",
+    CANNOT_ACKNOWLEDGE,
+    on(2, applies(0, update([1, 4]))),
+  ],
+  "receives an acknowledgement that was not sent": [
+    "diverges",
+    CANNOT_ACKNOWLEDGE,
+    on(0, applies(2, ack([1, 3]))),
+  ],
+};
+
+test.skipIf(!hasTlc).each([
+  ["broker/election", ELECTION],
+  ["broker/state", STATE],
+])(
+  "%s accepts what brokers do under faults, and rejects similar wrong logs",
+  { timeout: 300_000 },
+  (project, cases) => {
+    const root = mkdtempSync(path.join(os.tmpdir(), "broker-faults-"));
+    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+    const directories = Object.entries(cases).map(([name, [, ...parts]]) => {
+      const directory = path.join(root, name);
+      mkdirSync(directory);
+      for (const [file, lines] of renderScript([HEALED, ...parts].flat()))
+        writeFileSync(path.join(directory, file), `${lines.join("\n")}\n`);
+      return directory;
+    });
+    const { traces, errors } = JSON.parse(
+      runConformance("check", "--project", project, "--json", ...directories).out,
+    ) as CheckReport;
+    expect(errors).toEqual([]);
+    const results = traces.map(({ file, verdict, broken }) => [
+      path.basename(file),
+      broken?.[0]?.name ?? verdict,
+    ]);
+    expect(Object.fromEntries(results)).toEqual(
+      Object.fromEntries(Object.entries(cases).map(([name, [result]]) => [name, result])),
+    );
+  },
+);

@@ -1,0 +1,131 @@
+// The events for lines that only real brokers log. faults.java.test.ts validates such events against the specs.
+import { expect, test } from "vitest";
+import { buildCluster } from "./cluster.ts";
+import { electionEvents } from "./electionEvents.ts";
+import {
+  applies,
+  broadcasts,
+  commit,
+  connection,
+  dropped,
+  fsm,
+  HEALED,
+  heardStatus,
+  notApplied,
+  on,
+  renderScript,
+  type Script,
+  snapshot,
+  STARTED,
+  update,
+} from "./fixtures/scriptedLogs.ts";
+import { ledgerEvents } from "./ledgerEvents.ts";
+import { type BrokerLine, parseLogLine } from "./logLine.ts";
+import { at } from "./steps.ts";
+import { buildTimeline } from "./timeline.ts";
+
+const parseLog = (file: string, lines: readonly string[]): readonly BrokerLine[] =>
+  lines.flatMap((text, index) => {
+    const parsed = parseLogLine(text);
+    return parsed === undefined ? [] : [{ ...parsed, file, line: index + 1 }];
+  });
+
+const parseScript = (script: Script) =>
+  [...renderScript(script)].flatMap(([file, lines]) => parseLog(file, lines));
+
+/** Returns the events of the lines that a broker logs after `HEALED`. */
+const eventsOf = (convert: typeof ledgerEvents, node: number, ...texts: readonly string[]) =>
+  convert(buildCluster(parseScript([...HEALED, ...on(node, ...texts)]))).filter(
+    ({ file, line }) => file === `node${node}.log` && line > HEALED.filter(([id]) => id === node).length,
+  );
+
+test("a dropped record and an unsent acknowledgement are steps", () => {
+  const unsent = [applies(0, update([1, 3])), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)];
+  const events = eventsOf(ledgerEvents, 1, dropped(2), ...unsent);
+  expect(events).toMatchObject([{ action: "DropsRecord", args: { j: 2 } }, { action: "FailsToAcknowledge" }]);
+  expect(events[1]?.state).toBeDefined();
+});
+
+test.each([notApplied(0), "ALARM [CLUSTER] This downgrade from primary to replica"])(
+  "a record is not written before: %s",
+  (text) => {
+    const [event] = eventsOf(ledgerEvents, 1, applies(0, snapshot([1, 3], 0, 2)), text);
+    expect([event?.action, event?.state]).toEqual(["ApplySnapshot", undefined]);
+  },
+);
+
+test("a restart without a rejected record is not a power failure", () => {
+  const restart = STARTED.flatMap(([id, text]) => (id === 1 ? text : [])).toSpliced(
+    1,
+    0,
+    "Latest LSN fetched from the cluster state ledger: [ electorTerm = 1 sequenceNumber = 2 ]",
+  );
+  const events = eventsOf(ledgerEvents, 1, applies(0, commit([1, 4], [1, 3])), notApplied(0), ...restart);
+  expect(events.slice(0, 3).map(({ action }) => action)).toEqual(["ApplyCommit", "Crash", "Start"]);
+});
+
+test("a status that is still current at the next snapshot follows the step during which it was logged", () => {
+  const primaries = ["c", "c_TEMP"].map(
+    (name) =>
+      `Cluster [${name}]: Setting primary of Partition [0] to [[node1, 1]], primaryStatus: [E_PASSIVE]`,
+  );
+  const events = eventsOf(
+    ledgerEvents,
+    1,
+    heardStatus(0, "E_STARTING"),
+    heardStatus(0, "E_AVAILABLE"),
+    applies(0, commit([1, 4], [1, 3])),
+    ...primaries,
+    fsm("CSL_CMT_SUCCESS", "FOL_HEALED"),
+    broadcasts(snapshot([2, 1], 0, 1)),
+    heardStatus(0, "E_STOPPING"),
+  );
+  expect(events).toMatchObject([
+    { action: "LearnsNodeStatus", args: { j: 0, isAvailable: true } },
+    { action: "ApplyCommit", also: { length: 2 } },
+    { action: "ChangesPrimaryStatus", args: { p: 0, isActive: false } },
+  ]);
+});
+
+test("a connection is late only if it may have carried an earlier broadcast", () => {
+  const [sends, opens] = [broadcasts(update([1, 3])), "Connected node2 - x"];
+  const lateness = (sender: readonly string[], ...receiver: readonly string[]) =>
+    ledgerEvents(
+      buildCluster(
+        parseScript([...HEALED, ...on(0, ...sender, connection(2)), ...on(2, connection(0), ...receiver)]),
+      ),
+    ).flatMap(({ late }) => late ?? []);
+  expect(lateness([opens, sends, "idle"])).toEqual([1]);
+  expect(lateness([sends, opens], dropped(0))).toEqual([1]);
+  expect(lateness([sends, opens])).toEqual([]);
+  expect(lateness([sends, "idle", opens], dropped(0))).toEqual([]);
+});
+
+test("a step without a state line keeps the role, unless the log ends there", () => {
+  const events = eventsOf(electionEvents, 0, connection(1, "unavailable"), connection(2));
+  expect(events.map(({ state }) => state?.["state"])).toEqual([at("S0", "Leader"), undefined]);
+});
+
+test.each([
+  ["complete", HEALED],
+  ["truncated", HEALED.slice(1)],
+])("a failed assertion in a %s log is a step", (_, script) => {
+  const events = electionEvents(buildCluster(parseScript([...script, ...on(0, "Assertion failed: a")])));
+  expect(events.filter(({ action }) => action === "FailsAssertion")).toMatchObject([{ args: { i: "S0" } }]);
+});
+
+test("the timeline counts and quotes unknown warnings of the elector and the ledger", () => {
+  const warnings = [
+    "WARN mqbnet_elector.cpp:7 surprise 1",
+    "WARN mqbnet_elector.cpp:7 surprise 2",
+    "ERROR mqbc_incoreclusterstateledger.cpp:8 another",
+    "INFO mqbnet_elector.cpp:9 no warning",
+    "ERROR mqbs_filestore.cpp:10 another component",
+    "ERROR mqbc_clusterstatemanager.cpp:11 Failed to apply cluster state event, rc: -1",
+  ].map((text) => `01JAN2026_00:00:09.000 (1) ${text}`);
+  const timeline = buildTimeline(buildCluster([...parseScript(HEALED), ...parseLog("node0.out", warnings)]));
+  expect(timeline.flatMap(({ text, isWrong }) => (isWrong === true ? text : []))).toEqual([
+    expect.stringMatching(/^skipped 2 lines .* mqbnet_elector.cpp:7, .*: surprise 1$/),
+    expect.stringMatching(/^skipped 1 line .*: another$/),
+  ]);
+});

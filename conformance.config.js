@@ -153,6 +153,10 @@ const ledgerModels = modelsIn("spec/ledger", {
     "three-servers": holds(21910, 8518, 31),
     "s1-switch-unnoticed": violates("StateFitsLeader", "SetQuorum", "Lead", "Follow"),
     "s2-gap-loses-queue": violates("NothingLost", "AssignQueue", "ApplyUpdate", "Follow", "Crash", "Lead"),
+    "s2-pause-loses-queue": {
+      ...violates("NothingLost", "HeartbeatTimeout", "AssignQueue", "Follow", "Crash", "Lead"),
+      spec: "Pauses",
+    },
     "s3-term-used-twice": violates("NoUnexpectedTerm", "Crash", "Start", "Lead", "ApplyStateResponse"),
     "s4-old-entry-ends-process": violates("NoUnexpectedCommit", "Lead", "SetQuorum"),
     "s4-old-snapshot-after-rollover": violates("NothingLost", "Lead", "AssignQueue", "Rollover"),
@@ -169,6 +173,7 @@ const ledgerModels = modelsIn("spec/ledger", {
     "repaired-connections": holds(1967, 1443, 32),
     "repaired-crashes": holds(6053, 2730, 30),
     "repaired-operators": holds(3063, 1637, 24),
+    "repaired-pauses": { ...holds(17464, 6372, 36), spec: "Pauses" },
     "repaired-three-servers": holds(3883, 1556, 20),
   },
 });

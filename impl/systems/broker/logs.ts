@@ -14,6 +14,26 @@ const commonConfig = {
   // late.
   skew: 100,
   maxSilent: 4,
+  // These are the names in docs/blazingmq/findings.md.
+  findings: {
+    OneLeaderPerTerm: ["s3-term-used-twice", "quorum-one-two-leaders"],
+    StateFitsLeader: ["s1-switch-unnoticed"],
+    NoUnexpectedCommit: [
+      "s1-switch-ends-process",
+      "s4-old-entry-ends-process",
+      "late-acknowledgement-ends-process",
+    ],
+    NothingLost: [
+      "s2-gap-loses-queue",
+      "s4-old-snapshot-after-rollover",
+      "s12-forced-leader-loses-queue",
+      "power-failure-loses-queue",
+    ],
+    NoUnexpectedTerm: ["s3-term-used-twice", "rollover-ends-leader"],
+    NoSourceGone: ["s6-source-gone"],
+    HealedKnowsNoMore: ["s11-removed-queue-returns"],
+    MemoryFitsLog: ["late-commit-undoes-newer"],
+  },
 };
 
 /**

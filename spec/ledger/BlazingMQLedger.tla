@@ -726,12 +726,15 @@ ApplyNodeUnavailable(i, j) ==
     /\ UNCHANGED vote
 
 \* j announces that it will stop, so an active leader assigns new primaries before the connection closes. This occurs
-\* only in the logs of real brokers, so it is not part of Next.
+\* only in the logs of real brokers, so it is not part of Next. The leader clears j as primary at once, so that it does
+\* not assign the partitions again if the connection closes before the commit.
 HearsOfStop(i, j) ==
     /\ j \in connected[i]
     /\ LET lost == LosesPrimary(i, j, [Idle(i) EXCEPT !.peers = @ \ {j}])
+           cleared(partition) == IF partition.primary = j THEN [partition EXCEPT !.primary = Nobody] ELSE partition
+           partitions == [p \in Partition |-> cleared(lost.n.memory.partitions[p])]
        IN  /\ lost.out /= << >>
-           /\ Does(i, [lost EXCEPT !.peers = connected[i]], messages)
+           /\ Does(i, [lost EXCEPT !.peers = connected[i], !.n.memory.partitions = partitions], messages)
     /\ UNCHANGED <<linkVars, vote, left>>
 
 \* i connects to j. Both ends must have detected the loss of the old connection first. A leader sends a

@@ -9,12 +9,14 @@ import {
   ack,
   applies,
   broadcasts,
+  commit,
   connection,
   dropped,
   election,
   follows,
   HEALED,
   heardStatus,
+  newPrimary,
   notApplied,
   on,
   registration,
@@ -98,7 +100,25 @@ const CANNOT_ACKNOWLEDGE = [
   ...on(2, applies(0, snapshot([1, 3], 0, 1)), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)),
 ];
 
+const PRIMARY_STOPS = [
+  ...failover(0, AVAILABLE),
+  ...on(0, applies(1, snapshot([2, 1], 0, 1))),
+  ...on(1, applies(0, ack([2, 1])), broadcasts(commit([2, 2], [2, 1]))),
+  ...on(
+    1,
+    heardStatus(0, "E_UNAVAILABLE"),
+    broadcasts(newPrimary([2, 3], 1, 2)),
+    connection(0, "unavailable"),
+  ),
+];
+
 const STATE: Cases = {
+  "replaces a stopping primary once": ["conforms", PRIMARY_STOPS, on(1, broadcasts(update([2, 4])))],
+  "replaces a stopping primary twice": [
+    "diverges",
+    PRIMARY_STOPS,
+    on(1, broadcasts(newPrimary([2, 4], 1, 2))),
+  ],
   "drops a record while it has no leader": [
     "conforms",
     TIMES_OUT,

@@ -27,6 +27,7 @@ import {
   type WitnessTally,
 } from "./report.ts";
 import { displaying, originalOf } from "./display.ts";
+import { formatPassedTimelines } from "./runTimelines.ts";
 import { describeUncheckedCode } from "./uncheckedCode.ts";
 
 /** One line of the summary. */
@@ -58,6 +59,7 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
   // A single table aligns the columns of all sections.
   const table = [...formatTable(sections.flatMap(({ rows }) => rows))];
   const paragraphs = [
+    formatPassedTimelines(projects, verbose),
     [...projects.flatMap((project) => failureLines(project, verbose)), ...formatErrors(errors)],
     ...sections
       .filter(({ rows }) => rows.length > 0)

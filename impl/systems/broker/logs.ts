@@ -25,6 +25,7 @@ const commonConfig = {
     ],
     NothingLost: [
       "s2-gap-loses-queue",
+      "s2-pause-loses-queue",
       "s4-old-snapshot-after-rollover",
       "s12-forced-leader-loses-queue",
       "power-failure-loses-queue",

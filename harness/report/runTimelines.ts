@@ -1,0 +1,23 @@
+import { formatTimeline } from "./checkText.ts";
+import type { ProjectReport } from "./report.ts";
+
+/**
+ * Formats the problems in the timelines of the checks that passed. The other entries are included if a system got no
+ * run from its logs, because the timeline of another system may give the reason.
+ */
+export const formatPassedTimelines = (
+  projects: readonly ProjectReport[],
+  verbose: boolean,
+): readonly string[] => {
+  const showsAll = verbose || projects.some(lacksRuns);
+  const traces = projects.flatMap(({ check }) => (check?.verdict === "conforms" ? check.traces : []));
+  const timelines = traces.flatMap((trace) => {
+    const story = trace.story?.filter(({ isWrong = false }) => isWrong || showsAll) ?? [];
+    return story.length === 0 ? [] : [trace.file, ...formatTimeline({ ...trace, story })].join("\n");
+  });
+  // Several systems may validate the same run.
+  return [...new Set(timelines)];
+};
+
+const lacksRuns = ({ check, notDeclared }: ProjectReport): boolean =>
+  check === null && !(notDeclared.includes("traces") && notDeclared.includes("record"));

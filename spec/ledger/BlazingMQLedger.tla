@@ -928,16 +928,16 @@ FailsToAcknowledge(i, j) ==
     /\ Handles(i, j, [Accept(i, j) EXCEPT
            !.out = << >>, !.n.snapshotTerm = node[i].snapshotTerm, !.n.gated = node[i].gated])
 
-SetStatuses(i, statuses) ==
-    /\ node' = [node EXCEPT ![i] = [statuses |-> statuses] @@ @]
-    /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
+WithStatuses(i, statuses) == [node EXCEPT ![i] = [statuses |-> statuses] @@ @]
 
 \* i hears the status of j or, if j is i, changes its own status.
 LearnsNodeStatus(i, j, isAvailable) ==
-    SetStatuses(i, [Statuses(node[i]) EXCEPT !.available = IF isAvailable THEN @ \cup {j} ELSE @ \ {j}])
+    /\ node' = WithStatuses(i, [Statuses(node[i]) EXCEPT !.available = IF isAvailable THEN @ \cup {j} ELSE @ \ {j}])
+    /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
 
 ChangesPrimaryStatus(i, p, isActive) ==
-    SetStatuses(i, [Statuses(node[i]) EXCEPT !.passive = IF isActive THEN @ \ {p} ELSE @ \cup {p}])
+    /\ node' = WithStatuses(i, [Statuses(node[i]) EXCEPT !.passive = IF isActive THEN @ \ {p} ELSE @ \cup {p}])
+    /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
 
 LoggedNext ==
     \/ Next

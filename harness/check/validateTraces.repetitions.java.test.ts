@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { formatCheckReport } from "../report/checkText.ts";
-import { formatDivergence } from "../report/divergenceText.ts";
+import { formatCheckReport } from "../report/text/checkText.ts";
+import { formatDivergence } from "../report/text/divergenceText.ts";
 import type { Declarations } from "../spec/actions/actionContext.ts";
 import {
   loadFixtureSpec,

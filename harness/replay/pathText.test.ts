@@ -4,7 +4,7 @@ import { graphFrom } from "./graph/fixtures/smallGraphs.ts";
 import { createLabel, edgesFrom, atEdge, type StateGraph } from "./graph/stateGraph.ts";
 import { createShopNotation } from "../quint/report/fixtures/shop.ts";
 import { bool, int, seq, string } from "../spec/values/value.ts";
-import { formatReplayFailure } from "../report/replayText.ts";
+import { formatReplayFailure } from "../report/text/replayText.ts";
 import { describeFailure, pathText, parsePath } from "./pathText.ts";
 import type { TestPath } from "./testPath.ts";
 

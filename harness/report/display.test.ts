@@ -3,8 +3,8 @@ import type { Divergence } from "../check/checkReport.ts";
 import { createShopNotation, SHOP_FILE } from "../quint/report/fixtures/shop.ts";
 import type { ReplayFailure } from "../replay/replayReport.ts";
 import { originalOf, toDisplayed } from "./display.ts";
-import { formatDivergence } from "./divergenceText.ts";
-import { formatReplayFailure } from "./replayText.ts";
+import { formatDivergence } from "./text/divergenceText.ts";
+import { formatReplayFailure } from "./text/replayText.ts";
 
 createShopNotation();
 const specFile = SHOP_FILE;

@@ -9,7 +9,7 @@ import { loadCaseBehaviour, type ReportSources } from "./behaviour/caseBehaviour
 import { toCases } from "./cases/cases.ts";
 import { formatGithubAnnotations } from "./cases/github.ts";
 import { write as writeSarif } from "./cases/sarif.ts";
-import { formatReplayFailure } from "./replayText.ts";
+import { formatReplayFailure } from "./text/replayText.ts";
 
 const graph = counterGraph();
 const REPORT = replayGraph(graph, coverGraph(graph), counter);

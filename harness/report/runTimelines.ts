@@ -1,4 +1,4 @@
-import { formatTimeline } from "./checkText.ts";
+import { formatTimeline } from "./text/checkText.ts";
 import { declaresNoTraces, type ProjectReport } from "./report.ts";
 
 /**

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { toCases } from "./cases/cases.ts";
 import { formatGithubAnnotations, formatGithubSummary } from "./cases/github.ts";
 import type { RunReport } from "./report.ts";
-import { formatRunReport } from "./runText.ts";
+import { formatRunReport } from "./text/runText.ts";
 import { describeUncheckedCode } from "./uncheckedCode.ts";
 
 const DESIGN = {

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { scanTraceFile } from "../files/traceFile.ts";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { MINIMUM_THRESHOLDS, withThresholds } from "../fixtures/thresholds.ts";
-import { parseItfText } from "../logs/fromItf.ts";
+import { parseItfText } from "../logs/itf/fromItf.ts";
 import { readLog } from "../logs/readLog.ts";
 import { exactTimesOf } from "../ordering/exactTimes.ts";
 import type { TraceEvent } from "./traceTypes.ts";

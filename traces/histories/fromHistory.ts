@@ -4,7 +4,7 @@ import { entryNotesOf, toSkippedEntry, type SkippedEntry } from "./entryNotes.ts
 import { createAttemptLog, markAsHistory } from "./failedOperations.ts";
 import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry, type TimedEntry } from "./historyEntries.ts";
-import { isMapped } from "../logs/fromLog.ts";
+import { isMapped } from "../logs/converters/fromLog.ts";
 import type { FromLog, LogEvent, LogPlace } from "../logs/logEvent.ts";
 import { markAsUntimed, onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
 

@@ -1,7 +1,7 @@
 import { isObject } from "../format/jsonValue.ts";
 import { isEdnMapAt, parseEdnLine } from "../histories/edn.ts";
-import { hasOnlyUndefinedValues } from "./eventFields.ts";
-import { isStep } from "./fromLog.ts";
+import { hasOnlyUndefinedValues } from "./converters/eventFields.ts";
+import { isStep } from "./converters/fromLog.ts";
 import { REPORTED_LOSS, type Condition, type EventForm, type LogEntry } from "./logEntry.ts";
 import type { LogEvent } from "./logEvent.ts";
 import { containsObject, findTruncatedObject, isObjectTail, type LogRecord } from "./logRecords.ts";

@@ -5,12 +5,12 @@ import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { takePendingOperations } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { splitBatch, type Unit } from "./batches.ts";
-import { callUserFunction } from "./callUserFunction.ts";
+import { splitBatch, type Unit } from "./converters/batches.ts";
+import { callUserFunction } from "./converters/callUserFunction.ts";
 import { truncationReason } from "./damagedRecords.ts";
-import { withDeferredResults } from "./deferredResults.ts";
-import { describeValue, hasFields } from "./eventFields.ts";
-import { guardDuplicateKeys, isMapped, isStep, type Results } from "./fromLog.ts";
+import { withDeferredResults } from "./converters/deferredResults.ts";
+import { describeValue, hasFields } from "./converters/eventFields.ts";
+import { guardDuplicateKeys, isMapped, isStep, type Results } from "./converters/fromLog.ts";
 import type {
   FromLog,
   LogConverter,
@@ -23,9 +23,9 @@ import type {
 import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
-import type { RecordListener } from "./runRecords.ts";
-import { snapshotRecords } from "./snapshot.ts";
-import { createEarlier, keepsEarlier } from "./earlierRecords.ts";
+import type { RecordListener } from "./runs/runRecords.ts";
+import { snapshotRecords } from "./converters/snapshot.ts";
+import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 
 /** What `fromLog` has returned for a record. */
 interface Extraction {

@@ -10,12 +10,12 @@ import {
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { splitBatch, type Unit, mayHideParts } from "./batches.ts";
-import { callUserFunction } from "./callUserFunction.ts";
+import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
+import { callUserFunction } from "./converters/callUserFunction.ts";
 import { entriesOfRecord } from "./damagedRecords.ts";
-import { withDeferredResults } from "./deferredResults.ts";
-import { checkEvent } from "./eventFields.ts";
-import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./fromLog.ts";
+import { withDeferredResults } from "./converters/deferredResults.ts";
+import { checkEvent } from "./converters/eventFields.ts";
+import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { FromLog, LogConverter, LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
@@ -23,9 +23,9 @@ import type { Continuation, LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream } from "./recordStream.ts";
-import { RunNameCheck } from "./runNames.ts";
-import type { RecordListener } from "./runRecords.ts";
-import { createEarlier, keepsEarlier } from "./earlierRecords.ts";
+import { RunNameCheck } from "./runs/runNames.ts";
+import type { RecordListener } from "./runs/runRecords.ts";
+import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 import { UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
 
 export interface ReaderOptions {

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
-import { readRunLogs } from "./fromRun.ts";
+import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromRun, LogConverter } from "./logEvent.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./readLog.ts";

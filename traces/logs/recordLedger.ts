@@ -1,5 +1,5 @@
-import type { Unit } from "./batches.ts";
-import { isMapped, isPartOfStep, isStep } from "./fromLog.ts";
+import type { Unit } from "./converters/batches.ts";
+import { isMapped, isPartOfStep, isStep } from "./converters/fromLog.ts";
 import { detached } from "./logEntry.ts";
 import type { LogConverter, LogLine, ReturnedEvent } from "./logEvent.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";

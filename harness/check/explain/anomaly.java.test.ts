@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { formatTrace } from "../../report/checkText.ts";
+import { formatTrace } from "../../report/text/checkText.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
 import { checkRuns, log, operation, sequential, type Options } from "../fixtures/runs.ts";

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { formatDivergence } from "../../report/divergenceText.ts";
+import { formatDivergence } from "../../report/text/divergenceText.ts";
 import { validateFixture, toolchain, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 
 // Only the batch with these constants has more steps than are examined.

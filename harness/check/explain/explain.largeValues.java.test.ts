@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { beforeAll, describe, expect, test } from "vitest";
-import { formatDivergence } from "../../report/divergenceText.ts";
+import { formatDivergence } from "../../report/text/divergenceText.ts";
 import { validateFixture, toolchain, type Event, type FixtureReport } from "../fixtures/validate.ts";
 
 const list = [

@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
-import { formatTrace } from "../../report/checkText.ts";
+import { formatTrace } from "../../report/text/checkText.ts";
 import { checkRuns, type Line, type Options } from "../fixtures/runs.ts";
 import { toolchain } from "../fixtures/validate.ts";
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { formatReason } from "../../report/divergenceText.ts";
+import { formatReason } from "../../report/text/divergenceText.ts";
 import type { Divergence } from "../checkReport.ts";
 import { checkRuns, type Line, type Log, type Options, type Reports } from "../fixtures/runs.ts";
 import { toolchain } from "../fixtures/validate.ts";

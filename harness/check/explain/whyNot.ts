@@ -1,4 +1,4 @@
-import type { PickedEvent } from "../../../traces/logs/itfPicks.ts";
+import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
 import { createNumbering } from "../../collections.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import { encodeFields } from "../../evaluator/fields.ts";

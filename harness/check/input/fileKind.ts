@@ -2,7 +2,7 @@ import { isItfFile, isItfStart, isTraceStart } from "../../../traces/files/fileS
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { success, type Result, failure } from "../../../traces/problem.ts";
-import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/tlcDump.ts";
+import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/itf/tlcDump.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 

@@ -14,7 +14,7 @@ import { allOf, failure, partitionResults, success, type Result } from "../../..
 import { gapLine } from "../../../traces/recorder/recordLine.ts";
 import { latestFiles, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { readRunLogs, type RunTraces } from "../../../traces/logs/fromRun.ts";
+import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../shard.ts";
 import { isInside } from "../../files.ts";
@@ -25,7 +25,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
 import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
-import type { RecordListener } from "../../../traces/logs/runRecords.ts";
+import type { RecordListener } from "../../../traces/logs/runs/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";

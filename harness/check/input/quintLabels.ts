@@ -1,4 +1,4 @@
-import type { QuintLabels } from "../../../traces/logs/fromItf.ts";
+import type { QuintLabels } from "../../../traces/logs/itf/fromItf.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 import { own } from "../../quint/plainValues.ts";
 import {

@@ -1,5 +1,5 @@
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { RunTraces } from "../../../traces/logs/fromRun.ts";
+import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
 
 /**

@@ -1,11 +1,11 @@
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { RunOrder, Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { callUserFunction } from "../../../traces/logs/callUserFunction.ts";
-import { describeValue, hasFields } from "../../../traces/logs/eventFields.ts";
+import { callUserFunction } from "../../../traces/logs/converters/callUserFunction.ts";
+import { describeValue, hasFields } from "../../../traces/logs/converters/eventFields.ts";
 import type { FromRecords } from "../../../traces/logs/logEvent.ts";
-import { buildTraces } from "../../../traces/logs/logRuns.ts";
-import { createRunRecords, type RunRecords } from "../../../traces/logs/runRecords.ts";
+import { buildTraces } from "../../../traces/logs/runs/logRuns.ts";
+import { createRunRecords, type RunRecords } from "../../../traces/logs/runs/runRecords.ts";
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
 import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

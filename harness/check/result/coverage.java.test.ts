@@ -1,6 +1,6 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { formatCoverage } from "../../report/coverageText.ts";
+import { formatCoverage } from "../../report/text/coverageText.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import type { CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { readRegularFile, requireUnchanged } from "../../../traces/files/regularFile.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { readStreamLines } from "../../../traces/files/streams.ts";
-import { runExclusively } from "../../../traces/logs/deferredResults.ts";
+import { runExclusively } from "../../../traces/logs/converters/deferredResults.ts";
 import type { FileText } from "../../../traces/logs/lineMap.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";

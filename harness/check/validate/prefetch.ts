@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { Result } from "../../../traces/problem.ts";
-import type { RunConverters, RunTraces } from "../../../traces/logs/fromRun.ts";
+import type { RunConverters, RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { fileSize } from "../../files.ts";
@@ -49,7 +49,7 @@ export const createRunPrefetcher = (
   converters: Omit<RunConverters, "spec">,
 ): RunPrefetcher =>
   createPrefetcher(runs, async () => {
-    const { readRunLogs } = await import("../../../traces/logs/fromRun.ts");
+    const { readRunLogs } = await import("../../../traces/logs/converters/fromRun.ts");
     return {
       sizeOf: ({ files }) => files.reduce((sum, file) => sum + fileSize(file), 0),
       read: ({ files }) => readRunLogs(files, { ...converters, spec: "Unknown" }),

@@ -103,7 +103,7 @@ const summarize = async (files: readonly string[], options: CheckOptions): Promi
   const tests = new Map<string, string>();
   for (const { file, files: [first = file] = [], verdict } of report.traces)
     if (verdict !== "conforms") tests.set(file, await readTestName(first));
-  const { formatCheckReport } = await import("../../report/checkText.ts");
+  const { formatCheckReport } = await import("../../report/text/checkText.ts");
   const lines = formatCheckReport(report, false).split("\n");
   printLines(lines.map((line) => substituteTestNames(line, tests)));
   if (!hasPassed(report)) process.exitCode = 1;

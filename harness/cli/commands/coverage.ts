@@ -15,8 +15,8 @@ import {
   computeSpecVersion,
   writeFileAtomically,
 } from "../../check/result/coverageFiles.ts";
-import { formatCoverageReport } from "../../report/coverageText.ts";
-import { formatLcov } from "../../report/lcovText.ts";
+import { formatCoverageReport } from "../../report/text/coverageText.ts";
+import { formatLcov } from "../../report/text/lcovText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { exitCode } from "../../verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";

@@ -1,7 +1,7 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { pluralize, errorToString } from "../../text.ts";
-import { formatDoctorReport } from "../../report/modelText.ts";
+import { formatDoctorReport } from "../../report/text/modelText.ts";
 import { EXIT_CODES } from "../../verdict.ts";
 import { doctor as runDoctor, type DoctorCheck } from "../../tlc/doctor.ts";
 import { cacheDirectory, type Environment } from "../../files.ts";

@@ -6,7 +6,7 @@ import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
 import { catchProblems, defineCommand, commandError, orFail } from "../session/command.ts";
 import { isGeneratedTypes } from "./types.ts";
 import { realPath } from "../../files.ts";
-import { formatDriftSummary, formatLocation } from "../../report/driftText.ts";
+import { formatDriftSummary, formatLocation } from "../../report/text/driftText.ts";
 import type { CodeLocation, DriftReport } from "../../report/report.ts";
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

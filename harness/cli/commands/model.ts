@@ -8,7 +8,7 @@ import { counterexampleToPath, writePathFile } from "../../replay/simulation/pat
 import type { ModelResult } from "../../spec/model/modelReport.ts";
 import { commandLine, type Flags } from "../../text.ts";
 import { exitCode } from "../../verdict.ts";
-import { formatModelReport } from "../../report/modelText.ts";
+import { formatModelReport } from "../../report/text/modelText.ts";
 import { findIgnoredCfgEntries } from "../../spec/load/loadSpec.ts";
 import { LOOPBACK, validateServerAddress } from "../../tlc/distributed/distributedArguments.ts";
 import type { TlcSession } from "../../tlc/job.ts";

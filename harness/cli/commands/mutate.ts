@@ -7,7 +7,7 @@ import { separateRotationWarnings } from "../../check/input/logFiles.ts";
 import { mutate as mutateTraces, type MutateReport } from "../../check/mutate/mutate.ts";
 import { OPERATORS, type Mutant, type OperatorName } from "../../check/mutate/mutant.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
-import { formatMutateReport } from "../../report/mutateText.ts";
+import { formatMutateReport } from "../../report/text/mutateText.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import { allOrFail, defineCommand, orFail } from "../session/command.ts";
 import { openProject } from "../session/openProject.ts";

@@ -5,7 +5,7 @@ import { withAuthoredNames } from "../../check/input/authoredNames.ts";
 import { separateRotationWarnings } from "../../check/input/logFiles.ts";
 import { shrink as shrinkTrace } from "../../check/shrink/shrink.ts";
 import { SCHEDULE_SUFFIX } from "../../cluster/schedule.ts";
-import { formatShrinkReport } from "../../report/shrinkText.ts";
+import { formatShrinkReport } from "../../report/text/shrinkText.ts";
 import { exitCode } from "../../verdict.ts";
 import { defineCommand, failOn, usageError } from "../session/command.ts";
 import { openProject } from "../session/openProject.ts";

@@ -9,7 +9,7 @@ import { ClusterError, toSettings } from "../../cluster/settings.ts";
 import { ScheduleShrinker, type RunOutcome } from "../../cluster/shrinkSchedule.ts";
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";
 import type { ScheduleShrinkReport } from "../../report/report.ts";
-import { formatRegression, formatScheduleShrinkReport } from "../../report/shrinkText.ts";
+import { formatRegression, formatScheduleShrinkReport } from "../../report/text/shrinkText.ts";
 import { pluralize } from "../../text.ts";
 import { exitCode, outcomeOfProblem } from "../../verdict.ts";
 import type { Project } from "../config/project.ts";

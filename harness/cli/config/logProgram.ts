@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { DeferredResult } from "../../../traces/logs/deferredResults.ts";
+import { DeferredResult } from "../../../traces/logs/converters/deferredResults.ts";
 import type { FromLog, LogEvent, LogPlace } from "../../../traces/logs/logEvent.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { DEFAULT_TIMEOUT, START_TIMEOUT_MS, startThread } from "../../replay/driverFile/thread.ts";

@@ -6,7 +6,7 @@ import type { StateChange, State } from "../../debug/protocol.ts";
 import type { Debugger } from "../../debug/debugger.ts";
 import { isPathFileName, readPathFile } from "../../replay/simulation/pathFile.ts";
 import { isInside, realPath, tryOrNull } from "../../files.ts";
-import { formatCoverage } from "../../report/coverageText.ts";
+import { formatCoverage } from "../../report/text/coverageText.ts";
 import { toDisplayed } from "../../report/display.ts";
 import { pluralize, truncateText, truncateAroundDifference } from "../../text.ts";
 import { createConcurrencyLimiter } from "../../tlc/job.ts";

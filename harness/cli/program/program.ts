@@ -406,7 +406,7 @@ const print = async (text: string): Promise<void> => {
 };
 
 const printJson = async (report: Report, { compact = false }: CommonOptions): Promise<void> => {
-  const { jsonChunks, toJsonDocument } = await import("../../report/jsonText.ts");
+  const { jsonChunks, toJsonDocument } = await import("../../report/text/jsonText.ts");
   const escape = (json: string): string => adaptToInstallation(escapeCiCommands(json));
   for (const chunk of jsonChunks(toJsonDocument(report, compact), escape)) if (!(await write(chunk))) return;
   await write("\n");

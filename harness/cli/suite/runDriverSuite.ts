@@ -14,7 +14,7 @@ import { walkStepsFromEnvironment } from "../../replay/random/walkSteps.ts";
 import { replayWith } from "../../replay/replay.ts";
 import type { ReplayFailure, ReplayReport } from "../../replay/replayReport.ts";
 import type { Suite } from "../../replay/emit/suite.ts";
-import { formatReplayFailure } from "../../report/replayText.ts";
+import { formatReplayFailure } from "../../report/text/replayText.ts";
 
 /** The functions that a suite needs from vitest or a compatible test runner. */
 export interface SuiteRunner {

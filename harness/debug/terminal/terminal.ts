@@ -4,7 +4,7 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
-import { formatReasons } from "../../report/divergenceText.ts";
+import { formatReasons } from "../../report/text/divergenceText.ts";
 import { toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import {

@@ -4,8 +4,8 @@ import {
   formatOperation,
   sharesLine,
   summarizeAnomaly,
-} from "../../report/anomalyText.ts";
-import { formatReason } from "../../report/divergenceText.ts";
+} from "../../report/text/anomalyText.ts";
+import { formatReason } from "../../report/text/divergenceText.ts";
 
 export const AnomalyHeading = ({ anomaly }: { readonly anomaly: Anomaly }) => (
   <h2>Not linearizable: {summarizeAnomaly(anomaly, "the marked")}</h2>

@@ -16,7 +16,7 @@ import {
   formatObjection,
   hasEnabledActions,
   type FalseCondition,
-} from "../../report/divergenceText.ts";
+} from "../../report/text/divergenceText.ts";
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { formatReason } from "../../report/divergenceText.ts";
+import { formatReason } from "../../report/text/divergenceText.ts";
 import { pluralize, truncateText } from "../../text.ts";
 import { AnomalyHeading, AnomalyTable } from "./anomalyView.tsx";
 import {

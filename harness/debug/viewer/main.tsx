@@ -13,7 +13,7 @@ import { HistoryDiagram, TimelineList } from "./historyDiagram.tsx";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, printerOf, type RunModel } from "./runModel.ts";
 import { diffValues } from "../../spec/values/value.ts";
-import { formatPending } from "../../report/obligationText.ts";
+import { formatPending } from "../../report/text/obligationText.ts";
 import { CompareView } from "./compare.tsx";
 import { displayWith } from "../../report/display.ts";
 

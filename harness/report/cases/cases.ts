@@ -12,12 +12,12 @@ import {
   formatOtherRuns,
   formatTimeline,
   formatTrace,
-} from "../checkText.ts";
-import { formatCounterexample } from "../modelText.ts";
+} from "../text/checkText.ts";
+import { formatCounterexample } from "../text/modelText.ts";
 import { shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { flattenLines } from "../lines.ts";
-import { formatViolation } from "../pathText.ts";
-import { formatReplayFailure, formatReplayReason } from "../replayText.ts";
+import { formatViolation } from "../text/pathText.ts";
+import { formatReplayFailure, formatReplayReason } from "../text/replayText.ts";
 import { hasResults, survivingMutants, type ProjectReport, type Report } from "../report.ts";
 import { toDisplayed } from "../display.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { convertItf } from "../../../traces/logs/fromItf.ts";
+import { convertItf } from "../../../traces/logs/itf/fromItf.ts";
 import { toBehaviour, type DisplayedRun } from "../behaviour/behaviour.ts";
 import { formatItf } from "./itf.ts";
 import { formatMermaid } from "./mermaid.ts";

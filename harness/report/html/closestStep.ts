@@ -1,5 +1,5 @@
 import type { Divergence, EnabledAction } from "../../check/checkReport.ts";
-import { hasEnabledActions } from "../divergenceText.ts";
+import { hasEnabledActions } from "../text/divergenceText.ts";
 
 /**
  * Returns the enabled step that is closest to the diverging event: the one that resembles the most likely correction

@@ -14,7 +14,7 @@ import { loadCaseBehaviour, createLineReader, type ReportSources } from "../beha
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { findSpecFiles, notationOfCase, type Case, type CaseSubject } from "../cases/case.ts";
 import type { DisplayedRun } from "../behaviour/behaviour.ts";
-import { formatProjectCoverage, summarizeProjectCoverage } from "../coverageText.ts";
+import { formatProjectCoverage, summarizeProjectCoverage } from "../text/coverageText.ts";
 import { toDisplayed } from "../display.ts";
 import { formatStepNumber, shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { checkReportsIn, type Report } from "../report.ts";

@@ -1,5 +1,5 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import type { ItfConventions } from "../../../traces/logs/itfValues.ts";
+import type { ItfConventions } from "../../../traces/logs/itf/itfValues.ts";
 import {
   collectReachable,
   fieldsOf,

@@ -6,7 +6,7 @@ import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirector
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import type { Result } from "../../../../traces/problem.ts";
 import { decodeConfig } from "../../../cli/config/readConfig.ts";
-import { formatCheckReport } from "../../../report/checkText.ts";
+import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, toolchain, validateRunsToReport } from "../../fixtures/validate.ts";
 import { applyDeclarations } from "../applyDeclarations.ts";

@@ -22,7 +22,7 @@ import {
   type Prefetcher,
 } from "../../../check/validate/prefetch.ts";
 import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
-import { formatCheckReport } from "../../../report/checkText.ts";
+import { formatCheckReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
 import { formatShard, SINGLE_SHARD, type Shard } from "../../../shard.ts";
 import { specDigests } from "../../../spec/load/modelCache.ts";

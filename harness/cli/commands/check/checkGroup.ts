@@ -1,6 +1,6 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { formatMultiSpecReport } from "../../../report/checkText.ts";
+import { formatMultiSpecReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
 import { formatShard } from "../../../shard.ts";
 import { exitCode, overallVerdict, strictVerdicts, type Verdict } from "../../../verdict.ts";

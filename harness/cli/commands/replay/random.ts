@@ -5,7 +5,7 @@ import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
 import { randomReport } from "../../../replay/random/randomReport.ts";
 import { runRandomWalks } from "../../../replay/random/randomWalks.ts";
 import type { PathFile } from "../../../replay/simulation/pathFile.ts";
-import { formatRandomReport } from "../../../report/replayText.ts";
+import { formatRandomReport } from "../../../report/text/replayText.ts";
 import { commandLine, type Flags } from "../../../text.ts";
 import { exitCode } from "../../../verdict.ts";
 import type { DriverReference } from "../../config/project.ts";

@@ -11,7 +11,7 @@ import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import type { PathReport } from "../../../replay/pathText.ts";
 import { replayWith } from "../../../replay/replay.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
-import { formatReplayReport } from "../../../report/replayText.ts";
+import { formatReplayReport } from "../../../report/text/replayText.ts";
 import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";

@@ -12,8 +12,8 @@ import { replayUntilStopped, replayWith, type ReplayOptions } from "../../../rep
 import { buildReplayReport, type ReplayShardResult } from "../../../replay/shardResult.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
-import { formatPathReport } from "../../../report/pathText.ts";
-import { formatReplayReport } from "../../../report/replayText.ts";
+import { formatPathReport } from "../../../report/text/pathText.ts";
+import { formatReplayReport } from "../../../report/text/replayText.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { problemLines } from "../../../text.ts";
 import { applyAcknowledgements, warningLines, type Acknowledgement } from "../../../warnings.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../../replay/simulation/pathFile.ts";
 import { replayPathFile } from "../../../replay/simulation/replayPathFile.ts";
 import { resolvePathFile } from "../../../replay/simulation/resolvePathFile.ts";
-import { formatPathReport } from "../../../report/pathText.ts";
+import { formatPathReport } from "../../../report/text/pathText.ts";
 import { exitCode } from "../../../verdict.ts";
 import { findConfig } from "../../config/project.ts";
 import { selectProjects } from "../../session/openProject.ts";

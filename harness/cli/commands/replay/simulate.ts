@@ -7,7 +7,7 @@ import {
   simulationReplayReport,
   type SimulationResult,
 } from "../../../replay/simulation/simulationReport.ts";
-import { formatSimulatedReplayReport } from "../../../report/simulationText.ts";
+import { formatSimulatedReplayReport } from "../../../report/text/simulationText.ts";
 import { formatShard } from "../../../shard.ts";
 import type { Flags } from "../../../text.ts";
 import { digestOf } from "../../../tlc/cache/store.ts";

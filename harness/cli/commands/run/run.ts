@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
 import { survivingMutants, type ProjectReport, type RunReport } from "../../../report/report.ts";
-import { formatRunReport, projectWarnings } from "../../../report/runText.ts";
+import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
 import { createConcurrencyLimiter, mapConcurrently } from "../../../tlc/job.ts";

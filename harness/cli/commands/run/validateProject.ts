@@ -16,7 +16,7 @@ import {
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/liveLogs.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
-import { describeExpectation } from "../../../report/checkText.ts";
+import { describeExpectation } from "../../../report/text/checkText.ts";
 import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";

@@ -6,7 +6,7 @@ import { parseLogfmt } from "../../../../traces/logs/logfmt.ts";
 import { parseLogRecords } from "../../../../traces/logs/logRecords.ts";
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import { matchesKind, messageOf } from "../../../../traces/logs/recordKinds.ts";
-import { callUserFunction } from "../../../../traces/logs/callUserFunction.ts";
+import { callUserFunction } from "../../../../traces/logs/converters/callUserFunction.ts";
 import { createTestSession, SPEC_CACHE, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
 import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import { orFail } from "../../session/command.ts";

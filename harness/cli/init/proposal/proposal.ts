@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { formatCheckReport } from "../../../report/checkText.ts";
+import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { commandLine, formatTable, joinNames, pluralize } from "../../../text.ts";
 import type { Verdict } from "../../../verdict.ts";
 import { check } from "../../commands/check/check.ts";

@@ -1,0 +1,57 @@
+import { describe, expect, test } from "vitest";
+import type { SearchReport, TraceReport } from "../../check/checkReport.ts";
+import { formatTrace } from "./checkText.ts";
+
+const traceOf = (verdict: TraceReport["verdict"], search: Partial<SearchReport>): TraceReport => ({
+  file: "run.ndjson",
+  verdict,
+  events: 3,
+  matched: verdict === "conforms" ? 3 : 2,
+  search: { mode: "default", decidedBy: null, reductions: [], moves: 7, ...search },
+});
+
+const CASES: readonly (readonly [line: string, trace: TraceReport])[] = [
+  [
+    "decided by a witness (default search, 1 move)",
+    traceOf("conforms", { decidedBy: "witness", reductions: ["symmetry"], moves: 1 }),
+  ],
+  [
+    "decided by a complete search (default search, 7 moves, reductions: read-only, symmetry)",
+    traceOf("diverges", { decidedBy: "refutation", reductions: ["read-only", "symmetry"] }),
+  ],
+  [
+    "decided by a complete search (exhaustive search, 7 moves, reductions: none)",
+    traceOf("diverges", { mode: "exhaustive", decidedBy: "refutation" }),
+  ],
+  [
+    "undecided, cause: timeout (default search, 7 moves)",
+    { ...traceOf("inconclusive", {}), cause: "timeout" },
+  ],
+];
+
+describe("the search summary of a verdict", () => {
+  test.for(CASES)("is printed with --verbose only: %s", ([line, trace]) => {
+    expect(formatTrace(trace, { verbose: true }).at(-1)).toBe(`  ${line}`);
+    expect(formatTrace(trace, { verbose: false }).join("\n")).not.toContain("decided");
+  });
+
+  test("is omitted if the result has no search report", () => {
+    const trace: TraceReport = { file: "run.ndjson", verdict: "conforms", events: 3, matched: 3 };
+    expect(formatTrace(trace, { verbose: true })).toEqual(["conforms     run.ndjson: 3 of 3 events matched"]);
+  });
+});
+
+test("a run whose events all match leads with the property, and has no blocked events", () => {
+  const event = { line: 4, event: 3, action: "Add", args: {}, frontier: [], frontierStates: 1, enabled: [] };
+  const trace: TraceReport = {
+    ...traceOf("diverges", {}),
+    divergence: { ...event, why: [{ kind: "law", name: "Calm" }], summary: "Add violates Calm" },
+    waiting: [{ line: 9, action: "Make", args: {}, why: [] }],
+    broken: [{ name: "Calm", line: 4 }],
+  };
+  expect(formatTrace(trace, { verbose: false })).toEqual([
+    "diverges     run.ndjson: violates Calm",
+    "  all 3 events match the spec, but a property is violated:",
+    "  run.ndjson:4: Calm",
+  ]);
+});

@@ -1,0 +1,67 @@
+import type { FromLog } from "../logEvent.ts";
+
+// `fromLog` is synchronous, and Node cannot handle signals while it runs. A `fromLog` that must wait for an
+// external program therefore throws, and the record is converted again once the result is available.
+
+/** Returns what `fromLog` would have returned, or throws what it would have thrown. */
+type ResultThunk = () => ReturnType<FromLog>;
+
+/**
+ * Thrown by `fromLog` if its result is not available yet. If the promise resolves to a string, the log cannot
+ * be read and the string is the reason.
+ */
+export class DeferredResult extends Error {
+  readonly result: Promise<ResultThunk | string>;
+  constructor(result: Promise<ResultThunk | string>) {
+    super("the result of fromLog is pending");
+    this.result = result;
+  }
+}
+
+/**
+ * Reruns `convert` until all results are available. `convert` must make the same calls each time, and each
+ * call reaches `fromLog` only once. Returns a promise only if a result was deferred, because a log may have a
+ * million records.
+ */
+export const withDeferredResults = <T>(
+  fromLog: FromLog,
+  convert: (fromLog: FromLog) => T,
+  results: ResultThunk[] = [],
+): T | Promise<T | string> => {
+  let callCount = 0;
+  try {
+    return convert((record, position) =>
+      (results[callCount++] ??= memoize(() => fromLog(record, position)))(),
+    );
+  } catch (error) {
+    if (!(error instanceof DeferredResult)) throw error;
+    return error.result.then((result) =>
+      typeof result === "string"
+        ? result
+        : withDeferredResults(fromLog, convert, results.with(callCount - 1, memoize(result))),
+    );
+  }
+};
+
+const memoize = (result: ResultThunk): ResultThunk => {
+  try {
+    const value = result();
+    return () => value;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
+  }
+};
+
+let queueTail: Promise<unknown> = Promise.resolve();
+
+/**
+ * Runs file reads one at a time. `fromLog` may keep state between records, so the records of different files
+ * must not be interleaved.
+ */
+export const runExclusively = <T>(read: () => Promise<T>): Promise<T> => {
+  const result = queueTail.then(read);
+  queueTail = result.catch(() => undefined);
+  return result;
+};

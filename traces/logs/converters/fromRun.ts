@@ -1,0 +1,150 @@
+import { groupRotatedFiles } from "../../files/rotatedLogs.ts";
+import type { LocatedGap, Trace } from "../../format/trace.ts";
+import { countRepeats } from "../../format/repeatedProblems.ts";
+import { groupBy } from "../../groupBy.ts";
+import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
+import { callUserFunction } from "./callUserFunction.ts";
+import { runExclusively } from "./deferredResults.ts";
+import { checkEvent } from "./eventFields.ts";
+import { converterProblem, RecordExtractor } from "../extractRecords.ts";
+import { normalizeEvent } from "./fromLog.ts";
+import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "../logEntry.ts";
+import type { FromRun, LogConverter, LogLine, TimelineEntry } from "../logEvent.ts";
+import { buildTraces, collectConstants } from "../runs/logRuns.ts";
+import { RunNameCheck } from "../runs/runNames.ts";
+import type { RunRecords } from "../runs/runRecords.ts";
+import { parseRunResult, type RunResult } from "./runResult.ts";
+import { snapshotEvents } from "./snapshot.ts";
+import { UNDECLARED_LATE } from "../readerWarnings.ts";
+import { toId } from "../eventIds.ts";
+
+/** The config file's functions for logs that can be interpreted only together. */
+export interface RunConverters {
+  readonly spec: string;
+  readonly fromLog: LogConverter;
+  readonly fromRun: FromRun;
+}
+
+/** The traces of a run, one per node, and its timeline. */
+export interface RunTraces {
+  readonly traces: readonly Trace[];
+  /** The records of the logs, if they were collected. */
+  readonly records?: RunRecords | undefined;
+  readonly story?: readonly TimelineEntry[] | undefined;
+}
+
+/**
+ * Reads all logs of a run. `fromLog` extracts the relevant records of each log, and `fromRun` converts them
+ * to events. Reports the same problems as `readLog`.
+ */
+export const readRunLogs = async (
+  files: readonly string[],
+  { spec, fromLog, fromRun }: RunConverters,
+  runRecords?: RunRecords,
+): Promise<Result<RunTraces>> => {
+  const logs: Result<readonly LogLine[]>[] = [];
+  const extractor = new RecordExtractor(fromLog);
+  // Read the logs one at a time, because each may take 256 MiB.
+  for (const log of groupRotatedFiles(files.toSorted()).logs)
+    logs.push(await runExclusively(() => extractor.extract(log, runRecords?.addLog())));
+  const records = allOf(logs);
+  if (!records.ok) return records;
+  const [file = ""] = files;
+  const result = callUserFunction(() => snapshotEvents(fromRun(records.value.flat())));
+  if (!result.ok) return failure(converterProblem("fromRun", result.reason, { file }));
+  const run = parseRunResult(result.value);
+  if (typeof run === "string") return failure(converterProblem("fromRun", run, { file }));
+  const { events, timeline } = run;
+  const skipProblems = extractor.count(events.map(normalizeEvent));
+  if (skipProblems.length > 0) return failure(...skipProblems);
+  // A timeline without events means that `fromRun` recognized the logs but found nothing to validate.
+  if (events.length === 0 && timeline !== undefined) return success({ traces: [] });
+  if (events.length === 0)
+    return failure({
+      code: "CFG074",
+      file,
+      message: "fromLog and fromRun in the config file returned no event for these logs",
+      repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
+    });
+  const traces = buildNodeTraces(run, { spec, fromLog, firstFile: file, extractor });
+  return traces.ok
+    ? success({
+        traces: extractor.ledger.counter.attachTo(withDamage(traces.value, extractor.damaged)),
+        story: timeline,
+        records: runRecords,
+      })
+    : traces;
+};
+
+/** A truncated record may have been any event of any run, at any time. */
+const withDamage = (traces: readonly Trace[], [gap]: readonly LocatedGap[]): readonly Trace[] => {
+  if (gap === undefined) return traces;
+  const missingPredecessor = `the record lost at ${gap.file ?? ""}:${gap.line} may have happened first`;
+  return traces.map((trace) => ({
+    ...trace,
+    events: trace.events.map((located) => ({ ...located, missingPredecessor })),
+    gap: trace.gap ?? gap,
+  }));
+};
+
+interface RunContext extends Omit<RunConverters, "fromRun"> {
+  readonly firstFile: string;
+  readonly extractor: RecordExtractor;
+}
+
+/** Builds one trace per node. The run's constants are collected from all its events. */
+const buildNodeTraces = (
+  { events, constants: runConstants }: RunResult,
+  { spec, fromLog, firstFile, extractor: { texts, ledger } }: RunContext,
+): Result<readonly Trace[]> => {
+  const warn = ledger.warn.bind(ledger);
+  const entries: LogEntry[] = [];
+  for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
+    // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
+    const line = (logLine as number | undefined) ?? index + 1;
+    const checked = checkEvent(event, {
+      callback: "fromRun",
+      file,
+      line,
+      text: texts.get(`${file}:${line}`),
+    });
+    if (!checked.ok) return checked;
+    const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
+    entries.push({ location: { file, line, also }, event: checked.value, ...gapFields });
+  }
+  const problems: Problem[] = [];
+  const hasRuns = events.some(({ run }) => run !== undefined);
+  const declared: LogEntry = { location: { file: firstFile, line: 1 }, event: { constants: runConstants } };
+  const constants = collectConstants(
+    [declared, ...(hasRuns ? [] : entries)],
+    createConflictReporter("", problems),
+  );
+  const nodes = groupBy(entries, ({ event }) => (toId(event?.node) as string | undefined)?.toString());
+  for (const nodeEntries of nodes.values()) {
+    const names = new RunNameCheck(fromLog.maySkip !== undefined, {
+      onError: (problem) => problems.push(problem),
+      onWarning: warn,
+    });
+    for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
+  }
+  if (problems.length > 0) return failure(...countRepeats(problems));
+  const lateEntry = entries.find(({ event }) => event?.late !== undefined);
+  if (lateEntry && fromLog.lateEvents === undefined)
+    warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
+  for (const warning of fromLog.warnings?.() ?? []) warn(warning, { file: firstFile, line: 1 });
+  const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
+  const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
+  const traces: Trace[] = [];
+  for (const [node, nodeEntries] of nodes) {
+    const nodeTraces = buildTraces(nodeEntries, {
+      file: node ?? nodeEntries[0].location.file ?? "",
+      spec,
+      ids,
+      mayBeLate,
+      constants,
+    });
+    if (!nodeTraces.ok) return nodeTraces;
+    traces.push(...nodeTraces.value);
+  }
+  return success(traces);
+};

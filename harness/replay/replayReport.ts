@@ -1,3 +1,4 @@
+import type { FailureSides } from "../failureSides.ts";
 import type { Verdict } from "../verdict.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { SpecFiles } from "../check/checkReport.ts";
@@ -58,6 +59,7 @@ export interface ReplayFailure {
    * step. Absent for an unused deviation, and for a graph that was read without its spec.
    */
   readonly location?: DefinitionLocation | undefined;
+  readonly sides?: FailureSides | undefined;
   /** The shortest path that was confirmed to reproduce the failure, or null if none was. */
   readonly shortest: readonly string[] | null;
   /**

@@ -2,6 +2,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { SpecFiles, TraceReport } from "../../check/checkReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
+import type { FailureSides } from "../../failureSides.ts";
 import type { Verdict } from "../../verdict.ts";
 import { notationOf, type Notation } from "../../notation.ts";
 
@@ -15,6 +16,7 @@ export interface Case {
   readonly message: string;
   readonly details: readonly string[];
   readonly location?: FileLocation;
+  readonly sides?: FailureSides | undefined;
   /** The name of a shorter case with the same cause, if there is one. */
   readonly duplicateOf?: string;
   /** For the case that stands for its cause, a line about the others. */

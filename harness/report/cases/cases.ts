@@ -134,6 +134,7 @@ const toTraceCases = (suite: string, report: CheckReport): readonly Case[] => {
       message: verdict === "conforms" ? "" : message,
       details: [...formatTimeline(trace), ...formatTrace(trace, { verbose: false, explain })],
       location: { file: divergence?.file ?? trace.files?.[0] ?? file, line: divergence?.line },
+      sides: divergence?.sides,
       subject: { kind: "trace", trace, spec, command: buildExplainCommand(trace, explain) },
       ...(cause?.example === file
         ? { duplicates: formatOtherRuns(cause, abridged) }
@@ -200,6 +201,7 @@ const toReplayCases = (
       verdict: "diverges",
       message: deviation === undefined ? `${step}: ${reason.split("\n", 1).join("")}` : reason,
       details: formatReplayFailure(failure),
+      sides: failure.sides,
       subject: { kind: "replay", failure, spec },
       location: failure.location ?? wholeSpec,
     };

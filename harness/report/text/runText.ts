@@ -6,22 +6,19 @@ import type { ModelReport } from "../../spec/model/modelReport.ts";
 import { formatSeconds, formatTable, pluralize } from "../../text.ts";
 import { flattenLines, formatErrors } from "../lines.ts";
 import { isAcknowledged, isOnlyCounted, warningLine } from "../../warnings.ts";
-import { describeRequirement, formatCheckReport } from "./checkText.ts";
+import { describeRequirement } from "./checkText.ts";
 import { formatProjectCoverage, summarizeProjectCoverage } from "./coverageText.ts";
 import { formatDriftSummary } from "./driftText.ts";
-import { describeMissingChecks, formatModelReport } from "./modelText.ts";
+import { describeMissingChecks } from "./modelText.ts";
 import type { PathFileReport } from "../../replay/simulation/replayPathFile.ts";
 import { overallVerdict } from "../../verdict.ts";
 import { costlyHeldRuns, describeHeld } from "./heldRunsText.ts";
 import { describeSkippedKind, describeUnusedPatterns } from "./recordsText.ts";
-import { formatPathReport } from "./pathText.ts";
-import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
-import { formatSimulatedReplayReport } from "./simulationText.ts";
+import { failureLines } from "./runFailureText.ts";
 import {
   declaresNoTraces,
   survivingMutants,
   type DriftReport,
-  type MutantReport,
   type NamedSimulation,
   type ProjectReport,
   type RunReport,
@@ -352,46 +349,3 @@ const selfTestRows = (project: ProjectReport): readonly Row[] => {
   }
   return rows;
 };
-
-/** Formats the full reports of a system's failed checks. Their warnings appear in the summary instead. */
-const failureLines = (project: ProjectReport, verbose: boolean): readonly string[] => {
-  const { name, model, check, replays, selfTest, failures, recording } = project;
-  return [
-    ...(model.models.every(({ verdict }) => verdict === "conforms") ? [] : [formatModelReport(model, false)]),
-    ...[...(verbose ? (recording?.notes ?? []) : []), ...failures].map(
-      (text) => `${name}: recording: ${text}`,
-    ),
-    ...(check === null || check.verdict === "conforms"
-      ? []
-      : [formatCheckReport({ ...check, warnings: [] }, false)]),
-    ...(recording?.shrink ?? []).map((command) => `Shrink the schedule: ${command}`),
-    ...replays
-      .filter(({ verdict }) => verdict !== "conforms")
-      .map((replay) => formatReplayReport({ ...replay, warnings: [] })),
-    ...(project.simulations ?? [])
-      .filter(({ verdict }) => verdict !== "conforms")
-      .map((report) => formatSimulatedReplayReport({ ...report, warnings: [], errors: [] })),
-    ...(project.regressions ?? [])
-      .filter(({ verdict }) => verdict !== "conforms")
-      .flatMap((report) => [
-        `${report.file}:`,
-        ...(report.failures.length > 0
-          ? report.failures.flatMap(formatReplayFailure)
-          : [formatPathReport(report)]),
-      ]),
-    ...(selfTest.badTraces?.missed ?? []).map((text) => `${name}: ${text}`),
-    ...(verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).map(
-      (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
-    ),
-  ];
-};
-
-const TECHNIQUE_NAMES: Readonly<Record<NonNullable<MutantReport["caughtBy"]>, string>> = {
-  replay: "model-based testing",
-  "forbidden step": "a negative test",
-  trace: "trace validation",
-  simulation: "simulation",
-};
-
-const formatMutantResult = ({ caughtBy: killedBy, where }: MutantReport): string =>
-  killedBy === null ? "survived" : `was killed by ${TECHNIQUE_NAMES[killedBy]}: ${where ?? ""}`;

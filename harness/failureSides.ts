@@ -1,0 +1,17 @@
+/** A line of the spec or of the code that a failure points to. */
+export interface SourceLine {
+  readonly file: string;
+  readonly line: number;
+  readonly column?: number | undefined;
+  /** What the line has to do with the failure, such as `assigns term` or `implements Vote`. */
+  readonly note: string;
+}
+
+/** Where to look for the cause of a failure. The most relevant line of each side comes first. */
+export interface FailureSides {
+  /** The action that was performed. Null for the initial state, and for a step without a name. */
+  readonly action: string | null;
+  readonly spec: readonly SourceLine[];
+  /** Empty if no code is linked to the action, and absent if the code was not searched. */
+  readonly code?: readonly SourceLine[] | undefined;
+}
